@@ -177,11 +177,16 @@ class RaftLeadershipTest {
     moving.close();
     try (ServerSocket taken = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
       RaftLeadership moved = join();
-      if (leader() == moved) {
-        // It knows where the others are. Do they?
-        lead(moved).join().leave();
-      }
-      await().atMost(Duration.ofMinutes(1)).until(() -> leader() != moved);
+      // It knows where the others are. Do they? On a busy machine it may be elected more than once.
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .until(() -> {
+            boolean follows = leader() != moved;
+            if (!follows) {
+              lead(moved).thenAccept(Lead::leave);
+            }
+            return follows;
+          });
       assertThat(view(moved).self()).isEqualTo(id);
       assertThat(port(moved)).isNotEqualTo(taken.getLocalPort());
     }
