@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.jar.Manifest;
@@ -48,40 +49,47 @@ public final class Main implements Runnable {
 
   /** Runs one command line; returns its exit code. */
   public static int execute(Console console, String... args) {
-    return commandLine(console).execute(args);
+    // Describing the other commands would take a fifth of the CPU time of its start.
+    boolean runs = args.length > 0 && args[0].equals("run");
+    return (runs ? commandLine(console, List.of(RunCommand.line(console))) : commandLine(console))
+        .execute(args);
   }
 
   /** All commands. */
   static CommandLine commandLine(Console console) {
+    List<Object> commands =
+        new ArrayList<>(
+            List.of(
+                RunCommand.line(console),
+                new CheckCommand(console),
+                new StatusCommand(console),
+                PositionCommand.with(console),
+                CollectionsCommand.with(console),
+                new SnapshotCommand(console),
+                new PauseCommand(console),
+                new ResumeCommand(console),
+                new ReloadCommand(console),
+                new RestartCommand(console),
+                DeadLettersCommand.with(console),
+                TablesCommand.with(console),
+                ClusterCommand.with(console),
+                new VerifyCommand(console),
+                new ExplainCommand(console),
+                DemoCommand.line(console),
+                new TapCommand(console),
+                new DbWorkloadCommand(console),
+                new ConformanceCommand(console)));
+    Plugins.all(PipelineCommand.class)
+        .forEach(command -> commands.add(TargetCommand.of(command, console)));
+    return commandLine(console, commands);
+  }
+
+  private static CommandLine commandLine(Console console, List<Object> commands) {
     CommandLine line = new CommandLine(new Main());
     line.getCommandSpec()
         .usageMessage()
         .description("Replicates MongoDB to " + TargetTypes.titles() + ".");
-    List<Object> commands =
-        List.of(
-            RunCommand.line(console),
-            new CheckCommand(console),
-            new StatusCommand(console),
-            PositionCommand.with(console),
-            CollectionsCommand.with(console),
-            new SnapshotCommand(console),
-            new PauseCommand(console),
-            new ResumeCommand(console),
-            new ReloadCommand(console),
-            new RestartCommand(console),
-            DeadLettersCommand.with(console),
-            TablesCommand.with(console),
-            ClusterCommand.with(console),
-            new VerifyCommand(console),
-            new ExplainCommand(console),
-            DemoCommand.line(console),
-            new TapCommand(console),
-            new DbWorkloadCommand(console),
-            new ConformanceCommand(console));
     commands.forEach(line::addSubcommand);
-    Plugins.all(PipelineCommand.class).stream()
-        .map(command -> TargetCommand.of(command, console))
-        .forEach(command -> line.addSubcommand(command.getCommandName(), command));
     line.setOut(new PrintWriter(console.out(), true, StandardCharsets.UTF_8));
     line.setErr(new PrintWriter(console.err(), true, StandardCharsets.UTF_8));
     line.setParameterExceptionHandler(Main::badArguments);
