@@ -50,10 +50,11 @@
     <test.heap>768m</test.heap>
     <!-- Where tests and their servers keep files. In memory none waits for a disk: ./try and .ci/run see to that. -->
     <test.folder>${java.io.tmpdir}</test.folder>
-    <!-- Each starts servers of its own; most tests wait for those, not for a core. .mvn/maven.config has Maven test two modules at once. -->
-    <test.forks>2</test.forks>
-    <!-- Compiling for speed takes longer than most tests run. -->
-    <test.jvm.args>-XX:+UseSerialGC -XX:TieredStopAtLevel=1</test.jvm.args>
+    <!-- Each loads all classes and starts servers of its own. .mvn/maven.config has Maven test three modules at once instead. -->
+    <test.forks>1</test.forks>
+    <!-- Flags for JVMs that end before compiling for speed pays; QuickJvm in lab explains them. -->
+    <quick.jvm>${maven.multiModuleProjectDirectory}/.mvn/quick-jvm.options</quick.jvm>
+    <test.jvm.args>"-XX:VMOptionsFile=${quick.jvm}"</test.jvm.args>
     <!-- The same everywhere, and with this module's short classes last: no fork waits long for the other. -->
     <test.order>reversealphabetical</test.order>
   </properties>
@@ -285,9 +286,7 @@
             <arg>-XDcompilePolicy=simple</arg>
             <arg>--should-stop=ifError=FLOW</arg>
             <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=dev.millrace -XepOpt:NullAway:JSpecifyMode=false -XepOpt:NullAway:HandleTestAssertionLibraries=true -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Option,picocli.CommandLine.Parameters,picocli.CommandLine.Mixin,picocli.CommandLine.ParentCommand,picocli.CommandLine.Spec,org.junit.jupiter.api.io.TempDir -Xep:StringSplitter:OFF -Xep:EqualsGetClass:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:AddNullMarkedToPackageInfo:OFF -Xep:MissingSummary:OFF -Xep:InvalidInlineTag:OFF</arg>
-            <!-- A compiler that lives for seconds is not to compile itself for speed. -->
-            <arg>-J-XX:TieredStopAtLevel=1</arg>
-            <arg>-J-XX:+UseSerialGC</arg>
+            <arg>-J-XX:VMOptionsFile=${quick.jvm}</arg>
             <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
             <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
             <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
@@ -322,8 +321,7 @@
               <compilerArgs combine.self="override">
                 <arg>-Xlint:all,-processing,-serial,-classfile,-options,-restricted</arg>
                 <arg>${warnings}</arg>
-                <arg>-J-XX:TieredStopAtLevel=1</arg>
-                <arg>-J-XX:+UseSerialGC</arg>
+                <arg>-J-XX:VMOptionsFile=${quick.jvm}</arg>
               </compilerArgs>
             </configuration>
           </execution>

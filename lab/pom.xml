@@ -12,6 +12,11 @@
   <name>Millrace lab</name>
   <description>Real servers for tests, the demo and the benchmarks: finds, starts and stops them; workload; comparison.</description>
 
+  <properties>
+    <!-- No other module is tested meanwhile. -->
+    <test.forks>2</test.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>org.mongodb</groupId>
@@ -32,6 +37,12 @@
     <dependency>
       <groupId>org.postgresql</groupId>
       <artifactId>postgresql</artifactId>
+    </dependency>
+    <!-- For OtherConnector alone, whose users bring it. -->
+    <dependency>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>connect-api</artifactId>
+      <scope>provided</scope>
     </dependency>
   </dependencies>
 </project>

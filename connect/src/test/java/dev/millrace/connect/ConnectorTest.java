@@ -8,6 +8,7 @@ import com.mongodb.client.MongoCollection;
 import dev.millrace.connect.offsets.DividedCollections;
 import dev.millrace.connect.task.TaskCollections;
 import dev.millrace.lab.Lab;
+import dev.millrace.lab.OtherConnector;
 import dev.millrace.model.Namespace;
 import dev.millrace.testing.NeedsServers;
 import java.util.ArrayList;

@@ -8,6 +8,7 @@ import com.mongodb.client.MongoDatabase;
 import com.mongodb.client.model.ReplaceOptions;
 import dev.millrace.json.CanonicalKey;
 import dev.millrace.lab.Lab;
+import dev.millrace.lab.QuickJvm;
 import dev.millrace.model.Namespace;
 import dev.millrace.testing.NeedsServers;
 import java.io.BufferedReader;
@@ -278,14 +279,12 @@ class ExactlyOnceTest {
 
   private Process program(Path file) throws IOException {
     return new ProcessBuilder(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "-XX:+UseSerialGC",
-            "-XX:TieredStopAtLevel=1",
-            "-cp",
-            System.getProperty("java.class.path"),
-            Program.class.getName(),
-            Lab.mongo().uri(database),
-            file.toString())
+            QuickJvm.command(
+                "-cp",
+                System.getProperty("java.class.path"),
+                Program.class.getName(),
+                Lab.mongo().uri(database),
+                file.toString()))
         .redirectError(ProcessBuilder.Redirect.DISCARD)
         .start();
   }

@@ -8,39 +8,24 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /**
  * One running worker of Kafka Connect, in distributed mode and with exactly-once support, on a
  * loopback port. {@link #close} kills it; so do the end and the sudden death of this JVM.
  * Thread-safe.
  */
-public final class ConnectServer implements AutoCloseable {
-  private static final Duration READY_DEADLINE = Duration.ofMinutes(2);
+public final class ConnectServer extends JavaServer {
   private static final Duration REQUEST_DEADLINE = Duration.ofSeconds(90);
-  private static final int PORT_TRIES = 5;
-  private static final List<String> SMALL_JVM =
-      List.of("-Xmx384m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
 
-  private final Path jars;
-  private final Path folder;
   private final String settings;
-  private final List<String> jvm;
   private final HttpClient http = HttpClient.newHttpClient();
-  private volatile int port;
-  private volatile @Nullable ServerProcess process;
 
   private ConnectServer(Path jars, Path folder, String settings, List<String> jvm) {
-    this.jars = jars;
-    this.folder = folder;
+    super("The worker of Kafka Connect", jars, folder, jvm);
     this.settings = settings;
-    this.jvm = List.copyOf(jvm);
   }
 
   /** What the worker's REST interface answered. */
@@ -55,7 +40,7 @@ public final class ConnectServer implements AutoCloseable {
    * @throws ServerUnavailable when it is not found or does not get ready; nothing is left over
    */
   public static ConnectServer start(String brokers, Path plugins, String more) {
-    return start(brokers, plugins.toString(), more, SMALL_JVM);
+    return start(brokers, plugins.toString(), more, QuickJvm.flags("-Xmx384m"));
   }
 
   /**
@@ -107,39 +92,18 @@ public final class ConnectServer implements AutoCloseable {
     }
   }
 
-  private synchronized void startAnywhere() throws IOException {
-    for (int i = 1; ; i++) {
-      port = Ports.free();
-      Files.writeString(config(), settings.replace("{port}", Integer.toString(port)));
-      if (launch()) {
-        return;
-      }
-      if (i == PORT_TRIES || !LogTail.of(logFile()).contains("Address already in use")) {
-        throw notStarted();
-      }
-    }
+  @Override
+  List<String> command(int port) throws IOException {
+    return java(
+        "-Dorg.apache.logging.log4j.level=INFO",
+        "org.apache.kafka.connect.cli.ConnectDistributed",
+        saved(settings.replace("{port}", Integer.toString(port))));
   }
 
-  /** False when the process ended instead of getting ready. */
-  private boolean launch() throws IOException {
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(jvm);
-    command.addAll(
-        List.of(
-            "-Dorg.apache.logging.log4j.level=INFO",
-            "-cp",
-            jars + "/*",
-            "org.apache.kafka.connect.cli.ConnectDistributed",
-            config().toString()));
-    process = ServerProcess.start(command, logFile(), folder);
-    Poll.until(READY_DEADLINE, () -> !isAlive() || answers(), this::notStarted);
-    return isAlive();
-  }
-
-  private boolean answers() {
+  @Override
+  boolean isReady() {
     try {
-      return Ports.accepts(port) && send("GET", "/connectors", "").status() == 200;
+      return Ports.accepts(port()) && send("GET", "/connectors", "").status() == 200;
     } catch (IOException e) {
       return false;
     }
@@ -161,7 +125,7 @@ public final class ConnectServer implements AutoCloseable {
 
   private Answer send(String method, String path, String json) throws IOException {
     HttpRequest request =
-        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
+        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port() + path))
             .timeout(REQUEST_DEADLINE)
             .header("Content-Type", "application/json")
             .method(
@@ -176,60 +140,9 @@ public final class ConnectServer implements AutoCloseable {
     }
   }
 
-  private ServerUnavailable notStarted() {
-    return new ServerUnavailable(
-        ServerUnavailable.NOT_STARTED,
-        "The worker of Kafka Connect did not start. Its log ends with:\n" + LogTail.of(logFile()));
-  }
-
-  /** Where it writes its log. */
-  public Path logFile() {
-    return folder.resolve("output.log");
-  }
-
-  /** Of its process. */
-  public long pid() {
-    return Objects.requireNonNull(process).pid();
-  }
-
-  /** Whether its process exists. */
-  public boolean isAlive() {
-    ServerProcess running = process;
-    return running != null && running.isAlive();
-  }
-
-  /** Kills it without warning (SIGKILL); returns once it is gone. */
-  public void kill() {
-    ServerProcess running = process;
-    if (running != null) {
-      running.kill();
-    }
-  }
-
-  /** Kills it if it runs, and starts it again on the same port; waits until it answers. */
-  public synchronized void restart() {
-    kill();
-    try {
-      if (!launch()) {
-        throw notStarted();
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  private Path config() {
-    return folder.resolve("worker.properties");
-  }
-
   @Override
   public synchronized void close() {
-    kill();
+    super.close();
     http.close();
-    try {
-      ServerProcess.removeScratch(folder);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
   }
 }

@@ -11,7 +11,7 @@ public final class KafkaServerBuilder {
   private final StringBuilder settings = new StringBuilder();
   private String protocol = "PLAINTEXT";
   private @Nullable Path jars;
-  private List<String> jvm = List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
+  private List<String> jvm = QuickJvm.flags("-Xmx256m");
 
   KafkaServerBuilder() {}
 

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * latest with this JVM. Thread-safe.
  */
 abstract class LocalServer implements AutoCloseable {
-  private static final Duration READY_DEADLINE = Duration.ofSeconds(60);
+  private static final Duration READY_DEADLINE = Duration.ofMinutes(2);
   private static final int PORT_TRIES = 5;
 
   private final String name;
@@ -37,7 +37,7 @@ abstract class LocalServer implements AutoCloseable {
   }
 
   /** What starts it on this port. */
-  abstract List<String> command(int port);
+  abstract List<String> command(int port) throws IOException;
 
   /** Whether it serves; asked while its process runs, until it does. */
   abstract boolean isReady();

@@ -33,13 +33,15 @@ final class Processes {
     // A file instead of a pipe: a full pipe would stop the command while nobody reads.
     Path output = Files.createTempFile("millrace-lab-", ".out");
     try {
-      Process process =
+      ProcessBuilder builder =
           new ProcessBuilder(command)
               .directory(folder.toFile())
               .redirectErrorStream(true)
               .redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()))
-              .redirectOutput(output.toFile())
-              .start();
+              .redirectOutput(output.toFile());
+      // A Maven that only downloads would spend most of its time compiling itself.
+      builder.environment().putIfAbsent("MAVEN_OPTS", "-XX:TieredStopAtLevel=1");
+      Process process = builder.start();
       try {
         if (!process.waitFor(deadline.toMillis(), TimeUnit.MILLISECONDS)) {
           throw new IOException(command.getFirst() + " did not end within " + deadline);

@@ -68,7 +68,14 @@ public record PythonProgram(String project, String version, List<String> more, S
     List<String> pip = new ArrayList<>();
     pip.add(folder.resolve("bin/python").toString());
     pip.addAll(
-        List.of("-m", "pip", "install", "--quiet", "--no-input", "--disable-pip-version-check"));
+        List.of(
+            "-m",
+            "pip",
+            "install",
+            "--quiet",
+            "--no-input",
+            "--no-compile",
+            "--disable-pip-version-check"));
     pip.add(requirement());
     pip.addAll(more);
     run("pip", pip);

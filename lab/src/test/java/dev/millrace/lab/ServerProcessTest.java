@@ -97,11 +97,8 @@ class ServerProcessTest {
     assumeFalse(Lab.serversSkipped(), "servers=skip");
     Process jvm =
         new ProcessBuilder(
-                List.of(
-                    Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                    "-cp",
-                    System.getProperty("java.class.path"),
-                    Starter.class.getName()))
+                QuickJvm.command(
+                    "-cp", System.getProperty("java.class.path"), Starter.class.getName()))
             .redirectError(ProcessBuilder.Redirect.DISCARD)
             .start();
     try (BufferedReader reader = jvm.inputReader(StandardCharsets.UTF_8)) {

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.mongodb.client.MongoDatabase;
 import dev.millrace.lab.MongoServers;
+import dev.millrace.lab.QuickJvm;
 import dev.millrace.testing.NeedsServers;
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
@@ -136,18 +137,16 @@ class ConformanceCommandTest {
         """);
     Process process =
         new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                System.getProperty("java.class.path"),
-                Main.class.getName(),
-                "conformance",
-                "retryable-writes",
-                "--uri",
-                servers.uri(),
-                "--tests",
-                folder.toString())
+                QuickJvm.command(
+                    "-cp",
+                    System.getProperty("java.class.path"),
+                    Main.class.getName(),
+                    "conformance",
+                    "retryable-writes",
+                    "--uri",
+                    servers.uri(),
+                    "--tests",
+                    folder.toString()))
             .redirectErrorStream(true)
             .redirectOutput(folder.resolve("out").toFile())
             .start();

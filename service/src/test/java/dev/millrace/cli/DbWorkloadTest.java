@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.mongodb.client.MongoCollection;
 import dev.millrace.lab.Lab;
 import dev.millrace.lab.MongoServers;
+import dev.millrace.lab.QuickJvm;
 import dev.millrace.testing.NeedsServers;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -80,15 +81,13 @@ class DbWorkloadTest {
     Path told = folder.resolve("err");
     ProcessBuilder builder =
         new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx128m",
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                System.getProperty("java.class.path"),
-                "dev.millrace.cli.Main",
-                "db-workload",
-                "--rate=200")
+                QuickJvm.command(
+                    "-Xmx128m",
+                    "-cp",
+                    System.getProperty("java.class.path"),
+                    "dev.millrace.cli.Main",
+                    "db-workload",
+                    "--rate=200"))
             .redirectOutput(said.toFile())
             .redirectError(told.toFile());
     builder.environment().put("MONGODB_URL", Lab.mongo().uri());

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.millrace.cli.Console;
 import dev.millrace.cli.Main;
 import dev.millrace.lab.Lab;
+import dev.millrace.lab.QuickJvm;
 import dev.millrace.relay.ClassArchive;
 import dev.millrace.testing.NeedsServers;
 import java.io.ByteArrayOutputStream;
@@ -34,7 +35,7 @@ class DemoTest {
   @BeforeAll
   static void startPipelinesFast() {
     List<String> options = new ArrayList<>(ClassArchive.options());
-    options.add("-XX:TieredStopAtLevel=1");
+    options.addAll(QuickJvm.FLAGS);
     System.setProperty(PipelineProcess.JVM_OPTIONS, String.join("\n", options));
   }
 

@@ -1,6 +1,7 @@
 package dev.millrace.relay;
 
 import dev.millrace.lab.Folders;
+import dev.millrace.lab.QuickJvm;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -71,9 +72,7 @@ public final class ClassArchive {
 
   /** A JVM writes the archive when it ends in good order; most of those that tests start do not. */
   private static void fill() throws IOException {
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
+    List<String> command = QuickJvm.command();
     command.addAll(using());
     command.addAll(List.of("dev.millrace.cli.Main", "demo", "--documents", "100", "--exit"));
     try {

@@ -3,6 +3,7 @@ package dev.millrace.relay;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.millrace.lab.QuickJvm;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -75,20 +76,8 @@ final class Relay implements AutoCloseable {
   /** Starts it; returns at once. */
   void start() {
     runs++;
-    List<String> command =
-        new ArrayList<>(
-            List.of(
-                "bash",
-                "-c",
-                wrap,
-                "bash",
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                heap,
-                "-XX:-UsePerfData",
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "-Xlog:disable",
-                "--enable-native-access=ALL-UNNAMED"));
+    List<String> command = new ArrayList<>(List.of("bash", "-c", wrap, "bash"));
+    command.addAll(QuickJvm.command(heap, "--enable-native-access=ALL-UNNAMED"));
     if (Runtime.version().feature() >= 23) {
       // As the launcher has it: they warn of what a library of the cluster's does.
       command.add("--sun-misc-unsafe-memory-access=allow");

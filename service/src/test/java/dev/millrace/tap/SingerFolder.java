@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.cli.Console;
 import dev.millrace.cli.Main;
+import dev.millrace.lab.QuickJvm;
 import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -67,10 +68,7 @@ final class SingerFolder {
   Written killed(JsonNode catalog, JsonNode state, int records) {
     List<String> line =
         new ArrayList<>(
-            List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
+            QuickJvm.command(
                 "-cp",
                 System.getProperty("java.class.path"),
                 Main.class.getName(),

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.millrace.connect.CapturePlan;
-import dev.millrace.connect.OtherConnector;
+import dev.millrace.lab.OtherConnector;
 import dev.millrace.model.Position;
 import dev.millrace.source.FullDocument;
 import dev.millrace.source.PreImage;

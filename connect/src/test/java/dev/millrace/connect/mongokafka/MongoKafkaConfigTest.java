@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.millrace.connect.CapturePlan;
-import dev.millrace.connect.OtherConnector;
 import dev.millrace.connect.record.RecordFormat;
+import dev.millrace.lab.OtherConnector;
 import dev.millrace.model.Change;
 import dev.millrace.model.Generation;
 import dev.millrace.model.MillraceException;

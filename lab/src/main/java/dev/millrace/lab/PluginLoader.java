@@ -1,4 +1,4 @@
-package dev.millrace.connect;
+package dev.millrace.lab;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,4 +1,4 @@
-package dev.millrace.connect;
+package dev.millrace.lab;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,8 +25,12 @@ import org.jspecify.annotations.Nullable;
 public final class OtherConnector implements AutoCloseable {
   private static final Duration DEADLINE = Duration.ofMinutes(1);
 
-  private static final PluginLoader MONGO_KAFKA = new PluginLoader(Path.of("target/mongo-kafka"));
-  private static final PluginLoader DEBEZIUM = new PluginLoader(Path.of("target/debezium"));
+  /** Where the build of {@code connect} fetches them to. Tests run in the folder of a module. */
+  private static final Path FETCHED =
+      Path.of(System.getProperty("millrace.home", ".."), "connect", "target");
+
+  private static final PluginLoader MONGO_KAFKA = new PluginLoader(FETCHED.resolve("mongo-kafka"));
+  private static final PluginLoader DEBEZIUM = new PluginLoader(FETCHED.resolve("debezium"));
 
   private static final String MONGO_KAFKA_CLASS = "com.mongodb.kafka.connect.MongoSourceConnector";
   private static final String DEBEZIUM_CLASS = "io.debezium.connector.mongodb.MongoDbConnector";
@@ -46,7 +50,7 @@ public final class OtherConnector implements AutoCloseable {
     try {
       task = (SourceTask) connector.taskClass().getDeclaredConstructor().newInstance();
     } catch (ReflectiveOperationException e) {
-      throw new AssertionError(e);
+      throw new IllegalStateException(e);
     }
     task.initialize(new OfTask(ofTask, reader));
     task.start(ofTask);
@@ -97,7 +101,7 @@ public final class OtherConnector implements AutoCloseable {
     try {
       return (SourceConnector) loader.loadClass(type).getDeclaredConstructor().newInstance();
     } catch (ReflectiveOperationException e) {
-      throw new AssertionError(e);
+      throw new IllegalStateException(e);
     }
   }
 
@@ -119,12 +123,18 @@ public final class OtherConnector implements AutoCloseable {
     long end = System.nanoTime() + DEADLINE.toNanos();
     while (records.size() < count) {
       if (System.nanoTime() > end) {
-        throw new AssertionError("only %d records of %d came".formatted(records.size(), count));
+        throw new IllegalStateException(
+            "only %d records of %d came".formatted(records.size(), count));
       }
       List<SourceRecord> polled = task.poll();
       records.addAll(polled == null ? List.of() : polled);
     }
     return records;
+  }
+
+  /** Polls until a record came; returns how many came with it, and keeps none. */
+  public int skip() throws InterruptedException {
+    return take(1).size();
   }
 
   @Override
@@ -159,13 +169,13 @@ public final class OtherConnector implements AutoCloseable {
   }
 
   /** What a worker gives to a connector. */
-  record OfConnector(OffsetStorageReader offsets) implements SourceConnectorContext {
+  public record OfConnector(OffsetStorageReader offsets) implements SourceConnectorContext {
     @Override
     public void requestTaskReconfiguration() {}
 
     @Override
     public void raiseError(Exception e) {
-      throw new AssertionError(e);
+      throw new IllegalStateException(e);
     }
 
     @Override
