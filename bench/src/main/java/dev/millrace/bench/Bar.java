@@ -1,41 +1,66 @@
 package dev.millrace.bench;
 
-import java.util.Locale;
+import java.util.List;
 
-/** A promise with the figure that keeps or breaks it. */
-record Bar(String what, double figure, Kind kind, double bound, String unit) {
+/**
+ * A figure, with the goal that it meets or misses.
+ *
+ * @param compared the two measurements that the figure is made of; empty if it is one itself
+ */
+record Bar(String what, String compared, double figure, Kind kind, double bound, String unit) {
   enum Kind {
-    AT_LEAST("≥"),
-    AT_MOST("≤");
-
-    private final String sign;
-
-    Kind(String sign) {
-      this.sign = sign;
-    }
+    AT_LEAST,
+    AT_MOST,
+    NO_GOAL
   }
 
   static Bar atLeast(String what, double figure, double bound, String unit) {
-    return new Bar(what, figure, Kind.AT_LEAST, bound, unit);
+    return new Bar(what, "", figure, Kind.AT_LEAST, bound, unit);
   }
 
   static Bar atMost(String what, double figure, double bound, String unit) {
-    return new Bar(what, figure, Kind.AT_MOST, bound, unit);
+    return new Bar(what, "", figure, Kind.AT_MOST, bound, unit);
+  }
+
+  static Bar withoutGoal(String what, double figure, String unit) {
+    return new Bar(what, "", figure, Kind.NO_GOAL, 0, unit);
+  }
+
+  Bar comparing(double one, double other, String theirUnit) {
+    return new Bar(
+        what, number(one) + " : " + number(other) + theirUnit, figure, kind, bound, unit);
   }
 
   boolean met() {
-    return kind == Kind.AT_LEAST ? figure >= bound : figure <= bound;
+    return switch (kind) {
+      case AT_LEAST -> figure >= bound;
+      case AT_MOST -> figure <= bound;
+      case NO_GOAL -> true;
+    };
   }
 
-  String[] cells() {
-    return new String[] {
-      what, kind.sign + " " + number(bound) + unit, number(figure) + unit, met() ? "pass" : "FAIL"
+  static Table table(List<Bar> bars) {
+    Table table = new Table("work", "measured", "result", "goal", "");
+    for (Bar bar : bars) {
+      table.row(
+          bar.what,
+          bar.compared,
+          number(bar.figure) + bar.unit,
+          bar.goal(),
+          bar.met() ? "" : "MISSED");
+    }
+    return table;
+  }
+
+  private String goal() {
+    return switch (kind) {
+      case AT_LEAST -> "≥ " + number(bound) + unit;
+      case AT_MOST -> "≤ " + number(bound) + unit;
+      case NO_GOAL -> "";
     };
   }
 
   private static String number(double value) {
-    return value == Math.rint(value)
-        ? String.format(Locale.ROOT, "%.0f", value)
-        : String.format(Locale.ROOT, "%.2f", value);
+    return value == Math.rint(value) || value >= 100 ? Report.thousands(value) : Report.two(value);
   }
 }

@@ -1,5 +1,6 @@
 package dev.millrace.bench;
 
+import java.util.List;
 import org.bson.BsonDocument;
 
 /** One way to read the course, or to deliver it. */
@@ -10,6 +11,11 @@ interface Contender {
    * document is counted or acknowledged. Called twice in a process: to warm up, and to be measured.
    */
   void run(Course course) throws Exception;
+
+  /** What its JVM needs on the class path, beside this program. */
+  default List<String> libraries() {
+    return List.of();
+  }
 
   /** What else it found out in its last run. */
   default BsonDocument figures() {

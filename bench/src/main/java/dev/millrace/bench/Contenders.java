@@ -1,6 +1,7 @@
 package dev.millrace.bench;
 
 import java.util.List;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -14,10 +15,16 @@ final class Contenders {
   static final String RAW = "raw";
   static final String WATCH = "watch";
   static final String NULL = "null";
+  static final String TO_JSON = "to-json";
+  static final String MONGO_KAFKA = "mongo-kafka";
+  static final String DEBEZIUM = "debezium";
   static final String PUBLISH = "publish";
   static final String RELAY = "relay";
   static final String JETSTREAM = "jetstream";
   static final String JETSTREAM_256M = "jetstream-256m";
+
+  /** Those that run only with {@code --lookup}. */
+  static final Set<String> WITH_UPDATES = Set.of(TO_JSON, MONGO_KAFKA, DEBEZIUM);
 
   private static final String HEAP = "1g";
 
@@ -27,6 +34,9 @@ final class Contenders {
           new Entry(
               WATCH, DriverWatch::new, RAW, HEAP, "MongoDB driver's watch, raw events counted"),
           new Entry(NULL, EngineRun::toNull, RAW, HEAP, "Millrace without a target"),
+          new Entry(TO_JSON, EngineRun::toJson, RAW, HEAP, "Millrace, events converted to JSON"),
+          new Entry(MONGO_KAFKA, () -> PeerRead.MONGO_KAFKA, RAW, HEAP, "its task without Kafka"),
+          new Entry(DEBEZIUM, () -> PeerRead.DEBEZIUM, RAW, HEAP, "its task without Kafka"),
           new Entry(PUBLISH, BarePublish::new, "", HEAP, "ready bodies published, 1,000 in flight"),
           new Entry(RELAY, PlainRelay::new, "", HEAP, "plain relay: watch, toJson, async publish"),
           new Entry(JETSTREAM, Contenders::jetStream, RELAY, HEAP, "Millrace to JetStream"),

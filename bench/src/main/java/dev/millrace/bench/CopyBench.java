@@ -62,8 +62,7 @@ final class CopyBench {
     this.only = rounds.only(CopyContenders.names(known));
   }
 
-  /** Returns whether every bar that was measured is met. */
-  static boolean main(List<String> args, boolean writing) throws Exception {
+  static Report main(List<String> args, boolean writing) throws Exception {
     Set<String> valued = new HashSet<>(Rounds.VALUED);
     valued.addAll(List.of("--documents", "--size", "--writes", "--small"));
     return new CopyBench(new Options(args, valued, Set.of("--memory")), writing).run();
@@ -78,11 +77,11 @@ final class CopyBench {
             String.format(Locale.ROOT, "%,d", WARM_UP));
   }
 
-  private boolean run() throws Exception {
+  private Report run() throws Exception {
     try (MongoServers mongo = MongoServers.replicaSet();
         NatsServer nats = NatsServer.builder().start();
         Broker broker = Broker.connect(nats.url())) {
-      report.head(Machine.describe(mongo.client(), Broker.versions(nats)));
+      report.versions(mongo.client(), Broker.versions(nats));
       report.head(setting());
       keepInMemory(mongo);
       new Orders(mongo.client(), Course.WARM_UP_DATABASE, size).insert(rounds.warmUp());
@@ -153,9 +152,17 @@ final class CopyBench {
     if (!writing) {
       rounds.run(entries, course, broker::delete, results);
       for (int readers : CopyContenders.READERS) {
-        report.ratioBar(CopyContenders.toNull(readers), CopyContenders.find(readers), 0.8);
+        report.ratioBar(
+            "reading a snapshot ÷ `find`, %d at once".formatted(readers),
+            CopyContenders.toNull(readers),
+            CopyContenders.find(readers),
+            0.95);
       }
-      report.ratioBar(CopyContenders.SQLITE, CopyContenders.UPSERT, 0.7);
+      report.ratioBar(
+          "snapshot into JetStream ÷ `find` alone",
+          CopyContenders.JETSTREAM,
+          CopyContenders.find(4));
+      report.ratioBar(SqlBench.INTO_SQLITE, CopyContenders.SQLITE, CopyContenders.UPSERT, 0.7);
       return;
     }
     try (Writer writer = new Writer(mongo.client(), DATABASE, orders, documents, writes)) {

@@ -26,6 +26,10 @@ final class EngineRun implements Contender {
     return new EngineRun(course -> NullSink::new, false);
   }
 
+  static EngineRun toJson() {
+    return new EngineRun(course -> NullSink::convertingToJson, false);
+  }
+
   static EngineRun to(Function<Course, Supplier<Sink>> sink) {
     return new EngineRun(sink, true);
   }

@@ -65,17 +65,16 @@ final class FailoverBench {
     this.rounds = new Rounds(options, 10, 1);
   }
 
-  /** Returns whether every bar is met. */
-  static boolean main(List<String> args) throws Exception {
+  static Report main(List<String> args) throws Exception {
     Set<String> valued = Set.of("--rounds", "--fault", "--sink", "--rate", "--markdown");
     return new FailoverBench(new Options(args, valued, Set.of())).run();
   }
 
-  private boolean run() throws Exception {
+  private Report run() throws Exception {
     try (Receiver receiver = Receiver.start(sink);
         MongoServers mongo = MongoServers.replicaSet();
         Instances instances = Instances.start(mongo, receiver, "never", false)) {
-      report.head(Machine.describe(mongo.client(), receiver.versions()));
+      report.versions(mongo.client(), receiver.versions());
       report.head(
           List.of(
               String.format(

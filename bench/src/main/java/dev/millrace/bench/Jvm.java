@@ -1,6 +1,7 @@
 package dev.millrace.bench;
 
 import java.io.BufferedReader;
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
@@ -36,12 +37,15 @@ final class Jvm {
   }
 
   /** The command line of this program's {@code child}, in the same JDK. */
-  static List<String> child(String heap, List<String> flags, List<String> args) {
+  static List<String> child(
+      String heap, List<String> flags, List<String> libraries, List<String> args) {
     List<String> command = new ArrayList<>();
     command.add(java().toString());
     command.add("-Xmx" + heap);
     command.addAll(flags);
-    command.addAll(List.of("-cp", System.getProperty("java.class.path")));
+    List<String> classPath = new ArrayList<>(libraries);
+    classPath.addFirst(System.getProperty("java.class.path"));
+    command.addAll(List.of("-cp", String.join(File.pathSeparator, classPath)));
     command.add("-Dlogback.configurationFile=bench-logback.xml");
     command.addAll(List.of("dev.millrace.bench.Main", "child"));
     command.addAll(args);

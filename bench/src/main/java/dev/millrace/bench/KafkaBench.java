@@ -114,15 +114,14 @@ final class KafkaBench {
         .collect(Collectors.toCollection(LinkedHashSet::new));
   }
 
-  /** Returns whether every bar that was measured is met. */
-  static boolean main(List<String> args) throws Exception {
+  static Report main(List<String> args) throws Exception {
     Set<String> valued = new HashSet<>(Rounds.VALUED);
     valued.remove("--warm-up");
     valued.addAll(List.of("--documents", "--changes", "--size"));
     return new KafkaBench(new Options(args, valued, Set.of(AT_LEAST_ONCE))).run();
   }
 
-  private boolean run() throws Exception {
+  private Report run() throws Exception {
     Path folder = Files.createTempDirectory("millrace-bench-kafka-");
     try (MongoServers mongo = MongoServers.replicaSet();
         KafkaServer kafka = KafkaServer.builder().jvm(JVM).start();
@@ -132,7 +131,7 @@ final class KafkaBench {
                 plugins(folder),
                 WORKER + (atLeastOnce ? "exactly.once.source.support=disabled\n" : ""),
                 Stream.concat(JVM.stream(), rounds.flags().stream()).toList())) {
-      report.head(Machine.describe(mongo.client(), versions(worker)));
+      report.versions(mongo.client(), versions(worker));
       report.head(setting());
       CopyBench.keepInMemory(mongo);
       for (int round = 0; round <= rounds.rounds(); round++) {
@@ -201,12 +200,16 @@ final class KafkaBench {
 
   private void bar(Phase phase, Connector connector, double bound) {
     if (only.contains(connector.title()) && hasOthers()) {
+      String what =
+          "Kafka Connect, %s, %s ÷ the faster of Debezium and mongo-kafka"
+              .formatted(
+                  phase == Phase.SNAPSHOT ? "snapshot" : "changes",
+                  connector == Connector.MILLRACE ? "one task" : "four tasks");
+      double other =
+          Connector.OTHERS.stream().map(phase::of).mapToDouble(results::rate).max().orElseThrow();
       report.bar(
-          Bar.atLeast(
-              phase.of(connector) + " / the faster other one",
-              ratio(phase, connector),
-              bound,
-              " ×"));
+          Bar.atLeast(what, ratio(phase, connector), bound, " ×")
+              .comparing(results.rate(phase.of(connector)), other, "/s"));
     }
   }
 

@@ -68,7 +68,7 @@ final class Latency implements AutoCloseable {
     List<String> command =
         byLauncher()
             ? Program.launcher()
-            : Jvm.child("256m", List.of(), List.of("serve", course.toJson()));
+            : Jvm.child("256m", List.of(), List.of(), List.of("serve", course.toJson()));
     String uri = new ConnectionString(mongo.uri(name)).getConnectionString();
     return Program.relay(command, uri, nats.url(), name);
   }

@@ -3,6 +3,7 @@ package dev.millrace.bench;
 import com.mongodb.client.MongoClient;
 import com.mongodb.internal.build.MongoDriverVersion;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.LocalDate;
@@ -17,31 +18,34 @@ import org.bson.BsonInt32;
 final class Machine {
   private Machine() {}
 
-  /**
-   * @param sink the servers and drivers on that side, with their versions
-   */
-  static List<String> describe(MongoClient mongo, String sink) throws IOException {
+  static List<String> versions(MongoClient mongo) {
     String mongod =
         mongo
             .getDatabase("admin")
             .runCommand(new BsonDocument("buildInfo", new BsonInt32(1)), BsonDocument.class)
             .getString("version")
             .getValue();
-    return List.of(
-        "%s; %s, %d cores, %s; load before: %s"
-            .formatted(
-                LocalDate.now(ZoneId.systemDefault()),
-                first("/proc/cpuinfo", "model name"),
-                Runtime.getRuntime().availableProcessors(),
-                memory(),
-                load()),
-        "JDK %s (%s); Linux %s"
-            .formatted(
-                Runtime.version(),
-                System.getProperty("java.vendor"),
-                System.getProperty("os.version")),
-        "mongod %s, mongodb-driver-sync %s, %s; all on this machine"
-            .formatted(mongod, MongoDriverVersion.VERSION, sink));
+    return List.of("mongod " + mongod, "mongodb-driver-sync " + MongoDriverVersion.VERSION);
+  }
+
+  static List<String> describe() {
+    try {
+      return List.of(
+          "%s; %s, %d cores, %s; load before: %s"
+              .formatted(
+                  LocalDate.now(ZoneId.systemDefault()),
+                  first("/proc/cpuinfo", "model name"),
+                  Runtime.getRuntime().availableProcessors(),
+                  memory(),
+                  load()),
+          "JDK %s (%s); Linux %s"
+              .formatted(
+                  Runtime.version(),
+                  System.getProperty("java.vendor"),
+                  System.getProperty("os.version")));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   private static String load() throws IOException {

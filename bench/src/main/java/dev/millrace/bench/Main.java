@@ -22,22 +22,28 @@ public final class Main {
     String command = args.isEmpty() ? "" : args.getFirst();
     try {
       return switch (command) {
-        case "stream" -> StreamBench.main(rest(args)) ? 0 : 1;
-        case "copy" -> CopyBench.main(rest(args), false) ? 0 : 1;
-        case "copy-while-writing" -> CopyBench.main(rest(args), true) ? 0 : 1;
-        case "sql" -> SqlBench.main(rest(args)) ? 0 : 1;
+        case "all" -> print(AllBench.main(rest(args)));
+        case "stream" -> print(StreamBench.main(rest(args)));
+        case "copy" -> print(CopyBench.main(rest(args), false));
+        case "copy-while-writing" -> print(CopyBench.main(rest(args), true));
+        case "growth" -> print(GrowthBench.main(rest(args)));
+        case "collections" -> print(CollectionsBench.main(rest(args)));
+        case "sql" -> print(SqlBench.main(rest(args)));
         // Called by repro/session-timeout.
         case "session-timeout" -> SessionTimeout.main(rest(args));
-        case "failover" -> FailoverBench.main(rest(args)) ? 0 : 1;
-        case "kafka" -> KafkaBench.main(rest(args)) ? 0 : 1;
-        case "tap" -> TapBench.main(rest(args)) ? 0 : 1;
+        case "failover" -> print(FailoverBench.main(rest(args)));
+        case "kafka" -> print(KafkaBench.main(rest(args)));
+        case "tap" -> print(TapBench.main(rest(args)));
         case "soak" -> Soak.main(rest(args)) ? 0 : 1;
         default -> {
           System.err.print(
               String.join(
                   "\n",
+                  AllBench.USAGE,
                   StreamBench.usage(),
                   CopyBench.usage(),
+                  GrowthBench.USAGE,
+                  CollectionsBench.USAGE,
                   SqlBench.usage(),
                   KafkaBench.USAGE,
                   TapBench.USAGE,
@@ -50,6 +56,13 @@ public final class Main {
       System.err.println(command + ": " + e.getMessage());
       return MISUSED;
     }
+  }
+
+  /** Returns the exit code. */
+  private static int print(Report report) {
+    System.err.println();
+    System.out.println(report.plain());
+    return report.met() ? 0 : 1;
   }
 
   private static List<String> rest(List<String> args) {

@@ -35,9 +35,6 @@ final class Orders {
 
   private static final int BATCH = 1_000;
 
-  /** In lookup runs: so many documents, updated in turn. */
-  private static final int UPDATED_DOCUMENTS = 20_000;
-
   // 2025-01-01, so that nothing depends on the clock.
   private static final long START_MILLIS = 1_735_689_600_000L;
   private static final String[] WORDS = {
@@ -100,11 +97,17 @@ final class Orders {
     return before;
   }
 
-  /** Inserts some, then updates them so many times; returns the time between the two. */
-  BsonTimestamp update(long count) {
-    insertFrom(0, UPDATED_DOCUMENTS);
+  /** Writes so many changes, a quarter of them updates; returns the time before the first. */
+  BsonTimestamp mix(long count) {
     BsonTimestamp before = now();
-    updateFrom(0, count, UPDATED_DOCUMENTS);
+    long inserted = 0;
+    for (long done = 0; done < count; done += BATCH) {
+      long some = Math.min(BATCH, count - done);
+      long updates = some / 4;
+      insertFrom(inserted, some - updates);
+      inserted += some - updates;
+      updateFrom(done / 4, updates, inserted);
+    }
     return before;
   }
 

@@ -50,7 +50,11 @@ final class Plans {
       CopyPlan copy) {
     return new PipelinePlan(
         course.stream(),
-        new MongoSourceOpener(source(course)),
+        new MongoSourceOpener(
+            source(
+                course.mongoUri(),
+                course.database(),
+                course.lookup() || course.isCopy() ? FullDocument.LOOKUP : FullDocument.DELTA)),
         sink,
         store,
         from,
@@ -62,14 +66,13 @@ final class Plans {
         copy);
   }
 
-  private static MongoSourceOptions source(Course course) {
+  static MongoSourceOptions source(String uri, String database, FullDocument fullDocument) {
     return new MongoSourceOptions(
-        course.mongoUri(),
-        new Scope(
-            course.database(), List.of(), Set.of(new Namespace(course.database(), POSITIONS))),
+        uri,
+        new Scope(database, List.of(), Set.of(new Namespace(database, POSITIONS))),
         Subset.ALL,
         EnumSet.of(Operation.INSERT, Operation.UPDATE, Operation.REPLACE, Operation.DELETE),
-        course.lookup() || course.isCopy() ? FullDocument.LOOKUP : FullDocument.DELTA,
+        fullDocument,
         PreImage.OFF,
         0);
   }

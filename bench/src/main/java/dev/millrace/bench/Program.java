@@ -49,6 +49,13 @@ final class Program {
     return new Program(command, Map.of(), log());
   }
 
+  /** As {@link #file}, started by the launcher. */
+  static Program launched(Path file) throws IOException {
+    List<String> command = new ArrayList<>(launcher());
+    command.add(file.toString());
+    return new Program(command, Map.of(), log());
+  }
+
   /** {@code java -jar … run}, in this JDK. */
   static List<String> jar() {
     return List.of(

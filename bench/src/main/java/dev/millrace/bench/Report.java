@@ -1,10 +1,14 @@
 package dev.millrace.bench;
 
+import com.mongodb.client.MongoClient;
 import dev.millrace.bench.Contenders.Entry;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
+import java.util.function.DoubleFunction;
 import org.bson.BsonDocument;
 import org.bson.BsonValue;
 
@@ -14,6 +18,8 @@ final class Report {
   private final String unit;
   private final String server;
   private final String legend;
+  private final List<String> machine = Machine.describe();
+  private final Set<String> versions = new LinkedHashSet<>();
   private final List<String> head = new ArrayList<>();
   private final Table writers = new Table("JSON", "documents/s", "min–max", "ratio");
   private final Table times = new Table("time", "p50", "p90", "p99", "max");
@@ -45,6 +51,14 @@ final class Report {
     this.legend = legend;
   }
 
+  /**
+   * @param others servers and programs beside MongoDB, with their versions, separated by commas
+   */
+  void versions(MongoClient mongo, String others) {
+    versions.addAll(Machine.versions(mongo));
+    versions.addAll(List.of(others.split(", ")));
+  }
+
   void head(List<String> lines) {
     head.addAll(lines);
   }
@@ -58,11 +72,28 @@ final class Report {
     bars.add(bar);
   }
 
-  /** A promise of the ratio of two contenders, where both ran. */
-  void ratioBar(String name, String anchor, double bound) {
+  /** The ratio of two contenders' rates, with its goal, if both ran. */
+  void ratioBar(String what, String name, String anchor, double bound) {
+    compare(name, anchor, ratio -> Bar.atLeast(what, ratio, bound, " ×"));
+  }
+
+  /** The same without a goal. */
+  void ratioBar(String what, String name, String anchor) {
+    compare(name, anchor, ratio -> Bar.withoutGoal(what, ratio, " ×"));
+  }
+
+  private void compare(String name, String anchor, DoubleFunction<Bar> bar) {
     if (results.has(name) && results.has(anchor)) {
-      bars.add(Bar.atLeast(name + " / " + anchor, results.ratio(name, anchor), bound, " ×"));
+      bars.add(
+          bar.apply(results.ratio(name, anchor))
+              .comparing(results.rate(name), results.rate(anchor), "/s"));
     }
+  }
+
+  /** Takes over the figures of another benchmark, with the versions of its programs. */
+  void include(Report part) {
+    versions.addAll(part.versions);
+    bars.addAll(part.bars);
   }
 
   void json(BsonDocument figures) {
@@ -73,7 +104,7 @@ final class Report {
     writer("json-driver: RawBsonDocument.toJson", tree, anchor);
     writer("json-driver: JsonWriter.pipe", pipe, anchor);
     writer("json-ours: BsonJson", ours, anchor);
-    bars.add(Bar.atLeast("json-ours / the faster json-driver", pairwise(ours, anchor), 3, " ×"));
+    bars.add(Bar.atLeast("BSON to JSON ÷ the driver", pairwise(ours, anchor), 3, " ×"));
   }
 
   private void writer(String name, double[] rates, double[] anchor) {
@@ -104,8 +135,9 @@ final class Report {
         two(quantile(millis, 0.9)),
         two(quantile(millis, 0.99)),
         two(quantile(millis, 1)));
-    bars.add(Bar.atMost("latency p50", quantile(millis, 0.5), 5, " ms"));
-    bars.add(Bar.atMost("latency p99", quantile(millis, 0.99), 25, " ms"));
+    bars.add(Bar.atMost("from insert to JetStream, median", quantile(millis, 0.5), 3, " ms"));
+    bars.add(
+        Bar.atMost("from insert to JetStream, 99th percentile", quantile(millis, 0.99), 10, " ms"));
   }
 
   /** From starting the process to the first change, in seconds. */
@@ -119,7 +151,7 @@ final class Report {
         two(quantile(sorted, 0.9)),
         two(quantile(sorted, 0.99)),
         two(quantile(sorted, 1)));
-    bars.add(Bar.atMost("first", Results.median(sorted), 2, " s"));
+    bars.add(Bar.atMost("from start to the first change", Results.median(sorted), 0.8, " s"));
   }
 
   /** From write to durable in the sink, in milliseconds: the median round's, the worst of all. */
@@ -183,33 +215,34 @@ final class Report {
     return bars.stream().allMatch(Bar::met);
   }
 
-  private Table barTable() {
-    Table table = new Table("limit", "expected", "measured", "");
-    bars.forEach(bar -> table.row(bar.cells()));
-    return table;
-  }
-
   private List<Table> tables() {
     List<Table> tables = new ArrayList<>();
     tables.add(contenders());
     tables.addAll(more);
     tables.add(writers);
     tables.add(times);
-    tables.add(barTable());
+    tables.add(Bar.table(bars));
     tables.removeIf(Table::isEmpty);
     return tables;
   }
 
+  private List<String> heading() {
+    List<String> lines = new ArrayList<>(machine);
+    lines.add(String.join(", ", versions));
+    lines.addAll(head);
+    return lines;
+  }
+
   String plain() {
     StringBuilder text = new StringBuilder();
-    head.forEach(line -> text.append(line).append('\n'));
+    heading().forEach(line -> text.append(line).append('\n'));
     tables().forEach(table -> text.append('\n').append(table.plain()));
     return text.append('\n').append(legend).toString();
   }
 
   String markdown() {
     StringBuilder text = new StringBuilder();
-    head.forEach(line -> text.append("- ").append(line).append('\n'));
+    heading().forEach(line -> text.append("- ").append(line).append('\n'));
     tables().forEach(table -> text.append('\n').append(table.markdown()));
     return text.append('\n').append(legend).append('\n').toString();
   }

@@ -29,6 +29,16 @@ final class Results {
     return of(name, run -> field(run, "events") / field(run, "seconds"));
   }
 
+  /** The median of them. */
+  double rate(String name) {
+    return median(rates(name));
+  }
+
+  /** The median of one field of the runs. */
+  double typical(String name, String field) {
+    return median(of(name, run -> field(run, field)));
+  }
+
   double[] of(String name, ToDoubleFunction<BsonDocument> figure) {
     return runs.getOrDefault(name, List.of()).stream().mapToDouble(figure).toArray();
   }

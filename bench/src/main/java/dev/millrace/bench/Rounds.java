@@ -116,6 +116,7 @@ final class Rounds {
             Jvm.child(
                 entry.heap(),
                 flags.stream().map(flag -> flag.replace("NAME", stream)).toList(),
+                entry.contender().get().libraries(),
                 List.of(entry.name(), course.into(stream).toJson(), Long.toString(warmUp))));
     leftovers.delete(stream);
     leftovers.delete(Course.warmUpStream(stream));
@@ -149,14 +150,12 @@ final class Rounds {
     }
   }
 
-  /** Prints what was measured, and returns whether every bar of it is met. */
-  boolean conclude(Report report) throws IOException {
-    System.err.println();
-    System.out.println(report.plain());
+  /** Writes the file that was asked for. */
+  Report conclude(Report report) throws IOException {
     if (markdown != null) {
       Files.writeString(markdown, report.markdown());
     }
-    return report.met();
+    return report;
   }
 
   static void say(String line) {

@@ -7,6 +7,7 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -32,8 +33,8 @@ final class SqlBench {
 
   private static final String DATABASE = "bench";
   private static final long WARM_UP = 300_000;
-  private static final double BAR = 0.7;
-  private static final double TYPED_BAR = 0.8;
+
+  static final String INTO_SQLITE = "snapshot into SQLite ÷ upserts of ready rows";
 
   private final long documents;
   private final int size;
@@ -49,8 +50,7 @@ final class SqlBench {
     this.only = rounds.only(CopyContenders.names(CopyContenders.databases()));
   }
 
-  /** Returns whether every bar that was measured is met. */
-  static boolean main(List<String> args) throws Exception {
+  static Report main(List<String> args) throws Exception {
     Set<String> valued = new HashSet<>(Rounds.VALUED);
     valued.addAll(List.of("--documents", "--size"));
     return new SqlBench(new Options(args, valued, Set.of())).run();
@@ -65,10 +65,10 @@ final class SqlBench {
             String.format(Locale.ROOT, "%,d", WARM_UP));
   }
 
-  private boolean run() throws Exception {
+  private Report run() throws Exception {
     try (MongoServers mongo = MongoServers.replicaSet();
         PostgresServer postgres = server()) {
-      report.head(Machine.describe(mongo.client(), versions(postgres)));
+      report.versions(mongo.client(), versions(postgres));
       report.head(setting());
       CopyBench.keepInMemory(mongo);
       CopyBench.fill(mongo, Course.WARM_UP_DATABASE, rounds.warmUp(), size);
@@ -77,15 +77,37 @@ final class SqlBench {
           CopyContenders.databases().stream().filter(entry -> only.contains(entry.name())).toList();
       rounds.run(
           entries, course(mongo, postgres), stream -> removeSchema(postgres, stream), results);
-      report.ratioBar(CopyContenders.SQLITE, CopyContenders.UPSERT, BAR);
-      report.ratioBar(CopyContenders.TYPED_SQLITE, CopyContenders.TYPED_UPSERT, TYPED_BAR);
-      report.ratioBar(CopyContenders.TYPED_POSTGRES, CopyContenders.TYPED_ARRAYS, TYPED_BAR);
-      report.ratioBar(CopyContenders.CRATE, CopyContenders.BULK_CRATE, BAR);
-      for (String bare : CopyContenders.BARE_POSTGRES) {
-        report.ratioBar(CopyContenders.POSTGRES, bare, BAR);
-      }
+      bars();
     }
     return rounds.conclude(report);
+  }
+
+  private void bars() {
+    report.ratioBar(INTO_SQLITE, CopyContenders.SQLITE, CopyContenders.UPSERT, 0.7);
+    report.ratioBar(
+        "SQLite with typed columns ÷ such upserts",
+        CopyContenders.TYPED_SQLITE,
+        CopyContenders.TYPED_UPSERT,
+        0.8);
+    CopyContenders.BARE_POSTGRES.stream()
+        .filter(results::has)
+        .max(Comparator.comparingDouble(results::rate))
+        .ifPresent(fastest ->
+            report.ratioBar(
+                "snapshot into PostgreSQL ÷ its fastest upserts",
+                CopyContenders.POSTGRES,
+                fastest,
+                1));
+    report.ratioBar(
+        "PostgreSQL with typed columns ÷ such upserts",
+        CopyContenders.TYPED_POSTGRES,
+        CopyContenders.TYPED_ARRAYS,
+        0.8);
+    report.ratioBar(
+        "snapshot into CrateDB ÷ its bulk requests",
+        CopyContenders.CRATE,
+        CopyContenders.BULK_CRATE,
+        0.9);
   }
 
   private static String versions(PostgresServer postgres) {

@@ -21,7 +21,7 @@ final class StreamBench {
 
         --events N      change events in the oplog (default 200,000)
         --size BYTES    approximate size of a document (default 1,024)
-        --lookup        updates, whose documents MongoDB looks up (default: inserts)
+        --lookup        a quarter of them are updates, with their documents (default: inserts)
         --latencies N   single inserts that measure the latency (default 500)
       """;
 
@@ -46,8 +46,7 @@ final class StreamBench {
     this.only = rounds.only(known());
   }
 
-  /** Returns whether every bar that was measured is met. */
-  static boolean main(List<String> args) throws Exception {
+  static Report main(List<String> args) throws Exception {
     Set<String> valued = new HashSet<>(Rounds.VALUED);
     valued.addAll(List.of("--events", "--size", "--latencies"));
     return new StreamBench(new Options(args, valued, Set.of("--lookup"))).run();
@@ -64,10 +63,10 @@ final class StreamBench {
     return names;
   }
 
-  private boolean run() throws Exception {
+  private Report run() throws Exception {
     try (MongoServers mongo = MongoServers.replicaSet();
         NatsServer nats = NatsServer.builder().start()) {
-      report.head(Machine.describe(mongo.client(), Broker.versions(nats)));
+      report.versions(mongo.client(), Broker.versions(nats));
       report.head(setting());
       contend(mongo, nats);
       bars();
@@ -84,13 +83,28 @@ final class StreamBench {
   }
 
   private void bars() {
-    report.ratioBar(Contenders.NULL, Contenders.RAW, 0.95);
-    report.ratioBar(Contenders.JETSTREAM, Contenders.RELAY, 1.8);
-    report.ratioBar(Contenders.JETSTREAM_256M, Contenders.JETSTREAM, 0.95);
+    String changes = lookup ? "changes (¼ updates)" : "inserts";
+    report.ratioBar(
+        "reading %s ÷ `getMore` loop".formatted(changes),
+        Contenders.NULL,
+        Contenders.RAW,
+        lookup ? 1.8 : 0.95);
+    report.ratioBar(
+        changes + " as JSON ÷ Debezium's task", Contenders.TO_JSON, Contenders.DEBEZIUM, 5);
+    report.ratioBar(
+        changes + " as JSON ÷ mongo-kafka's task", Contenders.TO_JSON, Contenders.MONGO_KAFKA, 3);
+    report.ratioBar(
+        changes + " into JetStream ÷ plain relay", Contenders.JETSTREAM, Contenders.RELAY, 3);
+    report.ratioBar(
+        changes + " into JetStream ÷ publishing ready messages",
+        Contenders.JETSTREAM,
+        Contenders.PUBLISH);
+    report.ratioBar(
+        "heap of 256 MiB ÷ of 1 GiB", Contenders.JETSTREAM_256M, Contenders.JETSTREAM, 0.95);
     if (results.has(Contenders.JETSTREAM_256M)) {
       report.bar(
           Bar.atMost(
-              Contenders.JETSTREAM_256M + " RSS",
+              "memory of the process with that heap",
               results.mostMebibytes(Contenders.JETSTREAM_256M, "rss"),
               450,
               " MiB"));
@@ -100,7 +114,7 @@ final class StreamBench {
   private List<String> setting() {
     String what =
         lookup
-            ? "%,d updates of 20,000 documents of about %,d bytes, looked up by MongoDB"
+            ? "%,d changes of documents of about %,d bytes, a quarter of them updates"
             : "%,d inserts of documents of about %,d bytes";
     return List.of(
         String.format(Locale.ROOT, what, events, size)
@@ -118,13 +132,16 @@ final class StreamBench {
 
   private void contend(MongoServers mongo, NatsServer nats) throws Exception {
     List<Entry> entries =
-        Contenders.all().stream().filter(entry -> only.contains(entry.name())).toList();
+        Contenders.all().stream()
+            .filter(entry -> only.contains(entry.name()))
+            .filter(entry -> lookup || !Contenders.WITH_UPDATES.contains(entry.name()))
+            .toList();
     if (entries.isEmpty()) {
       return;
     }
     Rounds.say(String.format(Locale.ROOT, "writing %,d events", events));
     Orders orders = new Orders(mongo.client(), "bench", size);
-    BsonTimestamp from = lookup ? orders.update(events) : orders.insert(events);
+    BsonTimestamp from = lookup ? orders.mix(events) : orders.insert(events);
     Course course =
         new Course(
             mongo.uri(),

@@ -73,20 +73,18 @@ final class TapBench {
     this.only = rounds.only(new LinkedHashSet<>(List.of(OURS, THEIRS)));
   }
 
-  /** Returns whether every bar that was measured is met. */
-  static boolean main(List<String> args) throws Exception {
+  static Report main(List<String> args) throws Exception {
     Set<String> valued =
         Set.of("--documents", "--size", "--rounds", "--only", "--markdown", "--json-lines");
     return new TapBench(new Options(args, valued, Set.of())).run();
   }
 
-  private boolean run() throws Exception {
+  private Report run() throws Exception {
     Path folder = Files.createTempDirectory("millrace-bench-tap-");
     // Both collections' changes have to be in it.
     try (MongoServers mongo =
         MongoServers.builder().oplogMegabytes((int) (documents * size * 40 / 1_000_000)).start()) {
-      report.head(
-          Machine.describe(mongo.client(), PythonProgram.TAP_MONGODB.requirement() + " of PyPI"));
+      report.versions(mongo.client(), PythonProgram.TAP_MONGODB.requirement() + " of PyPI");
       report.head(setting());
       CopyBench.keepInMemory(mongo);
       compare(mongo, folder);
@@ -113,13 +111,17 @@ final class TapBench {
       }
     }
     for (Method method : Method.values()) {
-      report.ratioBar(name(OURS, method), name(THEIRS, method), method.bar);
+      report.ratioBar(
+          "Singer tap, %s ÷ tap-mongodb".formatted(method),
+          name(OURS, method),
+          name(THEIRS, method),
+          method.bar);
       if (only.contains(OURS)) {
         report.bar(
             Bar.atMost(
                 String.format(
                     Locale.ROOT,
-                    "%s: RSS of %,d documents / of %,d",
+                    "Singer tap, %s: memory for %,d documents ÷ for %,d",
                     method,
                     large.documents(),
                     small.documents()),

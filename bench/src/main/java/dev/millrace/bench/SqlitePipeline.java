@@ -1,0 +1,80 @@
+package dev.millrace.bench;
+
+import dev.millrace.lab.Folders;
+import dev.millrace.lab.Ports;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.util.concurrent.TimeUnit;
+import org.sqlite.SQLiteJDBCLoader;
+
+/** {@code ./millrace run} with its defaults, from one database into a new SQLite file. */
+final class SqlitePipeline implements AutoCloseable {
+  private final String uri;
+  private final Path folder = Files.createTempDirectory("millrace-bench-");
+
+  SqlitePipeline(String uri) throws IOException {
+    this.uri = uri;
+  }
+
+  static String versions() {
+    return "sqlite-jdbc " + SQLiteJDBCLoader.getVersion();
+  }
+
+  /**
+   * What a whole process took.
+   *
+   * @param bytes the most that it had in memory
+   */
+  record Cost(double seconds, long bytes) {}
+
+  /** Takes the snapshot in a process that ends with it. */
+  Cost snapshot() throws IOException, InterruptedException {
+    Program program = program("only");
+    long start = System.nanoTime();
+    Process process = program.start();
+    long bytes = 0;
+    while (!process.waitFor(20, TimeUnit.MILLISECONDS)) {
+      bytes = Math.max(bytes, ProcStat.peakBytes(process.pid()));
+    }
+    if (process.exitValue() != 0) {
+      throw new IOException("the snapshot failed:\n" + program.said());
+    }
+    return new Cost((System.nanoTime() - start) / 1e9, bytes);
+  }
+
+  /** The program that delivers changes until it is stopped. */
+  Program following() throws IOException {
+    return program("initial");
+  }
+
+  private Program program(String snapshot) throws IOException {
+    String yaml =
+        """
+        http: {port: %d}
+        pipelines:
+          - name: bench
+            source: {uri: '%s'}
+            sink: {type: sqlite, file: '%s'}
+            snapshot: %s
+        """
+            .formatted(Ports.free(), uri, file(), snapshot);
+    return Program.launched(Files.writeString(folder.resolve("millrace.yaml"), yaml));
+  }
+
+  Connection connect() throws SQLException {
+    return DriverManager.getConnection("jdbc:sqlite:" + file());
+  }
+
+  private Path file() {
+    return folder.resolve("bench.db");
+  }
+
+  @Override
+  public void close() throws IOException {
+    Folders.delete(folder);
+  }
+}
