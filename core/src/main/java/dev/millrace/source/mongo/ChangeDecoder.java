@@ -1,5 +1,7 @@
 package dev.millrace.source.mongo;
 
+import java.util.Map;
+import java.util.HashMap;
 import dev.millrace.model.Change;
 import dev.millrace.model.Event;
 import dev.millrace.model.Namespace;
@@ -23,6 +25,9 @@ import org.jspecify.annotations.Nullable;
 final class ChangeDecoder {
   private static final byte DOCUMENT = (byte) BsonType.DOCUMENT.getValue();
 
+  /** Collections may come and go for ever. */
+  private static final int MOST_REMEMBERED = 20_000;
+
   private final Scope scope;
   private final Set<Operation> operations;
   private final FullDocument fullDocument;
@@ -32,6 +37,9 @@ final class ChangeDecoder {
   private final @Nullable PrivateFieldRewriter privateFields;
   private final boolean keepsUpdates;
   private final FragmentJoiner fragments = new FragmentJoiner();
+
+  /** The scope's answers, for each of which it goes through all its patterns. */
+  private final Map<Namespace, Boolean> included = new HashMap<>();
 
   /** The namespace of the event before, which nearly always is this event's too. */
   private byte[] lastNamespaceBytes = {};
@@ -213,7 +221,7 @@ final class ChangeDecoder {
         lastNamespaceBytes, 0, lastNamespaceBytes.length, f.bytes, f.nsAt, f.nsAt + length)) {
       lastNamespaceBytes = Arrays.copyOfRange(f.bytes, f.nsAt, f.nsAt + length);
       lastNamespace = f.namespace(f.nsAt);
-      lastInScope = scope.includes(lastNamespace);
+      lastInScope = isIncluded(lastNamespace);
       if (lastInScope && positions != null) {
         lastInScope =
             positions.isOpen(lastNamespace)
@@ -225,6 +233,13 @@ final class ChangeDecoder {
       }
     }
     return lastInScope ? lastNamespace : null;
+  }
+
+  private boolean isIncluded(Namespace namespace) {
+    if (included.size() == MOST_REMEMBERED) {
+      included.clear();
+    }
+    return included.computeIfAbsent(namespace, scope::includes);
   }
 
   /** The token of an event, without decoding the rest. */

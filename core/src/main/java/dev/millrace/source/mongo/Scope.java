@@ -5,13 +5,14 @@ import dev.millrace.model.NamePattern;
 import dev.millrace.model.Namespace;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.bson.BsonArray;
-import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonRegularExpression;
 import org.bson.BsonString;
@@ -31,10 +32,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record Scope(
     @Nullable String database, List<String> patterns, Set<Namespace> own, Set<String> removed) {
-  /**
-   * Above this many names the server's filter costs more than it saves (measured: 200 cost 1.3 ×).
-   */
-  private static final int MOST_NAMES_FOR_SERVER = 100;
+  
 
   private static final Set<String> SYSTEM_DATABASES = Set.of("admin", "local", "config");
 
@@ -122,13 +120,11 @@ public record Scope(
           || removed.stream().anyMatch(gone -> NamePattern.matches(gone, pattern))) {
         continue;
       }
-      int dot = pattern.indexOf('.');
-      names.add(
-          database != null
-              ? new Namespace(database, pattern)
-              : new Namespace(pattern.substring(0, dot), pattern.substring(dot + 1)));
-    }
-    return names;
+      names.add(namespace(pattern)); } return names; }
+
+  /** One of its names or patterns, divided into database and collection. */
+  Namespace namespace(String pattern) {
+    return database != null ? new Namespace(database, pattern) : Namespace.parse(pattern);
   }
 
   /** Equal for scopes that follow the same things: kept beside a position. */
@@ -137,28 +133,6 @@ public record Scope(
         + "/"
         + (patterns.isEmpty() ? "*" : String.join(",", new TreeSet<>(patterns)))
         + (removed.isEmpty() ? "" : "/-" + String.join(",-", new TreeSet<>(removed)));
-  }
-
-  /**
-   * The {@code $match} of the stream by names; empty when there is nothing to leave out. Beside the
-   * names it lets through what a plain filter on them loses: renames into the scope, and the two
-   * events after which the server closes the cursor without a word (docs/ARCHITECTURE.md).
-   */
-  BsonDocument match() {
-    BsonArray alternatives = new BsonArray();
-    for (String side : List.of("ns", "to")) {
-      BsonDocument names = names(side);
-      if (!names.isEmpty()) {
-        alternatives.add(names);
-      }
-    }
-    if (alternatives.isEmpty()) {
-      return new BsonDocument();
-    }
-    BsonArray always =
-        new BsonArray(List.of(new BsonString("dropDatabase"), new BsonString("invalidate")));
-    alternatives.add(new BsonDocument("operationType", new BsonDocument("$in", always)));
-    return new BsonDocument("$or", alternatives);
   }
 
   /** Predicates for the events of our own collections, one each. */
@@ -172,44 +146,5 @@ public record Scope(
     return ones;
   }
 
-  private BsonDocument names(String side) {
-    BsonDocument names =
-        patterns.size() > MOST_NAMES_FOR_SERVER ? new BsonDocument() : among(side, patterns);
-    if (removed.isEmpty() || removed.size() > MOST_NAMES_FOR_SERVER) {
-      return names;
-    }
-    // What has no such side at all is not among the removed either.
-    if (names.isEmpty()) {
-      names.append(side + ".coll", new BsonDocument("$exists", BsonBoolean.TRUE));
-    }
-    return names.append("$nor", new BsonArray(List.of(among(side, removed))));
-  }
-
-  private BsonDocument among(String side, Collection<String> these) {
-    if (these.isEmpty()) {
-      return new BsonDocument();
-    }
-    if (database != null) {
-      return new BsonDocument(side + ".coll", new BsonDocument("$in", matchers(these)));
-    }
-    BsonArray either = new BsonArray();
-    for (String pattern : these) {
-      int dot = pattern.indexOf('.');
-      either.add(
-          // Atlas Free and Flex clusters take no operator such as $in for the database.
-          new BsonDocument(side + ".db", matcher(pattern.substring(0, dot)))
-              .append(side + ".coll", matcher(pattern.substring(dot + 1))));
-    }
-    return new BsonDocument("$or", either);
-  }
-
-  private static BsonArray matchers(Collection<String> patterns) {
-    return patterns.stream().map(Scope::matcher).collect(Collectors.toCollection(BsonArray::new));
-  }
-
-  private static BsonValue matcher(String pattern) {
-    return NamePattern.isPattern(pattern)
-        ? new BsonRegularExpression(NamePattern.regex(pattern), "s")
-        : new BsonString(pattern);
-  }
+  
 }

@@ -106,7 +106,7 @@ final class StreamCommands {
   }
 
   private BsonDocument wanted() {
-    BsonDocument names = scope.match();
+    BsonDocument names = NameFilter.of(scope, options.uri());
     if (!names.isEmpty() && operations.size() == Operation.values().length) {
       return names;
     }

@@ -115,10 +115,10 @@ class AtlasLimitsTest {
 
   @Test
   void filtersDatabasesByStringsAndRegularExpressionsAlone() {
-    BsonDocument match = new Scope(null, List.of("shop.orders", "crm_*.*"), Set.of()).match();
+    BsonDocument match = NameFilter.of(new Scope(null, List.of("shop.orders", "crm_*.*"), Set.of()), "mongodb+srv://cluster0.example.mongodb.net/");
     assertThat(match.toJson())
         .contains("\"ns.db\": \"shop\"", "\"ns.db\": {\"$regularExpression\"")
-        .doesNotContain("\"ns.db\": {\"$in\"", "\"to.db\": {\"$in\"");
+        .doesNotContain("\"ns.db\": {\"$in\"", "\"ns\":");
   }
 
   /** Atlas does not take the option {@code authorizedDatabases}. */
