@@ -287,6 +287,7 @@
             <arg>--should-stop=ifError=FLOW</arg>
             <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=dev.millrace -XepOpt:NullAway:JSpecifyMode=false -XepOpt:NullAway:HandleTestAssertionLibraries=true -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Option,picocli.CommandLine.Parameters,picocli.CommandLine.Mixin,picocli.CommandLine.ParentCommand,picocli.CommandLine.Spec,org.junit.jupiter.api.io.TempDir -Xep:StringSplitter:OFF -Xep:EqualsGetClass:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:AddNullMarkedToPackageInfo:OFF -Xep:MissingSummary:OFF -Xep:InvalidInlineTag:OFF</arg>
             <arg>-J-XX:VMOptionsFile=${quick.jvm}</arg>
+            <arg>-J-Xms256m</arg>
             <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
             <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
             <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
@@ -322,6 +323,7 @@
                 <arg>-Xlint:all,-processing,-serial,-classfile,-options,-restricted</arg>
                 <arg>${warnings}</arg>
                 <arg>-J-XX:VMOptionsFile=${quick.jvm}</arg>
+                <arg>-J-Xms256m</arg>
               </compilerArgs>
             </configuration>
           </execution>
