@@ -66,7 +66,7 @@ final class CollectionsBench {
       CopyBench.keepInMemory(mongo);
       Orders orders = new Orders(mongo.client(), "unused", 1_024);
       List<RawBsonDocument> documents =
-          LongStream.rangeClosed(0, inserts + 1)
+          LongStream.rangeClosed(0, Orders.SHAPES + inserts)
               .mapToObj(n -> new RawBsonDocument(orders.document(n), new BsonDocumentCodec()))
               .toList();
       // Not measured: the launcher makes its archive of classes.
@@ -110,25 +110,26 @@ final class CollectionsBench {
   }
 
   /**
-   * @param documents the first is in the snapshot, the second waits for the restart
+   * @param documents one of each shape is in the snapshot, so that the inserts bring no new
+   *     columns; the next one waits for the restart
    */
   private BsonDocument once(MongoServers mongo, String database, List<RawBsonDocument> documents)
       throws Exception {
     for (int i = 0; i < WRITTEN; i++) {
       collection(mongo, database, i).drop();
-      collection(mongo, database, i).insertOne(documents.getFirst());
+      collection(mongo, database, i).insertMany(documents.subList(0, Orders.SHAPES));
     }
     try (SqlitePipeline pipeline = new SqlitePipeline(mongo.uri(database))) {
       double snapshot = pipeline.snapshot().seconds();
       try (Connection target = pipeline.connect();
           PreparedStatement find = target.prepareStatement("SELECT 1 FROM c0 WHERE id = ?")) {
-        collection(mongo, database, 0).insertOne(documents.get(1));
+        collection(mongo, database, 0).insertOne(documents.get(Orders.SHAPES));
         Program program = pipeline.following();
         long started = System.nanoTime();
         Process process = program.start();
         try {
-          long running = await(documents.get(1), find, program, process);
-          insert(mongo, database, documents.subList(2, documents.size()));
+          long running = await(documents.get(Orders.SHAPES), find, program, process);
+          insert(mongo, database, documents.subList(Orders.SHAPES + 1, documents.size()));
           long delivered = await(documents.getLast(), find, program, process);
           return new BsonDocument("events", new BsonInt64(inserts))
               .append("seconds", new BsonDouble((delivered - running) / 1e9))

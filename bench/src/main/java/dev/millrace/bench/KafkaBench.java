@@ -34,8 +34,8 @@ final class KafkaBench {
       """
       bench/run kafka [--documents N] [--changes N] [--size BYTES] [--rounds R] …
 
-        --documents N   documents in the snapshot (default 40,000), in four collections
-        --changes N     inserts and updates, half of each (default 40,000)
+        --documents N   documents in the snapshot (default 100,000), in four collections
+        --changes N     inserts and updates, half of each (default 200,000)
         --size BYTES    approximate size of a document (default 1,024)
         --rounds R      rounds that are measured (default 2), after a small one that is not
         --only NAMES    some of %s
@@ -100,8 +100,8 @@ final class KafkaBench {
   private final Report report = new Report(results, "record", "kafka", LEGEND);
 
   private KafkaBench(Options options) {
-    this.documents = options.number("--documents", 40_000);
-    this.changes = options.number("--changes", 40_000);
+    this.documents = options.number("--documents", 100_000);
+    this.changes = options.number("--changes", 200_000);
     this.size = (int) options.number("--size", 1_024);
     this.atLeastOnce = options.has(AT_LEAST_ONCE);
     this.rounds = new Rounds(options, 2, 1);

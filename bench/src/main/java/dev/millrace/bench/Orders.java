@@ -32,6 +32,7 @@ import org.bson.types.ObjectId;
  */
 final class Orders {
   static final String COLLECTION = "orders";
+  static final int SHAPES = 3;
 
   private static final int BATCH = 1_000;
 
@@ -186,7 +187,7 @@ final class Orders {
             .append("status", new BsonString(word()))
             .append("placed", new BsonDateTime(START_MILLIS + n * 137))
             .append("version", new BsonInt32(random.nextInt(20)));
-    switch ((int) (n % 3)) {
+    switch ((int) (n % SHAPES)) {
       case 0 -> order(document);
       case 1 -> customer(document);
       default -> reading(document);

@@ -7,11 +7,15 @@ import dev.millrace.model.ClusterTime;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CollectionCopy.Status;
 import dev.millrace.model.MillraceException;
+import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.CopySource.Outcome;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -73,7 +77,9 @@ final class Copier {
     if (listing != Listing.ORDERED && announcements.isEmpty() && catalog.takeListingWanted()) {
       listing = Listing.ORDERED;
       long after = rules.readFrom(watermarks);
-      desk.order(new Errand<>(source -> source.list(after), this::listed, Copier::startAnew));
+      Map<Namespace, UUID> copied = ledger.copied();
+      desk.order(
+          new Errand<>(source -> source.list(after, copied), this::listed, Copier::startAnew));
     }
     if (ledger.isListed()) {
       finishWhatIsCopied();
@@ -198,13 +204,16 @@ final class Copier {
    * waits for a copy that itself waits: for the stream to tell, or for a person.
    */
   boolean holdsStream() {
-    for (CollectionWindows each : ledger.pending()) {
+    for (Iterator<CollectionWindows> all = ledger.mayHoldStream().iterator(); all.hasNext(); ) {
+      CollectionWindows each = all.next();
       if (each.copy().status() == Status.PENDING
           && !each.isMissing()
           && !ledger.isPaused(each.namespace)
-          && !suspended.isWaiting(each.namespace)
-          && !sink.copiesBeside(each.namespace)) {
-        return true;
+          && !suspended.isWaiting(each.namespace)) {
+        if (!sink.copiesBeside(each.namespace)) {
+          return true;
+        }
+        all.remove();
       }
     }
     return false;

@@ -6,8 +6,11 @@ import dev.millrace.model.CopyState;
 import dev.millrace.model.Namespace;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,7 +22,10 @@ final class CopyProgress {
   private final Map<Namespace, CollectionWindows> collections = new TreeMap<>();
 
   /** Those of them that are to be copied: asked for at every turn, and mostly few or none. */
-  private final Map<Namespace, CollectionWindows> pending = new TreeMap<>();
+  private final NavigableMap<Namespace, CollectionWindows> pending = new TreeMap<>();
+
+  /** As {@link #mayHoldStream()}. */
+  private final Map<Namespace, CollectionWindows> mayHoldStream = new TreeMap<>();
 
   /**
    * The revisions in which collections last began or ended a copy, for those that no acknowledged
@@ -34,6 +40,7 @@ final class CopyProgress {
   private CopyState.Edits edits;
   private long revision;
   private CopyState state;
+  private boolean collectionChanged;
 
   /** The one asked for last, which nearly always is asked for next. */
   private @Nullable CollectionWindows lastFound;
@@ -56,21 +63,31 @@ final class CopyProgress {
 
   CopyState state() {
     if (state.revision() != revision) {
-      Map<Namespace, CollectionCopy> copies = new TreeMap<>();
-      collections.forEach((name, windows) -> copies.put(name, windows.copy()));
       state =
-          new CopyState(active, revision, listed, copies, barrier, committed, consistent, edits);
+          new CopyState(active, revision, listed, copies(), barrier, committed, consistent, edits);
+      collectionChanged = false;
     }
     return state;
+  }
+
+  /** The same map as long as possible: it keeps its stored form. */
+  private Map<Namespace, CollectionCopy> copies() {
+    if (!collectionChanged) {
+      return state.collections();
+    }
+    Map<Namespace, CollectionCopy> copies = new TreeMap<>();
+    collections.forEach((name, windows) -> copies.put(name, windows.copy()));
+    return copies;
   }
 
   long revision() {
     return revision;
   }
 
-  /** Something is otherwise than the last state says. */
+  /** A collection is otherwise than the last state says. */
   void changed() {
     revision++;
+    collectionChanged = true;
   }
 
   @Nullable CollectionWindows find(Namespace namespace) {
@@ -93,12 +110,36 @@ final class CopyProgress {
     return pending.values();
   }
 
+  /** All pending ones in two parts: those after this name, then the others. */
+  List<Collection<CollectionWindows>> pendingAfter(Namespace name) {
+    return List.of(pending.tailMap(name, false).values(), pending.headMap(name, true).values());
+  }
+
+  /** The pending ones that the stream may have to wait for; the caller removes the others. */
+  Collection<CollectionWindows> mayHoldStream() {
+    return mayHoldStream.values();
+  }
+
+  /** The UUIDs of the collections that are copied. */
+  Map<Namespace, UUID> copied() {
+    Map<Namespace, UUID> copied = new HashMap<>();
+    collections.forEach((name, windows) -> {
+      UUID uuid = windows.copy().uuid();
+      if (uuid != null && windows.copy().status() == CollectionCopy.Status.DONE) {
+        copied.put(name, uuid);
+      }
+    });
+    return copied;
+  }
+
   private void enter(CollectionWindows windows) {
     collections.put(windows.namespace, windows);
     if (windows.copy().isPending()) {
       pending.put(windows.namespace, windows);
+      mayHoldStream.put(windows.namespace, windows);
     } else {
       pending.remove(windows.namespace);
+      mayHoldStream.remove(windows.namespace);
     }
   }
 
@@ -120,6 +161,7 @@ final class CopyProgress {
     CollectionWindows gone = collections.remove(namespace);
     if (gone != null) {
       pending.remove(namespace);
+      mayHoldStream.remove(namespace);
       gone.become(CollectionCopy.empty(null, gone.copy().generation()));
       lastFound = null;
       changed();
@@ -146,7 +188,7 @@ final class CopyProgress {
   void listed() {
     if (!listed) {
       listed = true;
-      changed();
+      revision++;
     }
   }
 
@@ -154,7 +196,7 @@ final class CopyProgress {
   void raiseBarrier(long time) {
     if (ClusterTime.isAfter(time, barrier)) {
       barrier = time;
-      changed();
+      revision++;
     }
   }
 
@@ -173,12 +215,12 @@ final class CopyProgress {
   void commit(long time) {
     committed = time;
     consistent = true;
-    changed();
+    revision++;
   }
 
   void withdraw() {
     consistent = false;
-    changed();
+    revision++;
   }
 
   CopyState.Edits edits() {
@@ -187,7 +229,7 @@ final class CopyProgress {
 
   void edit(CopyState.Edits next) {
     edits = next;
-    changed();
+    revision++;
   }
 
   boolean isPaused(Namespace namespace) {

@@ -5,12 +5,13 @@ import dev.millrace.engine.RangeCopy.Cut;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CollectionCopy.Status;
 import dev.millrace.model.MillraceException;
+import dev.millrace.model.Namespace;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.CopySource.Entry;
 import dev.millrace.source.CopySource.Outcome;
 import dev.millrace.source.CopySource.Span;
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -50,7 +51,7 @@ final class Prefetch {
   private long readingBytes;
 
   private int failures;
-  private int turns;
+  private Namespace openedLast = Namespace.NONE;
 
   Prefetch(CopyContext context, ChunkRequests desk) {
     this.context = context;
@@ -175,16 +176,16 @@ final class Prefetch {
 
   /** By turns over the collections, so that a large one does not hold up the small. */
   private boolean openNext(long now) {
-    List<CollectionWindows> all = new ArrayList<>(ledger.pending());
-    Collections.rotate(all, -turns++);
-    for (CollectionWindows each : all) {
-      Entry.Copyable facts = each.facts();
-      if (facts == null || !mayRead(each, facts, now)) {
-        continue;
-      }
-      for (RangeCopy range : each.ranges()) {
-        if (range.canOpen()) {
-          return hasRoom(each.chunkBytes()) && open(each, facts, range);
+    for (Collection<CollectionWindows> part : ledger.pendingAfter(openedLast)) {
+      for (CollectionWindows each : part) {
+        Entry.Copyable facts = each.facts();
+        if (facts == null || !mayRead(each, facts, now)) {
+          continue;
+        }
+        for (RangeCopy range : each.ranges()) {
+          if (range.canOpen()) {
+            return hasRoom(each.chunkBytes()) && open(each, facts, range);
+          }
         }
       }
     }
@@ -286,6 +287,7 @@ final class Prefetch {
             exact,
             collection.chunkRows());
     range.windows.addLast(window);
+    openedLast = collection.namespace;
     reading++;
     readingBytes += bytes;
     desk.orderChunk(

@@ -5,8 +5,6 @@ import org.bson.BsonInt32;
 import org.bson.BsonInt64;
 import org.bson.BsonString;
 import org.bson.BsonValue;
-import org.bson.json.JsonMode;
-import org.bson.json.JsonWriterSettings;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,9 +29,6 @@ public record Checkpoint(
 
   /** Raised when an older Millrace could no longer read what this one writes. */
   public static final int FORMAT = 2;
-
-  private static final JsonWriterSettings LOSSLESS =
-      JsonWriterSettings.builder().outputMode(JsonMode.EXTENDED).build();
 
   public Checkpoint at(Position next) {
     return new Checkpoint(next, term, deployment, scope, mark, copy);
@@ -77,7 +72,7 @@ public record Checkpoint(
 
   /** As one line of JSON, for headers and columns. */
   public String toJson() {
-    return toDocument().toJson(LOSSLESS);
+    return CheckpointJson.write(this);
   }
 
   /**
@@ -102,23 +97,18 @@ public record Checkpoint(
       if (e instanceof MillraceException already) {
         throw already;
       }
-      throw Failure.fatal(
-          "MR-STATE-UNREADABLE",
-          "Millrace cannot read the stored checkpoint: %s".formatted(e.getMessage()),
-          e);
+      throw unreadable(e.getMessage(), e);
     }
   }
 
   /** Reads what {@link #toJson} wrote. */
   public static Checkpoint ofJson(String json) {
-    BsonDocument document;
-    try {
-      document = BsonDocument.parse(json);
-    } catch (RuntimeException e) {
-      throw Failure.fatal(
-          "MR-STATE-UNREADABLE", "Millrace cannot read the stored checkpoint: it is not JSON", e);
-    }
-    return of(document);
+    return CheckpointJson.read(json);
+  }
+
+  static MillraceException unreadable(@Nullable String why, RuntimeException cause) {
+    return Failure.fatal(
+        "MR-STATE-UNREADABLE", "Millrace cannot read the stored checkpoint: " + why, cause);
   }
 
   private static String text(@Nullable BsonValue value) {

@@ -1,23 +1,17 @@
 package dev.millrace.model;
 
-import java.util.ArrayList;
 import java.util.Collections;
-import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.UUID;
 import org.bson.BsonArray;
-import org.bson.BsonBinary;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonInt64;
 import org.bson.BsonString;
 import org.bson.BsonTimestamp;
-import org.bson.BsonValue;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The copy's part of a {@link Checkpoint}: written with the position, as one unit, so that no
@@ -56,7 +50,7 @@ public record CopyState(
       new CopyState(true, 0, false, Map.of(), 0, 0, false, Edits.NONE);
 
   public CopyState {
-    collections = Collections.unmodifiableMap(new TreeMap<>(collections));
+    collections = CollectionCopies.of(collections);
   }
 
   /**
@@ -125,8 +119,12 @@ public record CopyState(
         active, revision + 1, false, collections, barrier, committed, consistent, edits);
   }
 
+  CopyState with(Map<Namespace, CollectionCopy> others) {
+    return new CopyState(active, revision, listed, others, barrier, committed, consistent, edits);
+  }
+
   public boolean isAnyPending() {
-    return active && (!listed || collections.values().stream().anyMatch(CollectionCopy::isPending));
+    return active && (!listed || CollectionCopies.of(collections).isAnyPending());
   }
 
   /**
@@ -141,15 +139,14 @@ public record CopyState(
   }
 
   BsonDocument toDocument() {
-    BsonDocument names = new BsonDocument();
-    collections.forEach((name, copy) -> names.append(name.toString(), document(copy)));
+
     BsonDocument document =
         new BsonDocument("revision", new BsonInt64(revision))
             .append("listed", BsonBoolean.valueOf(listed))
             .append("barrier", new BsonTimestamp(barrier))
             .append("committed", new BsonTimestamp(committed))
             .append("consistent", BsonBoolean.valueOf(consistent))
-            .append("collections", names);
+            .append("collections", CollectionCopies.of(collections).toDocument());
     if (!edits.isEmpty()) {
       document.append(
           "edits",
@@ -161,115 +158,17 @@ public record CopyState(
   }
 
   static CopyState of(BsonDocument document) {
-    Map<Namespace, CollectionCopy> collections = new TreeMap<>();
-    document
-        .getDocument("collections")
-        .forEach((name, copy) -> collections.put(Namespace.parse(name), copy(copy.asDocument())));
+
     BsonDocument edits = document.getDocument("edits", new BsonDocument());
     return new CopyState(
         true,
         document.getNumber("revision").longValue(),
         document.getBoolean("listed").getValue(),
-        collections,
+        CollectionCopies.ofDocument(document.getDocument("collections")),
         document.getTimestamp("barrier").getValue(),
         document.getTimestamp("committed").getValue(),
         document.getBoolean("consistent").getValue(),
         new Edits(texts(edits, "added"), texts(edits, "removed"), texts(edits, "paused")));
-  }
-
-  /** Short names and nothing that is as usual: it travels with every parcel. */
-  private static BsonDocument document(CollectionCopy copy) {
-    BsonDocument document =
-        new BsonDocument("s", new BsonString(word(copy.status())))
-            .append("g", new BsonString(copy.generation().id()))
-            .append("t", new BsonTimestamp(copy.generation().since()));
-    if (copy.uuid() != null) {
-      document.append("u", new BsonBinary(copy.uuid()));
-    }
-    if (copy.replaces()) {
-      document.append("replaces", BsonBoolean.TRUE);
-    }
-    if (!copy.reason().isEmpty()) {
-      document.append("reason", new BsonString(copy.reason()));
-    }
-    if (copy.copied() != 0) {
-      document.append("n", new BsonInt64(copy.copied()));
-    }
-    if (copy.estimated() != 0) {
-      document.append("of", new BsonInt64(copy.estimated()));
-    }
-    if (!copy.ranges().isEmpty()) {
-      BsonArray ranges = new BsonArray();
-      copy.ranges().forEach(range -> ranges.add(document(range)));
-      document.append("r", ranges);
-    }
-    return document;
-  }
-
-  /** As it is stored, whatever the constant is called. */
-  private static String word(CollectionCopy.Status status) {
-    return switch (status) {
-      case PENDING -> "PENDING";
-      case UNREADABLE -> "UNREADABLE";
-      case DONE -> "DONE";
-      case NOT_COPYABLE -> "NOT_COPYABLE";
-      case LEFT -> "LEFT";
-    };
-  }
-
-  private static CollectionCopy.Status status(String word) {
-    for (CollectionCopy.Status status : CollectionCopy.Status.values()) {
-      if (word(status).equals(word)) {
-        return status;
-      }
-    }
-    throw new IllegalArgumentException("no status of a collection: " + word);
-  }
-
-  private static BsonDocument document(KeyRange range) {
-    BsonDocument document = new BsonDocument();
-    key("a", range.from(), document);
-    key("z", range.to(), document);
-    key("d", range.done(), document);
-    if (range.complete()) {
-      document.append("c", BsonBoolean.TRUE);
-    }
-    return document;
-  }
-
-  /** As BSON bytes: no text form brings every type of key back as it was. */
-  private static void key(String name, @Nullable BsonValue key, BsonDocument document) {
-    if (key != null) {
-      byte[] bytes = RawValue.of(new BsonDocument("k", key)).copy();
-      document.append(name, new BsonBinary(bytes));
-    }
-  }
-
-  private static CollectionCopy copy(BsonDocument document) {
-    List<KeyRange> ranges = new ArrayList<>();
-    for (BsonValue range : document.getArray("r", new BsonArray())) {
-      BsonDocument it = range.asDocument();
-      ranges.add(new KeyRange(key(it, "a"), key(it, "z"), key(it, "d"), it.containsKey("c")));
-    }
-    UUID uuid = document.containsKey("u") ? document.getBinary("u").asUuid() : null;
-    return new CollectionCopy(
-        uuid,
-        new Generation(document.getString("g").getValue(), document.getTimestamp("t").getValue()),
-        status(document.getString("s").getValue()),
-        document.containsKey("replaces"),
-        document.getString("reason", new BsonString("")).getValue(),
-        ranges,
-        document.getNumber("n", new BsonInt64(0)).longValue(),
-        document.getNumber("of", new BsonInt64(0)).longValue());
-  }
-
-  private static @Nullable BsonValue key(BsonDocument range, String name) {
-    BsonValue held = range.get(name);
-    if (held == null) {
-      return null;
-    }
-    byte[] bytes = held.asBinary().getData();
-    return RawValue.document(bytes, 0, bytes.length).toDocument().get("k");
   }
 
   private static BsonArray texts(NavigableSet<String> texts) {

@@ -39,6 +39,15 @@ public interface CopySource extends AutoCloseable {
    */
   Listing list(long after);
 
+  /**
+   * As {@link #list(long)}, with less work.
+   *
+   * @param copied collections whose sizes are not needed
+   */
+  default Listing list(long after, Map<Namespace, UUID> copied) {
+    return list(after);
+  }
+
   /** The collections that exist, also those that are not followed. */
   default Set<Namespace> existing() {
     return list(ClusterTime.NONE).collections().keySet();

@@ -41,6 +41,11 @@ public final class RowVersion {
     return digits(time) + LAST;
   }
 
+  /** Whether it is that of a row that a snapshot read, and not of an event. */
+  public static boolean isOfSnapshot(String version) {
+    return version.endsWith(LAST);
+  }
+
   /** A time, as the server's 64 bits, as versions begin. */
   public static String digits(long time) {
     return UPPER.toHexDigits(time);

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import org.bson.BsonValue;
 
 /** Opens sources with {@link Hooks} in them. */
@@ -83,8 +84,13 @@ record HookedOpener(Hooks hooks, SourceOpener inner) implements SourceOpener {
 
     @Override
     public Listing list(long after) {
+      return list(after, Map.of());
+    }
+
+    @Override
+    public Listing list(long after, Map<Namespace, UUID> copied) {
       hooks.pass(Point.BEFORE_LIST, new Moment.Asking());
-      Listing listing = inner.list(after);
+      Listing listing = inner.list(after, copied);
       hooks.pass(Point.AFTER_LIST, new Moment.Asking());
       Map<Namespace, Entry> entries = new LinkedHashMap<>();
       listing.collections().forEach((name, entry) -> entries.put(name, hooks.entry(entry)));

@@ -1,7 +1,5 @@
 package dev.millrace.source.mongo;
 
-import java.util.Map;
-import java.util.HashMap;
 import dev.millrace.model.Change;
 import dev.millrace.model.Event;
 import dev.millrace.model.Namespace;
@@ -10,6 +8,8 @@ import dev.millrace.model.Position;
 import dev.millrace.model.RawValue;
 import dev.millrace.source.FullDocument;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Set;
 import org.bson.BsonDocument;
 import org.bson.BsonNull;

@@ -59,10 +59,22 @@ final class CollectionList {
   }
 
   Listing look() {
+    return look(Map.of());
+  }
+
+  /**
+   * @param copied collections that need no requests of their own, unless others have their names
+   */
+  Listing look(Map<Namespace, UUID> copied) {
     for (String database : databases()) {
       for (BsonDocument info : collections(database)) {
         Namespace name = new Namespace(database, info.getString("name").getValue());
-        if (scope.includes(name) && !isOfPositions(name, info)) {
+        if (!scope.includes(name)) {
+          continue;
+        }
+        if (isCollection(info) && uuid(info).equals(copied.get(name))) {
+          found.put(name, copyable(info, -1, -1));
+        } else if (!isOfPositions(name, info)) {
           found.put(name, entry(name, info));
         }
       }
@@ -90,7 +102,15 @@ final class CollectionList {
   }
 
   private boolean isOfPositions(Namespace name, BsonDocument info) {
-    return info.getString("type").getValue().equals("collection") && positions.isOne(name);
+    return isCollection(info) && positions.isOne(name);
+  }
+
+  private static boolean isCollection(BsonDocument info) {
+    return info.getString("type").getValue().equals("collection");
+  }
+
+  private static UUID uuid(BsonDocument info) {
+    return info.getDocument("info").getBinary("uuid").asUuid();
   }
 
   private List<String> databases() {
@@ -159,7 +179,7 @@ final class CollectionList {
   private Entry entry(Namespace name, BsonDocument info) {
     BsonDocument options = info.getDocument("options", new BsonDocument());
     return switch (info.getString("type").getValue()) {
-      case "collection" -> copyable(name, info, options);
+      case "collection" -> measured(name, info);
       case "view" -> {
         String behind = options.getString("viewOn", new BsonString("another")).getValue();
         yield new Entry.NotCopyable(
@@ -176,14 +196,10 @@ final class CollectionList {
     };
   }
 
-  private Entry copyable(Namespace name, BsonDocument info, BsonDocument options) {
-    UUID uuid = info.getDocument("info").getBinary("uuid").asUuid();
-    boolean capped = options.getBoolean("capped", BsonBoolean.FALSE).getValue();
-    long rows = -1;
-    long bytes = -1;
+  private Entry measured(Namespace name, BsonDocument info) {
+    long rows = 0;
+    long bytes = 0;
     try {
-      rows = 0;
-      bytes = 0;
       for (BsonDocument shard : sizes(name)) {
         rows += shard.getNumber("count", new BsonInt64(0)).longValue();
         bytes += shard.getNumber("size", new BsonInt64(0)).longValue();
@@ -196,7 +212,13 @@ final class CollectionList {
       rows = -1;
       bytes = -1;
     }
-    return new Entry.Copyable(uuid, !capped, rows, bytes, options.containsKey("collation"));
+    return copyable(info, rows, bytes);
+  }
+
+  private static Entry copyable(BsonDocument info, long rows, long bytes) {
+    BsonDocument options = info.getDocument("options", new BsonDocument());
+    boolean capped = options.getBoolean("capped", BsonBoolean.FALSE).getValue();
+    return new Entry.Copyable(uuid(info), !capped, rows, bytes, options.containsKey("collation"));
   }
 
   /**

@@ -24,9 +24,6 @@ final class CopyCommands {
   /** A collection that need not be there: what counts is that the read is confirmed. */
   private static final String NOTHING = "millrace_now";
 
-  /** So many ids for each part hold the parts within some ten percent of each other. */
-  private static final int SAMPLED_PER_PART = 400;
-
   private static final BsonString ID = new BsonString("$_id");
   private static final BsonDocument BY_ID = new BsonDocument("_id", new BsonInt32(1));
 
@@ -188,14 +185,19 @@ final class CopyCommands {
         : concern.append("afterClusterTime", new BsonTimestamp(time));
   }
 
-  /** Ids behind the lower bound of a span, in order, of a sample of the whole collection. */
-  static List<BsonDocument> sample(Span span, int parts) {
-    BsonDocument size = new BsonDocument("size", new BsonInt32(SAMPLED_PER_PART * parts));
-    return List.of(
-        new BsonDocument("$sample", size),
-        new BsonDocument("$match", behind(span)),
-        new BsonDocument("$sort", BY_ID),
-        new BsonDocument("$project", BY_ID));
+  /**
+   * Ids behind the lower bound of a span, in order, of a sample of the whole collection.
+   *
+   * @param ofIndex whether to choose among all keys of the index, and read no document
+   */
+  static List<BsonDocument> sample(Span span, int size, boolean ofIndex) {
+    BsonDocument sorted = new BsonDocument("$sort", BY_ID);
+    BsonDocument ids = new BsonDocument("$project", BY_ID);
+    BsonDocument some = new BsonDocument("$sample", new BsonDocument("size", new BsonInt32(size)));
+    BsonDocument inSpan = new BsonDocument("$match", behind(span));
+    return ofIndex
+        ? List.of(sorted, ids, some, inSpan, sorted)
+        : List.of(some, ids, inSpan, sorted);
   }
 
   /** How many documents a collection has, and of how many bytes; one answer for each shard. */

@@ -4,7 +4,6 @@ import com.mongodb.ClientSessionOptions;
 import com.mongodb.MongoCommandException;
 import com.mongodb.MongoException;
 import com.mongodb.MongoExecutionTimeoutException;
-import com.mongodb.ReadConcern;
 import com.mongodb.ReadPreference;
 import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoClient;
@@ -15,10 +14,11 @@ import dev.millrace.model.Namespace;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.Subset;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -47,7 +47,6 @@ final class MongoCopySource implements CopySource {
   private static final Duration SEARCH = Duration.ofMinutes(4);
 
   private static final Duration CONFIRM = Duration.ofSeconds(10);
-  private static final Duration SAMPLE = Duration.ofSeconds(30);
 
   private static final Set<Integer> NOT_AT_THAT_TIME =
       Set.of(
@@ -133,11 +132,16 @@ final class MongoCopySource implements CopySource {
 
   @Override
   public Listing list(long after) {
+    return list(after, Map.of());
+  }
+
+  @Override
+  public Listing list(long after, Map<Namespace, UUID> copied) {
     return call(
         "listing the collections",
         session -> {
           BsonValue primary = primary(session);
-          Listing listing = listing(session, after);
+          Listing listing = listing(session, after, copied);
           // What a primary shows may still be rolled back, until a majority has it too.
           readingNothing(session, CopyCommands.kept(listing.time(), CONFIRM.toMillis()));
           if (!primary.equals(primary(session))) {
@@ -164,10 +168,10 @@ final class MongoCopySource implements CopySource {
                 .names());
   }
 
-  private Listing listing(ClientSession session, long after) {
+  private Listing listing(ClientSession session, long after, Map<Namespace, UUID> copied) {
     try {
       PositionCollections found = new PositionCollections(client, scope, true);
-      Listing listing = new CollectionList(client, session, scope, found, after).look();
+      Listing listing = new CollectionList(client, session, scope, found, after).look(copied);
       positions = found.all();
       return listing;
     } catch (MongoCommandException e) {
@@ -207,7 +211,7 @@ final class MongoCopySource implements CopySource {
         session -> {
           try {
             Span inRange = options.range().cut(span);
-            return quantiles(sample(session, namespace, inRange, parts), parts);
+            return new IdSample(client, session, namespace).cuts(inRange, parts);
           } catch (MongoCommandException | MongoExecutionTimeoutException e) {
             if (e instanceof MongoCommandException && MongoFailures.isTransient(e)) {
               throw e;
@@ -219,32 +223,6 @@ final class MongoCopySource implements CopySource {
             return List.of();
           }
         });
-  }
-
-  private List<BsonDocument> sample(
-      ClientSession session, Namespace namespace, Span span, int parts) {
-    return client
-        .getDatabase(namespace.database())
-        .getCollection(namespace.collection(), BsonDocument.class)
-        .withReadPreference(ReadPreference.primary())
-        .withReadConcern(ReadConcern.MAJORITY)
-        .aggregate(session, CopyCommands.sample(span, parts))
-        .allowDiskUse(true)
-        .maxTime(SAMPLE.toMillis(), TimeUnit.MILLISECONDS)
-        .into(new ArrayList<>());
-  }
-
-  private static List<BsonValue> quantiles(List<BsonDocument> ids, int parts) {
-    List<BsonValue> cuts = new ArrayList<>();
-    int before = 0;
-    for (int part = 1; part < parts; part++) {
-      int at = (int) ((long) part * ids.size() / parts);
-      if (at > before) {
-        cuts.add(ids.get(at).get("_id"));
-        before = at;
-      }
-    }
-    return cuts;
   }
 
   @Override

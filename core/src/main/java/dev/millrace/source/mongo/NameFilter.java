@@ -1,18 +1,19 @@
 package dev.millrace.source.mongo;
 
-import org.bson.BsonString;
-import org.bson.BsonDocument;
-import java.util.Locale;
-import org.bson.BsonArray;
+import dev.millrace.model.NamePattern;
+import dev.millrace.model.Namespace;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
-import org.bson.BsonValue;
+import java.util.Locale;
 import java.util.Map;
+import org.bson.BsonArray;
+import org.bson.BsonDocument;
 import org.bson.BsonRegularExpression;
-import dev.millrace.model.NamePattern;
-import java.util.Collection;
-import dev.millrace.model.Namespace;
+import org.bson.BsonString;
+import org.bson.BsonValue;
+
 /**
  * The {@code $match} by which the server leaves out the events of collections outside a scope. It
  * may let more through: the client tests each event again.
@@ -74,9 +75,13 @@ final class NameFilter {
     for (String pattern : patterns) {
       Namespace name = scope.namespace(pattern);
       if (comparesWholeNames && !NamePattern.isPattern(pattern)) {
-        whole.add(new BsonDocument("db", new BsonString(name.database())).append("coll", new BsonString(name.collection())));
+        whole.add(
+            new BsonDocument("db", new BsonString(name.database()))
+                .append("coll", new BsonString(name.collection())));
       } else {
-        byDatabase.computeIfAbsent(name.database(), any -> new ArrayList<>()).add(name.collection());
+        byDatabase
+            .computeIfAbsent(name.database(), any -> new ArrayList<>())
+            .add(name.collection());
       }
     }
     BsonArray alternatives = new BsonArray();
@@ -88,7 +93,8 @@ final class NameFilter {
   }
 
   private BsonDocument byParts(String database, List<String> collections) {
-    BsonDocument parts = collections.contains("*") ? new BsonDocument() : in("ns.coll", collections);
+    BsonDocument parts =
+        collections.contains("*") ? new BsonDocument() : in("ns.coll", collections);
     return scope.isDeployment() ? parts.append("ns.db", matcher(database)) : parts;
   }
 

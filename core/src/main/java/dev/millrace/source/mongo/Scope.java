@@ -4,19 +4,13 @@ import dev.millrace.model.CopyState;
 import dev.millrace.model.NamePattern;
 import dev.millrace.model.Namespace;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
-import org.bson.BsonRegularExpression;
 import org.bson.BsonString;
-import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,7 +26,6 @@ import org.jspecify.annotations.Nullable;
  */
 public record Scope(
     @Nullable String database, List<String> patterns, Set<Namespace> own, Set<String> removed) {
-  
 
   private static final Set<String> SYSTEM_DATABASES = Set.of("admin", "local", "config");
 
@@ -120,7 +113,10 @@ public record Scope(
           || removed.stream().anyMatch(gone -> NamePattern.matches(gone, pattern))) {
         continue;
       }
-      names.add(namespace(pattern)); } return names; }
+      names.add(namespace(pattern));
+    }
+    return names;
+  }
 
   /** One of its names or patterns, divided into database and collection. */
   Namespace namespace(String pattern) {
@@ -145,6 +141,4 @@ public record Scope(
     }
     return ones;
   }
-
-  
 }

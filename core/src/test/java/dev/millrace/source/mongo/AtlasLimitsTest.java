@@ -115,7 +115,10 @@ class AtlasLimitsTest {
 
   @Test
   void filtersDatabasesByStringsAndRegularExpressionsAlone() {
-    BsonDocument match = NameFilter.of(new Scope(null, List.of("shop.orders", "crm_*.*"), Set.of()), "mongodb+srv://cluster0.example.mongodb.net/");
+    BsonDocument match =
+        NameFilter.of(
+            new Scope(null, List.of("shop.orders", "crm_*.*"), Set.of()),
+            "mongodb+srv://cluster0.example.mongodb.net/");
     assertThat(match.toJson())
         .contains("\"ns.db\": \"shop\"", "\"ns.db\": {\"$regularExpression\"")
         .doesNotContain("\"ns.db\": {\"$in\"", "\"ns\":");

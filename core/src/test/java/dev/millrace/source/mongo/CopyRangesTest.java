@@ -11,6 +11,8 @@ import dev.millrace.source.CopySource.Outcome;
 import dev.millrace.source.CopySource.Span;
 import dev.millrace.testing.NeedsServers;
 import java.util.List;
+import java.util.Map;
+import java.util.UUID;
 import java.util.stream.IntStream;
 import org.bson.BsonBinary;
 import org.bson.BsonDocument;
@@ -64,6 +66,45 @@ class CopyRangesTest {
     assertThat(copying.facts().rows()).isEqualTo(read.size());
     assertThat(copying.facts().bytes()).isGreaterThan(20 * copying.facts().rows());
     assertThat(ranges).hasSize(5).allMatch(range -> range.size() > read.size() / 10);
+  }
+
+  /** Of 100 GB in 100,000 documents, a sample of documents would read all. */
+  @Test
+  void dividesFewLargeDocumentsWithoutReadingThem() {
+    BsonBinary bytes = new BsonBinary(new byte[20_000]);
+    r.in("large")
+        .insertMany(
+            IntStream.range(0, 400)
+                .mapToObj(i -> doc("{_id: " + i + "}").append("bytes", bytes))
+                .toList());
+    r.db().runCommand(doc("{profile: 2}"));
+
+    List<BsonValue> cuts = source.cuts(r.named("large"), Copying.ALL, 4);
+
+    r.db().runCommand(doc("{profile: 0}"));
+    assertThat(cuts).containsExactly(new BsonInt32(100), new BsonInt32(200), new BsonInt32(300));
+    assertThat(r.in("system.profile").find(doc("{docsExamined: {$exists: true}}")))
+        .isNotEmpty()
+        .allMatch(read -> read.getNumber("docsExamined").intValue() == 0);
+  }
+
+  @Test
+  void measuresOnlyCollectionsThatAreNotCopied() {
+    r.in("copied").insertOne(doc("{}"));
+    r.in("replaced").insertOne(doc("{}"));
+    UUID uuid = Copying.of(source, r.named("copied")).facts().uuid();
+
+    var listed =
+        source
+            .list(
+                source.now(),
+                Map.of(r.named("copied"), uuid, r.named("replaced"), UUID.randomUUID()))
+            .collections();
+
+    assertThat(listed.get(r.named("copied")))
+        .isEqualTo(new CopySource.Entry.Copyable(uuid, true, -1, -1, false));
+    assertThat(listed.get(r.named("replaced")))
+        .isEqualTo(Copying.of(source, r.named("replaced")).facts());
   }
 
   /** The row that a chunk begins behind comes once more, and fills a reply by itself. */

@@ -9,7 +9,6 @@ import dev.millrace.table.Row;
 import dev.millrace.table.TableOptions;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -318,7 +317,8 @@ final class Catalog {
     if (typed.isPresent()) {
       typed.get().make(namespace, name, NewColumns.fields(cells(first), Set.of()));
     } else {
-      execute(
+      Queries.execute(
+          connection,
           "CREATE TABLE %s (%s%s)"
               .formatted(
                   dialect.quoted(name),
@@ -341,7 +341,8 @@ final class Catalog {
       typed.get().addOwnColumns(name);
     }
     if (config.softDeletes() && !columns.marking()) {
-      execute(
+      Queries.execute(
+          connection,
           "ALTER TABLE %s ADD COLUMN deleted_at %s"
               .formatted(dialect.quoted(name), dialect.instantType()));
       return columns.withMarks();
@@ -362,12 +363,19 @@ final class Catalog {
   /** The collections known whose tables have no versions. */
   List<Namespace> unversioned() throws SQLException {
     List<Namespace> found = new ArrayList<>();
-    for (Map.Entry<Namespace, String> entry : known().entrySet()) {
+    for (Map.Entry<Namespace, String> entry : unusual().entrySet()) {
       if (isUnversioned(entry.getValue())) {
         found.add(entry.getKey());
       }
     }
     return found;
+  }
+
+  /** As {@link #known}, without the tables that certainly exist and have versions. */
+  private Map<Namespace, String> unusual() throws SQLException {
+    Map<Namespace, String> tables = known();
+    tables.values().removeIf(dialect.tablesWith(connection, "version")::contains);
+    return tables;
   }
 
   /** Whether a sink ever wrote here. */
@@ -389,7 +397,7 @@ final class Catalog {
   /** The collections whose tables somebody dropped. */
   Set<Namespace> vanished() throws SQLException {
     Set<Namespace> found = new LinkedHashSet<>();
-    for (Map.Entry<Namespace, String> entry : known().entrySet()) {
+    for (Map.Entry<Namespace, String> entry : unusual().entrySet()) {
       if (!dialect.exists(connection, entry.getValue())) {
         found.add(entry.getKey());
       }
@@ -432,7 +440,7 @@ final class Catalog {
     dropRelated(namespace, name.get(), version);
     List<String> attached = attachments(name.get());
     if (attached.isEmpty()) {
-      execute("DROP TABLE IF EXISTS " + dialect.quoted(name.get()));
+      Queries.execute(connection, "DROP TABLE IF EXISTS " + dialect.quoted(name.get()));
       if (typed.isPresent()) {
         typed.get().forget(name.get());
       }
@@ -553,7 +561,7 @@ final class Catalog {
     }
     if (!dialect.exists(connection, next) && attachments(name).isEmpty()) {
       dropRelated(from, name, version);
-      execute(dialect.renaming(name, next));
+      Queries.execute(connection, dialect.renaming(name, next));
       if (typed.isPresent()) {
         typed.get().rename(name, next);
       }
@@ -631,14 +639,5 @@ final class Catalog {
       }
     }
     open.clear();
-  }
-
-  private void execute(String sql) throws SQLException {
-    if (sql.isEmpty()) {
-      return;
-    }
-    try (Statement statement = connection.createStatement()) {
-      statement.execute(sql);
-    }
   }
 }

@@ -7,7 +7,6 @@ import dev.millrace.table.Row;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -84,7 +83,8 @@ final class ChildTables implements RelatedRows {
 
   private void make(String name, List<FieldColumn> columns) throws SQLException {
     ColumnValues values = dialect.columnValues();
-    execute(
+    Queries.execute(
+        connection,
         "CREATE TABLE %s (%s %s NOT NULL, %s INTEGER NOT NULL, %s%s %s, PRIMARY KEY (%s, %s))"
             .formatted(
                 dialect.quoted(name),
@@ -114,10 +114,10 @@ final class ChildTables implements RelatedRows {
         Stream.concat(OWN.stream(), catalog.of(child.name).stream().map(FieldColumn::name))
             .toList();
     if (!dialect.attachments(connection, child.name, own).isEmpty()) {
-      execute("DELETE FROM " + dialect.quoted(child.name));
+      Queries.execute(connection, "DELETE FROM " + dialect.quoted(child.name));
       return;
     }
-    execute("DROP TABLE " + dialect.quoted(child.name));
+    Queries.execute(connection, "DROP TABLE " + dialect.quoted(child.name));
     catalog.remove(child.name);
     RelatedTables related = new RelatedTables(dialect, connection);
     Optional<RelatedTables.Related> known = related.of(parent.name(), child.path);
@@ -225,7 +225,8 @@ final class ChildTables implements RelatedRows {
   @Override
   public void replaced(String version) throws SQLException {
     for (Child child : children) {
-      execute(
+      Queries.execute(
+          connection,
           "DELETE FROM %s WHERE NOT EXISTS (SELECT 1 FROM %s AS held WHERE held.id = %s%s)"
               .formatted(
                   dialect.quoted(child.name),
@@ -239,14 +240,6 @@ final class ChildTables implements RelatedRows {
   public void close() throws SQLException {
     for (Child child : children) {
       child.close();
-    }
-  }
-
-  private void execute(String sql) throws SQLException {
-    if (!sql.isEmpty()) {
-      try (Statement statement = connection.createStatement()) {
-        statement.execute(sql);
-      }
     }
   }
 
@@ -329,12 +322,12 @@ final class ChildTables implements RelatedRows {
         return;
       }
       close();
-      execute(dialect.waitingBriefly());
+      Queries.execute(connection, dialect.waitingBriefly());
       NewColumns naming = new NewColumns(dialect, rules, path + ".");
       if (known == 0
           && !TableRows.isAny(connection, dialect.quoted(name), PARENT + " IS NOT NULL")
           && dialect.attachments(connection, name, OWN).isEmpty()) {
-        execute("DROP TABLE " + dialect.quoted(name));
+        Queries.execute(connection, "DROP TABLE " + dialect.quoted(name));
         make(name, naming.columns(missing, OWN));
       } else {
         catalog.extend(name, naming.columns(missing, dialect.columnNames(connection, name)));

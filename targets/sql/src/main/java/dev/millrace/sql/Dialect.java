@@ -6,6 +6,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** How one database wants said what all of them are told. Has no state. */
 public interface Dialect {
@@ -88,6 +89,9 @@ public interface Dialect {
 
   /** The names of all tables, without those of Millrace itself. */
   List<String> tables(Connection connection) throws SQLException;
+
+  /** The tables that have this column, by one query. */
+  Set<String> tablesWith(Connection connection, String column) throws SQLException;
 
   /**
    * Makes a table with copies of some rows, which only its owner can read.

@@ -5,7 +5,6 @@ import dev.millrace.table.RowVersion;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -61,7 +60,7 @@ final class HistoryTable implements RelatedRows {
     copy(TableShape.MISMATCHES, TableShape.MISMATCHES);
     copyFields();
     if (!exists) {
-      execute(beginning());
+      Queries.execute(connection, beginning());
     } else if (!known.get().isCurrent()) {
       related.setCurrent(known.get(), true);
       catchUp();
@@ -69,7 +68,8 @@ final class HistoryTable implements RelatedRows {
   }
 
   private void make() throws SQLException {
-    execute(
+    Queries.execute(
+        connection,
         "CREATE TABLE %s (id %s NOT NULL, document %s, %s %s, %s %s, %s %s)"
             .formatted(
                 quoted(),
@@ -81,7 +81,7 @@ final class HistoryTable implements RelatedRows {
                 dialect.instantType(),
                 TO,
                 dialect.instantType()));
-    execute(dialect.indexing(connection, name, List.of("id", TO)));
+    Queries.execute(connection, dialect.indexing(connection, name, List.of("id", TO)));
     catalog.remove(name);
   }
 
@@ -191,9 +191,9 @@ final class HistoryTable implements RelatedRows {
 
   /** After a time in which the configuration asked for no history. */
   private void catchUp() throws SQLException {
-    execute(endingGone("(SELECT max(changed_at) FROM %s)".formatted(table())));
-    execute(ending());
-    execute(beginning());
+    Queries.execute(connection, endingGone("(SELECT max(changed_at) FROM %s)".formatted(table())));
+    Queries.execute(connection, ending());
+    Queries.execute(connection, beginning());
   }
 
   @Override
@@ -223,8 +223,8 @@ final class HistoryTable implements RelatedRows {
   @Override
   public void replaced(String version) throws SQLException {
     removed(version);
-    execute(ending());
-    execute(beginning());
+    Queries.execute(connection, ending());
+    Queries.execute(connection, beginning());
   }
 
   /** The history itself stays. */
@@ -240,14 +240,6 @@ final class HistoryTable implements RelatedRows {
     try (PreparedStatement update = connection.prepareStatement(sql)) {
       update.setString(1, RowVersion.instant(version));
       update.executeUpdate();
-    }
-  }
-
-  private void execute(String sql) throws SQLException {
-    if (!sql.isEmpty()) {
-      try (Statement statement = connection.createStatement()) {
-        statement.execute(sql);
-      }
     }
   }
 

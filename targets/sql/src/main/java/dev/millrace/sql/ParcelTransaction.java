@@ -10,7 +10,6 @@ import dev.millrace.table.Row;
 import dev.millrace.table.TableStep;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -114,7 +113,7 @@ final class ParcelTransaction {
 
   void apply(List<TableStep> steps) throws SQLException {
     if (care == Care.EACH_TABLE) {
-      execute(dialect().waitingBriefly());
+      Queries.execute(connection, dialect().waitingBriefly());
     }
     // The engine withdraws the commit point too, but other changes may come before that.
     if (through.copy().isAnyPending()) {
@@ -236,10 +235,10 @@ final class ParcelTransaction {
         return;
       }
     }
-    execute("SAVEPOINT " + SAVEPOINT);
+    Queries.execute(connection, "SAVEPOINT " + SAVEPOINT);
     try {
       part.write();
-      execute("RELEASE SAVEPOINT " + SAVEPOINT);
+      Queries.execute(connection, "RELEASE SAVEPOINT " + SAVEPOINT);
     } catch (SQLException e) {
       if (ofPart(e) == TableError.DATABASE) {
         throw e;
@@ -259,8 +258,8 @@ final class ParcelTransaction {
 
   private void undo(Set<Namespace> names, Exception failure) {
     try {
-      execute("ROLLBACK TO SAVEPOINT " + SAVEPOINT);
-      execute("RELEASE SAVEPOINT " + SAVEPOINT);
+      Queries.execute(connection, "ROLLBACK TO SAVEPOINT " + SAVEPOINT);
+      Queries.execute(connection, "RELEASE SAVEPOINT " + SAVEPOINT);
       // What this part made is gone.
       parts.tables().forget(names);
       parts.letters().load(connection);
@@ -333,14 +332,6 @@ final class ParcelTransaction {
           reason,
           name);
       parts.suspended().add(connection, name, reason, through.position().clusterTime());
-    }
-  }
-
-  private void execute(String sql) throws SQLException {
-    if (!sql.isEmpty()) {
-      try (Statement statement = connection.createStatement()) {
-        statement.execute(sql);
-      }
     }
   }
 }

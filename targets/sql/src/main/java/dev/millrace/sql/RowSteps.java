@@ -8,7 +8,6 @@ import dev.millrace.table.Row;
 import dev.millrace.table.TableStep;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -194,18 +193,18 @@ final class RowSteps {
       List<Map.Entry<String, Row>> left = rows;
       for (int round = 0; round < MOST_ROUNDS && !left.isEmpty(); round++) {
         Map<String, SQLException> before = new LinkedHashMap<>(rejected);
-        execute("SAVEPOINT millrace_exchange");
+        Queries.execute(connection, "SAVEPOINT millrace_exchange");
         table.remove(left.stream().map(Map.Entry::getKey).toList());
         writeAgain(left);
         List<Map.Entry<String, Row>> written =
             left.stream().filter(row -> !rejected.containsKey(row.getKey())).toList();
         boolean isWhole = written.size() == left.size();
         if (!isWhole) {
-          execute("ROLLBACK TO SAVEPOINT millrace_exchange");
+          Queries.execute(connection, "ROLLBACK TO SAVEPOINT millrace_exchange");
           rejected.clear();
           rejected.putAll(before);
         }
-        execute("RELEASE SAVEPOINT millrace_exchange");
+        Queries.execute(connection, "RELEASE SAVEPOINT millrace_exchange");
         if (isWhole) {
           return;
         }
@@ -258,7 +257,7 @@ final class RowSteps {
 
     /** Writes them together; null where that succeeded, and else nothing of it is left. */
     private @Nullable SQLException failure(List<Map.Entry<String, Row>> rows) throws SQLException {
-      execute("SAVEPOINT millrace_rows");
+      Queries.execute(connection, "SAVEPOINT millrace_rows");
       SQLException failure = null;
       try {
         put(map(rows));
@@ -268,13 +267,13 @@ final class RowSteps {
         }
         failure = e;
         try {
-          execute("ROLLBACK TO SAVEPOINT millrace_rows");
+          Queries.execute(connection, "ROLLBACK TO SAVEPOINT millrace_rows");
         } catch (SQLException ended) {
           e.addSuppressed(ended);
           throw e;
         }
       }
-      execute("RELEASE SAVEPOINT millrace_rows");
+      Queries.execute(connection, "RELEASE SAVEPOINT millrace_rows");
       return failure;
     }
 
@@ -304,12 +303,6 @@ final class RowSteps {
         case Row.Misfit misfit -> misfit.json();
         case Row.Gone gone -> null;
       };
-    }
-
-    private void execute(String sql) throws SQLException {
-      try (Statement statement = connection.createStatement()) {
-        statement.execute(sql);
-      }
     }
   }
 }

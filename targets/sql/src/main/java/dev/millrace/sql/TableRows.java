@@ -70,7 +70,7 @@ final class TableRows {
   void delete(Catalog tables, Namespace namespace, String version, RowsOneByOne oneByOne)
       throws SQLException {
     remove(
-        () -> execute("DELETE FROM " + dialect.quoted(name)),
+        () -> Queries.execute(connection, "DELETE FROM " + dialect.quoted(name)),
         ALL,
         tables,
         namespace,
@@ -121,7 +121,7 @@ final class TableRows {
    */
   void copy(Catalog tables, Namespace namespace, TableShape to, RowsOneByOne oneByOne)
       throws SQLException {
-    if (!hasSameTypes(to) || !succeeds(() -> execute(copying(to)))) {
+    if (!hasSameTypes(to) || !succeeds(() -> Queries.execute(connection, copying(to)))) {
       boolean marks = to.columns().marking();
       each(
           "CAST(document AS TEXT)",
@@ -211,7 +211,7 @@ final class TableRows {
 
   /** Whether the database accepts it; what it did is undone if not. */
   private boolean succeeds(Statements statements) throws SQLException {
-    execute("SAVEPOINT millrace_table");
+    Queries.execute(connection, "SAVEPOINT millrace_table");
     boolean accepted = true;
     try {
       statements.run();
@@ -221,9 +221,9 @@ final class TableRows {
         throw e;
       }
       accepted = false;
-      execute("ROLLBACK TO SAVEPOINT millrace_table");
+      Queries.execute(connection, "ROLLBACK TO SAVEPOINT millrace_table");
     }
-    execute("RELEASE SAVEPOINT millrace_table");
+    Queries.execute(connection, "RELEASE SAVEPOINT millrace_table");
     return accepted;
   }
 
@@ -291,11 +291,5 @@ final class TableRows {
       }
     }
     return last;
-  }
-
-  private void execute(String sql) throws SQLException {
-    try (Statement statement = connection.createStatement()) {
-      statement.execute(sql);
-    }
   }
 }

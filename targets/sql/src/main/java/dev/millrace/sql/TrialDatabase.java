@@ -3,7 +3,6 @@ package dev.millrace.sql;
 import dev.millrace.model.MillraceException;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -78,23 +77,17 @@ public final class TrialDatabase implements Database {
 
   private <T> T inside(String doing, Work<T> work, String end) {
     try {
-      execute("SAVEPOINT millrace_trial");
+      Queries.execute(connection, "SAVEPOINT millrace_trial");
       try {
         T outcome = work.on(connection);
-        execute(end);
+        Queries.execute(connection, end);
         return outcome;
       } catch (SQLException | RuntimeException e) {
-        execute("ROLLBACK TO SAVEPOINT millrace_trial");
+        Queries.execute(connection, "ROLLBACK TO SAVEPOINT millrace_trial");
         throw e;
       }
     } catch (SQLException e) {
       throw database.failure(e, doing);
-    }
-  }
-
-  private void execute(String sql) throws SQLException {
-    try (Statement statement = connection.createStatement()) {
-      statement.execute(sql);
     }
   }
 

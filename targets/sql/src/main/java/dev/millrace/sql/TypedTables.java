@@ -8,7 +8,6 @@ import dev.millrace.table.DeclaredTypes;
 import dev.millrace.table.FieldRules;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -112,9 +111,11 @@ final class TypedTables {
     }
     definitions.add(mismatchesColumn());
     definitions.add(dialect.versionColumn());
-    execute(
+    Queries.execute(
+        connection,
         "CREATE TABLE %s (%s)".formatted(dialect.quoted(table), String.join(", ", definitions)));
-    execute(dialect.indexing(connection, table, List.of(TableShape.CHANGED_AT)));
+    Queries.execute(
+        connection, dialect.indexing(connection, table, List.of(TableShape.CHANGED_AT)));
     catalog.remove(table);
     catalog.add(table, columns, 0);
   }
@@ -135,7 +136,8 @@ final class TypedTables {
         catalog.remove(table);
       }
       executeAll(dialect.adding(table, List.of(changeTimeColumn())));
-      execute(dialect.indexing(connection, table, List.of(TableShape.CHANGED_AT)));
+      Queries.execute(
+          connection, dialect.indexing(connection, table, List.of(TableShape.CHANGED_AT)));
     }
     if (!dialect.hasColumn(connection, table, TableShape.MISMATCHES)) {
       executeAll(dialect.adding(table, List.of(mismatchesColumn())));
@@ -180,11 +182,11 @@ final class TypedTables {
   void add(Namespace namespace, String table, Map<String, ColumnType> fields, boolean isUnused)
       throws SQLException {
     // A reader who waits for this lock lets nobody else read meanwhile.
-    execute(dialect.waitingBriefly());
+    Queries.execute(connection, dialect.waitingBriefly());
     List<FieldColumn> columns;
     if (isUnused && catalog.of(table).isEmpty()) {
       columns = columns(namespace, fields, List.of());
-      execute("DROP TABLE " + dialect.quoted(table));
+      Queries.execute(connection, "DROP TABLE " + dialect.quoted(table));
       make(table, columns);
     } else {
       columns = columns(namespace, fields, dialect.columnNames(connection, table));
@@ -203,7 +205,9 @@ final class TypedTables {
     Map<String, String> byPath = new LinkedHashMap<>();
     columns(table).forEach(column -> byPath.put(column.field(), column.name()));
     if (byPath.keySet().containsAll(paths)) {
-      execute(dialect.indexing(connection, table, paths.stream().map(byPath::get).toList()));
+      Queries.execute(
+          connection,
+          dialect.indexing(connection, table, paths.stream().map(byPath::get).toList()));
     }
   }
 
@@ -261,15 +265,7 @@ final class TypedTables {
 
   private void executeAll(List<String> statements) throws SQLException {
     for (String statement : statements) {
-      execute(statement);
-    }
-  }
-
-  private void execute(String sql) throws SQLException {
-    if (!sql.isEmpty()) {
-      try (Statement statement = connection.createStatement()) {
-        statement.execute(sql);
-      }
+      Queries.execute(connection, statement);
     }
   }
 }

@@ -3,6 +3,7 @@ package dev.millrace.targets.postgres;
 import dev.millrace.sql.ColumnValues;
 import dev.millrace.sql.Dialect;
 import dev.millrace.sql.OptionalColumns;
+import dev.millrace.sql.Queries;
 import dev.millrace.sql.RowWriter;
 import dev.millrace.sql.TableError;
 import dev.millrace.sql.TableShape;
@@ -13,7 +14,6 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * PostgreSQL's names are case-sensitive in quotes, and cut at 63 bytes without a word. Texts that
@@ -215,7 +216,7 @@ record PostgresDialect(String schema, ServerEncoding encoding) implements Dialec
    */
   @Override
   public boolean isBlocked(Connection connection, String name) throws SQLException {
-    return any(
+    return Queries.any(
         connection,
         """
         SELECT 1 FROM pg_type t JOIN pg_namespace n ON n.oid = t.typnamespace
@@ -237,7 +238,7 @@ record PostgresDialect(String schema, ServerEncoding encoding) implements Dialec
 
   @Override
   public boolean exists(Connection connection, String name) throws SQLException {
-    return any(
+    return Queries.any(
         connection,
         """
         SELECT 1 FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
@@ -245,18 +246,6 @@ record PostgresDialect(String schema, ServerEncoding encoding) implements Dialec
         """,
         schema,
         name);
-  }
-
-  private static boolean any(Connection connection, String sql, String... parameters)
-      throws SQLException {
-    try (PreparedStatement select = connection.prepareStatement(sql)) {
-      for (int i = 0; i < parameters.length; i++) {
-        select.setString(i + 1, parameters[i]);
-      }
-      try (ResultSet row = select.executeQuery()) {
-        return row.next();
-      }
-    }
   }
 
   @Override
@@ -267,7 +256,7 @@ record PostgresDialect(String schema, ServerEncoding encoding) implements Dialec
 
   @Override
   public List<String> columnNames(Connection connection, String table) throws SQLException {
-    return names(
+    return Queries.texts(
         connection,
         """
         SELECT attname FROM pg_attribute
@@ -278,7 +267,7 @@ record PostgresDialect(String schema, ServerEncoding encoding) implements Dialec
 
   @Override
   public List<String> tables(Connection connection) throws SQLException {
-    return names(
+    return Queries.texts(
         connection,
         """
         SELECT c.relname FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
@@ -297,7 +286,7 @@ record PostgresDialect(String schema, ServerEncoding encoding) implements Dialec
           "CREATE TABLE %s AS SELECT * FROM %s WHERE %s"
               .formatted(quoted(name), quoted(table), condition));
       for (String role :
-          names(
+          Queries.texts(
               connection,
               """
               SELECT DISTINCT coalesce(quote_ident(r.rolname), 'PUBLIC')
@@ -310,18 +299,18 @@ record PostgresDialect(String schema, ServerEncoding encoding) implements Dialec
     }
   }
 
-  private static List<String> names(Connection connection, String sql, String parameter)
-      throws SQLException {
-    List<String> names = new ArrayList<>();
-    try (PreparedStatement select = connection.prepareStatement(sql)) {
-      select.setString(1, parameter);
-      try (ResultSet row = select.executeQuery()) {
-        while (row.next()) {
-          names.add(row.getString(1));
-        }
-      }
-    }
-    return names;
+  @Override
+  public Set<String> tablesWith(Connection connection, String column) throws SQLException {
+    return Set.copyOf(
+        Queries.texts(
+            connection,
+            """
+            SELECT c.relname FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
+            JOIN pg_attribute a ON a.attrelid = c.oid AND NOT a.attisdropped
+            WHERE n.nspname = ? AND c.relkind IN ('r', 'p') AND a.attname = ?
+            """,
+            schema,
+            column));
   }
 
   /** A table or partitioned table with a unique index on {@code id} alone. */
@@ -362,7 +351,7 @@ record PostgresDialect(String schema, ServerEncoding encoding) implements Dialec
 
   @Override
   public boolean hasColumn(Connection connection, String table, String column) throws SQLException {
-    return any(
+    return Queries.any(
         connection,
         """
         SELECT 1 FROM pg_attribute a JOIN pg_class c ON c.oid = a.attrelid

@@ -3,6 +3,7 @@ package dev.millrace.targets.sqlite;
 import dev.millrace.sql.ColumnValues;
 import dev.millrace.sql.Dialect;
 import dev.millrace.sql.OptionalColumns;
+import dev.millrace.sql.Queries;
 import dev.millrace.sql.RowWriter;
 import dev.millrace.sql.TableError;
 import dev.millrace.sql.TableShape;
@@ -11,7 +12,6 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -157,25 +157,15 @@ enum SqliteDialect implements Dialect {
 
   @Override
   public List<String> columnNames(Connection connection, String table) throws SQLException {
-    List<String> names = new ArrayList<>();
-    try (PreparedStatement select =
-        connection.prepareStatement("SELECT name FROM pragma_table_info(?)")) {
-      select.setString(1, table);
-      try (ResultSet row = select.executeQuery()) {
-        while (row.next()) {
-          names.add(row.getString(1));
-        }
-      }
-    }
-    return names;
+    return Queries.texts(connection, "SELECT name FROM pragma_table_info(?)", table);
   }
 
   /** Tables, views and indexes share their names. */
   @Override
   public boolean isBlocked(Connection connection, String name) throws SQLException {
     // The schema has no index: going through it for each of thousands of tables takes minutes.
-    return any(connection, "SELECT 1 FROM pragma_index_info(?)", name)
-        && any(
+    return Queries.any(connection, "SELECT 1 FROM pragma_index_info(?)", name)
+        && Queries.any(
             connection,
             "SELECT 1 FROM sqlite_schema WHERE name = ? COLLATE NOCASE AND type = 'index'",
             name);
@@ -190,7 +180,7 @@ enum SqliteDialect implements Dialect {
   @Override
   public boolean exists(Connection connection, String name) throws SQLException {
     return mayExist(connection, name)
-        && any(
+        && Queries.any(
             connection,
             "SELECT 1 FROM sqlite_schema WHERE name = ? COLLATE NOCASE AND type IN ('table', 'view')",
             name);
@@ -199,37 +189,28 @@ enum SqliteDialect implements Dialect {
   /** Fast, but also true for the tables that SQLite has in every file. */
   private static boolean mayExist(Connection connection, String name) {
     try {
-      return any(connection, "SELECT 1 FROM pragma_table_info(?)", name);
+      return Queries.any(connection, "SELECT 1 FROM pragma_table_info(?)", name);
     } catch (SQLException e) {
       // A view that refers to what is gone.
       return true;
     }
   }
 
-  private static boolean any(Connection connection, String sql, String... parameters)
-      throws SQLException {
-    try (PreparedStatement select = connection.prepareStatement(sql)) {
-      for (int i = 0; i < parameters.length; i++) {
-        select.setString(i + 1, parameters[i]);
-      }
-      try (ResultSet row = select.executeQuery()) {
-        return row.next();
-      }
-    }
-  }
-
   @Override
   public List<String> tables(Connection connection) throws SQLException {
-    List<String> names = new ArrayList<>();
-    try (Statement select = connection.createStatement();
-        ResultSet row =
-            select.executeQuery(
-                "SELECT name FROM sqlite_schema WHERE type = 'table' AND name NOT LIKE 'sqlite\\_%' ESCAPE '\\' AND name NOT LIKE 'millrace\\_%' ESCAPE '\\' ORDER BY 1")) {
-      while (row.next()) {
-        names.add(row.getString(1));
-      }
-    }
-    return names;
+    return Queries.texts(
+        connection,
+        "SELECT name FROM sqlite_schema WHERE type = 'table' AND name NOT LIKE 'sqlite\\_%' ESCAPE '\\' AND name NOT LIKE 'millrace\\_%' ESCAPE '\\' ORDER BY 1");
+  }
+
+  /** Without virtual tables, which have no page: their modules may be missing. */
+  @Override
+  public Set<String> tablesWith(Connection connection, String column) throws SQLException {
+    return Set.copyOf(
+        Queries.texts(
+            connection,
+            "SELECT s.name FROM sqlite_schema s CROSS JOIN pragma_table_info(s.name) c WHERE s.type = 'table' AND s.rootpage > 0 AND c.name = ?",
+            column));
   }
 
   @Override
@@ -265,7 +246,8 @@ enum SqliteDialect implements Dialect {
 
   @Override
   public boolean hasColumn(Connection connection, String table, String column) throws SQLException {
-    return any(connection, "SELECT 1 FROM pragma_table_info(?) WHERE name = ?", table, column);
+    return Queries.any(
+        connection, "SELECT 1 FROM pragma_table_info(?) WHERE name = ?", table, column);
   }
 
   @Override

@@ -1,0 +1,80 @@
+package dev.millrace.model;
+
+import java.util.Map;
+import org.bson.BsonDocument;
+import org.bson.json.JsonMode;
+import org.bson.json.JsonWriterSettings;
+
+/**
+ * A checkpoint's document as JSON. Its collections are converted apart from the rest, so that they
+ * are converted only when they change.
+ */
+final class CheckpointJson {
+  static final JsonWriterSettings LOSSLESS =
+      JsonWriterSettings.builder().outputMode(JsonMode.EXTENDED).build();
+
+  /** Cannot stand inside a string, where quotes are escaped. */
+  private static final String COLLECTIONS = ", \"collections\": {";
+
+  private static final String NONE = "{}";
+
+  private CheckpointJson() {}
+
+  static String write(Checkpoint checkpoint) {
+    CopyState copy = checkpoint.copy();
+    String rest = checkpoint.with(copy.with(Map.of())).toDocument().toJson(LOSSLESS);
+    int start = startOfCollections(rest);
+    return start < 0
+        ? rest
+        : rest.substring(0, start)
+            + CollectionCopies.of(copy.collections()).toJson()
+            + rest.substring(start + NONE.length());
+  }
+
+  static Checkpoint read(String json) {
+    int start = startOfCollections(json);
+    int end = start < 0 ? -1 : endOfObject(json, start);
+    if (end < 0) {
+      return Checkpoint.of(parse(json));
+    }
+    Checkpoint rest = Checkpoint.of(parse(json.substring(0, start) + NONE + json.substring(end)));
+    try {
+      return rest.with(rest.copy().with(CollectionCopies.ofJson(json.substring(start, end))));
+    } catch (RuntimeException e) {
+      throw Checkpoint.unreadable(e.getMessage(), e);
+    }
+  }
+
+  private static BsonDocument parse(String json) {
+    try {
+      return BsonDocument.parse(json);
+    } catch (RuntimeException e) {
+      throw Checkpoint.unreadable("it is not JSON", e);
+    }
+  }
+
+  /** Where their brace is; -1 if there is none. */
+  private static int startOfCollections(String json) {
+    int name = json.indexOf(COLLECTIONS);
+    return name < 0 ? -1 : name + COLLECTIONS.length() - 1;
+  }
+
+  /** After the brace that closes the one at the start; -1 if there is none. */
+  private static int endOfObject(String json, int start) {
+    int depth = 0;
+    boolean inString = false;
+    for (int at = start; at < json.length(); at++) {
+      switch (json.charAt(at)) {
+        case '\\' -> at++;
+        case '"' -> inString = !inString;
+        case '{' -> depth += inString ? 0 : 1;
+        case '}' -> depth -= inString ? 0 : 1;
+        default -> {}
+      }
+      if (depth == 0) {
+        return at + 1;
+      }
+    }
+    return -1;
+  }
+}

@@ -1,0 +1,192 @@
+package dev.millrace.model;
+
+import java.lang.ref.WeakReference;
+import java.util.AbstractMap;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+import org.bson.BsonArray;
+import org.bson.BsonBinary;
+import org.bson.BsonBoolean;
+import org.bson.BsonDocument;
+import org.bson.BsonInt64;
+import org.bson.BsonString;
+import org.bson.BsonTimestamp;
+import org.bson.BsonValue;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The collections of a {@link CopyState} by name, unmodifiable, with their stored form. Thousands
+ * of them are part of every checkpoint and seldom change. So checkpoints share this map, and it
+ * keeps what takes a pass over all of them. Thread-safe.
+ */
+final class CollectionCopies extends AbstractMap<Namespace, CollectionCopy> {
+  /** What was last written as JSON or read from it: a store mostly reads back just that. */
+  private static volatile WeakReference<CollectionCopies> recent = new WeakReference<>(null);
+
+  private final Map<Namespace, CollectionCopy> copies;
+  private final boolean anyPending;
+  private volatile @Nullable String json;
+
+  private CollectionCopies(Map<Namespace, CollectionCopy> copies) {
+    this.copies = Collections.unmodifiableMap(new TreeMap<>(copies));
+    this.anyPending = copies.values().stream().anyMatch(CollectionCopy::isPending);
+  }
+
+  static CollectionCopies of(Map<Namespace, CollectionCopy> copies) {
+    return copies instanceof CollectionCopies same ? same : new CollectionCopies(copies);
+  }
+
+  @Override
+  public Set<Map.Entry<Namespace, CollectionCopy>> entrySet() {
+    return copies.entrySet();
+  }
+
+  @Override
+  public @Nullable CollectionCopy get(Object name) {
+    return copies.get(name);
+  }
+
+  @Override
+  public boolean containsKey(Object name) {
+    return copies.containsKey(name);
+  }
+
+  boolean isAnyPending() {
+    return anyPending;
+  }
+
+  BsonDocument toDocument() {
+    BsonDocument names = new BsonDocument();
+    copies.forEach((name, copy) -> names.append(name.toString(), document(copy)));
+    return names;
+  }
+
+  static CollectionCopies ofDocument(BsonDocument names) {
+    Map<Namespace, CollectionCopy> copies = new TreeMap<>();
+    names.forEach((name, copy) -> copies.put(Namespace.parse(name), copy(copy.asDocument())));
+    return new CollectionCopies(copies);
+  }
+
+  String toJson() {
+    String text = json;
+    if (text == null) {
+      text = toDocument().toJson(CheckpointJson.LOSSLESS);
+      remember(text);
+    }
+    return text;
+  }
+
+  static CollectionCopies ofJson(String text) {
+    CollectionCopies known = recent.get();
+    if (known == null || !text.equals(known.json)) {
+      known = ofDocument(BsonDocument.parse(text));
+      known.remember(text);
+    }
+    return known;
+  }
+
+  private void remember(String text) {
+    json = text;
+    recent = new WeakReference<>(this);
+  }
+
+  /** Short names and nothing that is as usual: it travels with every parcel. */
+  private static BsonDocument document(CollectionCopy copy) {
+    BsonDocument document =
+        new BsonDocument("s", new BsonString(word(copy.status())))
+            .append("g", new BsonString(copy.generation().id()))
+            .append("t", new BsonTimestamp(copy.generation().since()));
+    if (copy.uuid() != null) {
+      document.append("u", new BsonBinary(copy.uuid()));
+    }
+    if (copy.replaces()) {
+      document.append("replaces", BsonBoolean.TRUE);
+    }
+    if (!copy.reason().isEmpty()) {
+      document.append("reason", new BsonString(copy.reason()));
+    }
+    if (copy.copied() != 0) {
+      document.append("n", new BsonInt64(copy.copied()));
+    }
+    if (copy.estimated() != 0) {
+      document.append("of", new BsonInt64(copy.estimated()));
+    }
+    if (!copy.ranges().isEmpty()) {
+      BsonArray ranges = new BsonArray();
+      copy.ranges().forEach(range -> ranges.add(document(range)));
+      document.append("r", ranges);
+    }
+    return document;
+  }
+
+  /** As it is stored, whatever the constant is called. */
+  private static String word(CollectionCopy.Status status) {
+    return switch (status) {
+      case PENDING -> "PENDING";
+      case UNREADABLE -> "UNREADABLE";
+      case DONE -> "DONE";
+      case NOT_COPYABLE -> "NOT_COPYABLE";
+      case LEFT -> "LEFT";
+    };
+  }
+
+  private static CollectionCopy.Status status(String word) {
+    for (CollectionCopy.Status status : CollectionCopy.Status.values()) {
+      if (word(status).equals(word)) {
+        return status;
+      }
+    }
+    throw new IllegalArgumentException("no status of a collection: " + word);
+  }
+
+  private static BsonDocument document(KeyRange range) {
+    BsonDocument document = new BsonDocument();
+    key("a", range.from(), document);
+    key("z", range.to(), document);
+    key("d", range.done(), document);
+    if (range.complete()) {
+      document.append("c", BsonBoolean.TRUE);
+    }
+    return document;
+  }
+
+  /** As BSON bytes: no text form brings every type of key back as it was. */
+  private static void key(String name, @Nullable BsonValue key, BsonDocument document) {
+    if (key != null) {
+      byte[] bytes = RawValue.of(new BsonDocument("k", key)).copy();
+      document.append(name, new BsonBinary(bytes));
+    }
+  }
+
+  private static CollectionCopy copy(BsonDocument document) {
+    List<KeyRange> ranges = new ArrayList<>();
+    for (BsonValue range : document.getArray("r", new BsonArray())) {
+      BsonDocument it = range.asDocument();
+      ranges.add(new KeyRange(key(it, "a"), key(it, "z"), key(it, "d"), it.containsKey("c")));
+    }
+    UUID uuid = document.containsKey("u") ? document.getBinary("u").asUuid() : null;
+    return new CollectionCopy(
+        uuid,
+        new Generation(document.getString("g").getValue(), document.getTimestamp("t").getValue()),
+        status(document.getString("s").getValue()),
+        document.containsKey("replaces"),
+        document.getString("reason", new BsonString("")).getValue(),
+        ranges,
+        document.getNumber("n", new BsonInt64(0)).longValue(),
+        document.getNumber("of", new BsonInt64(0)).longValue());
+  }
+
+  private static @Nullable BsonValue key(BsonDocument range, String name) {
+    BsonValue held = range.get(name);
+    if (held == null) {
+      return null;
+    }
+    byte[] bytes = held.asBinary().getData();
+    return RawValue.document(bytes, 0, bytes.length).toDocument().get("k");
+  }
+}

@@ -1,0 +1,88 @@
+package dev.millrace.source.mongo;
+
+import com.mongodb.MongoCommandException;
+import com.mongodb.ReadConcern;
+import com.mongodb.ReadPreference;
+import com.mongodb.client.ClientSession;
+import com.mongodb.client.MongoClient;
+import com.mongodb.client.MongoCollection;
+import dev.millrace.model.Namespace;
+import dev.millrace.source.CopySource.Span;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.bson.BsonDocument;
+import org.bson.BsonInt64;
+import org.bson.BsonValue;
+
+/**
+ * Divides a collection into parts of about the same number of documents, by a sample of its ids.
+ */
+final class IdSample {
+  /** So many ids for each part hold the parts within some ten percent of each other. */
+  private static final int PER_PART = 400;
+
+  /** For one document in so many, or more, {@code $sample} reads all of them. */
+  private static final int READS_ALL_FROM = 20;
+
+  /** To read a key of the index costs about as much as to read so many bytes of a document. */
+  private static final int KEY_BYTES = 1_000;
+
+  private static final long MAX_SECONDS = 30;
+
+  private final ClientSession session;
+  private final MongoCollection<BsonDocument> collection;
+
+  IdSample(MongoClient client, ClientSession session, Namespace namespace) {
+    this.session = session;
+    this.collection =
+        client
+            .getDatabase(namespace.database())
+            .getCollection(namespace.collection(), BsonDocument.class)
+            .withReadPreference(ReadPreference.primary());
+  }
+
+  /** The first ids of all parts but the first one; fewer if the span has few documents. */
+  List<BsonValue> cuts(Span span, int parts) {
+    int size = PER_PART * parts;
+    List<BsonDocument> ids =
+        collection
+            .withReadConcern(ReadConcern.MAJORITY)
+            .aggregate(session, CopyCommands.sample(span, size, isIndexCheaper(size)))
+            .allowDiskUse(true)
+            .maxTime(MAX_SECONDS, TimeUnit.SECONDS)
+            .into(new ArrayList<>());
+    List<BsonValue> cuts = new ArrayList<>();
+    int before = 0;
+    for (int part = 1; part < parts; part++) {
+      int at = (int) ((long) part * ids.size() / parts);
+      if (at > before) {
+        cuts.add(ids.get(at).get("_id"));
+        before = at;
+      }
+    }
+    return cuts;
+  }
+
+  /** Whether all keys are read sooner than so many random documents: if those are few or large. */
+  private boolean isIndexCheaper(long size) {
+    long count = 0;
+    long bytes = 0;
+    try {
+      for (BsonDocument shard :
+          collection
+              .aggregate(session, CopyCommands.size())
+              .maxTime(MAX_SECONDS, TimeUnit.SECONDS)) {
+        count += shard.getNumber("count", new BsonInt64(0)).longValue();
+        bytes += shard.getNumber("size", new BsonInt64(0)).longValue();
+      }
+    } catch (MongoCommandException e) {
+      if (MongoFailures.isTransient(e)) {
+        throw e;
+      }
+      // The user may read documents, but no statistics.
+      return false;
+    }
+    return count <= READS_ALL_FROM * size || count * KEY_BYTES < size * (bytes / count);
+  }
+}

@@ -1,0 +1,72 @@
+package dev.millrace.model;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+
+class CheckpointJsonTest {
+  private static final List<String> PIECES =
+      List.of("{", "}", "\"", "\\", ", \"collections\": {", "collections", ", ", "ä", "\n", "a");
+
+  private final Random random = new Random(7);
+
+  private String text() {
+    return random
+        .ints(random.nextInt(5), 0, PIECES.size())
+        .mapToObj(PIECES::get)
+        .collect(Collectors.joining());
+  }
+
+  private Checkpoint checkpoint(int count) {
+    Map<Namespace, CollectionCopy> collections = new HashMap<>();
+    for (int i = 0; i < count; i++) {
+      collections.put(
+          new Namespace("d", i + text()), CollectionCopy.left(new Generation(text(), i)));
+    }
+    TreeSet<String> added = new TreeSet<>(random.nextBoolean() ? Set.of(text()) : Set.of());
+    CopyState.Edits edits = new CopyState.Edits(added, new TreeSet<>(), new TreeSet<>());
+    return new Checkpoint(
+        Position.of("8200000001000000012B0229296E04"),
+        new Term(1),
+        text(),
+        text(),
+        text(),
+        count < 0 ? CopyState.NONE : new CopyState(true, 1, true, collections, 0, 0, false, edits));
+  }
+
+  @Test
+  void isTheJsonOfTheDocumentWhateverTheNames() {
+    for (int i = 0; i < 2_000; i++) {
+      Checkpoint checkpoint = checkpoint(random.nextInt(-1, 4));
+      String json = checkpoint.toDocument().toJson(CheckpointJson.LOSSLESS);
+
+      assertThat(Checkpoint.ofJson(json)).isEqualTo(checkpoint);
+      assertThat(checkpoint.toJson()).isEqualTo(json);
+    }
+  }
+
+  @Test
+  void textThatIsCutIsRefusedWithACode() {
+    String json = checkpoint(2).toJson();
+    for (int end = 0; end < json.length(); end++) {
+      String cut = json.substring(0, end);
+      assertThatThrownBy(() -> Checkpoint.ofJson(cut)).hasMessageContaining("MR-STATE-UNREADABLE");
+    }
+  }
+
+  @Test
+  void collectionsThatDidNotChangeAreNotConvertedAgain() {
+    Checkpoint first = checkpoint(3);
+    String json = first.with(first.copy().unlisted()).toJson();
+
+    assertThat(Checkpoint.ofJson(json).copy().collections()).isSameAs(first.copy().collections());
+  }
+}
