@@ -10,6 +10,7 @@ import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CommitPoint;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Failure;
+import dev.millrace.model.Generation;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
@@ -21,10 +22,13 @@ import dev.millrace.table.TableOptions;
 import dev.millrace.testing.Changes;
 import dev.millrace.testing.CopyStates;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonInt64;
@@ -49,6 +53,27 @@ public abstract class SqlSinkCases extends SqlFixture {
     assertThat(documents(ORDERS)).hasSize(1);
     deliver(sink, FIRST, source.delete(ORDERS, new BsonInt32(1)));
     assertHolds(ORDERS);
+  }
+
+  @Test
+  void largeSnapshotReplacesOlderRowsAndKeepsNewerOnes() {
+    Sink sink = started();
+    deliver(sink, FIRST, source.insert(ORDERS, doc(998, "older")));
+    BsonDocument[] documents =
+        IntStream.range(0, 1_000)
+            .mapToObj(i -> doc(i, "x".repeat(100)))
+            .toArray(BsonDocument[]::new);
+    Change[] rows =
+        Stream.of(documents)
+            .map(it -> source.read(ORDERS, it, Generation.NONE))
+            .toArray(Change[]::new);
+    documents[999] = doc(999, "newer");
+    deliver(sink, FIRST, source.insert(ORDERS, documents[999]));
+
+    deliver(sink, Arrays.copyOfRange(rows, 0, 500));
+    deliver(sink, Arrays.copyOfRange(rows, 500, 1_000));
+
+    assertHolds(ORDERS, documents);
   }
 
   @Test

@@ -179,7 +179,10 @@ final class PostgresDatabase implements Database {
     }
   }
 
-  /** Those of the same user, which is all that an ordinary user may end. */
+  /**
+   * Those of the same user, which is all that an ordinary user may end. A session whose client
+   * stopped in the middle of {@code COPY} counts as active, and no timeout ends it.
+   */
   private void endStalledSessions() {
     try (Statement statement = connection.createStatement();
         ResultSet ended =
@@ -187,7 +190,9 @@ final class PostgresDatabase implements Database {
                 """
                 SELECT pid, pg_terminate_backend(pid) FROM pg_stat_activity
                 WHERE application_name LIKE 'millrace %' AND usename = current_user
-                  AND pid <> pg_backend_pid() AND state = 'idle in transaction'
+                  AND pid <> pg_backend_pid() AND (state = 'idle in transaction'
+                    OR state = 'active' AND wait_event = 'ClientRead' AND query LIKE 'COPY %'
+                      AND application_name = current_setting('application_name'))
                   AND state_change < clock_timestamp() - interval '1 second'
                 """)) {
       while (ended.next()) {

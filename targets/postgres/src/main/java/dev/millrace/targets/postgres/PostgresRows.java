@@ -10,7 +10,6 @@ import dev.millrace.table.RowVersion;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,9 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * All rows in two statements, as arrays: documents as the bytes they are, so that neither text nor
- * escaping stands between our JSON and the server's parser, which is where the time goes. Copying
- * into a temporary table and from there was up to a fifth faster, and needs a privilege and a
- * session of one's own, which is not to be had behind every pooler (docs/ARCHITECTURE.md).
+ * escaping stands between our JSON and the server's parser, which is where the time goes. The new
+ * rows of a snapshot go by {@link SnapshotCopy}.
  */
 final class PostgresRows implements RowWriter {
   private static final String MISMATCHES =
@@ -35,39 +33,9 @@ final class PostgresRows implements RowWriter {
   private final Optional<List<FieldColumn>> fields;
 
   private final FieldValues values;
+  private final SnapshotCopy copy;
   private final PreparedStatement upsert;
   private final PreparedStatement delete;
-
-  /** Columns of rows to be written, a list each. */
-  private static final class Arrays {
-    private final boolean binary;
-    private final List<String> ids = new ArrayList<>();
-    private final List<byte[]> documents = new ArrayList<>();
-    private final List<String> versions = new ArrayList<>();
-    private final List<@Nullable String> marks = new ArrayList<>();
-
-    /**
-     * @param binary whether documents are {@code jsonb}
-     */
-    Arrays(boolean binary) {
-      this.binary = binary;
-    }
-
-    private final List<FieldValues.Fitted> fields = new ArrayList<>();
-
-    void add(String id, byte[] document, String version, @Nullable String mark) {
-      ids.add(id);
-      documents.add(binary ? PostgresJson.fitting(document) : document);
-      versions.add(version);
-      marks.add(mark);
-    }
-
-    void add(String id, String version) {
-      ids.add(id);
-      versions.add(version);
-      marks.add(RowVersion.instant(version));
-    }
-  }
 
   PostgresRows(Connection connection, PostgresDialect dialect, TableShape shape)
       throws SQLException {
@@ -77,6 +45,7 @@ final class PostgresRows implements RowWriter {
     this.fields = shape.fields();
     this.values = new FieldValues(dialect.columnValues(), fields.orElse(List.of()));
     String table = dialect.quoted(shape.name());
+    this.copy = new SnapshotCopy(connection, dialect, shape);
     this.upsert = connection.prepareStatement(upsertSql(table));
     PreparedStatement second;
     try {
@@ -160,8 +129,8 @@ final class PostgresRows implements RowWriter {
 
   @Override
   public void write(Map<String, Row> rows) throws SQLException {
-    Arrays puts = new Arrays(columns.documentType().equals("jsonb"));
-    Arrays gone = new Arrays(false);
+    RowColumns puts = new RowColumns(columns.documentType().equals("jsonb"));
+    RowColumns gone = new RowColumns(false);
     rows.forEach((id, row) -> {
       switch (row) {
         case Row.Put put -> {
@@ -177,7 +146,7 @@ final class PostgresRows implements RowWriter {
             throw new IllegalArgumentException("a rejected document cannot be written as a row");
       }
     });
-    if (!puts.ids.isEmpty()) {
+    if (!puts.ids.isEmpty() && !copy.wrote(puts)) {
       texts(upsert, 1, puts.ids);
       upsert.setArray(2, connection.createArrayOf("bytea", puts.documents.toArray(byte[][]::new)));
       int next = 3;
@@ -200,7 +169,8 @@ final class PostgresRows implements RowWriter {
     }
   }
 
-  private void setFields(List<FieldColumn> columns, Arrays rows, int first) throws SQLException {
+  private void setFields(List<FieldColumn> columns, RowColumns rows, int first)
+      throws SQLException {
     int next = first;
     for (int column = 0; column < columns.size(); column++) {
       if (columns.get(column).type().isBytes()) {
@@ -217,23 +187,8 @@ final class PostgresRows implements RowWriter {
         upsert.setArray(next++, connection.createArrayOf("text", values));
       }
     }
-    texts(upsert, next++, instants(rows.versions));
+    texts(upsert, next++, rows.instants());
     texts(upsert, next, rows.fields.stream().map(FieldValues.Fitted::mismatches).toList());
-  }
-
-  /** Many rows of a snapshot have the same version. */
-  private static List<String> instants(List<String> versions) {
-    List<String> instants = new ArrayList<>(versions.size());
-    String last = "";
-    String instant = "";
-    for (String version : versions) {
-      if (!version.equals(last)) {
-        last = version;
-        instant = RowVersion.instant(version);
-      }
-      instants.add(instant);
-    }
-    return instants;
   }
 
   private void texts(PreparedStatement statement, int at, List<? extends @Nullable String> texts)

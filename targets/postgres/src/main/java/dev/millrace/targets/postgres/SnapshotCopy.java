@@ -1,0 +1,160 @@
+package dev.millrace.targets.postgres;
+
+import dev.millrace.sql.FieldColumn;
+import dev.millrace.sql.FieldValues;
+import dev.millrace.sql.Queries;
+import dev.millrace.sql.TableShape;
+import dev.millrace.table.ColumnType;
+import dev.millrace.table.RowVersion;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.bson.BsonArray;
+import org.postgresql.PGConnection;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Writes the rows of a snapshot with {@code COPY}, for which the server fills whole pages and logs
+ * them together. {@code COPY} cannot replace a row. So it is an attempt: after its first failure,
+ * of whatever kind, the table gets upserts, and these report what is wrong.
+ */
+final class SnapshotCopy {
+  private static final Logger LOG = LoggerFactory.getLogger(SnapshotCopy.class);
+
+  /** For fewer rows, the additional round trips cost more than is saved. */
+  private static final int FEWEST_ROWS = 500;
+
+  private final Connection connection;
+  private final String table;
+  private final TableShape shape;
+  private final List<FieldColumn> fields;
+
+  /** The types that the columns are expected to have, by their names. */
+  private final Map<String, String> types = new LinkedHashMap<>();
+
+  private boolean isPossible;
+
+  SnapshotCopy(Connection connection, PostgresDialect dialect, TableShape shape) {
+    this.connection = connection;
+    this.table = dialect.quoted(shape.name());
+    this.shape = shape;
+    this.fields = shape.fields().orElse(List.of());
+    this.isPossible = shape.columns().versioned();
+    types.put("id", "text");
+    types.put("document", "jsonb");
+    types.put("version", "text");
+    if (shape.columns().marking()) {
+      types.put("deleted_at", "timestamptz");
+    }
+    for (FieldColumn field : fields) {
+      types.put(
+          field.name(),
+          dialect.columnValues().definition(field.type()).split(" ")[0].toLowerCase(Locale.ROOT));
+    }
+    if (shape.fields().isPresent()) {
+      types.put("changed_at", "timestamptz");
+      types.put("_mismatches", "_text");
+    }
+  }
+
+  /** Returns false if nothing was written. */
+  boolean wrote(RowColumns rows) throws SQLException {
+    if (!isPossible
+        || rows.ids.size() < FEWEST_ROWS
+        || !rows.versions.stream().allMatch(RowVersion::isOfSnapshot)) {
+      return false;
+    }
+    isPossible = isPlainTable() && attempt(rows);
+    return isPossible;
+  }
+
+  /**
+   * Not with triggers, which would run twice after a failure, and whose notices nobody reads while
+   * rows are sent. Not if a person changed the type of a column: an upsert casts the values, which
+   * can give other ones.
+   */
+  private boolean isPlainTable() throws SQLException {
+    List<String> columns =
+        Queries.texts(
+            connection,
+            """
+            SELECT a.attname || ' ' || t.typname
+            FROM pg_class c JOIN pg_attribute a ON a.attrelid = c.oid JOIN pg_type t ON t.oid = a.atttypid
+            WHERE c.oid = ?::regclass AND c.relkind = 'r' AND NOT c.relhastriggers AND NOT c.relrowsecurity
+            """,
+            table);
+    return types.entrySet().stream()
+        .allMatch(it -> columns.contains(it.getKey() + " " + it.getValue()));
+  }
+
+  private boolean attempt(RowColumns rows) throws SQLException {
+    Queries.execute(connection, "SAVEPOINT millrace_copy");
+    try {
+      copy(rows);
+    } catch (SQLException e) {
+      LOG.debug(
+          "table {} gets upserts, because COPY failed with SQLSTATE {}", table, e.getSQLState());
+      try {
+        Queries.execute(connection, "ROLLBACK TO millrace_copy; RELEASE millrace_copy");
+      } catch (SQLException ended) {
+        e.addSuppressed(ended);
+        throw e;
+      }
+      return false;
+    }
+    Queries.execute(connection, "RELEASE millrace_copy");
+    return true;
+  }
+
+  private void copy(RowColumns rows) throws SQLException {
+    List<String> instants = rows.instants();
+    String names =
+        types.keySet().stream().map(PostgresDialect::quote).collect(Collectors.joining(", "));
+    String sql = "COPY %s (%s) FROM STDIN".formatted(table, names);
+    try (CopyLines lines =
+        new CopyLines(connection.unwrap(PGConnection.class).getCopyAPI().copyIn(sql))) {
+      for (int row = 0; row < rows.ids.size(); row++) {
+        lines.text(rows.ids.get(row));
+        lines.utf8(rows.documents.get(row));
+        lines.text(rows.versions.get(row));
+        if (shape.columns().marking()) {
+          lines.text(rows.marks.get(row));
+        }
+        if (shape.fields().isPresent()) {
+          addFields(rows.fields.get(row), instants.get(row), lines);
+        }
+        lines.endRow();
+      }
+      lines.end();
+    }
+  }
+
+  private void addFields(FieldValues.Fitted row, String instant, CopyLines lines) {
+    for (int column = 0; column < fields.size(); column++) {
+      Object value = row.stored()[column];
+      if (!(value instanceof byte[] bytes)) {
+        lines.text((String) value);
+      } else if (fields.get(column).type() == ColumnType.JSON) {
+        lines.utf8(bytes);
+      } else {
+        lines.text("\\x" + HexFormat.of().formatHex(bytes));
+      }
+    }
+    lines.text(instant);
+    String mismatches = row.mismatches();
+    lines.text(mismatches == null ? null : arrayOf(mismatches));
+  }
+
+  /** A JSON array of strings as an array of the server. */
+  private static String arrayOf(String json) {
+    return BsonArray.parse(json).stream()
+        .map(name -> name.asString().getValue().replace("\\", "\\\\").replace("\"", "\\\""))
+        .collect(Collectors.joining("\",\"", "{\"", "\"}"));
+  }
+}

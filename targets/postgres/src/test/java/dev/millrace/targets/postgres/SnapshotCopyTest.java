@@ -1,0 +1,171 @@
+package dev.millrace.targets.postgres;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.millrace.lab.EdgeValues;
+import dev.millrace.model.Change;
+import dev.millrace.model.CopyState;
+import dev.millrace.model.Failure;
+import dev.millrace.model.Generation;
+import dev.millrace.model.MillraceException;
+import dev.millrace.model.Namespace;
+import dev.millrace.model.Term;
+import dev.millrace.sink.Parcel;
+import dev.millrace.sink.Sink;
+import dev.millrace.sql.Queries;
+import dev.millrace.sql.Reading;
+import dev.millrace.table.ColumnOptions;
+import dev.millrace.table.TableOptions;
+import dev.millrace.testing.Changes;
+import dev.millrace.testing.NeedsServers;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.awaitility.Awaitility;
+import org.bson.BsonDocument;
+import org.bson.BsonInt32;
+import org.bson.BsonString;
+import org.bson.BsonValue;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.postgresql.PGConnection;
+
+@NeedsServers
+@Timeout(120)
+class SnapshotCopyTest {
+  private static final Namespace ORDERS = new Namespace("shop", "orders");
+  private static final Term TERM = new Term(1);
+  private static final String SPECIAL = "\\N\t\\.\r\n\\.\n\"{a,b}\\";
+
+  private final PostgresSchema schema = new PostgresSchema();
+  private final Reading reading = new Reading(schema);
+  private final Changes source = new Changes(1L << 32);
+  private final Sink sink = open();
+
+  private Sink open() {
+    return schema.open(TableOptions.USUAL.with(ColumnOptions.USUAL), schema.name());
+  }
+
+  /** The first document decides the types of the columns. */
+  @BeforeEach
+  void createTable() {
+    sink.fence(TERM, Optional.empty());
+    deliver(rows(0, 1));
+    reading.execute(
+        "ALTER TABLE orders ADD COLUMN statement TEXT DEFAULT left(current_query(), 4)");
+  }
+
+  @AfterEach
+  void close() {
+    sink.close();
+  }
+
+  private List<Change> rows(int from, int to) {
+    List<BsonValue> values = EdgeValues.values();
+    BsonDocument first =
+        BsonDocument.parse(
+                """
+                {n: 1, t: 'a', b: true, d: {$date: 0}, o: {$oid: '0123456789abcdef01234567'}, j: [1],
+                 u: {$uuid: '00000000-0000-4000-8000-000000000000'}, x: {$binary: {base64: 'AA==', subType: '0'}}}
+                """)
+            .append(SPECIAL, new BsonInt32(1));
+    List<Change> rows = new ArrayList<>();
+    for (int i = from; i < to; i++) {
+      BsonValue value = i > 0 && i <= values.size() ? values.get(i - 1) : new BsonString(SPECIAL);
+      BsonDocument document = new BsonDocument("_id", new BsonString(SPECIAL + i));
+      for (String field : first.keySet()) {
+        document.append(field, i == 0 ? first.get(field) : value);
+      }
+      rows.add(source.read(ORDERS, document, Generation.NONE));
+    }
+    return rows;
+  }
+
+  private void deliver(List<Change> rows) {
+    Parcel parcel = sink.newParcel();
+    rows.forEach(parcel::add);
+    parcel.send(source.checkpoint(TERM).with(CopyState.NEW)).await();
+  }
+
+  private List<String> copied() {
+    return reading.lines("SELECT o::text FROM orders o WHERE statement = 'COPY' ORDER BY id");
+  }
+
+  @Test
+  void writesWhatAnUpsertWrites() {
+    List<Change> rows = rows(1, 601);
+    deliver(rows);
+    List<String> copied = copied();
+    reading.execute("UPDATE orders SET t = 'other'");
+
+    deliver(rows);
+
+    assertThat(copied).hasSize(600).isEqualTo(copied());
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "ALTER TABLE orders ALTER COLUMN n TYPE TEXT",
+        "ALTER TABLE orders ENABLE ROW LEVEL SECURITY",
+        "CREATE TRIGGER t BEFORE UPDATE ON orders FOR EACH ROW EXECUTE FUNCTION suppress_redundant_updates_trigger()"
+      })
+  void tableThatAPersonChangedGetsUpserts(String change) {
+    reading.execute(change);
+
+    deliver(rows(1_000, 1_600));
+
+    assertThat(copied()).isEmpty();
+    assertThat(reading.count(ORDERS)).isEqualTo(601);
+  }
+
+  @Test
+  void rejectedRowAloneBecomesADeadLetter() {
+    reading.execute("ALTER TABLE orders ADD CHECK (id NOT LIKE '%1234%')");
+
+    deliver(rows(1_000, 1_600));
+
+    assertThat(sink.deadLetters()).isEqualTo(1);
+    assertThat(reading.count(ORDERS)).isEqualTo(600);
+  }
+
+  /** With few rows the client has sent all of them by then; with many it has not. */
+  @ParameterizedTest
+  @ValueSource(ints = {600, 10_000})
+  void connectionThatEndsMeanwhileIsATransientFailure(int count) {
+    reading.execute(
+        "ALTER TABLE orders ADD CHECK (pg_terminate_backend(pg_backend_pid())) NOT VALID");
+
+    assertThatThrownBy(() -> deliver(rows(1_000, 1_000 + count)))
+        .isInstanceOfSatisfying(
+            MillraceException.class,
+            e -> assertThat(e.failure()).isInstanceOf(Failure.Transient.class));
+  }
+
+  @Test
+  void nextLeaderEndsASessionThatStoppedInTheMiddle() throws SQLException {
+    PostgresUrl url = PostgresUrl.of(schema.config(TableOptions.USUAL), schema.name());
+    try (Connection stopped = PostgresDatabase.connect(url);
+        Sink next = open()) {
+      stopped.setAutoCommit(false);
+      Queries.execute(stopped, "UPDATE %s.millrace_state SET term = term".formatted(schema.name()));
+      stopped
+          .unwrap(PGConnection.class)
+          .getCopyAPI()
+          .copyIn("COPY %s.orders FROM STDIN".formatted(schema.name()));
+
+      Awaitility.await()
+          .atMost(Duration.ofMinutes(1))
+          .ignoreException(MillraceException.class)
+          .until(() -> next.fence(TERM.next(), Optional.empty()).isPresent());
+    }
+  }
+}
