@@ -53,14 +53,19 @@ final class SnapshotCopy {
       types.put("deleted_at", "timestamptz");
     }
     for (FieldColumn field : fields) {
-      types.put(
-          field.name(),
-          dialect.columnValues().definition(field.type()).split(" ")[0].toLowerCase(Locale.ROOT));
+      types.put(field.name(), typeName(dialect, field.type()));
     }
     if (shape.fields().isPresent()) {
       types.put("changed_at", "timestamptz");
       types.put("_mismatches", "_text");
     }
+  }
+
+  /** As {@code pg_type} has it. */
+  private static String typeName(PostgresDialect dialect, ColumnType type) {
+    return type == ColumnType.BOOLEAN
+        ? "bool"
+        : dialect.columnValues().definition(type).split(" ")[0].toLowerCase(Locale.ROOT);
   }
 
   /** Returns false if nothing was written. */

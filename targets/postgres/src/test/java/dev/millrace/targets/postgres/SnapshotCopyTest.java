@@ -96,7 +96,7 @@ class SnapshotCopyTest {
   }
 
   private List<String> copied() {
-    return reading.lines("SELECT o::text FROM orders o WHERE statement = 'COPY' ORDER BY id");
+    return reading.lines("SELECT orders::text FROM orders WHERE statement = 'COPY' ORDER BY id");
   }
 
   @Test
