@@ -10,7 +10,7 @@ final class AllBench {
   static final String USAGE =
       """
       bench/run all [--rounds R] [--markdown FILE]
-        --rounds R      runs of each program (default 3)
+        --rounds R      runs of each program (default: 1 to 3, by what a run takes)
         --markdown FILE also write the table to this file
       """;
 
@@ -28,33 +28,34 @@ final class AllBench {
       List.of(
           new Part(
               StreamBench::main,
-              "--only raw,null,publish,relay,jetstream,jetstream-256m,json,first,latency"),
+              "--rounds 3 --warm-up 100000 --only raw,null,publish,relay,jetstream,jetstream-256m,json,first,latency"),
           new Part(
               StreamBench::main,
-              "--lookup --events 400000 --warm-up 150000 --only raw,null,to-json,mongo-kafka,debezium"),
-          new Part(args -> CopyBench.main(args, false), "--only find-4,null-4"),
-          new Part(SqlBench::main, "--documents 300000 --warm-up 100000"),
-          new Part(GrowthBench::main, ""),
-          new Part(CollectionsBench::main, ""),
-          new Part(KafkaBench::main, ""),
-          new Part(TapBench::main, "--documents 100000"));
+              "--rounds 2 --lookup --events 400000 --warm-up 100000 --only raw,null,to-json,mongo-kafka,debezium"),
+          new Part(args -> CopyBench.main(args, false), "--rounds 3 --only find-4,null-4"),
+          new Part(
+              SqlBench::main,
+              "--rounds 2 --documents 300000 --warm-up 100000 --only upsert,sqlite-4,arrays-postgres,postgres-4"
+                  + (BareCrate.URL.isPresent() ? ",bulk-crate,crate-4" : "")),
+          new Part(GrowthBench::main, "--rounds 1"),
+          new Part(CollectionsBench::main, "--rounds 2"),
+          new Part(KafkaBench::main, "--rounds 2"),
+          new Part(TapBench::main, "--rounds 1 --documents 150000"));
 
   private AllBench() {}
 
   static Report main(List<String> args) throws Exception {
-    Rounds rounds = new Rounds(new Options(args, Set.of("--rounds", "--markdown"), Set.of()), 3, 1);
+    Options options = new Options(args, Set.of("--rounds", "--markdown"), Set.of());
+    Rounds rounds = new Rounds(options, 1, 1);
     Report all = new Report(new Results(), "", "", LEGEND);
     long start = System.nanoTime();
     for (Part part : PARTS) {
-      String line = "--rounds %d %s".formatted(rounds.rounds(), part.args());
+      String line = part.args() + (options.has("--rounds") ? " --rounds " + rounds.rounds() : "");
       Report report = part.benchmark().run(List.of(line.split(" ")));
       System.err.println(report.plain());
       all.include(report);
     }
-    all.head(
-        List.of(
-            "%d rounds, %.0f minutes"
-                .formatted(rounds.rounds(), (System.nanoTime() - start) / 60e9)));
+    all.head(List.of("%.0f minutes".formatted((System.nanoTime() - start) / 60e9)));
     return rounds.conclude(all);
   }
 }

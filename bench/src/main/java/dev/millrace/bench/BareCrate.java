@@ -14,6 +14,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.bson.BsonDocument;
 
 /**
  * A table in a schema of its own, which stays, in the CrateDB that is given; written as Millrace
@@ -62,6 +63,20 @@ final class BareCrate implements BareTable {
         .header("Content-Type", "application/json")
         .POST(HttpRequest.BodyPublishers.ofByteArray(body.toByteArray()))
         .build();
+  }
+
+  static String version() {
+    try (HttpClient client = HttpClient.newHttpClient()) {
+      HttpRequest ask = post(alone("SELECT version['number'] FROM sys.nodes"));
+      String answer = client.sendAsync(ask, HttpResponse.BodyHandlers.ofString()).join().body();
+      return BsonDocument.parse(answer)
+          .getArray("rows")
+          .getFirst()
+          .asArray()
+          .getFirst()
+          .asString()
+          .getValue();
+    }
   }
 
   /** Where it is, with a path behind it. */

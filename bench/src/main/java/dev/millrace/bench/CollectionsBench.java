@@ -17,7 +17,6 @@ import org.bson.BsonDouble;
 import org.bson.BsonInt32;
 import org.bson.BsonInt64;
 import org.bson.RawBsonDocument;
-import org.bson.codecs.BsonDocumentCodec;
 
 /** `bench/run collections`: ten collections that are written to, alone and among thousands. */
 final class CollectionsBench {
@@ -66,9 +65,7 @@ final class CollectionsBench {
       CopyBench.keepInMemory(mongo);
       Orders orders = new Orders(mongo.client(), "unused", 1_024);
       List<RawBsonDocument> documents =
-          LongStream.rangeClosed(0, Orders.SHAPES + inserts)
-              .mapToObj(n -> new RawBsonDocument(orders.document(n), new BsonDocumentCodec()))
-              .toList();
+          LongStream.rangeClosed(0, Orders.SHAPES + inserts).mapToObj(orders::ready).toList();
       // Not measured: the launcher makes its archive of classes.
       once(mongo, "few", documents);
       long made = WRITTEN;

@@ -46,6 +46,7 @@ final class Jvm {
     List<String> classPath = new ArrayList<>(libraries);
     classPath.addFirst(System.getProperty("java.class.path"));
     command.addAll(List.of("-cp", String.join(File.pathSeparator, classPath)));
+    command.add("-Dmillrace.home=" + Program.home());
     command.add("-Dlogback.configurationFile=bench-logback.xml");
     command.addAll(List.of("dev.millrace.bench.Main", "child"));
     command.addAll(args);

@@ -7,8 +7,12 @@ import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoCollection;
 import com.mongodb.client.model.InsertManyOptions;
 import com.mongodb.client.model.UpdateOneModel;
+import dev.millrace.model.RawValue;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import org.bson.BsonArray;
 import org.bson.BsonBoolean;
@@ -22,6 +26,7 @@ import org.bson.BsonNull;
 import org.bson.BsonObjectId;
 import org.bson.BsonString;
 import org.bson.BsonTimestamp;
+import org.bson.RawBsonDocument;
 import org.bson.types.Decimal128;
 import org.bson.types.ObjectId;
 
@@ -35,6 +40,12 @@ final class Orders {
   static final int SHAPES = 3;
 
   private static final int BATCH = 1_000;
+
+  /** More than fit into anything that is compressed together. */
+  private static final int POOL = 4_000 * SHAPES;
+
+  /** After the document's length, and the type and name of its first field. */
+  private static final int ID_AT = 9;
 
   // 2025-01-01, so that nothing depends on the clock.
   private static final long START_MILLIS = 1_735_689_600_000L;
@@ -69,6 +80,7 @@ final class Orders {
   };
 
   private final Random random = new Random(42);
+  private final Map<Long, byte[]> pool = new HashMap<>();
   private final MongoCollection<BsonDocument> collection;
   private final MongoClient client;
   private final int bytes;
@@ -144,10 +156,18 @@ final class Orders {
     for (long done = 0; done < count; done += BATCH) {
       List<BsonDocument> batch = new ArrayList<>(BATCH);
       for (long i = done; i < Math.min(count, done + BATCH); i++) {
-        batch.add(document(first + i));
+        batch.add(ready(first + i));
       }
       concern(done + BATCH >= count).insertMany(batch, new InsertManyOptions().ordered(true));
     }
+  }
+
+  /** One of {@link #POOL} documents with this one's id: to make millions would take minutes. */
+  RawBsonDocument ready(long n) {
+    byte[] bson =
+        pool.computeIfAbsent(n % POOL, like -> RawValue.of(document(like)).bytes()).clone();
+    id(n).getValue().putToByteBuffer(ByteBuffer.wrap(bson).position(ID_AT));
+    return new RawBsonDocument(bson);
   }
 
   private MongoCollection<BsonDocument> concern(boolean last) {
@@ -263,9 +283,6 @@ final class Orders {
   }
 
   private static int size(BsonDocument document) {
-    return new org.bson.RawBsonDocument(document, new org.bson.codecs.BsonDocumentCodec())
-            .getByteBuffer()
-            .remaining()
-        + 12;
+    return RawValue.of(document).length() + 12;
   }
 }

@@ -14,7 +14,6 @@ import java.util.Locale;
 import java.util.Set;
 import org.bson.BsonTimestamp;
 import org.postgresql.util.DriverInfo;
-import org.sqlite.SQLiteJDBCLoader;
 
 /**
  * `bench/run sql`: a collection copied into databases, beside ready JSON that is upserted there by
@@ -94,7 +93,7 @@ final class SqlBench {
         .max(Comparator.comparingDouble(results::rate))
         .ifPresent(fastest ->
             report.ratioBar(
-                "snapshot into PostgreSQL ÷ its fastest upserts",
+                "snapshot into PostgreSQL ÷ upserts of ready rows",
                 CopyContenders.POSTGRES,
                 fastest,
                 1));
@@ -111,8 +110,9 @@ final class SqlBench {
   }
 
   private static String versions(PostgresServer postgres) {
-    return "PostgreSQL %s, pgjdbc %s, sqlite-jdbc %s"
-        .formatted(postgres.version(), DriverInfo.DRIVER_VERSION, SQLiteJDBCLoader.getVersion());
+    return "PostgreSQL %s, pgjdbc %s, %s"
+            .formatted(postgres.version(), DriverInfo.DRIVER_VERSION, SqlitePipeline.versions())
+        + (BareCrate.URL.isPresent() ? ", CrateDB " + BareCrate.version() : "");
   }
 
   /** As small as the lab has it, it would write its checkpoints while we measure. */
