@@ -13,6 +13,11 @@
   <name>Millrace target: PostgreSQL</name>
   <description>Tables of PostgreSQL.</description>
 
+  <properties>
+    <!-- Its tests take longest of all targets, and service waits for them. -->
+    <test.forks>2</test.forks>
+  </properties>
+
   <dependencies>
     <!-- The demo starts servers of this target, and reads them back. -->
     <dependency>

@@ -243,7 +243,11 @@ public abstract class SinkFixture {
     for (BsonDocument document : documents) {
       expected.put(CanonicalKey.of(document.get("_id", BsonNull.VALUE)), asHeld(document));
     }
-    assertThat(documents(namespace)).containsExactlyInAnyOrderEntriesOf(expected);
+    Map<String, BsonDocument> found = documents(namespace);
+    if (!expected.equals(found)) {
+      // It names the difference, and is slow.
+      assertThat(found).containsExactlyInAnyOrderEntriesOf(expected);
+    }
   }
 
   protected static void assertFailsWith(Class<? extends Failure> kind, ThrowingCallable action) {

@@ -27,6 +27,7 @@ public record PemFiles(Path certificate, Path key) {
         Processes.run(
             List.of(
                 Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
+                "-J-XX:TieredStopAtLevel=1",
                 "-genkeypair",
                 "-alias",
                 "it",

@@ -61,8 +61,9 @@ class CopyRangesTest {
     assertThat(copying.facts().exact()).isEqualTo(!options.contains("capped"));
     List<List<String>> ranges = copying.ranges(5, 700);
     List<String> read = ranges.stream().flatMap(List::stream).toList();
-    assertThat(read).doesNotHaveDuplicates();
-    assertThat(read).containsExactlyInAnyOrderElementsOf(Copying.stored(mixed));
+    // Sorted, because comparing in any order takes seconds.
+    assertThat(read.stream().sorted().toList())
+        .isEqualTo(Copying.stored(mixed).stream().sorted().toList());
     assertThat(copying.facts().rows()).isEqualTo(read.size());
     assertThat(copying.facts().bytes()).isGreaterThan(20 * copying.facts().rows());
     assertThat(ranges).hasSize(5).allMatch(range -> range.size() > read.size() / 10);

@@ -1,12 +1,16 @@
 package dev.millrace.targets.mongodb;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.millrace.json.CanonicalKey;
 import dev.millrace.lab.Lab;
 import dev.millrace.model.CommitPoint;
 import dev.millrace.model.Namespace;
 import dev.millrace.sink.Sink;
+import dev.millrace.testing.DeliveryCost;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.SinkContractTest;
+import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -14,6 +18,7 @@ import java.util.Set;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.bson.BsonDocument;
 import org.bson.BsonNull;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** What every sink keeps to, by collections of another MongoDB. */
@@ -78,5 +83,13 @@ class MongoSinkTest extends SinkContractTest {
                 point.getBoolean("consistent").getValue(),
                 point.getString("reason").getValue(),
                 point.getArray("excluded").stream().map(it -> it.asString().getValue()).toList()));
+  }
+
+  @Test
+  void deliversWithLittleMemoryAndFewWrites() throws IOException {
+    DeliveryCost cost = DeliveryCost.of(started(), source, FIRST);
+
+    assertThat(cost.bytesPerChange()).isLessThan(4_000);
+    assertThat(cost.writesPerBatch()).isLessThan(28);
   }
 }

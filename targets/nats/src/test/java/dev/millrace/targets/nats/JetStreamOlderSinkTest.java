@@ -19,4 +19,10 @@ class JetStreamOlderSinkTest extends JetStreamSinkTest {
   NatsServer server() {
     return Lab.natsOld().orElseThrow();
   }
+
+  /** Each message gets a reply. */
+  @Override
+  long mostBytesPerChange() {
+    return 8_700;
+  }
 }

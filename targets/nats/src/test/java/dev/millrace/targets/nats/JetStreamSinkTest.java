@@ -1,14 +1,18 @@
 package dev.millrace.targets.nats;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.millrace.deadletters.MisfitPolicy;
 import dev.millrace.json.JsonMode;
 import dev.millrace.lab.Lab;
 import dev.millrace.lab.NatsServer;
 import dev.millrace.settings.Secret;
 import dev.millrace.sink.Sink;
+import dev.millrace.testing.DeliveryCost;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.SinkContractTest;
 import io.nats.client.api.MessageInfo;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.bson.BsonDocument;
+import org.junit.jupiter.api.Test;
 
 /** What every sink keeps to, by JetStream with atomic batches. */
 @NeedsServers
@@ -81,5 +86,17 @@ class JetStreamSinkTest extends SinkContractTest {
       throw new IllegalStateException("cannot read the stream back", e);
     }
     return events;
+  }
+
+  long mostBytesPerChange() {
+    return 5_900;
+  }
+
+  /** The number of writes depends on when the client's own thread runs. */
+  @Test
+  void deliversWithLittleMemory() throws IOException {
+    DeliveryCost cost = DeliveryCost.of(started(), source, FIRST);
+
+    assertThat(cost.bytesPerChange()).isLessThan(mostBytesPerChange());
   }
 }

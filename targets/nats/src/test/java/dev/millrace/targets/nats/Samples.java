@@ -8,6 +8,7 @@ import dev.millrace.model.Operation;
 import dev.millrace.model.Position;
 import dev.millrace.model.RawValue;
 import dev.millrace.model.Term;
+import dev.millrace.testing.Encoded;
 import java.nio.charset.StandardCharsets;
 import org.bson.BsonBinary;
 import org.bson.BsonDateTime;
@@ -65,7 +66,7 @@ final class Samples {
         event(n, operation, collection)
             .append("fullDocument", document)
             .append("documentKey", new BsonDocument("_id", id));
-    return new Change.Upsert(event(event, operation, collection), value(id), RawValue.of(document));
+    return new Change.Upsert(event(event, operation, collection), value(id), Encoded.of(document));
   }
 
   static Change.Streamed delete(int n, BsonValue id) {
@@ -77,7 +78,7 @@ final class Samples {
   static Event event(BsonDocument event, Operation operation, String collection) {
     BsonTimestamp time = event.getTimestamp("clusterTime");
     return new Event(
-        RawValue.of(event),
+        Encoded.of(event),
         operation,
         new Namespace("samp", collection),
         RawValue.of(event.getDocument("_id")),

@@ -11,6 +11,8 @@ import dev.millrace.sql.FreshDatabase;
 import dev.millrace.sql.SqlSinkCases;
 import dev.millrace.table.TableName;
 import dev.millrace.table.TableOptions;
+import dev.millrace.testing.DeliveryCost;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -156,5 +158,13 @@ class SqliteSinkTest extends SqlSinkCases {
       delivered.get(20, TimeUnit.SECONDS);
     }
     assertHolds(ORDERS, doc(1, "a"));
+  }
+
+  @Test
+  void deliversWithLittleMemoryAndFewWrites() throws IOException {
+    DeliveryCost cost = DeliveryCost.of(started(), source, FIRST);
+
+    assertThat(cost.bytesPerChange()).isLessThan(2_000);
+    assertThat(cost.writesPerBatch()).isLessThan(370);
   }
 }
