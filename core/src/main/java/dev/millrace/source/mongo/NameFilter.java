@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonRegularExpression;
@@ -57,12 +58,21 @@ final class NameFilter {
   private BsonDocument names() {
     BsonDocument names = new BsonDocument();
     if (isWorthIt(scope.patterns())) {
-      names.append("$or", alternatives(scope.patterns()));
+      names.append("$or", alternatives(scope.patterns().stream().flatMap(this::readings).toList()));
     }
     if (isWorthIt(scope.removed())) {
       names.append("$nor", alternatives(scope.removed()));
     }
     return names;
+  }
+
+  /** A star in the database may take in a dot too: {@code *.files} has {@code app.fs.files}. */
+  private Stream<String> readings(String pattern) {
+    Namespace name = scope.namespace(pattern);
+    int star = scope.isDeployment() ? name.database().indexOf('*') : -1;
+    return star < 0
+        ? Stream.of(pattern)
+        : Stream.of(pattern, pattern.substring(0, star) + "*." + pattern.substring(star));
   }
 
   private static boolean isWorthIt(Collection<String> patterns) {

@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import org.bson.BsonDocument;
 import org.bson.BsonTimestamp;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -36,15 +37,8 @@ class NameFilterTest {
     "b, *, ''"
   })
   void letsTheScopeThroughAndRenames(String patterns, String removed, String expected) {
-    BsonTimestamp start =
-        r.db()
-            .runCommand(Reading.doc("{create: 'old'}"), BsonDocument.class)
-            .getTimestamp("operationTime");
-    for (String name : List.of("a", "a.b", "axb", "b")) {
-      r.in(name).insertOne(new BsonDocument());
-    }
+    BsonTimestamp start = write();
     String database = r.db().getName();
-    r.in("old").renameCollection(new MongoNamespace(database, "new"));
 
     for (String uri : List.of("mongodb://localhost", "mongodb+srv://x.example.mongodb.net")) {
       Scope one =
@@ -60,6 +54,29 @@ class NameFilterTest {
       assertThat(beforeRename(r.client().watch(stages(all, uri)), start))
           .isEqualTo(names("", expected));
     }
+  }
+
+  @Test
+  void starInTheDatabaseReachesIntoTheCollectionAsInTheScope() {
+    BsonTimestamp start = write();
+    Scope scope = new Scope(null, List.of(r.db().getName() + "*.b"), Set.of());
+
+    assertThat(scope.includes(r.named("a.b"))).isTrue();
+    assertThat(beforeRename(r.client().watch(stages(scope, "mongodb://localhost")), start))
+        .containsExactly("a.b", "b");
+  }
+
+  /** Inserts into some collections, then renames another one; returns a time before that. */
+  private BsonTimestamp write() {
+    BsonTimestamp start =
+        r.db()
+            .runCommand(Reading.doc("{create: 'old'}"), BsonDocument.class)
+            .getTimestamp("operationTime");
+    for (String name : List.of("a", "a.b", "axb", "b")) {
+      r.in(name).insertOne(new BsonDocument());
+    }
+    r.in("old").renameCollection(new MongoNamespace(r.db().getName(), "new"));
+    return start;
   }
 
   private static List<String> names(String prefix, String words) {
