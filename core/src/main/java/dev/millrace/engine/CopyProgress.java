@@ -120,12 +120,16 @@ final class CopyProgress {
     return mayHoldStream.values();
   }
 
-  /** The UUIDs of the collections that are copied. */
+  /** The UUIDs of the collections whose documents were copied; none after a change of the scope. */
   Map<Namespace, UUID> copied() {
     Map<Namespace, UUID> copied = new HashMap<>();
     collections.forEach((name, windows) -> {
-      UUID uuid = windows.copy().uuid();
-      if (uuid != null && windows.copy().status() == CollectionCopy.Status.DONE) {
+      CollectionCopy copy = windows.copy();
+      UUID uuid = copy.uuid();
+      if (listed
+          && uuid != null
+          && copy.status() == CollectionCopy.Status.DONE
+          && copy.copied() > 0) {
         copied.put(name, uuid);
       }
     });

@@ -6,6 +6,7 @@ import com.mongodb.ReadPreference;
 import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoCollection;
+import com.mongodb.connection.ClusterType;
 import dev.millrace.model.Namespace;
 import dev.millrace.source.CopySource.Span;
 import java.util.ArrayList;
@@ -30,10 +31,12 @@ final class IdSample {
 
   private static final long MAX_SECONDS = 30;
 
+  private final MongoClient client;
   private final ClientSession session;
   private final MongoCollection<BsonDocument> collection;
 
   IdSample(MongoClient client, ClientSession session, Namespace namespace) {
+    this.client = client;
     this.session = session;
     this.collection =
         client
@@ -69,6 +72,9 @@ final class IdSample {
     long count = 0;
     long bytes = 0;
     try {
+      if (!indexHasIds()) {
+        return false;
+      }
       for (BsonDocument shard :
           collection
               .aggregate(session, CopyCommands.size())
@@ -84,5 +90,18 @@ final class IdSample {
       return false;
     }
     return count <= READS_ALL_FROM * size || count * KEY_BYTES < size * (bytes / count);
+  }
+
+  /**
+   * Shards read documents to see whose they are, an index with a collation has only sort keys, and
+   * a clustered collection has no separate index.
+   */
+  private boolean indexHasIds() {
+    if (client.getClusterDescription().getType() == ClusterType.SHARDED) {
+      return false;
+    }
+    return collection.listIndexes(session, BsonDocument.class).into(new ArrayList<>()).stream()
+        .filter(index -> index.getString("name").getValue().equals("_id_"))
+        .anyMatch(index -> !index.containsKey("collation") && !index.containsKey("clustered"));
   }
 }

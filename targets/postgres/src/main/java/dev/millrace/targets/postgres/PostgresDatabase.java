@@ -192,7 +192,9 @@ final class PostgresDatabase implements Database {
                 WHERE application_name LIKE 'millrace %' AND usename = current_user
                   AND pid <> pg_backend_pid() AND (state = 'idle in transaction'
                     OR state = 'active' AND wait_event = 'ClientRead' AND query LIKE 'COPY %'
-                      AND application_name = current_setting('application_name'))
+                      -- PgBouncer can add the address of the client.
+                      AND split_part(application_name, ' - ', 1)
+                        = split_part(current_setting('application_name'), ' - ', 1))
                   AND state_change < clock_timestamp() - interval '1 second'
                 """)) {
       while (ended.next()) {

@@ -82,7 +82,8 @@ final class SnapshotCopy {
   /**
    * Not with triggers, which would run twice after a failure, and whose notices nobody reads while
    * rows are sent. Not if a person changed the type of a column: an upsert casts the values, which
-   * can give other ones.
+   * can give other ones. Not if the URL gives the session another name, by which the next leader
+   * would not find it.
    */
   private boolean isPlainTable() throws SQLException {
     List<String> columns =
@@ -92,6 +93,7 @@ final class SnapshotCopy {
             SELECT a.attname || ' ' || t.typname
             FROM pg_class c JOIN pg_attribute a ON a.attrelid = c.oid JOIN pg_type t ON t.oid = a.atttypid
             WHERE c.oid = ?::regclass AND c.relkind = 'r' AND NOT c.relhastriggers AND NOT c.relrowsecurity
+              AND current_setting('application_name') LIKE 'millrace %'
             """,
             table);
     return types.entrySet().stream()
