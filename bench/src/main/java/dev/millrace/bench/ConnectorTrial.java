@@ -4,12 +4,15 @@ import dev.millrace.lab.ConnectServer;
 import dev.millrace.lab.KafkaServer;
 import dev.millrace.lab.MongoServers;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
@@ -30,6 +33,7 @@ final class ConnectorTrial {
   private final KafkaServer kafka;
   private final ConnectServer worker;
   private final KafkaConsumer<byte[], byte[]> consumer;
+  private ConsumerRecords<byte[], byte[]> last = ConsumerRecords.empty();
 
   /**
    * Makes its topics, of one partition each.
@@ -81,8 +85,17 @@ final class ConnectorTrial {
     return measure(records);
   }
 
-  /** Stops its tasks; it stores its position. */
-  void stop() throws IOException, InterruptedException {
+  /**
+   * Stops its tasks after they delivered a change. Debezium may store only then that its snapshot
+   * is complete, and would otherwise repeat it in place of the changes.
+   *
+   * @param update makes one
+   */
+  void stop(Runnable update) throws IOException, InterruptedException {
+    update.run();
+    while (!endedWithUpdate()) {
+      measure(1);
+    }
     request("PUT", "/stop", "");
     for (long start = System.nanoTime(); !status().contains("\"tasks\":[]"); ) {
       demand(System.nanoTime() - start < DEADLINE_NANOS, "did not stop");
@@ -96,7 +109,19 @@ final class ConnectorTrial {
   /** Starts it again, and measures what was written since {@link #stop}. */
   BsonDocument resume(long records) throws IOException {
     request("PUT", "/resume", "");
-    return measure(records);
+    BsonDocument run = measure(records);
+    demand(endedWithUpdate(), "took a snapshot in place of delivering the changes");
+    return run;
+  }
+
+  /** The events of all connectors have this field for updates, and for nothing else. */
+  private boolean endedWithUpdate() {
+    for (ConsumerRecord<byte[], byte[]> record : last) {
+      if (new String(record.value(), StandardCharsets.UTF_8).contains("updatedFields")) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** From the first records to the last one, so that no start is measured. */
@@ -107,7 +132,8 @@ final class ConnectorTrial {
     Use before = use();
     long count = 0;
     while (count < records) {
-      count += consumer.poll(LOOK).count();
+      last = consumer.poll(LOOK);
+      count += last.count();
       long now = System.nanoTime();
       if (first == 0 && count > 0) {
         first = count;

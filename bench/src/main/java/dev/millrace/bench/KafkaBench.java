@@ -172,7 +172,7 @@ final class KafkaBench {
           trial.snapshot(
               one.config(one.title() + "-" + round, mongo.uri(), database),
               each * COLLECTIONS.size()));
-      trial.stop();
+      trial.stop(collections.getFirst()::updateFirst);
     }
     long half = changes / COLLECTIONS.size() / 2 / part;
     collections.forEach(one -> one.insertAndUpdate(each, half));

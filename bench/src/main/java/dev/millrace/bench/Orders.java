@@ -124,6 +124,10 @@ final class Orders {
     return before;
   }
 
+  void updateFirst() {
+    updateFrom(0, 1, 1);
+  }
+
   /** Inserts so many documents after the first ones, and updates these as many times. */
   void insertAndUpdate(long first, long count) {
     for (long done = 0; done < count; done += BATCH) {
