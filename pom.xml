@@ -278,7 +278,7 @@
         <artifactId>maven-compiler-plugin</artifactId>
         <version>3.15.0</version>
         <configuration>
-          <fork>true</fork>
+          <!-- It runs within Maven, with the flags of .mvn/jvm.config. Those with -J apply if Maven has an older JDK. -->
           <showWarnings>true</showWarnings>
           <compilerArgs>
             <arg>-Xlint:all,-processing,-serial,-classfile,-options,-restricted</arg>
