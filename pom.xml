@@ -367,7 +367,10 @@
           <forkedProcessTimeoutInSeconds>2400</forkedProcessTimeoutInSeconds>
           <systemPropertyVariables>
             <servers>${servers}</servers>
+            <servers.small>true</servers.small>
           </systemPropertyVariables>
+          <!-- Otherwise Python compiles the Singer programs at each start. -->
+          <excludedEnvironmentVariables>PYTHONDONTWRITEBYTECODE</excludedEnvironmentVariables>
         </configuration>
       </plugin>
       <plugin>

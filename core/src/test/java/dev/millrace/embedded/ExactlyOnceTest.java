@@ -11,6 +11,7 @@ import dev.millrace.lab.Lab;
 import dev.millrace.lab.QuickJvm;
 import dev.millrace.model.Namespace;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.Repeats;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -168,8 +169,9 @@ class ExactlyOnceTest {
     Random random = new Random(20_261_220);
     fill();
     DocumentStore store = new DocumentStore();
-    CompletableFuture<Void> writer = CompletableFuture.runAsync(() -> write(new Random(7), 6_000));
-    for (int death = 0; death < 15; death++) {
+    CompletableFuture<Void> writer =
+        CompletableFuture.runAsync(() -> write(new Random(7), Repeats.of(2_000, 6_000)));
+    for (int death = 0; death < Repeats.of(8, 15); death++) {
       Life life = new Life(store, 1 + random.nextInt(12), random.nextBoolean());
       Replication replication = start(life::position, life);
       life.batches.await();
@@ -251,7 +253,7 @@ class ExactlyOnceTest {
     Path file = folder.resolve("batches");
     Random random = new Random(5);
     fill();
-    for (int kill = 0; kill < 3; kill++) {
+    for (int kill = 0; kill < Repeats.of(2, 3); kill++) {
       Process program = program(file);
       try (BufferedReader lines = program.inputReader()) {
         for (int batches = 1 + random.nextInt(6); batches > 0; batches--) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.millrace.lab.RelaxedJson;
+import dev.millrace.testing.Repeats;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -42,7 +43,7 @@ class BsonJsonTest {
   @Test
   void agreesWithTheDriverOnRandomDocuments() {
     RandomBson random = new RandomBson(20261121);
-    for (int i = 0; i < 30_000; i++) {
+    for (int i = 0; i < Repeats.of(6_000, 30_000); i++) {
       assertAgrees(random.document(0));
     }
   }
@@ -78,7 +79,7 @@ class BsonJsonTest {
   @Test
   void agreesWithTheDriverOnDoubles() {
     Random random = new Random(7);
-    for (int i = 0; i < 100_000; i++) {
+    for (int i = 0; i < Repeats.of(20_000, 100_000); i++) {
       int decimals = random.nextInt(9);
       double near = random.nextInt(20_000_000) / Math.pow(10, decimals);
       assertSpelled(near);
@@ -166,7 +167,7 @@ class BsonJsonTest {
       }
     }
     Random random = new Random(3);
-    for (int i = 0; i < 20_000; i++) {
+    for (int i = 0; i < Repeats.of(5_000, 20_000); i++) {
       long high = random.nextLong();
       // The driver itself refuses to print some of the bit patterns nobody writes.
       Decimal128 decimal =
@@ -202,7 +203,7 @@ class BsonJsonTest {
   @Test
   void replacesTextThatIsNotUtf8AsTheDriverDoes() {
     Random random = new Random(11);
-    for (int i = 0; i < 50_000; i++) {
+    for (int i = 0; i < Repeats.of(10_000, 50_000); i++) {
       byte[] text = new byte[1 + random.nextInt(12)];
       for (int j = 0; j < text.length; j++) {
         text[j] =

@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -82,19 +83,22 @@ public final class Simulator {
     System.out.println("simulator: " + (seed - first) + " seeds from " + first + ", nothing found");
   }
 
-  /** After how many seeds each mutant is found; 0 where none of them found it. */
-  static Map<Mutant, Integer> mutants(long firstSeed, int most) {
-    Map<Mutant, Integer> after = new LinkedHashMap<>();
+  /** For each mutant a seed that finds it; 0 if none up to the last one does. */
+  static Map<Mutant, Integer> mutants(Map<Mutant, Integer> triedFirst, int lastSeed) {
+    Map<Mutant, Integer> seeds = new LinkedHashMap<>();
     for (Mutant mutant : Mutant.values()) {
       if (mutant != Mutant.NONE) {
-        int found = 0;
-        for (int n = 0; n < most && found == 0; n++) {
-          found = run(firstSeed + n, mutant).isPresent() ? n + 1 : 0;
-        }
-        after.put(mutant, found);
+        seeds.put(
+            mutant,
+            IntStream.concat(
+                    IntStream.of(triedFirst.getOrDefault(mutant, 1)),
+                    IntStream.rangeClosed(1, lastSeed))
+                .filter(seed -> run(seed, mutant).isPresent())
+                .findFirst()
+                .orElse(0));
       }
     }
-    return after;
+    return seeds;
   }
 
   /** Failing seeds of a range, at most so many. */

@@ -2,6 +2,7 @@ package dev.millrace.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.millrace.testing.Repeats;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -10,11 +11,36 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
- * Thousands of simulated runs in which nothing may go wrong, and for each fault that was put in on
- * purpose as many as it takes to find it.
+ * Many simulated runs in which nothing may go wrong, and for each fault that was put in on purpose
+ * as many as it takes to find it.
  */
 class SimulatorTest {
-  private static final int SEEDS = 3_000;
+  private static final int SEEDS = Repeats.of(1_600, 3_000);
+
+  /**
+   * Seeds that find rare faults. If one no longer does, all others are tried, which takes longer.
+   */
+  private static final Map<Mutant, Integer> TRIED_FIRST =
+      Map.of(
+          Mutant.RENEWALS_NEVER_GIVE_WAY,
+          505,
+          Mutant.UNCONFIRMED_SAVE,
+          380,
+          Mutant.NO_FENCE_AT_THE_SINK,
+          111,
+          Mutant.NO_UUID,
+          123,
+          Mutant.TIME_ONCE_PER_TERM,
+          1_528,
+          Mutant.FIRST_ANSWER_EMPTY,
+          298,
+          Mutant.POSITION_INSIDE_AN_EVENT,
+          298,
+          Mutant.DELIVERED_AGAIN,
+          222,
+          Mutant.SUSPENSION_FORGOTTEN,
+          111);
+
   private static final int SEEDS_PER_MUTANT = 3_000;
 
   @BeforeAll
@@ -28,11 +54,11 @@ class SimulatorTest {
     failing.forEach(found -> {
       throw new AssertionError(found.text(), found.fault());
     });
-    Map<Mutant, Integer> mutants = Simulator.mutants(1, SEEDS_PER_MUTANT);
+    Map<Mutant, Integer> mutants = Simulator.mutants(TRIED_FIRST, SEEDS_PER_MUTANT);
     System.out.println(
         "simulator: "
             + SEEDS
-            + " seeds, nothing found; mutants found after so many seeds: "
+            + " seeds, nothing found; mutants found by these seeds: "
             + mutants.entrySet().stream()
                 .map(entry -> entry.getKey().words() + " " + entry.getValue())
                 .collect(Collectors.joining(", ")));

@@ -20,6 +20,10 @@ public final class MongoServersBuilder {
   private static final String CACHE_GIGABYTES = "0.5";
   private static final int KEY_BYTES = 96;
 
+  /** For tests: otherwise half of a start goes into 300 MB of journal and 33,000 sessions. */
+  private static final String SMALL_ENGINE =
+      "log=(file_max=8MB,prealloc=false),session_max=2000,eviction=(threads_min=1)";
+
   private MongoServers.Kind kind = MongoServers.Kind.REPLICA_SET;
   private int nodes = 1;
   private boolean auth;
@@ -30,6 +34,7 @@ public final class MongoServersBuilder {
 
   MongoServersBuilder() {
     parameters.put("enableTestCommands", "1");
+    // Figures for the vendor's support, each second: an idle server does little else.
     parameters.put("diagnosticDataCollectionEnabled", "false");
   }
 
@@ -130,8 +135,9 @@ public final class MongoServersBuilder {
     command.add(mongod.toString());
     command.addAll(List.of("--bind_ip", "127.0.0.1", "--nounixsocket"));
     command.addAll(List.of("--wiredTigerCacheSizeGB", CACHE_GIGABYTES));
-    // Figures for the vendor's support, each second: an idle server does little else.
-    command.addAll(List.of("--setParameter", "diagnosticDataCollectionEnabled=false"));
+    if (Boolean.getBoolean("servers.small")) {
+      command.addAll(List.of("--wiredTigerEngineConfigString", SMALL_ENGINE));
+    }
     if (kind != MongoServers.Kind.STANDALONE) {
       command.addAll(List.of("--replSet", MongoServers.SET_NAME));
     }

@@ -7,6 +7,7 @@ import dev.millrace.lab.Comparison;
 import dev.millrace.lab.Lab;
 import dev.millrace.lab.Workload;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.Repeats;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,7 +30,10 @@ class CopyBesideStreamTest {
     try (Pipe pipe = new Pipe(Lab.mongo(), database, target, folder)) {
       pipe.start();
       Workload workload =
-          Workload.builder(Lab.mongo().client(), database).seed(7).documents(3_000).build();
+          Workload.builder(Lab.mongo().client(), database)
+              .seed(7)
+              .documents(Repeats.of(1_000, 3_000))
+              .build();
       workload.start().get();
       pipe.awaitCommit();
       pipe.stop();

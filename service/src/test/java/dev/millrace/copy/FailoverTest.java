@@ -11,6 +11,7 @@ import dev.millrace.model.Change;
 import dev.millrace.testing.Gate;
 import dev.millrace.testing.Hooks.Point;
 import dev.millrace.testing.Moment;
+import dev.millrace.testing.Repeats;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -101,7 +102,7 @@ class FailoverTest extends Scenario {
         Workload.builder(servers().client(), database)
             .documents(1_000)
             .documentBytes(400)
-            .rate(400)
+            .rate(Repeats.of(120, 400))
             .endless()
             .build();
     CompletableFuture<Void> writing = workload.start();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.lab.Workload;
 import dev.millrace.model.Change;
+import dev.millrace.testing.Repeats;
 import org.junit.jupiter.api.DisplayName;
 
 /**
@@ -11,7 +12,7 @@ import org.junit.jupiter.api.DisplayName;
  * many documents the large one has, 200,000 by default; a fifth of it for JetStream.
  */
 class ManyCollectionsTest extends Scenario {
-  private static final int LARGE = Integer.getInteger("copy.large", 200_000);
+  private static final int LARGE = Integer.getInteger("copy.large", Repeats.of(100_000, 200_000));
 
   @OnTableAndLog
   @DisplayName("20 small collections and a large one are copied in parallel")
@@ -23,7 +24,7 @@ class ManyCollectionsTest extends Scenario {
       origin.fill("small" + i, 0, 200);
     }
     Pipe pipe = pipe(target);
-    pipe.hooks.rowsPerChunk(2_000);
+    pipe.hooks.rowsPerChunk(LARGE / 100);
     pipe.start();
     for (int i = 0; i < 20; i++) {
       origin.update("small" + i, i, "meanwhile").delete("small" + i, 100 + i);

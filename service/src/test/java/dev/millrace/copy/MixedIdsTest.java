@@ -8,6 +8,7 @@ import dev.millrace.testing.Gate;
 import dev.millrace.testing.Hooks.Point;
 import dev.millrace.testing.Journal;
 import dev.millrace.testing.Moment;
+import dev.millrace.testing.Repeats;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -54,7 +55,8 @@ class MixedIdsTest extends Scenario {
   @EnumSource
   @DisplayName("_ids of twelve types, four ranges, five kills: nothing missing, nothing twice")
   void copiesIdsOfTwelveTypesInRangesDespiteInterruptions(Pipe.Target target) {
-    int documents = target == Pipe.Target.SQLITE ? DOCUMENTS : DOCUMENTS / 5;
+    int documents =
+        target == Pipe.Target.SQLITE ? Repeats.of(DOCUMENTS / 5, DOCUMENTS) : DOCUMENTS / 5;
     Origin origin = origin();
     fill(origin, documents);
     List<BsonValue> ids = new ArrayList<>();

@@ -225,7 +225,7 @@ final class Relay implements AutoCloseable {
     HttpRequest request =
         HttpRequest.newBuilder(URI.create(page() + path)).timeout(Duration.ofSeconds(5)).build();
     String body = HTTP.send(request, HttpResponse.BodyHandlers.ofString()).body();
-    return new JsonMapper().readTree(body);
+    return JsonMapper.shared().readTree(body);
   }
 
   /** What its API says of one pipeline; empty texts and zeros while it does not answer. */
@@ -321,7 +321,7 @@ final class Relay implements AutoCloseable {
   void until(String what, boolean alive, Callable<Boolean> condition) {
     try {
       await()
-          .pollInterval(Duration.ofMillis(50))
+          .pollInterval(Duration.ofMillis(100))
           .pollInSameThread()
           .atMost(PATIENCE)
           .ignoreExceptions()

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.millrace.lab.Workload;
+import dev.millrace.testing.Repeats;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -63,7 +64,11 @@ class RelayClusterTest extends RelayFixture {
     all.forEach(Relay::start);
     Relay killed = awaitLeader(all);
     Workload workload =
-        Workload.builder(mongo().client(), database).documents(3_000).rate(400).endless().build();
+        Workload.builder(mongo().client(), database)
+            .documents(3_000)
+            .rate(Repeats.of(120, 400))
+            .endless()
+            .build();
     CompletableFuture<Void> work = workload.start();
     awaitMore(all);
     killed.kill();

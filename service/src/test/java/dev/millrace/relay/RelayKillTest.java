@@ -7,6 +7,7 @@ import dev.millrace.lab.Lab;
 import dev.millrace.lab.NatsServer;
 import dev.millrace.lab.SinkImage;
 import dev.millrace.lab.Workload;
+import dev.millrace.testing.Repeats;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -22,7 +23,7 @@ class RelayKillTest extends RelayFixture {
   private Workload workload() {
     return Workload.builder(mongo().client(), database)
         .documents(3_000)
-        .rate(400)
+        .rate(Repeats.of(120, 400))
         .endless()
         .build();
   }

@@ -9,6 +9,7 @@ import dev.millrace.lab.MongoServers;
 import dev.millrace.lab.NatsServer;
 import dev.millrace.lab.TcpProxy;
 import dev.millrace.lab.Workload;
+import dev.millrace.testing.Repeats;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -61,7 +62,12 @@ class RelayOutageTest extends RelayFixture {
 
   @BeforeEach
   void write() {
-    workload = Workload.builder(writer, database).documents(2_000).rate(150).endless().build();
+    workload =
+        Workload.builder(writer, database)
+            .documents(2_000)
+            .rate(Repeats.of(60, 150))
+            .endless()
+            .build();
   }
 
   @AfterEach

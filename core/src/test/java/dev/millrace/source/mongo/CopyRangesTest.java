@@ -10,6 +10,7 @@ import dev.millrace.source.CopySource;
 import dev.millrace.source.CopySource.Outcome;
 import dev.millrace.source.CopySource.Span;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.Repeats;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -56,7 +57,7 @@ class CopyRangesTest {
     create.putAll(doc(options));
     r.db().runCommand(create);
     MongoCollection<BsonDocument> mixed = r.in("mixed");
-    Copying.insert(mixed, Copying.mixedIds(20_000, 7));
+    Copying.insert(mixed, Copying.mixedIds(Repeats.of(8_000, 20_000), 7));
     Copying copying = Copying.of(source, r.named("mixed"));
     assertThat(copying.facts().exact()).isEqualTo(!options.contains("capped"));
     List<List<String>> ranges = copying.ranges(5, 700);

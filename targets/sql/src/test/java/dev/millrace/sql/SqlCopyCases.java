@@ -18,6 +18,7 @@ import dev.millrace.sink.Parcel;
 import dev.millrace.sink.Sink;
 import dev.millrace.table.TableOptions;
 import dev.millrace.testing.Changes;
+import dev.millrace.testing.Repeats;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -218,7 +219,8 @@ public abstract class SqlCopyCases {
   @Test
   void leavesNoPartialTransactionWhenClosed() throws Exception {
     long rows = 0;
-    for (int round = 0; round < 20; round++) {
+    int rounds = Repeats.of(5, 20);
+    for (int round = 0; round < rounds; round++) {
       sink.close();
       sink = open("copy");
       sink.fence(TERM, Optional.empty());
@@ -230,7 +232,7 @@ public abstract class SqlCopyCases {
       assertThat(parcel.changes()).isEqualTo(5_000);
       Delivery delivery =
           parcel.send(source.checkpoint(TERM).with(copied(rows + parcel.changes())));
-      TimeUnit.MICROSECONDS.sleep(round * 1_500L);
+      TimeUnit.MICROSECONDS.sleep(round * 30_000L / rounds);
       sink.close();
       boolean durable = false;
       try {

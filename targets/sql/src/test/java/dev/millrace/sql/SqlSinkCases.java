@@ -21,6 +21,7 @@ import dev.millrace.table.TableName;
 import dev.millrace.table.TableOptions;
 import dev.millrace.testing.Changes;
 import dev.millrace.testing.CopyStates;
+import dev.millrace.testing.Repeats;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -180,16 +181,18 @@ public abstract class SqlSinkCases extends SqlFixture {
 
   @Test
   void writesToHundredsOfCollections() {
+    // More than the sink keeps statements open for.
+    int collections = Repeats.of(220, 450);
     Sink sink = started();
     for (int round = 0; round < 2; round++) {
       List<Change.Streamed> changes = new ArrayList<>();
-      for (int i = 0; i < 450; i++) {
+      for (int i = 0; i < collections; i++) {
         changes.add(source.insert(new Namespace("shop", "c" + i), doc(round, "a")));
       }
       deliver(sink, FIRST, changes.toArray(new Change.Streamed[0]));
     }
     assertHolds(new Namespace("shop", "c0"), doc(0, "a"), doc(1, "a"));
-    assertThat(tables()).hasSize(450);
+    assertThat(tables()).hasSize(collections);
   }
 
   @Test
@@ -210,7 +213,8 @@ public abstract class SqlSinkCases extends SqlFixture {
 
   @Test
   void leavesNoPartialTransactionWhenClosed() throws Exception {
-    for (int round = 0; round < 20; round++) {
+    int rounds = Repeats.of(5, 20);
+    for (int round = 0; round < rounds; round++) {
       Sink sink = open();
       Optional<Checkpoint> before = sink.fence(FIRST, Optional.empty());
       long rows = count(ORDERS);
@@ -222,7 +226,7 @@ public abstract class SqlSinkCases extends SqlFixture {
       } while (!parcel.isFull());
       Checkpoint through = Changes.checkpoint(change, FIRST);
       Delivery delivery = parcel.send(through);
-      TimeUnit.MICROSECONDS.sleep(round * 1_500L);
+      TimeUnit.MICROSECONDS.sleep(round * 30_000L / rounds);
       sink.close();
       boolean durable = false;
       try {

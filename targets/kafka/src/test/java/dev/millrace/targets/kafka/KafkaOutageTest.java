@@ -15,6 +15,7 @@ import dev.millrace.sink.Parcel;
 import dev.millrace.sink.Sink;
 import dev.millrace.testing.Changes;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.Repeats;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -28,7 +29,7 @@ import org.junit.jupiter.api.Test;
 class KafkaOutageTest {
   private static final Namespace ORDERS = new Namespace("shop", "orders");
   private static final Term TERM = new Term(1);
-  private static final int KILLS = 2;
+  private static final int KILLS = Repeats.of(1, 2);
 
   @Test
   void eachChangeArrivesOnceAlthoughTheBrokerIsKilled() {

@@ -34,12 +34,14 @@ import dev.millrace.targets.Trial;
 import dev.millrace.testing.Changes;
 import dev.millrace.testing.CopyStates;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.Repeats;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
@@ -240,9 +242,9 @@ class MongoTargetTest {
   /** A first copy into a collection that somebody filled: what the source does not have goes. */
   @Test
   void deletesEarlierDocumentsThatTheSourceDoesNotHave() {
-    for (int i = 0; i < 2_500; i++) {
-      place.collection(ORDERS).insertOne(doc(i, "seeded"));
-    }
+    place
+        .collection(ORDERS)
+        .insertMany(IntStream.range(0, 2_500).mapToObj(i -> doc(i, "seeded")).toList());
     Sink sink = started();
     assertThat(sink.collections()).contains(ORDERS);
     Generation generation = source.generation();
@@ -452,7 +454,8 @@ class MongoTargetTest {
   /** Whoever sweeps is overtaken by who takes the pipeline, at any moment. */
   @Test
   void deletesOldDocumentsOnceIfAnotherInstanceTakesOver() throws Exception {
-    for (int round = 0; round < 8; round++) {
+    int rounds = Repeats.of(3, 8);
+    for (int round = 0; round < rounds; round++) {
       place.drop();
       List<BsonDocument> seeded = new ArrayList<>();
       for (int i = 0; i < 4_000; i++) {
@@ -471,7 +474,7 @@ class MongoTargetTest {
       CompletableFuture<Checkpoint> sweeping =
           CompletableFuture.supplyAsync(
               () -> deliver(old, CopyState.NEW, new Change.Swept(ORDERS, generation)));
-      TimeUnit.MILLISECONDS.sleep(round * 4L);
+      TimeUnit.MILLISECONDS.sleep(round * 32L / rounds);
       try (Sink next = MongoSink.open(place.config(), "orders")) {
         fence(next);
         sweeping.exceptionally(overtaken -> null).join();

@@ -6,6 +6,7 @@ import dev.millrace.model.Change;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Term;
+import dev.millrace.testing.Repeats;
 import io.nats.client.PurgeOptions;
 import io.nats.client.api.StreamConfiguration;
 import io.nats.client.impl.Headers;
@@ -255,6 +256,7 @@ abstract class JetStreamFenceCases extends JetStreamFixture {
   void storesEachMessageOnceWhileTheServerWritesMarkers() throws Exception {
     JetStreamSink sink = sink();
     sink.fence(FIRST, Optional.empty());
+    int batches = Repeats.of(15, 50);
     AtomicBoolean done = new AtomicBoolean();
     StreamReader server = reader();
     CompletableFuture<Integer> markers =
@@ -267,7 +269,7 @@ abstract class JetStreamFenceCases extends JetStreamFixture {
         });
     Checkpoint last = Samples.start(FIRST);
     try {
-      for (int i = 0; i < 50; i++) {
+      for (int i = 0; i < batches; i++) {
         last = send(sink, last, inserts(i * 10 + 1, i * 10 + 10)).await();
       }
     } finally {
@@ -275,7 +277,7 @@ abstract class JetStreamFenceCases extends JetStreamFixture {
     }
     assertThat(markers.join()).isPositive();
     assertThat(reader().ids().stream().filter(id -> !id.isEmpty()))
-        .isEqualTo(IntStream.rangeClosed(1, 500).mapToObj(Samples::token).toList());
+        .isEqualTo(IntStream.rangeClosed(1, 10 * batches).mapToObj(Samples::token).toList());
   }
 
   @Test

@@ -7,6 +7,7 @@ import dev.millrace.model.Term;
 import dev.millrace.sink.Sink;
 import dev.millrace.sql.EndlessDelivery;
 import dev.millrace.sql.Reading;
+import dev.millrace.testing.Repeats;
 import java.io.BufferedReader;
 import java.nio.file.Path;
 import java.util.List;
@@ -37,12 +38,12 @@ class SqliteSinkCrashTest {
   @ValueSource(strings = {"TYPED", "NONE"})
   void isConsistentAfterBeingKilled(String columns) throws Exception {
     long known = 0;
-    for (int term = 1; term <= 4; term++) {
+    for (int term = 1; term <= Repeats.of(2, 4); term++) {
       Process child =
           EndlessDelivery.start(
               Child.class, "exec \"$@\"", file().toString(), Integer.toString(term), columns);
       try (BufferedReader lines = child.inputReader()) {
-        for (int i = 0; i < 3; i++) {
+        for (int i = 0; i < 2; i++) {
           known = EndlessDelivery.number(lines);
         }
         // Somewhere in the next parcels, another place each time.

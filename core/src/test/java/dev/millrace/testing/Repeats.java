@@ -1,0 +1,15 @@
+package dev.millrace.testing;
+
+/**
+ * How often a test repeats one case: a few times in the build, often in {@code bench/soak tests}.
+ */
+public final class Repeats {
+  private static final boolean SOAK = Boolean.getBoolean("soak");
+
+  private Repeats() {}
+
+  /** The number of rounds, seeds or documents for this run. */
+  public static int of(int inBuild, int inSoak) {
+    return SOAK ? inSoak : inBuild;
+  }
+}
