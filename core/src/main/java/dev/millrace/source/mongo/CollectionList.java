@@ -11,12 +11,12 @@ import dev.millrace.model.Namespace;
 import dev.millrace.source.CopySource.Entry;
 import dev.millrace.source.CopySource.Listing;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.bson.BsonArray;
 import org.bson.BsonBoolean;
@@ -34,8 +34,8 @@ final class CollectionList {
   private final Scope scope;
   private final PositionCollections positions;
   private final long after;
-  private final Map<Namespace, Entry> found = new LinkedHashMap<>();
-  private boolean hasDataSize;
+  private final Map<Namespace, Entry> found = new ConcurrentHashMap<>();
+  private volatile boolean hasDataSize;
   private long time;
 
   /**
@@ -66,6 +66,7 @@ final class CollectionList {
    * @param copied collections that need no requests of their own, unless others have their names
    */
   Listing look(Map<Namespace, UUID> copied) {
+    List<Runnable> requests = new ArrayList<>();
     for (String database : databases()) {
       for (BsonDocument info : collections(database)) {
         Namespace name = new Namespace(database, info.getString("name").getValue());
@@ -74,11 +75,12 @@ final class CollectionList {
         }
         if (isCollection(info) && uuid(info).equals(copied.get(name))) {
           found.put(name, copyable(info, -1, -1));
-        } else if (!isOfPositions(name, info)) {
-          found.put(name, entry(name, info));
+        } else {
+          requests.add(() -> examine(name, info));
         }
       }
     }
+    ParallelRequests.run(requests);
     for (Namespace name : scope.named()) {
       if (scope.includes(name)) {
         found.putIfAbsent(
@@ -101,8 +103,11 @@ final class CollectionList {
     return names;
   }
 
-  private boolean isOfPositions(Namespace name, BsonDocument info) {
-    return isCollection(info) && positions.isOne(name);
+  /** On any thread, so without the session. */
+  private void examine(Namespace name, BsonDocument info) {
+    if (!isCollection(info) || !positions.isOne(name)) {
+      found.put(name, entry(name, info));
+    }
   }
 
   private static boolean isCollection(BsonDocument info) {
@@ -232,7 +237,6 @@ final class CollectionList {
             client
                 .getDatabase(name.database())
                 .runCommand(
-                    session,
                     CopyCommands.dataSize(name, MAX_MILLIS),
                     ReadPreference.primary(),
                     BsonDocument.class);
@@ -252,7 +256,7 @@ final class CollectionList {
         .getDatabase(name.database())
         .getCollection(name.collection(), BsonDocument.class)
         .withReadPreference(ReadPreference.primary())
-        .aggregate(session, CopyCommands.size())
+        .aggregate(CopyCommands.size())
         .maxTime(MAX_MILLIS, TimeUnit.MILLISECONDS)
         .into(new ArrayList<>());
   }

@@ -8,12 +8,12 @@ import com.mongodb.client.MongoClient;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Position;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.bson.BsonDocument;
@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * rest. A collection is one if every document in it has the form of a position, whatever its name;
  * one that the configuration names is delivered all the same.
  *
- * <p>For one thread.
+ * <p>Threads may ask about different collections at the same time.
  */
 final class PositionCollections {
   private static final Logger LOG = LoggerFactory.getLogger(PositionCollections.class);
@@ -42,7 +42,7 @@ final class PositionCollections {
   private final MongoClient client;
   private final Set<Namespace> named;
   private final boolean whole;
-  private final Map<Namespace, Boolean> known = new HashMap<>();
+  private final Map<Namespace, Boolean> known = new ConcurrentHashMap<>();
 
   /**
    * @param whole whether events have whole documents, and not what a projection leaves of them

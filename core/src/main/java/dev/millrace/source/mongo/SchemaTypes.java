@@ -7,7 +7,10 @@ import dev.millrace.table.DeclaredTypes;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
 import org.bson.BsonValue;
@@ -19,26 +22,43 @@ import org.slf4j.LoggerFactory;
 public final class SchemaTypes implements DeclaredTypes {
   private static final Logger LOG = LoggerFactory.getLogger(SchemaTypes.class);
 
+  /** After so many requests in one period, thousands of tables are probably being created. */
+  private static final int SINGLE_REQUESTS = 20;
+
+  /** Types are at most so old. */
+  private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(5);
+
   private final MongoSourceOptions source;
+  private final LongSupplier nanoClock;
+
+  /** By database, in this period. */
+  private final Map<String, Integer> requests = new HashMap<>();
+
+  /** Read in this period, and not asked for yet. */
+  private final Map<Namespace, Map<String, ColumnType>> listed = new HashMap<>();
+
+  private long periodStart;
   private @Nullable MongoClient client;
 
   public SchemaTypes(MongoSourceOptions source) {
+    this(source, System::nanoTime);
+  }
+
+  SchemaTypes(MongoSourceOptions source, LongSupplier nanoClock) {
     this.source = source;
+    this.nanoClock = nanoClock;
+    this.periodStart = nanoClock.getAsLong();
   }
 
   @Override
   public synchronized Map<String, ColumnType> of(Namespace namespace) {
     try {
-      if (client == null) {
-        client = MongoClients.connect(source.uri());
+      forgetIfOld();
+      if (!listed.containsKey(namespace)) {
+        list(namespace);
       }
-      BsonDocument collection =
-          client
-              .getDatabase(namespace.database())
-              .listCollections(BsonDocument.class)
-              .filter(new BsonDocument("name", new BsonString(namespace.collection())))
-              .first();
-      Map<String, ColumnType> types = collection == null ? Map.of() : types(collection);
+      Map<String, ColumnType> types =
+          Objects.requireNonNullElseGet(listed.remove(namespace), HashMap::new);
       source.privateFields().fields().stream()
           .filter(field -> field.isIn(namespace.collection()) || field.isIn(namespace.toString()))
           .forEach(field -> types.remove(field.names().getFirst()));
@@ -48,6 +68,33 @@ public final class SchemaTypes implements DeclaredTypes {
       LOG.debug("reading the validator of {}", namespace, e);
       return Map.of();
     }
+  }
+
+  private void forgetIfOld() {
+    long now = nanoClock.getAsLong();
+    if (now - periodStart > PERIOD_NANOS) {
+      periodStart = now;
+      requests.clear();
+      listed.clear();
+    }
+  }
+
+  /** This collection; at most once in a period, all of its database. */
+  private void list(Namespace namespace) {
+    if (client == null) {
+      client = MongoClients.connect(source.uri());
+    }
+    String database = namespace.database();
+    BsonDocument filter =
+        requests.merge(database, 1, Integer::sum) == SINGLE_REQUESTS + 1
+            ? new BsonDocument()
+            : new BsonDocument("name", new BsonString(namespace.collection()));
+    client
+        .getDatabase(database)
+        .listCollections(BsonDocument.class)
+        .filter(filter)
+        .forEach(info ->
+            listed.put(new Namespace(database, info.getString("name").getValue()), types(info)));
   }
 
   private static Map<String, ColumnType> types(BsonDocument collection) {

@@ -3,12 +3,14 @@ package dev.millrace.source.mongo;
 import static dev.millrace.source.mongo.Reading.doc;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.mongodb.WriteConcern;
 import dev.millrace.lab.Lab;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.Namespace;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.CopySource.Entry;
 import dev.millrace.source.CopySource.Listing;
+import dev.millrace.testing.MongoFault;
 import dev.millrace.testing.NeedsServers;
 import java.util.List;
 import java.util.Objects;
@@ -75,6 +77,19 @@ class CollectionListTest {
     assertThat(list().collections().get(r.named("absent"))).isInstanceOf(Entry.NotCopyable.class);
     r.collections().own("other");
     assertThat(names(list())).containsExactly("orders_1", "orders_2", "users");
+  }
+
+  @Test
+  void measuresEachOfManyCollectionsOrFailsAsAWhole() {
+    for (int i = 0; i < 120; i++) {
+      r.in("c" + i).withWriteConcern(WriteConcern.W1).insertOne(doc("{_id: 1}"));
+    }
+    r.in("positions").insertOne(doc("{_id: 'other', format: 2, term: 1, owner: 'x'}"));
+
+    assertThat(MongoFault.ELECTION.during(Lab.mongo(), "dataSize", this::list)).isEmpty();
+    assertThat(list().collections().values())
+        .hasSize(120)
+        .allMatch(entry -> entry instanceof Entry.Copyable it && it.rows() == 1);
   }
 
   @Test

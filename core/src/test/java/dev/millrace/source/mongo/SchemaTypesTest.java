@@ -17,6 +17,8 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.bson.BsonDocument;
 import org.junit.jupiter.api.Test;
 
@@ -33,6 +35,50 @@ class SchemaTypesTest {
         FullDocument.LOOKUP,
         PreImage.OFF,
         0);
+  }
+
+  @Test
+  void listsTheDatabaseOnceForManyTablesAndSeesLaterValidators() {
+    for (int i = 0; i < 30; i++) {
+      declare("create", "c" + i, "string");
+    }
+    AtomicLong clock = new AtomicLong();
+    try (SchemaTypes types = new SchemaTypes(options(Lab.mongo().uri()), clock::get)) {
+      long before = listings();
+      for (int i = 0; i < 29; i++) {
+        assertThat(types.of(new Namespace(database, "c" + i))).containsEntry("a", ColumnType.TEXT);
+      }
+      assertThat(listings() - before).isLessThan(25);
+
+      declare("create", "later", "bool");
+      assertThat(types.of(new Namespace(database, "later"))).containsEntry("a", ColumnType.BOOLEAN);
+
+      declare("collMod", "c29", "bool");
+      clock.addAndGet(TimeUnit.SECONDS.toNanos(6));
+      assertThat(types.of(new Namespace(database, "c29"))).containsEntry("a", ColumnType.BOOLEAN);
+    } finally {
+      Lab.mongo().client().getDatabase(database).drop();
+    }
+  }
+
+  private void declare(String command, String collection, String type) {
+    Lab.mongo()
+        .client()
+        .getDatabase(database)
+        .runCommand(
+            BsonDocument.parse(
+                "{%s: '%s', validator: {$jsonSchema: {properties: {a: {bsonType: '%s'}}}}}"
+                    .formatted(command, collection, type)));
+  }
+
+  private static long listings() {
+    return Lab.mongo()
+        .runOnPrimary(BsonDocument.parse("{serverStatus: 1}"))
+        .getDocument("metrics")
+        .getDocument("commands")
+        .getDocument("listCollections")
+        .getNumber("total")
+        .longValue();
   }
 
   @Test

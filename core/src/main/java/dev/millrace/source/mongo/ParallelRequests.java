@@ -1,0 +1,51 @@
+package dev.millrace.source.mongo;
+
+import com.mongodb.MongoInterruptedException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+
+/** Short requests for each of many collections: one after the other, round trips would add up. */
+final class ParallelRequests {
+  private static final int THREADS = 4;
+
+  /** Fewer are not worth another connection. */
+  private static final int PER_TASK = 100;
+
+  private ParallelRequests() {}
+
+  /** Returns when all are done. If one throws, so does this, and it interrupts the others. */
+  static void run(List<Runnable> requests) {
+    if (requests.size() <= PER_TASK) {
+      requests.forEach(Runnable::run);
+      return;
+    }
+    ExecutorService threads =
+        Executors.newFixedThreadPool(
+            THREADS, Thread.ofPlatform().daemon().name("millrace-list-", 1).factory());
+    try {
+      List<Future<?>> tasks = new ArrayList<>();
+      for (int from = 0; from < requests.size(); from += PER_TASK) {
+        List<Runnable> some = requests.subList(from, Math.min(from + PER_TASK, requests.size()));
+        tasks.add(threads.submit(() -> some.forEach(Runnable::run)));
+      }
+      for (Future<?> task : tasks) {
+        task.get();
+      }
+    } catch (ExecutionException e) {
+      if (e.getCause() instanceof RuntimeException failure) {
+        throw failure;
+      }
+      throw new CompletionException(e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new MongoInterruptedException("interrupted while waiting for MongoDB", e);
+    } finally {
+      threads.shutdownNow();
+    }
+  }
+}
