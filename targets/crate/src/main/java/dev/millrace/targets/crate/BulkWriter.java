@@ -37,37 +37,58 @@ final class BulkWriter {
    * @param documents of ids that all differ
    */
   List<Refused> write(List<Document> documents) {
-    List<Refused> refused = new ArrayList<>();
-    Deque<Sent> underWay = new ArrayDeque<>();
-    for (int from = 0; from < documents.size(); ) {
-      int to = end(documents, from);
+    Requests requests = new Requests();
+    documents.forEach(requests::add);
+    return requests.await();
+  }
+
+  /** Sends each request when it is full, so the server works while the caller prepares more. */
+  final class Requests {
+    private final List<Refused> refused = new ArrayList<>();
+    private final Deque<Sent> underWay = new ArrayDeque<>();
+    private List<Document> filling = new ArrayList<>();
+    private long bytes;
+
+    /** The ids of all documents differ. */
+    void add(Document document) {
+      if (filling.size() == ROWS || bytes + document.bytes() > BYTES) {
+        flush();
+      }
+      filling.add(document);
+      bytes += document.bytes();
+    }
+
+    private void flush() {
+      if (filling.isEmpty()) {
+        return;
+      }
+      byte[] body = body(filling);
       if (underWay.size() == UNDER_WAY) {
         finish(underWay.removeFirst(), refused);
       }
-      underWay.addLast(send(documents.subList(from, to)));
-      from = to;
+      underWay.addLast(new Sent(client.begin(body), filling));
+      filling = new ArrayList<>();
+      bytes = 0;
     }
-    while (!underWay.isEmpty()) {
-      finish(underWay.removeFirst(), refused);
-    }
-    return refused;
-  }
 
-  private static int end(List<Document> documents, int from) {
-    int to = from;
-    for (long bytes = 0; to < documents.size() && to - from < ROWS; to++) {
-      bytes += documents.get(to).bytes();
-      if (bytes > BYTES && to > from) {
-        return to;
+    /** Sends the rest, and waits for all answers. */
+    List<Refused> await() {
+      flush();
+      while (!underWay.isEmpty()) {
+        finish(underWay.removeFirst(), refused);
       }
+      return refused;
     }
-    return to;
   }
 
   private Sent send(List<Document> documents) {
+    return new Sent(client.begin(body(documents)), documents);
+  }
+
+  private byte[] body(List<Document> documents) {
     List<@Nullable Object[]> rows = new ArrayList<>(documents.size());
     documents.forEach(document -> rows.add(document.row(table)));
-    return new Sent(client.begin(Request.bulk(table.upsert(), rows)), documents);
+    return Request.bulk(table.upsert(), rows);
   }
 
   private void finish(Sent sent, List<Refused> refused) {

@@ -55,9 +55,12 @@ final class RowWriter {
   }
 
   /** What is still to be done of one parcel. */
-  private static final class Work {
-    /** These bring no columns. */
-    private final List<Document> plain = new ArrayList<>();
+  private final class Work {
+    /** For documents that bring no columns. */
+    private final BulkWriter.Requests plain = bulk.new Requests();
+
+    /** These bring none any more, once those before them are written. */
+    private final List<Document> later = new ArrayList<>();
 
     private final List<Document> bringing = new ArrayList<>();
 
@@ -83,8 +86,10 @@ final class RowWriter {
         }
       }
     });
+    // No bulk is under way while columns are made.
+    settle(work.plain.await(), work);
     work.bringing.forEach(document -> bring(document, work));
-    settle(bulk.write(work.plain), work);
+    settle(bulk.write(work.later), work);
     if (table.isSoft()) {
       removal.mark(work.gone);
     } else {
@@ -117,7 +122,7 @@ final class RowWriter {
 
   private void sort(Document document, Work work) {
     DocumentFitter.Fit fit = DocumentFitter.of(document.fitting(), table.data(), takesNew);
-    fitted(document, fit, work).ifPresent((fit.brings() > 0 ? work.bringing : work.plain)::add);
+    fitted(document, fit, work).ifPresent(fit.brings() > 0 ? work.bringing::add : work.plain::add);
   }
 
   private Optional<Document> fitted(Document document, DocumentFitter.Fit fit, Work work) {
@@ -146,7 +151,7 @@ final class RowWriter {
       return;
     }
     if (fit.brings() == 0) {
-      work.plain.add(kept.get());
+      work.later.add(kept.get());
       return;
     }
     Optional<String> refused = alone.write(kept.get());
@@ -154,7 +159,7 @@ final class RowWriter {
     refused.ifPresent(reason -> {
       lookForRoom(fit.brings());
       DocumentFitter.Fit rest = DocumentFitter.of(kept.get().fitting(), table.data(), false);
-      keep(kept.get().with(rest.data()), reason, work).ifPresent(work.plain::add);
+      keep(kept.get().with(rest.data()), reason, work).ifPresent(work.later::add);
     });
   }
 
