@@ -93,6 +93,7 @@ public final class Simulator {
             IntStream.concat(
                     IntStream.of(triedFirst.getOrDefault(mutant, 1)),
                     IntStream.rangeClosed(1, lastSeed))
+                .distinct()
                 .filter(seed -> run(seed, mutant).isPresent())
                 .findFirst()
                 .orElse(0));

@@ -17,9 +17,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 class SimulatorTest {
   private static final int SEEDS = Repeats.of(1_600, 3_000);
 
-  /**
-   * Seeds that find rare faults. If one no longer does, all others are tried, which takes longer.
-   */
+  /** Seeds that find rare faults. If one finds nothing, the test tries all others. */
   private static final Map<Mutant, Integer> TRIED_FIRST =
       Map.of(
           Mutant.RENEWALS_NEVER_GIVE_WAY,
@@ -41,8 +39,6 @@ class SimulatorTest {
           Mutant.SUSPENSION_FORGOTTEN,
           111);
 
-  private static final int SEEDS_PER_MUTANT = 3_000;
-
   @BeforeAll
   static void quietly() {
     Simulator.quietly();
@@ -54,7 +50,7 @@ class SimulatorTest {
     failing.forEach(found -> {
       throw new AssertionError(found.text(), found.fault());
     });
-    Map<Mutant, Integer> mutants = Simulator.mutants(TRIED_FIRST, SEEDS_PER_MUTANT);
+    Map<Mutant, Integer> mutants = Simulator.mutants(TRIED_FIRST, SEEDS);
     System.out.println(
         "simulator: "
             + SEEDS

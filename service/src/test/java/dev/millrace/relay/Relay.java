@@ -233,10 +233,10 @@ final class Relay implements AutoCloseable {
     try {
       return pipelines().get(index);
     } catch (IOException | RuntimeException e) {
-      return new JsonMapper().createObjectNode();
+      return JsonMapper.shared().createObjectNode();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      return new JsonMapper().createObjectNode();
+      return JsonMapper.shared().createObjectNode();
     }
   }
 

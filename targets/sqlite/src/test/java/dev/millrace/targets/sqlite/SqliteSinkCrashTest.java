@@ -43,7 +43,7 @@ class SqliteSinkCrashTest {
           EndlessDelivery.start(
               Child.class, "exec \"$@\"", file().toString(), Integer.toString(term), columns);
       try (BufferedReader lines = child.inputReader()) {
-        for (int i = 0; i < 2; i++) {
+        for (int i = 0; i < Repeats.of(2, 3); i++) {
           known = EndlessDelivery.number(lines);
         }
         // Somewhere in the next parcels, another place each time.
