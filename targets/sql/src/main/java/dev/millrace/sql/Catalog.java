@@ -360,22 +360,32 @@ final class Catalog {
     return dialect.columns(connection, name).filter(columns -> !columns.versioned()).isPresent();
   }
 
-  /** The collections known whose tables have no versions. */
-  List<Namespace> unversioned() throws SQLException {
-    List<Namespace> found = new ArrayList<>();
-    for (Map.Entry<Namespace, String> entry : unusual().entrySet()) {
-      if (isUnversioned(entry.getValue())) {
-        found.add(entry.getKey());
+  /**
+   * What a start finds.
+   *
+   * @param tables all collections with their tables' names
+   * @param unversioned the collections whose tables have no versions
+   * @param vanished the collections whose tables somebody dropped
+   */
+  record Inventory(
+      Map<Namespace, String> tables, List<Namespace> unversioned, Set<Namespace> vanished) {}
+
+  /** Looks at all tables. From here on, those that vanished are made again. */
+  Inventory takeInventory() throws SQLException {
+    Map<Namespace, String> tables = known();
+    Set<String> versioned = tables.isEmpty() ? Set.of() : dialect.tablesWith(connection, "version");
+    List<Namespace> unversioned = new ArrayList<>();
+    for (Map.Entry<Namespace, String> entry : tables.entrySet()) {
+      if (versioned.contains(entry.getValue())) {
+        continue;
+      }
+      if (!dialect.exists(connection, entry.getValue())) {
+        vanished.add(entry.getKey());
+      } else if (isUnversioned(entry.getValue())) {
+        unversioned.add(entry.getKey());
       }
     }
-    return found;
-  }
-
-  /** As {@link #known}, without the tables that certainly exist and have versions. */
-  private Map<Namespace, String> unusual() throws SQLException {
-    Map<Namespace, String> tables = known();
-    tables.values().removeIf(dialect.tablesWith(connection, "version")::contains);
-    return tables;
+    return new Inventory(tables, unversioned, Set.copyOf(vanished));
   }
 
   /** Whether a sink ever wrote here. */
@@ -386,23 +396,6 @@ final class Catalog {
   /** All collections with their tables' names. */
   Map<Namespace, String> known() throws SQLException {
     return names.known();
-  }
-
-  /** The collections whose tables somebody dropped; from here on they are made again. */
-  Set<Namespace> lookForVanished() throws SQLException {
-    vanished.addAll(vanished());
-    return Set.copyOf(vanished);
-  }
-
-  /** The collections whose tables somebody dropped. */
-  Set<Namespace> vanished() throws SQLException {
-    Set<Namespace> found = new LinkedHashSet<>();
-    for (Map.Entry<Namespace, String> entry : unusual().entrySet()) {
-      if (!dialect.exists(connection, entry.getValue())) {
-        found.add(entry.getKey());
-      }
-    }
-    return found;
   }
 
   Optional<String> nameOf(Namespace namespace) throws SQLException {
@@ -520,14 +513,13 @@ final class Catalog {
    * Creates the child tables and histories that the configuration has asked for since the last
    * start, and notes which ones it no longer asks for.
    *
-   * @param own the pipeline's collections; others may be in the same place
+   * @param tables of the pipeline's collections; others may be in the same place
    */
-  void createRelatedTables(Set<Namespace> own) throws SQLException {
+  void createRelatedTables(Map<Namespace, String> tables) throws SQLException {
     if (typed.isEmpty()) {
       return;
     }
-    Map<Namespace, String> tables = known();
-    tables.keySet().retainAll(own);
+
     typed.get().noteCurrentRelated(tables);
     for (Map.Entry<Namespace, String> entry : tables.entrySet()) {
       Namespace namespace = entry.getKey();

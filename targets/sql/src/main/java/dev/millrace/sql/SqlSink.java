@@ -28,6 +28,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -155,7 +156,8 @@ public final class SqlSink implements Sink {
           database.name());
     }
     form = form(layout);
-    List<Namespace> unversioned = opened.unversioned();
+    Catalog.Inventory found = opened.takeInventory();
+    List<Namespace> unversioned = found.unversioned();
     if (!unversioned.isEmpty()) {
       LOG.warn(
           "{}: a snapshot of {} will first DELETE all rows of their tables, because these tables have"
@@ -165,18 +167,19 @@ public final class SqlSink implements Sink {
           unversioned);
     }
     if (own.isEmpty()) {
-      ExistingRows.of(opened.filled(opened.known().values()), "stop the pipeline now and choose")
+      ExistingRows.of(opened.filled(found.tables().values()), "stop the pipeline now and choose")
           .ifPresent(rows ->
               LOG.warn("{}: {}: {}", database.dialect().code(Catalog.OVER), database.name(), rows));
     }
     catalog = Optional.of(opened);
-    Set<Namespace> vanished = opened.lookForVanished();
+    Set<Namespace> vanished = found.vanished();
     if (!vanished.isEmpty()) {
       commits.withdraw(connection, "a table no longer exists");
     }
     if (own.isPresent()) {
-      Set<Namespace> mine = own(opened, own.get());
-      mine.removeAll(suspended.names());
+      Map<Namespace, String> mine = new LinkedHashMap<>(found.tables());
+      mine.keySet().retainAll(own(opened, own.get()));
+      mine.keySet().removeAll(suspended.names());
       opened.createRelatedTables(mine);
       suspended.addIncomplete(connection, opened, own.get());
     }

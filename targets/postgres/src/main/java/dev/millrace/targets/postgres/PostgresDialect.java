@@ -34,6 +34,12 @@ record PostgresDialect(String schema, ServerEncoding encoding) implements Dialec
   private static final int NAME_BYTES = 63;
   private static final int HASH_DIGITS = 8;
 
+  /**
+   * The id of the schema. With a join instead, the server plans longer and goes through the tables
+   * of that name in all schemas.
+   */
+  private static final String SCHEMA = "to_regnamespace(quote_ident(?))";
+
   PostgresDialect(String schema) {
     this(schema, ServerEncoding.UNICODE);
   }
@@ -219,16 +225,16 @@ record PostgresDialect(String schema, ServerEncoding encoding) implements Dialec
     return Queries.any(
         connection,
         """
-        SELECT 1 FROM pg_type t JOIN pg_namespace n ON n.oid = t.typnamespace
-        LEFT JOIN pg_class c ON c.oid = t.typrelid
-        WHERE n.nspname = ? AND t.typname = ? AND t.typcategory <> 'A'
+        SELECT 1 FROM pg_type t LEFT JOIN pg_class c ON c.oid = t.typrelid
+        WHERE t.typnamespace = %1$s AND t.typname = ? AND t.typcategory <> 'A'
           AND (c.oid IS NULL OR c.relkind = 'c')
         UNION ALL
-        SELECT 1 FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
-        WHERE n.nspname = ? AND c.relname = ? AND c.relkind NOT IN ('r', 'p', 'v', 'm', 'f')
+        SELECT 1 FROM pg_class
+        WHERE relnamespace = %1$s AND relname = ? AND relkind NOT IN ('r', 'p', 'v', 'm', 'f')
         UNION ALL
         SELECT 1 FROM pg_class WHERE relnamespace = 'pg_catalog'::regnamespace AND relname = ?
-        """,
+        """
+            .formatted(SCHEMA),
         schema,
         name,
         schema,
@@ -241,9 +247,10 @@ record PostgresDialect(String schema, ServerEncoding encoding) implements Dialec
     return Queries.any(
         connection,
         """
-        SELECT 1 FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
-        WHERE n.nspname = ? AND c.relname = ? AND c.relkind IN ('r', 'p', 'v', 'm', 'f')
-        """,
+        SELECT 1 FROM pg_class
+        WHERE relnamespace = %s AND relname = ? AND relkind IN ('r', 'p', 'v', 'm', 'f')
+        """
+            .formatted(SCHEMA),
         schema,
         name);
   }
@@ -322,16 +329,15 @@ record PostgresDialect(String schema, ServerEncoding encoding) implements Dialec
     try (PreparedStatement select =
         connection.prepareStatement(
             """
-            SELECT a.attname, t.typname,
-              EXISTS (SELECT 1 FROM pg_index i WHERE i.indrelid = c.oid AND i.indisunique
+            SELECT a.attname, (SELECT typname FROM pg_type WHERE oid = a.atttypid),
+              EXISTS (SELECT 1 FROM pg_index i WHERE i.indrelid = a.attrelid AND i.indisunique
                 AND i.indisvalid AND i.indpred IS NULL AND i.indnkeyatts = 1
                 AND i.indkey[0] = a.attnum)
-            FROM pg_class c
-            JOIN pg_namespace n ON n.oid = c.relnamespace
-            JOIN pg_attribute a ON a.attrelid = c.oid AND a.attnum > 0 AND NOT a.attisdropped
-            JOIN pg_type t ON t.oid = a.atttypid
-            WHERE n.nspname = ? AND c.relname = ? AND c.relkind IN ('r', 'p')
-            """)) {
+            FROM pg_attribute a
+            WHERE a.attnum > 0 AND NOT a.attisdropped AND a.attrelid = (
+              SELECT oid FROM pg_class WHERE relnamespace = %s AND relname = ? AND relkind IN ('r', 'p'))
+            """
+                .formatted(SCHEMA))) {
       select.setString(1, schema);
       select.setString(2, table);
       try (ResultSet row = select.executeQuery()) {
@@ -354,10 +360,11 @@ record PostgresDialect(String schema, ServerEncoding encoding) implements Dialec
     return Queries.any(
         connection,
         """
-        SELECT 1 FROM pg_attribute a JOIN pg_class c ON c.oid = a.attrelid
-        JOIN pg_namespace n ON n.oid = c.relnamespace
-        WHERE n.nspname = ? AND c.relname = ? AND a.attname = ? AND NOT a.attisdropped
-        """,
+        SELECT 1 FROM pg_attribute
+        WHERE attrelid = (SELECT oid FROM pg_class WHERE relnamespace = %s AND relname = ?)
+          AND attname = ? AND NOT attisdropped
+        """
+            .formatted(SCHEMA),
         schema,
         table,
         column);
