@@ -7,11 +7,15 @@ import dev.millrace.plugins.Plugins;
 import dev.millrace.targets.TargetTypes;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.jar.Manifest;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -49,36 +53,51 @@ public final class Main implements Runnable {
 
   /** Runs one command line; returns its exit code. */
   public static int execute(Console console, String... args) {
+    Optional<RunCommand> plain = RunCommand.withoutOptions(console, List.of(args));
+    if (plain.isPresent()) {
+      try {
+        return plain.get().call();
+      } catch (RuntimeException e) {
+        return failed(e, writer(console.err()));
+      }
+    }
     // Describing the other commands would take a fifth of the CPU time of its start.
-    boolean runs = args.length > 0 && args[0].equals("run");
-    return (runs ? commandLine(console, List.of(RunCommand.line(console))) : commandLine(console))
+    Function<Console, Object> named = args.length == 0 ? null : commands().get(args[0]);
+    return (named == null
+            ? commandLine(console)
+            : commandLine(console, List.of(named.apply(console))))
         .execute(args);
+  }
+
+  /** By their names, in the order of the help. */
+  private static Map<String, Function<Console, Object>> commands() {
+    Map<String, Function<Console, Object>> commands = new LinkedHashMap<>();
+    commands.put("run", RunCommand::line);
+    commands.put("check", CheckCommand::new);
+    commands.put("status", StatusCommand::new);
+    commands.put("position", PositionCommand::with);
+    commands.put("collections", CollectionsCommand::with);
+    commands.put("snapshot", SnapshotCommand::new);
+    commands.put("pause", PauseCommand::new);
+    commands.put("resume", ResumeCommand::new);
+    commands.put("reload", ReloadCommand::new);
+    commands.put("restart", RestartCommand::new);
+    commands.put("deadletters", DeadLettersCommand::with);
+    commands.put("tables", TablesCommand::with);
+    commands.put("cluster", ClusterCommand::with);
+    commands.put("verify", VerifyCommand::new);
+    commands.put("explain", ExplainCommand::new);
+    commands.put("demo", DemoCommand::line);
+    commands.put("tap", TapCommand::new);
+    commands.put("db-workload", DbWorkloadCommand::new);
+    commands.put("conformance", ConformanceCommand::new);
+    return commands;
   }
 
   /** All commands. */
   static CommandLine commandLine(Console console) {
-    List<Object> commands =
-        new ArrayList<>(
-            List.of(
-                RunCommand.line(console),
-                new CheckCommand(console),
-                new StatusCommand(console),
-                PositionCommand.with(console),
-                CollectionsCommand.with(console),
-                new SnapshotCommand(console),
-                new PauseCommand(console),
-                new ResumeCommand(console),
-                new ReloadCommand(console),
-                new RestartCommand(console),
-                DeadLettersCommand.with(console),
-                TablesCommand.with(console),
-                ClusterCommand.with(console),
-                new VerifyCommand(console),
-                new ExplainCommand(console),
-                DemoCommand.line(console),
-                new TapCommand(console),
-                new DbWorkloadCommand(console),
-                new ConformanceCommand(console)));
+    List<Object> commands = new ArrayList<>();
+    commands().values().forEach(command -> commands.add(command.apply(console)));
     Plugins.all(PipelineCommand.class)
         .forEach(command -> commands.add(TargetCommand.of(command, console)));
     return commandLine(console, commands);
@@ -90,13 +109,17 @@ public final class Main implements Runnable {
         .usageMessage()
         .description("Replicates MongoDB to " + TargetTypes.titles() + ".");
     commands.forEach(line::addSubcommand);
-    line.setOut(new PrintWriter(console.out(), true, StandardCharsets.UTF_8));
-    line.setErr(new PrintWriter(console.err(), true, StandardCharsets.UTF_8));
+    line.setOut(writer(console.out()));
+    line.setErr(writer(console.err()));
     line.setParameterExceptionHandler(Main::badArguments);
     line.setExecutionExceptionHandler((e, at, parsed) -> failed(e, at));
     HelpLayout.applyTo(line);
     addHelp(line);
     return line;
+  }
+
+  private static PrintWriter writer(PrintStream stream) {
+    return new PrintWriter(stream, true, StandardCharsets.UTF_8);
   }
 
   /** Gives this command and all below it {@code --help} and {@code --version}. */
@@ -138,23 +161,25 @@ public final class Main implements Runnable {
     if (verbose) {
       e.printStackTrace(line.getErr());
     }
+    return failed(e, line.getErr());
+  }
+
+  private static int failed(Exception e, PrintWriter err) {
     return switch (e) {
       case CommandFailure refusal -> {
-        line.getErr().println(refusal.getMessage());
+        err.println(refusal.getMessage());
         yield refusal.exitCode();
       }
       case MillraceException m -> {
-        line.getErr().println(m.getMessage());
-        Codes.action(m.failure().code())
-            .ifPresent(action -> line.getErr().println("What to do: " + action));
+        err.println(m.getMessage());
+        Codes.action(m.failure().code()).ifPresent(action -> err.println("What to do: " + action));
         yield ExitCode.of(m.failure());
       }
       default -> {
-        line.getErr()
-            .println(
-                "MR-INTERNAL: Millrace failed with an unexpected error: "
-                    + e
-                    + "; --verbose shows the stack trace");
+        err.println(
+            "MR-INTERNAL: Millrace failed with an unexpected error: "
+                + e
+                + "; --verbose shows the stack trace");
         yield ExitCode.FAILED;
       }
     };

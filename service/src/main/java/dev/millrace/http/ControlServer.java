@@ -87,6 +87,8 @@ public final class ControlServer implements AutoCloseable {
     config.startup.showJavalinBanner = false;
     config.startup.showOldJavalinVersionWarning = false;
     config.startup.startupWatcherEnabled = false;
+    // Jetty's own fallback. Without it, Jetty starts JMX to ask: a third of the server's start.
+    System.getProperties().putIfAbsent("org.eclipse.jetty.util.referencesPerCacheLine", "16");
     QueuedThreadPool threads = new QueuedThreadPool(10, 4);
     threads.setName("millrace-http");
     threads.setDaemon(true);

@@ -358,7 +358,7 @@ final class MongoSource implements Source {
 
   /** After which of these the session is refreshed: a fifth of its life, at most ten minutes. */
   static Duration refreshEvery(Duration sessionTimeout) {
-    Duration fifth = sessionTimeout.dividedBy(5);
+    Duration fifth = Duration.ofMillis(sessionTimeout.toMillis() / 5);
     Duration most = Duration.ofMinutes(10);
     return fifth.compareTo(most) < 0 ? fifth : most;
   }
