@@ -13,10 +13,8 @@
   <description>Model, seams, MongoDB reading, engine, BSON to JSON.</description>
 
   <properties>
-    <!-- First those that wait long for MongoDB, so that others run meanwhile. -->
-    <test.order>alphabetical</test.order>
     <!-- No other module is tested meanwhile. Each fork loads and compiles everything for itself. -->
-    <test.forks>3</test.forks>
+    <test.forks>4</test.forks>
   </properties>
 
   <dependencies>

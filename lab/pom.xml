@@ -12,11 +12,6 @@
   <name>Millrace lab</name>
   <description>Real servers for tests, the demo and the benchmarks: finds, starts and stops them; workload; comparison.</description>
 
-  <properties>
-    <!-- No other module is tested meanwhile. -->
-    <test.forks>2</test.forks>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>org.mongodb</groupId>

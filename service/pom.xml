@@ -15,7 +15,7 @@
   <properties>
     <test.order>alphabetical</test.order>
     <!-- No other module is tested meanwhile, and most of these wait for elections and timeouts. -->
-    <test.forks>3</test.forks>
+    <test.forks>4</test.forks>
     <!-- That the jar is built from: the launcher and package/build know it. -->
     <commit/>
   </properties>
