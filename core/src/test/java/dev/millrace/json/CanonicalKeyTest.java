@@ -2,6 +2,7 @@ package dev.millrace.json;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.millrace.testing.Repeats;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -223,12 +224,12 @@ class CanonicalKeyTest {
     List<BsonValue> values = new ArrayList<>();
     RandomBson random = new RandomBson(42);
     Random variants = new Random(42);
-    for (int i = 0; i < 1_500; i++) {
+    for (int i = 0; i < Repeats.of(750, 1_500); i++) {
       BsonValue value = random.value(1);
       values.add(value);
       values.add(respelled(value, variants));
     }
-    for (int i = 0; i < 1_000; i++) {
+    for (int i = 0; i < Repeats.of(500, 1_000); i++) {
       values.add(random.number());
       values.add(new BsonString(random.text()));
     }
@@ -245,7 +246,7 @@ class CanonicalKeyTest {
         }
       }
     }
-    assertThat(equal).isGreaterThan(3_000);
+    assertThat(equal).isGreaterThan(Repeats.of(1_500, 3_000));
   }
 
   /** MongoDB's notion of the same _id, told independently of the key's text. */

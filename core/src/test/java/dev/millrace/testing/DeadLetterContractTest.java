@@ -144,17 +144,18 @@ public abstract class DeadLetterContractTest extends RejectionFixture {
 
   /** In full with {@code -Dmisfits.rows=100000}. */
   @Test
-  void findsAThousandRejectedDocumentsAmongManyThousands() {
-    int rows = Integer.getInteger("misfits.rows", 5_000);
+  void findsManyRejectedDocumentsAmongThousands() {
+    int rejected = Repeats.of(200, 1_000);
+    int rows = Integer.getInteger("misfits.rows", Repeats.of(2_000, 5_000));
     for (int id = 0; id < rows; ) {
       Parcel parcel = sink.newParcel();
       for (; id < rows && !parcel.isFull(); id++) {
-        parcel.add(source.insert(ORDERS, doc(id, id % (rows / 1_000) == 0 ? "bad" : "good")));
+        parcel.add(source.insert(ORDERS, doc(id, id % (rows / rejected) == 0 ? "bad" : "good")));
       }
       parcel.send(source.checkpoint(TERM)).await();
     }
-    assertThat(documents(ORDERS)).hasSize(rows - 1_000);
-    assertThat(sink.deadLetters()).isEqualTo(1_000);
+    assertThat(documents(ORDERS)).hasSize(rows - rejected);
+    assertThat(sink.deadLetters()).isEqualTo(rejected);
   }
 
   @Test

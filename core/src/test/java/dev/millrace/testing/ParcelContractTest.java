@@ -60,11 +60,16 @@ public abstract class ParcelContractTest extends FenceContractTest {
     assertThat(documents(ORDERS)).hasSize(added);
   }
 
+  /** A test class that repeats the contract with other settings may use a smaller size. */
+  protected int largeMebibytes() {
+    return 15;
+  }
+
   @Test
   void storesOrRejectsALargeDocument() {
     Sink sink = started();
     // Of three bytes each: what reads and compares it goes over characters.
-    BsonDocument large = doc(1, "水".repeat(5 << 20));
+    BsonDocument large = doc(1, "水".repeat(largeMebibytes() * (1 << 20) / 3));
     Change.Streamed insert = source.insert(ORDERS, large);
     Parcel parcel = sink.newParcel();
     try {

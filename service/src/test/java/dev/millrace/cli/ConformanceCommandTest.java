@@ -7,6 +7,7 @@ import com.mongodb.client.MongoDatabase;
 import dev.millrace.lab.MongoServers;
 import dev.millrace.lab.QuickJvm;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.Repeats;
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -81,7 +82,8 @@ class ConformanceCommandTest {
   @Test
   void writeStoppedBeforeCommitIsNotCommittedWhenItsCaseEnds() throws Exception {
     StringBuilder file = new StringBuilder("data: []\ntests:\n");
-    for (int i = 0; i < 60; i++) {
+    int cases = Repeats.of(15, 60);
+    for (int i = 0; i < cases; i++) {
       file.append(
           """
             - description: nothing is committed, %d
@@ -95,7 +97,9 @@ class ConformanceCommandTest {
 
     Ran ran = run(servers.uri(), "--tests", folder.toString());
 
-    assertThat(lastLine(ran)).as(ran.out()).isEqualTo("60 tests: 60 passed, 0 failed, 0 skipped");
+    assertThat(lastLine(ran))
+        .as(ran.out())
+        .isEqualTo("%1$d tests: %1$d passed, 0 failed, 0 skipped".formatted(cases));
   }
 
   @Test

@@ -14,6 +14,7 @@ import dev.millrace.lab.CollectionWorkload;
 import dev.millrace.lab.Lab;
 import dev.millrace.lab.Ports;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.Repeats;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -551,7 +552,7 @@ class VerifyCommandTest {
   private CollectionWorkload workload(String collection, int seed) {
     return CollectionWorkload.open(
         source.getCollection(collection, BsonDocument.class),
-        new CollectionWorkload.Settings(seed, 500, 0, 600, 200, seed == 2));
+        new CollectionWorkload.Settings(seed, Repeats.of(100, 500), 0, 600, 200, seed == 2));
   }
 
   private RunningProgram start() {

@@ -24,22 +24,23 @@ class CopyBesideStreamTest {
 
   @OnTableAndLog
   void copiesWhatWasThereWhileAllOfItIsWrittenTo(Pipe.Target target) throws Exception {
+    int documents = Repeats.of(2_000, 5_000);
     for (int i = 0; i < 4; i++) {
-      fill("before" + i, 5_000);
+      fill("before" + i, documents);
     }
     try (Pipe pipe = new Pipe(Lab.mongo(), database, target, folder)) {
       pipe.start();
       Workload workload =
           Workload.builder(Lab.mongo().client(), database)
               .seed(7)
-              .documents(Repeats.of(1_000, 3_000))
+              .documents(Repeats.of(500, 3_000))
               .build();
       workload.start().get();
       pipe.awaitCommit();
       pipe.stop();
       Comparison found = pipe.compare();
       assertThat(found.equal()).as("%s", found).isTrue();
-      assertThat(found.documents()).isGreaterThan(20_000);
+      assertThat(found.documents()).isGreaterThan(4L * documents);
     }
   }
 

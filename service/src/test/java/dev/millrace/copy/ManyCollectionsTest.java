@@ -12,7 +12,7 @@ import org.junit.jupiter.api.DisplayName;
  * many documents the large one has, 200,000 by default; a fifth of it for JetStream.
  */
 class ManyCollectionsTest extends Scenario {
-  private static final int LARGE = Integer.getInteger("copy.large", Repeats.of(100_000, 200_000));
+  private static final int LARGE = Integer.getInteger("copy.large", Repeats.of(30_000, 200_000));
 
   @OnTableAndLog
   @DisplayName("20 small collections and a large one are copied in parallel")

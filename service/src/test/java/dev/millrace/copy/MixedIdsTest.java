@@ -56,7 +56,9 @@ class MixedIdsTest extends Scenario {
   @DisplayName("_ids of twelve types, four ranges, five kills: nothing missing, nothing twice")
   void copiesIdsOfTwelveTypesInRangesDespiteInterruptions(Pipe.Target target) {
     int documents =
-        target == Pipe.Target.SQLITE ? Repeats.of(DOCUMENTS / 5, DOCUMENTS) : DOCUMENTS / 5;
+        target == Pipe.Target.SQLITE
+            ? Repeats.of(DOCUMENTS / 5, DOCUMENTS)
+            : Repeats.of(DOCUMENTS / 10, DOCUMENTS / 5);
     Origin origin = origin();
     fill(origin, documents);
     List<BsonValue> ids = new ArrayList<>();

@@ -8,6 +8,7 @@ import dev.millrace.lab.Lab;
 import dev.millrace.lab.QuickJvm;
 import dev.millrace.relay.ClassArchive;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.Repeats;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -29,6 +30,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Copy and writes together, the relay being killed meanwhile; on real servers. */
 @NeedsServers
 class DemoTest {
+  private static final String DOCUMENTS = Integer.toString(Repeats.of(1_000, 3_000));
+
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
   private final ByteArrayOutputStream err = new ByteArrayOutputStream();
 
@@ -46,29 +49,41 @@ class DemoTest {
 
   /** For long by {@code ./bench/soak kill}. */
   @ParameterizedTest
-  @CsvSource({
-    "nats, 3000, 2",
-    "sqlite, 3000, 2",
-    "postgres, 2000, 1",
-    "mongodb, 2000, 1",
-    "kafka, 2000, 1"
-  })
-  void noDocumentIsMissingAfterRepeatedKills(String sink, String documents, String kills) {
-    assertZeros("--sink", sink, "--documents", documents, "--kill", kills, "--exit");
+  @CsvSource({"nats, 2", "sqlite, 2", "postgres, 1", "mongodb, 1", "kafka, 1"})
+  void noDocumentIsMissingAfterRepeatedKills(String sink, String kills) {
+    assertZeros(
+        "--sink",
+        sink,
+        "--mongo-uri",
+        Lab.mongo().uri(),
+        "--documents",
+        DOCUMENTS,
+        "--kill",
+        kills,
+        "--exit");
     assertThat(report().getNumber("kills").longValue()).isEqualTo(Long.parseLong(kills));
   }
 
   /** For long by {@code ./bench/soak cluster}. */
   @Test
   void followerTakesOverWhenTheLeaderIsKilled() {
-    assertZeros("--instances", "3", "--documents", "2000", "--kill", "1", "--exit");
+    assertZeros("--instances", "3", "--documents", DOCUMENTS, "--kill", "1", "--exit");
     assertThat(report().getNumber("kills").longValue()).isEqualTo(1);
   }
 
   @Test
   void everyWriteIsAppliedOnceDuringRepeatedStepDowns() {
+    int rate = Repeats.of(250, 1_000);
     assertZeros(
-        "--sink", "mongodb", "--documents", "4000", "--rate", "1000", "--stepdown", "5s", "--exit");
+        "--sink",
+        "mongodb",
+        "--documents",
+        Integer.toString(4 * rate),
+        "--rate",
+        Integer.toString(rate),
+        "--stepdown",
+        "5s",
+        "--exit");
     assertThat(report().getNumber("step_downs").longValue()).isPositive();
   }
 
@@ -86,6 +101,8 @@ class DemoTest {
     assertZeros(
         "--sink",
         "postgres",
+        "--mongo-uri",
+        Lab.mongo().uri(),
         "--postgres-url",
         Lab.postgres().uri(),
         "--documents",

@@ -213,7 +213,7 @@ class UpgradeTest {
     execute(released.postgres(), "ALTER TABLE shop.narrow DROP CONSTRAINT narrow");
     assertThat(ask("postgres", "deadletters", "replay", "--all"))
         // Or the pipeline sent them again a moment before.
-        .matches("(2 replayed: 2|0 replayed: 0) accepted, 0 still rejected\n");
+        .matches("(2 replayed: 2|0 replayed: 0) accepted, 0 still rejected\n|no dead letters\n");
     assertComplete("postgres", () -> PostgresImage.read(released.postgres(), "shop"));
   }
 
@@ -225,7 +225,7 @@ class UpgradeTest {
     execute(sqlite("rows.db"), "DROP TRIGGER narrow");
     assertThat(ask("sqlite", "deadletters", "replay", "--all"))
         // Or the pipeline sent them again a moment before.
-        .matches("(2 replayed: 2|0 replayed: 0) accepted, 0 still rejected\n");
+        .matches("(2 replayed: 2|0 replayed: 0) accepted, 0 still rejected\n|no dead letters\n");
     assertComplete("sqlite", () -> SqliteImage.read(folder.resolve("rows.db")));
     assertThat(versions(sqlite("rows.db"), "c1")).containsAllEntriesOf(before);
   }

@@ -34,8 +34,13 @@ class FaultyWritesTest {
   private final Namespace place = new Namespace(Lab.freshName("faulty"), "cs_resume_tokens");
   private final CheckpointStore store = open();
 
+  /** After an error, the driver waits for the next heartbeat. */
+  private static String uri() {
+    return Lab.mongo().uri() + "&heartbeatFrequencyMS=500";
+  }
+
   private CheckpointStore open() {
-    return new MongoCheckpointStore(Lab.mongo().uri(), place, "orders");
+    return new MongoCheckpointStore(uri(), place, "orders");
   }
 
   @AfterEach
@@ -96,7 +101,7 @@ class FaultyWritesTest {
   @ParameterizedTest
   @EnumSource
   void formsAClusterOnce(MongoFault fault) {
-    try (RosterStore roster = new MongoRosterStore(Lab.mongo().uri(), place, "cluster")) {
+    try (RosterStore roster = new MongoRosterStore(uri(), place, "cluster")) {
       fault.during(
           Lab.mongo(),
           "update",

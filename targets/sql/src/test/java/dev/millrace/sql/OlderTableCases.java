@@ -8,6 +8,7 @@ import dev.millrace.model.Failure;
 import dev.millrace.model.Generation;
 import dev.millrace.model.Namespace;
 import dev.millrace.sink.Sink;
+import dev.millrace.testing.Repeats;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
@@ -17,6 +18,11 @@ import org.junit.jupiter.api.Test;
 /** The contract, and what is there beside it, by tables without versions. */
 public abstract class OlderTableCases extends SqlFixture {
   private static final String ROWS = "SELECT id, document ->> 'value' FROM orders ORDER BY id";
+
+  @Override
+  protected int largeMebibytes() {
+    return Repeats.of(2, 15);
+  }
 
   @Override
   protected Sink openSink() {

@@ -6,6 +6,7 @@ import dev.millrace.model.Change;
 import dev.millrace.model.Generation;
 import dev.millrace.model.Namespace;
 import dev.millrace.sink.Sink;
+import dev.millrace.testing.Repeats;
 import java.util.List;
 import java.util.Optional;
 import org.bson.BsonDocument;
@@ -22,6 +23,11 @@ public abstract class SoftDeletesCases extends SqlFixture {
 
   private static final String ROWS =
       "SELECT id, document ->> 'value', deleted_at FROM orders ORDER BY id";
+
+  @Override
+  protected int largeMebibytes() {
+    return Repeats.of(2, 15);
+  }
 
   @Override
   protected final Sink openSink() {
