@@ -20,6 +20,7 @@
     <module>lab</module>
     <module>lab/tests</module>
     <module>core</module>
+    <module>core/server-tests</module>
     <module>config</module>
     <module>targets/sql</module>
     <module>targets/crate</module>
@@ -61,7 +62,7 @@
     <test.heap>768m</test.heap>
     <!-- Where tests and their servers keep files. In memory none waits for a disk: ./try and .ci/run see to that. -->
     <test.folder>${java.io.tmpdir}</test.folder>
-    <!-- Each loads all classes and starts servers of its own. .mvn/maven.config has Maven test three modules at once instead. -->
+    <!-- Each loads all classes and starts servers of its own. .mvn/maven.config has Maven test four modules at once instead. -->
     <test.forks>1</test.forks>
     <!-- Flags for JVMs that end before compiling for speed pays; QuickJvm in lab explains them. -->
     <quick.jvm>${maven.multiModuleProjectDirectory}/.mvn/quick-jvm.options</quick.jvm>

@@ -12,11 +12,6 @@
   <name>Millrace core</name>
   <description>Model, seams, MongoDB reading, engine, BSON to JSON.</description>
 
-  <properties>
-    <!-- No other module is tested meanwhile. Each fork loads and compiles everything for itself. -->
-    <test.forks>4</test.forks>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>org.mongodb</groupId>

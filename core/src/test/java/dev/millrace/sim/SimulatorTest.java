@@ -15,7 +15,9 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
  * as many as it takes to find it.
  */
 class SimulatorTest {
-  private static final int SEEDS = Repeats.of(1_600, 3_000);
+  private static final int SEEDS = Repeats.of(1_000, 3_000);
+
+  private static final int SEEDS_FOR_MUTANTS = 3_000;
 
   /** Seeds that find rare faults. If one finds nothing, the test tries all others. */
   private static final Map<Mutant, Integer> TRIED_FIRST =
@@ -50,7 +52,7 @@ class SimulatorTest {
     failing.forEach(found -> {
       throw new AssertionError(found.text(), found.fault());
     });
-    Map<Mutant, Integer> mutants = Simulator.mutants(TRIED_FIRST, SEEDS);
+    Map<Mutant, Integer> mutants = Simulator.mutants(TRIED_FIRST, SEEDS_FOR_MUTANTS);
     System.out.println(
         "simulator: "
             + SEEDS

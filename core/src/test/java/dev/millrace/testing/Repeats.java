@@ -8,6 +8,11 @@ public final class Repeats {
 
   private Repeats() {}
 
+  /** Gives another JVM the same numbers. */
+  public static String jvmOption() {
+    return "-Dsoak=" + SOAK;
+  }
+
   /** The number of rounds, seeds or documents for this run. */
   public static int of(int inBuild, int inSoak) {
     return SOAK ? inSoak : inBuild;

@@ -13,6 +13,9 @@ public final class QuickJvm {
       List.of(
           "-XX:+UseSerialGC",
           "-XX:TieredStopAtLevel=1",
+          // Otherwise loading and compiling classes causes full collections.
+          "-XX:MetaspaceSize=256m",
+          "-XX:ReservedCodeCacheSize=512m",
           "-XX:-UsePerfData",
           "-XX:+UnlockDiagnosticVMOptions",
           "-XX:-BytecodeVerificationRemote",

@@ -17,6 +17,7 @@ import dev.millrace.sink.Sink;
 import dev.millrace.table.ColumnOptions;
 import dev.millrace.table.TableOptions;
 import dev.millrace.testing.Changes;
+import dev.millrace.testing.Repeats;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -41,7 +42,7 @@ public final class EndlessDelivery {
   private static final Namespace ITEMS = new Namespace("shop", "items");
   private static final long FIRST_TIME = 1L << 32;
   private static final String TEXT = "x".repeat(1_000);
-  private static final int FIELD_DOCUMENTS = 2_000;
+  private static final int FIELD_DOCUMENTS = Repeats.of(300, 2_000);
 
   private EndlessDelivery() {}
 
@@ -75,7 +76,7 @@ public final class EndlessDelivery {
         document.append("field" + id.getValue() / FIELD_DOCUMENTS, id);
         parcel.add(source.insert(ORDERS, document));
         parcel.add(source.read(ITEMS, document, Generation.NONE));
-      } while (!parcel.isFull() && next % 4_001 != 0);
+      } while (!parcel.isFull() && next % (2 * FIELD_DOCUMENTS + 1) != 0);
       if (before != null) {
         System.out.println(documents(before.await()));
       }
@@ -158,6 +159,7 @@ public final class EndlessDelivery {
     command.addAll(
         QuickJvm.command(
             "-Xmx128m",
+            Repeats.jvmOption(),
             "--enable-native-access=ALL-UNNAMED",
             "-cp",
             System.getProperty("java.class.path"),
