@@ -3,6 +3,7 @@ package dev.millrace.relay;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.millrace.cli.ProgramInThisJvm;
 import dev.millrace.lab.QuickJvm;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -16,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
@@ -27,7 +29,8 @@ import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Millrace as a process of its own, as an operator runs it: started any number of times, and looked
- * at from outside alone.
+ * at from outside alone. Tests that need no signal, exit code, stdout or limit of a process run it
+ * {@link #inThisJvm}.
  */
 final class Relay implements AutoCloseable {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
@@ -49,6 +52,8 @@ final class Relay implements AutoCloseable {
   private String wrap = "exec \"$@\"";
   private int runs;
   private @Nullable Process process;
+  private boolean inThisJvm;
+  private @Nullable ProgramInThisJvm program;
 
   /**
    * @param name of the files that it prints to
@@ -73,9 +78,24 @@ final class Relay implements AutoCloseable {
     wrap = line;
   }
 
+  /** From the next start on it has no process of its own. */
+  Relay inThisJvm() {
+    inThisJvm = true;
+    return this;
+  }
+
   /** Starts it; returns at once. */
   void start() {
     runs++;
+    if (inThisJvm) {
+      process = null;
+      program = new ProgramInThisJvm(environment, arguments, stderr(runs));
+    } else {
+      startProcess();
+    }
+  }
+
+  private void startProcess() {
     List<String> command = new ArrayList<>(List.of("bash", "-c", wrap, "bash"));
     command.addAll(QuickJvm.command(heap, "--enable-native-access=ALL-UNNAMED"));
     if (Runtime.version().feature() >= 23) {
@@ -118,13 +138,13 @@ final class Relay implements AutoCloseable {
   private Process process() {
     Process started = process;
     if (started == null) {
-      throw new IllegalStateException("never started");
+      throw new IllegalStateException("it has no process");
     }
     return started;
   }
 
   boolean isAlive() {
-    return process != null && process.isAlive();
+    return program != null || (process != null && process.isAlive());
   }
 
   /** SIGKILL; returns when it is gone. */
@@ -159,6 +179,12 @@ final class Relay implements AutoCloseable {
   int terminate() {
     process().destroy();
     return awaitExit();
+  }
+
+  /** As {@link #terminate}, in this JVM. */
+  void stop() {
+    Objects.requireNonNull(program).close();
+    program = null;
   }
 
   int awaitExit() {
@@ -336,7 +362,9 @@ final class Relay implements AutoCloseable {
 
   @Override
   public void close() {
-    if (isAlive()) {
+    if (program != null) {
+      stop();
+    } else if (isAlive()) {
       kill();
     }
   }

@@ -66,7 +66,7 @@ class RelayClusterTest extends RelayFixture {
     Workload workload =
         Workload.builder(mongo().client(), database)
             .documents(3_000)
-            .rate(Repeats.of(120, 400))
+            .rate(Repeats.of(60, 400))
             .endless()
             .build();
     CompletableFuture<Void> work = workload.start();

@@ -19,11 +19,12 @@ import org.junit.jupiter.api.Test;
 /** Millrace itself ends, in every way, in the middle of a workload. */
 class RelayKillTest extends RelayFixture {
   private static final int KILLS = 3;
+  private static final long EVENTS = Repeats.of(50, 150);
 
   private Workload workload() {
     return Workload.builder(mongo().client(), database)
         .documents(3_000)
-        .rate(Repeats.of(120, 400))
+        .rate(Repeats.of(60, 400))
         .endless()
         .build();
   }
@@ -49,11 +50,11 @@ class RelayKillTest extends RelayFixture {
     Workload workload = workload();
     CompletableFuture<Void> work = workload.start();
     for (int i = 1; i <= KILLS; i++) {
-      relay.awaitEvents(100L * i);
+      relay.awaitEvents(EVENTS * i);
       relay.kill();
       relay.start();
     }
-    relay.awaitEvents(200);
+    relay.awaitEvents(2 * EVENTS);
     workload.stop();
     work.join();
     settle(relay);
@@ -73,12 +74,12 @@ class RelayKillTest extends RelayFixture {
     Workload workload = workload();
     CompletableFuture<Void> work = workload.start();
     for (int i = 1; i <= 2; i++) {
-      relay.awaitEvents(150L * i);
+      relay.awaitEvents(EVENTS * i);
       assertThat(relay.terminate()).isEqualTo(143);
       assertThat(relay.said()).doesNotContain("WARN", "ERROR").endsWith("stopped\n");
       relay.start();
     }
-    relay.awaitEvents(150);
+    relay.awaitEvents(EVENTS);
     workload.stop();
     work.join();
     settle(relay);
@@ -107,7 +108,7 @@ class RelayKillTest extends RelayFixture {
     assertThat(first.said()).contains("pipeline stream: stopped: MR-FENCED: ");
     assertThat(first.said()).contains("pipeline table: stopped: MR-FENCED: ");
     long restarts = first.restarts();
-    second.awaitEvents(300);
+    second.awaitEvents(3 * EVENTS);
     workload.stop();
     work.join();
     settle(second);
@@ -131,14 +132,14 @@ class RelayKillTest extends RelayFixture {
     try {
       relay.awaitSaid("cannot save the resume position, but continues to deliver changes");
       String saved = relay.pipeline(0).path("saved_position").asString("");
-      relay.awaitEvents(relay.events() + 300);
+      relay.awaitEvents(relay.events() + 3 * EVENTS);
       assertThat(relay.pipeline(0).path("saved_position").asString("")).isEqualTo(saved);
       assertThat(relay.restarts()).isZero();
       relay.kill();
     } finally {
       takePositions();
     }
-    relay.start();
+    relay.inThisJvm().start();
     relay.awaitEvents(100);
     workload.stop();
     work.join();
@@ -160,7 +161,7 @@ class RelayKillTest extends RelayFixture {
     // The stream's last message is of the second term, the next term is the first again.
     collection(TOKENS).deleteOne(new BsonDocument("_id", new BsonString(stream)));
     insert("a", 21, 30);
-    relay.run();
+    relay.inThisJvm().run();
     settle(relay);
     assertStreamIsRight();
   }

@@ -84,7 +84,7 @@ class RelayOutageTest extends RelayFixture {
   }
 
   private Relay relaying() {
-    return relaying(relay());
+    return relaying(relay().inThisJvm());
   }
 
   private Relay relaying(Relay relay) {
@@ -123,7 +123,7 @@ class RelayOutageTest extends RelayFixture {
 
   @Test
   void losesNothingIfThePrimaryIsKilled() {
-    Relay relay = relay("relay", intoStream(), intoTable());
+    Relay relay = relay("relay", intoStream(), intoTable()).inThisJvm();
     relaying(relay);
     int dead = three.awaitPrimary();
     three.kill(dead);
@@ -142,7 +142,7 @@ class RelayOutageTest extends RelayFixture {
   /** Its cursor is still open when it comes back, and it is the primary no more. */
   @Test
   void losesNothingIfThePrimaryPausesUntilAnotherIsElected() {
-    Relay relay = relay("relay", intoStream(), intoTable());
+    Relay relay = relay("relay", intoStream(), intoTable()).inThisJvm();
     relaying(relay);
     int stopped = three.awaitPrimary();
     three.pause(stopped);
@@ -161,7 +161,7 @@ class RelayOutageTest extends RelayFixture {
   void losesNothingIfThePrimaryPausesBeyondTheTimeout() {
     var variables = variables();
     variables.put("MONGO_URI", three.uri(database) + "&socketTimeoutMS=4000");
-    Relay relay = relaying(relay("relay", variables));
+    Relay relay = relaying(relay("relay", variables).inThisJvm());
     int stopped = three.awaitPrimary();
     three.pause(stopped);
     try {
@@ -201,7 +201,7 @@ class RelayOutageTest extends RelayFixture {
     toNats.cut();
     toMongo.cut();
     relay.kill();
-    relay.start();
+    relay.inThisJvm().start();
     relay.awaitSaid("retrying: MR-");
     toMongo.heal();
     toNats.heal();

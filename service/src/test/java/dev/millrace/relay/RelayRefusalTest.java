@@ -134,10 +134,10 @@ class RelayRefusalTest extends RelayFixture {
           .updateOne(
               new BsonDocument("_id", new BsonString(stream)),
               Updates.set("checkpoint.token._data", stored));
-      relay.start();
+      relay.inThisJvm().start();
       assertStopped(
           relay, stored.equals("nonsense") ? "MR-STATE-UNREADABLE" : "MR-POSITION-INVALID");
-      relay.kill();
+      relay.stop();
     }
 
     insert("a", 1, 5);
@@ -150,7 +150,7 @@ class RelayRefusalTest extends RelayFixture {
 
   @Test
   void stopsAtAMessageThatNatsRejectsUntilItIsSkipped() {
-    Relay relay = relay();
+    Relay relay = relay().inThisJvm();
     relay.run();
     insert("a", 1, 5);
     collection("a")
@@ -161,7 +161,7 @@ class RelayRefusalTest extends RelayFixture {
     assertStopped(relay, "MR-NATS-TOO-LARGE");
     assertThat(relay.detail()).contains("large", database + ".a", "position skip");
     assertThat(size(streamImage(nats(), stream), "a")).isEqualTo(5);
-    relay.terminate();
+    relay.stop();
     // Nothing but a person passes it.
     relay.start();
     assertStopped(relay, "MR-NATS-TOO-LARGE");
@@ -170,7 +170,7 @@ class RelayRefusalTest extends RelayFixture {
     Said said = millrace(variables(), "position", "skip");
     assertThat(said.code()).as(said.err()).isZero();
     assertThat(said.out()).startsWith("skipped     insert in " + database + ".a, _id \"large\"\n");
-    relay.terminate();
+    relay.stop();
     relay.run();
     settle(relay);
     Comparison found = compare(streamImage(nats(), stream));
@@ -198,7 +198,7 @@ class RelayRefusalTest extends RelayFixture {
     Said said = millrace(variables(), "position", "skip");
     assertThat(said.code()).as(said.err()).isZero();
     assertThat(said.out()).startsWith("skipped     insert in " + database + ".a, _id \"large\"\n");
-    relay.run();
+    relay.inThisJvm().run();
     settle(relay);
     Comparison found = compare(streamImage(nats(), stream));
     assertThat(found.examples()).containsExactly("missing " + database + ".a \"large\"");
@@ -217,7 +217,7 @@ class RelayRefusalTest extends RelayFixture {
     Connection connection = keep(Nats.connect(nats().url()));
     JetStreamManagement streams = connection.jetStreamManagement();
     streams.addStream(small);
-    Relay relay = relay();
+    Relay relay = relay().inThisJvm();
     relay.run();
     CompletableFuture<Void> work =
         Workload.builder(mongo().client(), database).documents(500).build().start();
@@ -234,17 +234,17 @@ class RelayRefusalTest extends RelayFixture {
 
   @Test
   void stopsAtARecreatedStreamUntilTheGapIsAccepted() throws Exception {
-    Relay relay = relay();
+    Relay relay = relay().inThisJvm();
     relay.run();
     insert("a", 1, 5);
     settle(relay);
-    relay.terminate();
+    relay.stop();
     insert("a", 6, 10);
     Connection connection = keep(Nats.connect(nats().url()));
     connection.jetStreamManagement().deleteStream(stream);
     relay.start();
     assertStopped(relay, "MR-SINK-RESET");
-    relay.terminate();
+    relay.stop();
 
     Said said = millrace(variables(), "position", "set", "--now");
     assertThat(said.code()).as(said.err()).isZero();
@@ -264,8 +264,7 @@ class RelayRefusalTest extends RelayFixture {
     relay.awaitSaid("retrying: MR-SQLITE-");
     relay.until("another try", true, () -> relay.restarts() > 1);
     relay.kill();
-    relay.wrapIn("exec \"$@\"");
-    relay.run();
+    relay.inThisJvm().run();
     settle(relay);
     assertTableIsRight();
   }
@@ -296,12 +295,12 @@ class RelayRefusalTest extends RelayFixture {
     // Two of its processes in one second: its newest id is not its newest position.
     leave("000000010000000000000002", tokens.get(3));
     leave("000000010000000000000001", tokens.get(5));
-    Relay relay = relay();
+    Relay relay = relay().inThisJvm();
     relay.run();
     settle(relay);
     SinkImage image = streamImage(nats(), stream);
     assertThat(size(image, "a")).isEqualTo(4);
-    relay.terminate();
+    relay.stop();
     insert("a", 11, 12);
     relay.run();
     settle(relay);
@@ -313,7 +312,7 @@ class RelayRefusalTest extends RelayFixture {
     List<String> tokens = tokensOf("a", 1, 10);
     leave("000000010000000000000001", tokens.get(3));
     publishAsTheConnectorDid(tokens.get(6));
-    Relay relay = relay();
+    Relay relay = relay().inThisJvm();
     relay.run();
     settle(relay);
     // Its own message, three documents and the mark.
@@ -352,7 +351,7 @@ class RelayRefusalTest extends RelayFixture {
     List<String> tokens = tokensOf("a", 1, 10);
     leave("000000010000000000000001", tokens.get(5));
     leave("000000010000000000000002", "nonsense");
-    Relay relay = relay();
+    Relay relay = relay().inThisJvm();
     relay.run();
     settle(relay);
     assertThat(size(streamImage(nats(), stream), "a")).isEqualTo(4);
@@ -361,10 +360,10 @@ class RelayRefusalTest extends RelayFixture {
   @Test
   void stopsIfAllPositionsOfTheConnectorAreInvalid() {
     leave("000000010000000000000002", "nonsense");
-    Relay relay = relay();
+    Relay relay = relay().inThisJvm();
     relay.start();
     assertStopped(relay, "MR-STATE-UNREADABLE");
-    relay.terminate();
+    relay.stop();
     collection(TOKENS).deleteMany(new BsonDocument("value", new BsonString("nonsense")));
     relay.run();
   }

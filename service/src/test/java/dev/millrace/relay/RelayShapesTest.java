@@ -13,6 +13,7 @@ import dev.millrace.lab.EdgeValues;
 import dev.millrace.lab.MongoServers;
 import dev.millrace.lab.NatsServer;
 import dev.millrace.lab.Workload;
+import dev.millrace.testing.Repeats;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,7 +37,8 @@ class RelayShapesTest extends RelayFixture {
 
   @Test
   void deliversEveryTypeAsValueAndAsId() {
-    Relay relay = relaying();
+    Relay relay = relay("relay", intoStream(), intoTable()).inThisJvm();
+    relay.run();
     List<BsonDocument> documents = new ArrayList<>();
     int number = 0;
     for (BsonValue value : EdgeValues.values()) {
@@ -83,7 +85,7 @@ class RelayShapesTest extends RelayFixture {
   /** With {@code -Drelay.many=200000} for long. */
   @Test
   void deliversAnUpdateOfManyDocumentsWithASmallHeap() {
-    int many = Integer.getInteger("relay.many", 10_000);
+    int many = Integer.getInteger("relay.many", Repeats.of(3_000, 10_000));
     Workload.fill(collection("many"), many, 600);
     Relay relay = relaying();
     collection("many").updateMany(new BsonDocument(), Updates.set("changed", true));
@@ -144,7 +146,7 @@ class RelayShapesTest extends RelayFixture {
     relay.kill();
     collection("elsewhere").renameCollection(new MongoNamespace(database, "back"));
     collection("again").drop();
-    relay.run();
+    relay.inThisJvm().run();
     settle(relay);
     assertStreamIsRight();
     assertTableIsRight();
@@ -168,7 +170,7 @@ class RelayShapesTest extends RelayFixture {
     relay.kill();
     mongo().client().getDatabase(database).drop();
     insert("c", 1, 5);
-    relay.run();
+    relay.inThisJvm().run();
     settle(relay);
     assertStreamIsRight();
     assertTableIsRight();
@@ -180,7 +182,7 @@ class RelayShapesTest extends RelayFixture {
         keep(MongoServers.builder().parameter("writePeriodicNoops", "false").start());
     var variables = variables();
     variables.put("MONGO_URI", quiet.uri(database));
-    Relay relay = relay("relay", variables);
+    Relay relay = relay("relay", variables).inThisJvm();
     relay.run();
     MongoClient client = quiet.client();
     BsonTimestamp last;
