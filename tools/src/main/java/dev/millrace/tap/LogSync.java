@@ -114,7 +114,8 @@ final class LogSync implements AutoCloseable {
     try {
       Open stream = open;
       if (stream == null) {
-        stream = opened();
+        // Only an answer without changes shows that a quiet stream has passed the end.
+        stream = opened(end == ClusterTime.NONE ? 1_000 : 100);
         open = stream;
       }
       Batch batch = stream.ahead().next(waitMillis);
@@ -139,7 +140,7 @@ final class LogSync implements AutoCloseable {
     }
   }
 
-  private Open opened() {
+  private Open opened(long awaitMillis) {
     boolean ofOne = followed.keySet().stream().map(Namespace::database).distinct().count() == 1;
     String database = ofOne ? followed.keySet().iterator().next().database() : null;
     List<String> names =
@@ -163,7 +164,8 @@ final class LogSync implements AutoCloseable {
       source = opener.open(Optional.of(checkpoint), new StartFrom.Now(), CopyState.Edits.NONE);
     }
     return new Open(
-        source, new ReadAhead<>(() -> source.poll(1_000), job.keepingAlive(source::keepAlive)));
+        source,
+        new ReadAhead<>(() -> source.poll(awaitMillis), job.keepingAlive(source::keepAlive)));
   }
 
   /** Where the stream goes on that is furthest behind. */

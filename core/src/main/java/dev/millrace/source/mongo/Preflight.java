@@ -273,7 +273,7 @@ public final class Preflight {
     try (Source source =
         new MongoSourceOpener(options)
             .open(Optional.empty(), new StartFrom.Now(), CopyState.Edits.NONE)) {
-      source.poll(1_000);
+      source.poll(100);
       findings.add(
           Finding.ok("Millrace can open the change stream of %s".formatted(source.scope())));
     }
