@@ -12,6 +12,12 @@
   <name>Millrace core</name>
   <description>Model, seams, MongoDB reading, engine, BSON to JSON.</description>
 
+  <properties>
+    <!-- All modules wait for these tests. First those of the engine, which wait themselves, while others run. -->
+    <test.order>alphabetical</test.order>
+    <test.forks>2</test.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>org.mongodb</groupId>

@@ -183,6 +183,8 @@ class FailoverTest extends Scenario {
     servers().kill(primary);
     pipe.start();
     pipe.until("a pause", () -> pipe.supervisor().state() instanceof PipelineState.Retrying);
+    // Otherwise a member that replicates from the lagging one is stuck until it chooses another.
+    servers().failPointOff("stopReplProducer");
     servers().restart(primary);
     servers().restart(secondaries[1]);
     servers().awaitPrimary();

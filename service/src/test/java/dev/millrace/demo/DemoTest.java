@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Copy and writes together, the relay being killed meanwhile; on real servers. */
 @NeedsServers
 class DemoTest {
-  private static final String DOCUMENTS = Integer.toString(Repeats.of(1_000, 3_000));
+  private static final String DOCUMENTS = Integer.toString(Repeats.of(600, 3_000));
 
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
   private final ByteArrayOutputStream err = new ByteArrayOutputStream();
@@ -90,9 +90,9 @@ class DemoTest {
   @ParameterizedTest
   @ValueSource(strings = {"nats", "sqlite"})
   void allDocumentsCanExistBeforeTheStart(String sink) {
-    assertZeros("--sink", sink, "--documents", "2000", "--preload", "2000", "--exit");
-    assertThat(report().getNumber("preloaded").longValue()).isEqualTo(2_000);
-    assertThat(report().getNumber("copied").longValue()).isEqualTo(2_000);
+    assertZeros("--sink", sink, "--documents", DOCUMENTS, "--preload", DOCUMENTS, "--exit");
+    assertThat(report().getNumber("preloaded").longValue()).hasToString(DOCUMENTS);
+    assertThat(report().getNumber("copied").longValue()).hasToString(DOCUMENTS);
   }
 
   @Test

@@ -11,6 +11,7 @@ import dev.millrace.ha.ClusterView;
 import dev.millrace.ha.ClusterView.Member;
 import dev.millrace.ha.ClusterView.Role;
 import dev.millrace.ha.Leadership.Lead;
+import dev.millrace.lab.Lab;
 import dev.millrace.lab.MongoServers;
 import dev.millrace.lab.PemFiles;
 import dev.millrace.model.MillraceException;
@@ -34,30 +35,18 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManagerFactory;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three instances in one process, over a real MongoDB and real connections. */
 @NeedsServers
 class RaftLeadershipTest {
-  private static MongoServers servers;
+  private final MongoServers servers = Lab.mongo();
 
   @TempDir Path folder;
   private final List<RaftLeadership> all = new ArrayList<>();
   private final String cluster = "c" + System.nanoTime();
-
-  @BeforeAll
-  static void start() {
-    servers = MongoServers.builder().start();
-  }
-
-  @AfterAll
-  static void stop() {
-    servers.close();
-  }
 
   @AfterEach
   void leave() {
