@@ -433,7 +433,9 @@ public final class JsonBuffer {
     if (wanted > MAX_BYTES) {
       throw new IllegalStateException("The JSON text is larger than " + MAX_BYTES + " bytes");
     }
-    array = Arrays.copyOf(array, (int) Math.min(Math.max(wanted, 2L * array.length), MAX_BYTES));
+    // Otherwise the few bytes after a text of megabytes take as many megabytes again.
+    long room = wanted > RETAINED_BYTES ? wanted + wanted / 4 : Math.max(wanted, 2L * array.length);
+    array = Arrays.copyOf(array, (int) Math.min(room, MAX_BYTES));
   }
 
   /** Which characters of the basic plane above 127 the driver escapes, by their category. */

@@ -71,4 +71,14 @@ class JsonBufferTest {
     assertThatThrownBy(() -> out.truncate(2)).isInstanceOf(IllegalArgumentException.class);
     assertThatThrownBy(() -> out.truncate(-1)).isInstanceOf(IllegalArgumentException.class);
   }
+
+  @Test
+  void largeTextsDoNotDoubleTheArray() {
+    String text = "x".repeat(9 << 20);
+    JsonBuffer json = new JsonBuffer();
+    for (int i = 0; i < 2; i++) {
+      json.quoted(text).ascii(", \"a short field\": ");
+      assertThat(json.array().length).isLessThan(json.size() / 3 * 4);
+    }
+  }
 }

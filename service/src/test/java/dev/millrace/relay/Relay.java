@@ -78,6 +78,11 @@ final class Relay implements AutoCloseable {
     wrap = line;
   }
 
+  /** From the next start on. */
+  void heapMebibytes(int size) {
+    heap = "-Xmx" + size + "m";
+  }
+
   /** From the next start on it has no process of its own. */
   Relay inThisJvm() {
     inThisJvm = true;

@@ -99,6 +99,8 @@ class RelayShapesTest extends RelayFixture {
   void deliversAnEventLargerThanSixteenMegabytes() {
     NatsServer roomy = keep(NatsServer.builder().maxPayload(32 << 20).start());
     Relay relay = relay("relay", intoStream("stream", roomy, stream), intoTable());
+    // The default heap is for one pipeline with large documents.
+    relay.heapMebibytes(384);
     relay.run();
     insert("a", 1, 5);
     BsonDocument large = new BsonDocument("_id", new BsonString("large"));
