@@ -66,6 +66,8 @@
     <test.forks>1</test.forks>
     <!-- Flags for JVMs that end before compiling for speed pays; QuickJvm in lab explains them. -->
     <quick.jvm>${maven.multiModuleProjectDirectory}/.mvn/quick-jvm.options</quick.jvm>
+    <!-- If the compiler runs as a process, its first run leaves the loaded classes there for the others. -->
+    <javac.archive>${maven.multiModuleProjectDirectory}/lab/target/javac.jsa</javac.archive>
     <test.jvm.args>"-XX:VMOptionsFile=${quick.jvm}"</test.jvm.args>
     <!-- The same everywhere, and with this module's short classes last: no fork waits long for the other. -->
     <test.order>reversealphabetical</test.order>
@@ -300,6 +302,8 @@
             <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=dev.millrace -XepOpt:NullAway:JSpecifyMode=false -XepOpt:NullAway:HandleTestAssertionLibraries=true -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Option,picocli.CommandLine.Parameters,picocli.CommandLine.Mixin,picocli.CommandLine.ParentCommand,picocli.CommandLine.Spec,org.junit.jupiter.api.io.TempDir -Xep:StringSplitter:OFF -Xep:EqualsGetClass:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:AddNullMarkedToPackageInfo:OFF -Xep:MissingSummary:OFF -Xep:InvalidInlineTag:OFF ${unused.android} ${unused.autovalue} ${unused.errorprone} ${unused.flogger} ${unused.guava} ${unused.injection} ${unused.joda} ${unused.protobuf} ${unused.tests}</arg>
             <arg>-J-XX:VMOptionsFile=${quick.jvm}</arg>
             <arg>-J-Xms256m</arg>
+            <arg>-J-XX:+AutoCreateSharedArchive</arg>
+            <arg>-J-XX:SharedArchiveFile=${javac.archive}</arg>
             <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
             <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
             <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
@@ -335,6 +339,7 @@
                 <arg>-Xlint:all,-processing,-serial,-classfile,-options,-restricted</arg>
                 <arg>${warnings}</arg>
                 <arg>-J-XX:VMOptionsFile=${quick.jvm}</arg>
+                <arg>-J-XX:SharedArchiveFile=${javac.archive}</arg>
                 <arg>-J-Xms256m</arg>
               </compilerArgs>
             </configuration>

@@ -51,6 +51,17 @@ class MainTest {
   }
 
   @Test
+  void runReportsTheSameWithAndWithoutTheParser() throws IOException {
+    String file = Files.writeString(folder.resolve("a file.yaml"), "pipelines: 1").toString();
+    assertThat(execute(Map.of(), "run", "--file", file)).isEqualTo(ExitCode.USAGE);
+    String parsed = text(err);
+    err.reset();
+
+    assertThat(execute(Map.of(), "run", file)).isEqualTo(ExitCode.USAGE);
+    assertThat(text(err)).contains(file).isEqualTo(parsed);
+  }
+
+  @Test
   void versionIsOneLine() {
     assertThat(execute(Map.of(), "--version")).isZero();
     assertThat(text(out)).startsWith("Millrace ").hasLineCount(1);
