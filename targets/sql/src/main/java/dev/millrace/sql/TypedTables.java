@@ -79,8 +79,7 @@ final class TypedTables {
 
   /** Makes a collection's table, with columns for the fields that are known of it. */
   void make(Namespace namespace, String table, Map<String, ColumnType> fields) throws SQLException {
-    catalog.remove(table);
-    Map<String, ColumnType> wanted = addable(namespace, table, fields);
+    Map<String, ColumnType> wanted = limited(namespace, table, new LinkedHashMap<>(fields), 0);
     List<FieldColumn> columns =
         wanted.isEmpty() ? List.of() : columns(namespace, wanted, List.of());
     make(table, columns);
@@ -155,8 +154,12 @@ final class TypedTables {
    */
   Map<String, ColumnType> addable(Namespace namespace, String table, Map<String, ColumnType> fields)
       throws SQLException {
-    Map<String, ColumnType> added = catalog.missing(table, fields);
-    if (NewColumns.limit(added, catalog.of(table).size(), rules(namespace).maxColumns())) {
+    return limited(namespace, table, catalog.missing(table, fields), catalog.of(table).size());
+  }
+
+  private Map<String, ColumnType> limited(
+      Namespace namespace, String table, Map<String, ColumnType> added, int columns) {
+    if (NewColumns.limit(added, columns, rules(namespace).maxColumns())) {
       warnOfManyFields(namespace, table);
     }
     return added;
