@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.millrace.copy.Oplog;
 import dev.millrace.lab.Lab;
 import dev.millrace.lab.MongoServers;
-import dev.millrace.model.ClusterTime;
 import dev.millrace.tap.TapStream.Method;
 import java.util.Objects;
 import org.bson.BsonDocument;
@@ -49,8 +48,9 @@ class TapHistoryTest extends TapFixture {
     Told first = run(null, a);
     target.take(first, "a");
     collection("a").deleteOne(new BsonDocument("_id", new BsonInt32(1)));
-    long seconds = first.bookmark(a).path("oplog_ts_time").asLong() + 1;
-    Oplog.rollPast(mongo(), new BsonTimestamp((int) seconds, 1).getValue());
+    long lost =
+        new BsonTimestamp(first.bookmark(a).path("oplog_ts_time").asInt() + 1, 1).getValue();
+    Oplog.rollPast(mongo(), lost);
     // Of the two only one is behind.
     TapState state = new TapState(first.state());
     TapState fresh = new TapState(run(null, b).state());
@@ -67,7 +67,6 @@ class TapHistoryTest extends TapFixture {
         .isEqualTo(first.bookmark(a).path("version"));
     target.take(second, "a");
     assertThat(target.rows()).containsOnlyKeys("0", "2");
-    assertThat(ClusterTime.seconds(new TapState(second.state()).place(a).orElseThrow().time()))
-        .isGreaterThan(seconds);
+    assertThat(new TapState(second.state()).place(a).orElseThrow().time()).isGreaterThan(lost);
   }
 }
