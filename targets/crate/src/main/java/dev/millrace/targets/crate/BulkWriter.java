@@ -1,17 +1,23 @@
 package dev.millrace.targets.crate;
 
 import dev.millrace.model.Failure;
+import dev.millrace.table.RowVersion;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Writes documents that bring no columns, many at a time, two requests under way. A row of a later
  * version is left as it is. A request that is refused as a whole, for one row of it, is split until
  * that row is alone.
+ *
+ * <p>Rows of a snapshot are first sent as plain inserts, which cost the server less. That is an
+ * attempt: what it does not store, for whatever reason, is sent as upserts, and so are all later
+ * rows of the table.
  */
 final class BulkWriter {
   private static final int ROWS = 1_000;
@@ -22,6 +28,7 @@ final class BulkWriter {
 
   private final CrateClient client;
   private final CrateTable table;
+  private boolean triesInserts = true;
 
   BulkWriter(CrateClient client, CrateTable table) {
     this.client = client;
@@ -31,7 +38,7 @@ final class BulkWriter {
   /** A document that the server does not take, and what it says. */
   record Refused(Document document, String reason) {}
 
-  private record Sent(CrateClient.Pending pending, List<Document> documents) {}
+  private record Sent(CrateClient.Pending pending, List<Document> documents, boolean isInsert) {}
 
   /**
    * @param documents of ids that all differ
@@ -62,11 +69,13 @@ final class BulkWriter {
       if (filling.isEmpty()) {
         return;
       }
-      byte[] body = body(filling);
+      boolean isInsert =
+          triesInserts && filling.stream().allMatch(it -> RowVersion.isOfSnapshot(it.version()));
+      byte[] body = body(isInsert ? table.insertIfAbsent() : table.upsert(), filling);
       if (underWay.size() == UNDER_WAY) {
         finish(underWay.removeFirst(), refused);
       }
-      underWay.addLast(new Sent(client.begin(body), filling));
+      underWay.addLast(new Sent(client.begin(body), filling, isInsert));
       filling = new ArrayList<>();
       bytes = 0;
     }
@@ -82,20 +91,22 @@ final class BulkWriter {
   }
 
   private Sent send(List<Document> documents) {
-    return new Sent(client.begin(body(documents)), documents);
+    return new Sent(client.begin(body(table.upsert(), documents)), documents, false);
   }
 
-  private byte[] body(List<Document> documents) {
+  private byte[] body(String statement, List<Document> documents) {
     List<@Nullable Object[]> rows = new ArrayList<>(documents.size());
     documents.forEach(document -> rows.add(document.row(table)));
-    return Request.bulk(table.upsert(), rows);
+    return Request.bulk(statement, rows);
   }
 
   private void finish(Sent sent, List<Refused> refused) {
     Reply reply = client.offered(sent.pending(), table.name());
     List<Document> documents = sent.documents();
     Optional<Refusal> whole = reply.refusal();
-    if (whole.isEmpty()) {
+    if (sent.isInsert()) {
+      upsertRest(documents, reply, refused);
+    } else if (whole.isEmpty()) {
       List<Document> again = untold(documents, reply, refused);
       for (int from = 0; from < again.size(); from += Refusal.TOLD) {
         finish(send(again.subList(from, Math.min(from + Refusal.TOLD, again.size()))), refused);
@@ -106,6 +117,18 @@ final class BulkWriter {
       int half = documents.size() / 2;
       finish(send(documents.subList(0, half)), refused);
       finish(send(documents.subList(half, documents.size())), refused);
+    }
+  }
+
+  private void upsertRest(List<Document> documents, Reply toInserts, List<Refused> refused) {
+    List<Document> rest =
+        IntStream.range(0, documents.size())
+            .filter(row -> !toInserts.isWritten(row))
+            .mapToObj(documents::get)
+            .toList();
+    if (!rest.isEmpty()) {
+      triesInserts = false;
+      finish(send(rest), refused);
     }
   }
 

@@ -101,6 +101,11 @@ final class CrateTable {
     return "INSERT INTO %s (%s) VALUES (%s)".formatted(quoted(), columns(), places());
   }
 
+  /** Parameters: {@link Document#row}. It leaves any row that exists as it is. */
+  String insertIfAbsent() {
+    return insert() + " ON CONFLICT (oid) DO NOTHING";
+  }
+
   /**
    * Parameters: {@link Document#row} without the id; then id, sequence and term of what is held.
    */

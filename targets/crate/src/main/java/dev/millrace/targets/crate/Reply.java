@@ -52,6 +52,11 @@ final class Reply {
     return tree.path("rows");
   }
 
+  /** Whether this row of a bulk changed the table. */
+  boolean isWritten(int row) {
+    return tree.path("results").path(row).path("rowcount").asLong(0) > 0;
+  }
+
   /** Why this row of a bulk was not done. */
   Optional<Refusal> refusalOf(int row) {
     JsonNode result = tree.path("results").path(row);

@@ -8,6 +8,7 @@ import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.table.Row;
+import dev.millrace.table.RowVersion;
 import dev.millrace.table.TableOptions;
 import dev.millrace.targets.crate.ReplayedCrate.Asked;
 import java.net.URI;
@@ -127,11 +128,19 @@ class CrateRepliesTest {
   }
 
   private static Map<String, Row> puts(String... documents) {
+    return rows(NEWER, documents);
+  }
+
+  private static Map<String, Row> rowsOfSnapshot() {
+    return rows(RowVersion.afterAll(7), "{\"i\": 1}", "{\"i\": 2}", "{\"i\": 3}");
+  }
+
+  private static Map<String, Row> rows(String version, String... documents) {
     Map<String, Row> rows = new LinkedHashMap<>();
     int id = 1;
     for (String document : documents) {
       byte[] json = document.getBytes(StandardCharsets.UTF_8);
-      rows.put(Integer.toString(id++), new Row.Put(NEWER, json));
+      rows.put(Integer.toString(id++), new Row.Put(version, json));
     }
     return rows;
   }
@@ -159,6 +168,35 @@ class CrateRepliesTest {
             "[\"1\",{\"i\":1},\"%s\",null]".formatted(NEWER),
             "[\"2\",{\"i\":2,\"t\":\"x\"},\"%s\",null]".formatted(NEWER),
             "[\"3\",{\"l\":[1,2],\"o\":{\"a\":3}},\"%s\",null]".formatted(NEWER));
+  }
+
+  private List<String> kindsAndSizesOfWrites() {
+    return writes().stream()
+        .map(it -> (isInsert(it) ? "insert " : "upsert ") + it.body().get("bulk_args").size())
+        .toList();
+  }
+
+  private static boolean isInsert(Asked asked) {
+    return asked.statement().endsWith("DO NOTHING");
+  }
+
+  @Test
+  void insertsTheRowsOfASnapshotWhileTheyAreNew() {
+    RowWriter writer = writer(OnMisfit.TEXT, any -> "bulk-taken");
+    writer.write(rowsOfSnapshot());
+    writer.write(rowsOfSnapshot());
+    assertThat(kindsAndSizesOfWrites()).containsExactly("insert 3", "insert 3");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"bulk-row-exists, 1", "bulk-row-dot, 1", "bulk-clash, 3"})
+  void upsertsWhatAnInsertDidNotStoreAndAllLaterRows(String reply, int notStored) {
+    RowWriter writer = writer(OnMisfit.TEXT, it -> isInsert(it) ? reply : "bulk-taken");
+    writer.write(rowsOfSnapshot());
+    writer.write(rowsOfSnapshot());
+    assertThat(kindsAndSizesOfWrites())
+        .containsExactly("insert 3", "upsert " + notStored, "upsert 3");
+    assertThat(sent(writes().get(1))).anyMatch(row -> row.startsWith("[\"2\",{\"i\":2}"));
   }
 
   /** Row 2 is refused by itself, in each way that there is; the others are in. */
