@@ -4,6 +4,7 @@ import dev.millrace.model.Change;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
+import dev.millrace.sink.CountingParcel;
 import dev.millrace.sink.Delivery;
 import dev.millrace.sink.Parcel;
 import dev.millrace.sink.Sink;
@@ -151,40 +152,21 @@ public final class HandlerSink implements Sink {
     }
   }
 
-  private final class Filling implements Parcel {
+  private final class Filling extends CountingParcel {
     private final List<ChangeEvent> events = new ArrayList<>();
-    private int changes;
-    private long bytes;
+
+    Filling() {
+      super(FULL_CHANGES, FULL_BYTES);
+    }
 
     @Override
-    public void add(Change change) {
+    protected long take(Change change) {
       RawChangeEvent event = RawChangeEvent.of(change, follows);
-      if (event != null) {
-        events.add(event);
-        bytes += event.bytes();
+      if (event == null) {
+        return 0;
       }
-      changes++;
-    }
-
-    @Override
-    public int changes() {
-      return changes;
-    }
-
-    @Override
-    public long bytes() {
-      return bytes;
-    }
-
-    @Override
-    public boolean isFull() {
-      return changes >= FULL_CHANGES || bytes >= FULL_BYTES;
-    }
-
-    /** A transaction stays whole, up to the plan's bytes. */
-    @Override
-    public int room() {
-      return Integer.MAX_VALUE;
+      events.add(event);
+      return event.bytes();
     }
 
     @Override

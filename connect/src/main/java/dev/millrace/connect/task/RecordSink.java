@@ -7,6 +7,7 @@ import dev.millrace.model.Change;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
+import dev.millrace.sink.CountingParcel;
 import dev.millrace.sink.Delivery;
 import dev.millrace.sink.Parcel;
 import dev.millrace.sink.Sink;
@@ -74,13 +75,15 @@ final class RecordSink implements Sink {
     queue.wake();
   }
 
-  private final class Filling implements Parcel {
+  private final class Filling extends CountingParcel {
     private final List<OutgoingRecord> records = new ArrayList<>();
-    private int changes;
-    private long bytes;
+
+    Filling() {
+      super(FULL_CHANGES, FULL_BYTES);
+    }
 
     @Override
-    public void add(Change change) {
+    protected long take(Change change) {
       int before = records.size();
       try {
         format.write(change, records::add);
@@ -88,8 +91,7 @@ final class RecordSink implements Sink {
         records.subList(before, records.size()).clear();
         throw e;
       }
-      bytes += (records.size() - before) * (RECORD_BYTES + documentBytes(change));
-      changes++;
+      return (records.size() - before) * (RECORD_BYTES + documentBytes(change));
     }
 
     private static long documentBytes(Change change) {
@@ -102,30 +104,9 @@ final class RecordSink implements Sink {
     }
 
     @Override
-    public int changes() {
-      return changes;
-    }
-
-    @Override
-    public long bytes() {
-      return bytes;
-    }
-
-    @Override
-    public boolean isFull() {
-      return changes >= FULL_CHANGES || bytes >= FULL_BYTES;
-    }
-
-    /** A transaction stays whole, up to the plan's bytes. */
-    @Override
-    public int room() {
-      return Integer.MAX_VALUE;
-    }
-
-    @Override
     public Delivery send(Checkpoint through) {
       queue.awaitRoom(() -> closed);
-      queue.add(records, bytes, through);
+      queue.add(records, bytes(), through);
       return () -> through;
     }
   }
