@@ -112,6 +112,11 @@ final class MarkedSink implements Sink {
     }
 
     @Override
+    public void sendAhead() {
+      parcel.sendAhead();
+    }
+
+    @Override
     public Delivery send(Checkpoint through) {
       Delivery delivery = parcel.send(through);
       return () -> {

@@ -99,6 +99,9 @@ final class DeliverStage implements Stage {
     if (filling.changes() > 0 && !unfinished) {
       // What comes while the one before is on its way goes along.
       boolean takesMore = underWay != null && refusal == null && !isFull();
+      if (underWay != null && !takesMore) {
+        filling.sendAhead();
+      }
       settle();
       if (!takesMore) {
         send();

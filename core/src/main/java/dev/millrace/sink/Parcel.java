@@ -36,6 +36,15 @@ public interface Parcel {
   }
 
   /**
+   * Lets the target start on it while the batch before it is under way. Nothing of it may become
+   * visible or durable before {@link #send}, which may never follow. Called at most once, after the
+   * last {@link #add}, and not for every batch.
+   *
+   * @throws MillraceException as {@link Delivery#await}
+   */
+  default void sendAhead() {}
+
+  /**
    * Sends it. Where the sink keeps checkpoints this one becomes durable with the changes, as one
    * unit, also where there are no changes: what is still to be copied may be the news. Parcels
    * become durable in the order they are sent; the next is sent only after this one's {@link

@@ -170,6 +170,7 @@ final class Fakes {
     final List<Integer> durable = new CopyOnWriteArrayList<>();
     final AtomicInteger opened = new AtomicInteger();
     volatile Consumer<List<Integer>> beforeAwait = numbers -> {};
+    volatile Consumer<List<Integer>> onSendAhead = numbers -> {};
     volatile Consumer<Integer> onAdd = n -> {};
     volatile Consumer<Term> beforeFence = term -> {};
     int full = 10;
@@ -220,6 +221,11 @@ final class Fakes {
       @Override
       public boolean isFull() {
         return numbers.size() >= full;
+      }
+
+      @Override
+      public void sendAhead() {
+        onSendAhead.accept(List.copyOf(numbers));
       }
 
       @Override

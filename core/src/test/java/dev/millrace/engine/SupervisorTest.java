@@ -12,6 +12,7 @@ import dev.millrace.model.Failure;
 import dev.millrace.model.Position;
 import dev.millrace.model.Term;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -52,6 +53,20 @@ class SupervisorTest {
       await().until(() -> saved().equals(Fakes.position(95)));
       assertThat(store.newest().orElseThrow().mark()).isEqualTo("after 95");
       assertThat(supervisor.metrics().events()).isEqualTo(95);
+    }
+  }
+
+  @Test
+  void sendsAFullBatchAheadOnceWhileTheOneBeforeItIsNotDurable() {
+    List<String> sentAhead = new CopyOnWriteArrayList<>();
+    sink.onSendAhead =
+        numbers ->
+            sentAhead.add(
+                "%d-%d with %d durable"
+                    .formatted(numbers.getFirst(), numbers.getLast(), sink.durable.size()));
+    try (Supervisor supervisor = run(new Stream(35, 35))) {
+      untilDelivered(supervisor, 35);
+      assertThat(sentAhead).containsExactly("11-20 with 0 durable", "21-30 with 10 durable");
     }
   }
 

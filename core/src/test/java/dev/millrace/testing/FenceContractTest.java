@@ -40,7 +40,10 @@ public abstract class FenceContractTest extends SweepContractTest {
     Checkpoint last = deliver(sink, FIRST, second);
     assertThat(last.position()).isEqualTo(second.event().position());
     // Filled and never sent: nobody may ever see it.
-    sink.newParcel().add(source.insert(ORDERS, doc(3, "c")));
+    Parcel unsent = sink.newParcel();
+    unsent.add(source.insert(ORDERS, doc(3, "c")));
+    unsent.add(source.insert(ORDERS, doc(4, "d")));
+    unsent.sendAhead();
     sink.close();
 
     Optional<Checkpoint> holds = open().fence(SECOND, Optional.of(stored));

@@ -113,6 +113,11 @@ record HookedSink(Hooks hooks, Sink inner) implements Sink {
     }
 
     @Override
+    public void sendAhead() {
+      inner.sendAhead();
+    }
+
+    @Override
     public Delivery send(Checkpoint through) {
       Moment moment = new Moment.Sending(changes, through);
       hooks.pass(Point.BEFORE_SEND, moment);

@@ -3,11 +3,18 @@ package dev.millrace.targets.nats;
 import dev.millrace.model.Failure;
 import dev.millrace.sink.Delivery;
 import io.nats.client.NUID;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Atomic batches: all of a parcel or nothing, checked against the stream's end when the last
- * message commits it. One batch is in flight. A single message, as on a quiet stream, is atomic by
- * itself and goes by the chain.
+ * message commits it. A single message, as on a quiet stream, is atomic by itself and goes by the
+ * chain.
+ *
+ * <p>One commit is in flight. The next batch may follow it up to its last message, so that the
+ * server does not wait for it. It expects the end that the stream will have by then. If the stream
+ * ends elsewhere, the batch is published again; the server discards the uncommitted one after ten
+ * seconds.
  */
 final class AtomicPublisher implements Publisher {
   /** The most messages that a server takes in one batch. */
@@ -20,6 +27,14 @@ final class AtomicPublisher implements Publisher {
   private final String batchPrefix = NUID.nextGlobal() + "-";
   private long batches;
 
+  /** Where the stream ends if the last batch that was sent is stored as it is. */
+  private long endAfterLastSent;
+
+  private @Nullable Staged ahead;
+
+  /** The first {@code count} messages of a batch, which the server holds until the commit. */
+  private record Staged(String id, long expectedEnd, int count) {}
+
   /**
    * @param chain for single messages, and for batches with messages that are in the stream already
    */
@@ -27,6 +42,7 @@ final class AtomicPublisher implements Publisher {
     this.session = session;
     this.end = end;
     this.chain = chain;
+    this.endAfterLastSent = end.sequence();
   }
 
   /**
@@ -42,34 +58,54 @@ final class AtomicPublisher implements Publisher {
   }
 
   @Override
+  public void sendAhead(List<OutgoingMessage> messages) {
+    ahead = stage(newBatch(endAfterLastSent), messages);
+  }
+
+  @Override
   public Delivery send(MessageBatch load) {
+    Staged begun = ahead;
+    ahead = null;
+    endAfterLastSent = end.sequence() + load.size();
     if (load.size() == 1) {
       return chain.send(load);
     }
-    long first = publish(load);
+    if (begun == null || begun.expectedEnd() != end.sequence()) {
+      begun = newBatch(end.sequence());
+    }
+    long first = commit(begun, load);
     return () -> {
       long commit = first;
       while (!isSettled(load, session.reply(commit))) {
-        commit = publish(load);
+        commit = commit(newBatch(end.sequence()), load);
       }
       return end.marked(load);
     };
   }
 
-  /** Publishes a batch; returns the number of its reply. */
-  private long publish(MessageBatch load) {
-    int count = load.size();
-    String batch = batchPrefix + ++batches;
-    for (int i = 0; i < count - 1; i++) {
-      OutgoingMessage message = load.get(i);
-      begin(message, batch, i + 1);
+  private Staged newBatch(long expectedEnd) {
+    return new Staged(batchPrefix + ++batches, expectedEnd, 0);
+  }
+
+  /** Publishes those of the messages that the batch does not have yet. */
+  private Staged stage(Staged batch, List<OutgoingMessage> messages) {
+    for (int i = batch.count(); i < messages.size(); i++) {
+      OutgoingMessage message = messages.get(i);
+      begin(message, batch.id(), i + 1);
       if (i == 0) {
-        headers.put(MessageHeader.EXPECTED_SEQUENCE, end.sequence());
+        headers.put(MessageHeader.EXPECTED_SEQUENCE, batch.expectedEnd());
       }
       session.publish(message.subject(), headers.end(), message.body());
     }
+    return new Staged(batch.id(), batch.expectedEnd(), messages.size());
+  }
+
+  /** Publishes the rest of a batch; returns the number of its reply. */
+  private long commit(Staged batch, MessageBatch load) {
+    int count = load.size();
+    stage(batch, load.messages().subList(0, count - 1));
     OutgoingMessage last = load.get(count - 1);
-    begin(last, batch, count);
+    begin(last, batch.id(), count);
     headers.put(MessageHeader.BATCH_COMMIT, "1");
     load.putState(headers, end.term());
     return session.publishForReply(last.subject(), headers.end(), last.body());

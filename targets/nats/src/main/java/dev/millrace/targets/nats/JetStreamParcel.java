@@ -2,13 +2,13 @@ package dev.millrace.targets.nats;
 
 import dev.millrace.model.Change;
 import dev.millrace.model.Checkpoint;
+import dev.millrace.sink.CountingParcel;
 import dev.millrace.sink.Delivery;
-import dev.millrace.sink.Parcel;
 import java.util.ArrayList;
 import java.util.List;
 
 /** Messages in the making: one atomic batch at most. */
-final class JetStreamParcel implements Parcel {
+final class JetStreamParcel extends CountingParcel {
   /** One less than a batch takes: the state may need a message of its own. */
   private static final int FULL_CHANGES = AtomicPublisher.MAX_MESSAGES - 1;
 
@@ -21,8 +21,6 @@ final class JetStreamParcel implements Parcel {
   private final Subjects subjects;
   private final DeadLetterSubjects.Notes letters;
   private final List<OutgoingMessage> messages = new ArrayList<>();
-  private int changes;
-  private long bytes;
 
   JetStreamParcel(
       Publisher publisher,
@@ -31,6 +29,7 @@ final class JetStreamParcel implements Parcel {
       MessageMaker maker,
       Subjects subjects,
       DeadLetterSubjects.Notes letters) {
+    super(FULL_CHANGES, FULL_BYTES);
     this.subjects = subjects;
     this.letters = letters;
     this.publisher = publisher;
@@ -41,14 +40,14 @@ final class JetStreamParcel implements Parcel {
 
   /** One message, but none for a collection that came into being: a message without news. */
   @Override
-  public void add(Change change) {
-    if (!(change instanceof Change.Created)) {
-      OutgoingMessage message = maker.make(change, messages.isEmpty() ? null : messages.getLast());
-      messages.add(message);
-      note(change, message);
-      bytes += message.bytes();
+  protected long take(Change change) {
+    if (change instanceof Change.Created) {
+      return 0;
     }
-    changes++;
+    OutgoingMessage message = maker.make(change, messages.isEmpty() ? null : messages.getLast());
+    messages.add(message);
+    note(change, message);
+    return message.bytes();
   }
 
   private void note(Change change, OutgoingMessage message) {
@@ -67,23 +66,16 @@ final class JetStreamParcel implements Parcel {
   }
 
   @Override
-  public int changes() {
-    return changes;
-  }
-
-  @Override
-  public long bytes() {
-    return bytes;
-  }
-
-  @Override
-  public boolean isFull() {
-    return changes >= FULL_CHANGES || bytes >= FULL_BYTES;
-  }
-
-  @Override
   public int room() {
-    return FULL_CHANGES - changes;
+    return FULL_CHANGES - changes();
+  }
+
+  /** All but the last message, which carries the state. */
+  @Override
+  public void sendAhead() {
+    if (messages.size() > 1) {
+      publisher.sendAhead(messages.subList(0, messages.size() - 1));
+    }
   }
 
   @Override
