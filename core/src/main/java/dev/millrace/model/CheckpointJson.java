@@ -4,6 +4,7 @@ import java.util.Map;
 import org.bson.BsonDocument;
 import org.bson.json.JsonMode;
 import org.bson.json.JsonWriterSettings;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A checkpoint's document as JSON. Its collections are converted apart from the rest, so that they
@@ -33,15 +34,21 @@ final class CheckpointJson {
 
   static Checkpoint read(String json) {
     int start = startOfCollections(json);
-    int end = start < 0 ? -1 : endOfObject(json, start);
-    if (end < 0) {
+    CollectionCopies collections = start < 0 ? null : collections(json, start);
+    if (collections == null) {
       return Checkpoint.of(parse(json));
     }
+    int end = start + collections.toJson().length();
     Checkpoint rest = Checkpoint.of(parse(json.substring(0, start) + NONE + json.substring(end)));
+    return rest.with(rest.copy().with(collections));
+  }
+
+  /** Null if they are not as written here: the parser reads them then, or reports what is wrong. */
+  private static @Nullable CollectionCopies collections(String json, int start) {
     try {
-      return rest.with(rest.copy().with(CollectionCopies.ofJson(json.substring(start, end))));
+      return CollectionCopies.ofJson(json, start);
     } catch (RuntimeException e) {
-      throw Checkpoint.unreadable(e.getMessage(), e);
+      return null;
     }
   }
 
@@ -57,24 +64,5 @@ final class CheckpointJson {
   private static int startOfCollections(String json) {
     int name = json.indexOf(COLLECTIONS);
     return name < 0 ? -1 : name + COLLECTIONS.length() - 1;
-  }
-
-  /** After the brace that closes the one at the start; -1 if there is none. */
-  private static int endOfObject(String json, int start) {
-    int depth = 0;
-    boolean inString = false;
-    for (int at = start; at < json.length(); at++) {
-      switch (json.charAt(at)) {
-        case '\\' -> at++;
-        case '"' -> inString = !inString;
-        case '{' -> depth += inString ? 0 : 1;
-        case '}' -> depth -= inString ? 0 : 1;
-        default -> {}
-      }
-      if (depth == 0) {
-        return at + 1;
-      }
-    }
-    return -1;
   }
 }

@@ -81,11 +81,17 @@ final class CollectionCopies extends AbstractMap<Namespace, CollectionCopy> {
     return text;
   }
 
-  static CollectionCopies ofJson(String text) {
+  /**
+   * Reads the object that begins at {@code start}; {@link #toJson} of the result is its text.
+   *
+   * @throws RuntimeException if it is not what {@link #toJson} writes
+   */
+  static CollectionCopies ofJson(String text, int start) {
     CollectionCopies known = recent.get();
-    if (known == null || !text.equals(known.json)) {
-      known = ofDocument(BsonDocument.parse(text));
-      known.remember(text);
+    if (known == null || !text.startsWith(known.toJson(), start)) {
+      CollectionsJsonReader reader = new CollectionsJsonReader(text, start);
+      known = new CollectionCopies(reader.read());
+      known.remember(text.substring(start, reader.end()));
     }
     return known;
   }

@@ -66,6 +66,9 @@ public record ColumnRules(FieldRules usual, Map<String, FieldRules> named) {
 
   /** Of the names that match, the longest counts. */
   public FieldRules of(Namespace namespace) {
+    if (named.isEmpty()) {
+      return usual;
+    }
     return named.entrySet().stream()
         .filter(entry ->
             NamePattern.matches(entry.getKey(), namespace.collection())

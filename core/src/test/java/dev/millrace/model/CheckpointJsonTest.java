@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.UUID;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
@@ -25,11 +26,30 @@ class CheckpointJsonTest {
         .collect(Collectors.joining());
   }
 
+  private String mostlyPlain() {
+    return random.nextInt(4) == 0 ? text() : "a.b";
+  }
+
+  /** Mostly with a complete snapshot, as they are read by a way of their own. */
+  private CollectionCopy copy() {
+    UUID uuid = random.nextInt(8) == 0 ? null : new UUID(random.nextLong(), random.nextLong());
+    Generation generation = new Generation(mostlyPlain(), random.nextLong());
+    CollectionCopy pending =
+        CollectionCopy.pending(uuid, generation, random.nextBoolean())
+            .withRanges(List.of(KeyRange.ALL), random.nextLong(3) << random.nextInt(40))
+            .withEstimate(random.nextLong(-1, 3));
+    return switch (random.nextInt(8)) {
+      case 0 -> CollectionCopy.left(generation);
+      case 1 -> pending;
+      case 2 -> pending.withStatus(CollectionCopy.Status.DONE, text());
+      default -> pending.done();
+    };
+  }
+
   private Checkpoint checkpoint(int count) {
     Map<Namespace, CollectionCopy> collections = new HashMap<>();
     for (int i = 0; i < count; i++) {
-      collections.put(
-          new Namespace("d", i + text()), CollectionCopy.left(new Generation(text(), i)));
+      collections.put(new Namespace("d", i + mostlyPlain()), copy());
     }
     TreeSet<String> added = new TreeSet<>(random.nextBoolean() ? Set.of(text()) : Set.of());
     CopyState.Edits edits = new CopyState.Edits(added, new TreeSet<>(), new TreeSet<>());
@@ -51,6 +71,14 @@ class CheckpointJsonTest {
       assertThat(Checkpoint.ofJson(json)).isEqualTo(checkpoint);
       assertThat(checkpoint.toJson()).isEqualTo(json);
     }
+  }
+
+  @Test
+  void readsCollectionsThatAnotherProgramFormatted() {
+    Checkpoint checkpoint = checkpoint(20);
+    String json = checkpoint.toJson().replace("}, \"d.", "},\n\"d.").replace("\"i\": ", "\"i\":");
+
+    assertThat(Checkpoint.ofJson(json)).isEqualTo(checkpoint);
   }
 
   @Test

@@ -203,13 +203,20 @@ enum SqliteDialect implements Dialect {
         "SELECT name FROM sqlite_schema WHERE type = 'table' AND name NOT LIKE 'sqlite\\_%' ESCAPE '\\' AND name NOT LIKE 'millrace\\_%' ESCAPE '\\' ORDER BY 1");
   }
 
-  /** Without virtual tables, which have no page: their modules may be missing. */
+  /**
+   * Without virtual tables, which have no page: their modules may be missing. If the statement of a
+   * table ends with the column, its columns are not listed, which takes ten times as long.
+   */
   @Override
   public Set<String> tablesWith(Connection connection, String column) throws SQLException {
     return Set.copyOf(
         Queries.texts(
             connection,
-            "SELECT s.name FROM sqlite_schema s CROSS JOIN pragma_table_info(s.name) c WHERE s.type = 'table' AND s.rootpage > 0 AND c.name = ?",
+            """
+            SELECT s.name FROM sqlite_schema s WHERE s.type = 'table' AND s.rootpage > 0
+              AND (s.sql GLOB ? OR EXISTS (SELECT 1 FROM pragma_table_info(s.name) c WHERE c.name = ?))
+            """,
+            "*, %s TEXT NOT NULL)".formatted(column),
             column));
   }
 
