@@ -325,13 +325,24 @@
                     <exclude>net/jpountz/util/linux/s390x/**</exclude>
                   </excludes>
                 </filter>
-                <!-- The NATS client uses its signatures alone. -->
+                <!-- The NATS client uses its Ed25519 signatures alone, which refer to none of these. -->
                 <filter>
                   <artifact>org.bouncycastle:*</artifact>
                   <excludes>
                     <exclude>native/**</exclude>
+                    <exclude>META-INF/services/java.security.Provider</exclude>
+                    <exclude>**/org/bouncycastle/asn1/cryptopro/**</exclude>
+                    <exclude>**/org/bouncycastle/asn1/sec/**</exclude>
+                    <exclude>**/org/bouncycastle/asn1/teletrust/**</exclude>
+                    <exclude>**/org/bouncycastle/crypto/agreement/**</exclude>
+                    <exclude>**/org/bouncycastle/crypto/ec/**</exclude>
+                    <exclude>**/org/bouncycastle/crypto/engines/**</exclude>
+                    <exclude>**/org/bouncycastle/crypto/generators/**</exclude>
+                    <exclude>**/org/bouncycastle/crypto/modes/**</exclude>
+                    <exclude>**/org/bouncycastle/crypto/util/**</exclude>
                     <exclude>**/org/bouncycastle/jcajce/**</exclude>
                     <exclude>**/org/bouncycastle/jce/**</exclude>
+                    <exclude>**/org/bouncycastle/math/ec/custom/**</exclude>
                     <exclude>**/org/bouncycastle/pqc/**</exclude>
                   </excludes>
                 </filter>
