@@ -18,7 +18,7 @@ import org.bson.BsonDocument;
 
 /**
  * A table in a schema of its own, which stays, in the CrateDB that is given; written as Millrace
- * does it: bulks of a thousand rows over HTTP, two under way, by the same statement.
+ * writes changes: bulks of a thousand rows over HTTP, two under way, by the same upsert.
  */
 final class BareCrate implements BareTable {
   /** The CrateDB, which nothing here starts. */

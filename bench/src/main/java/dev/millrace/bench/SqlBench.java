@@ -103,7 +103,7 @@ final class SqlBench {
         CopyContenders.TYPED_ARRAYS,
         0.8);
     report.ratioBar(
-        "snapshot into CrateDB ÷ its bulk requests",
+        "snapshot into CrateDB ÷ its bulk upserts",
         CopyContenders.CRATE,
         CopyContenders.BULK_CRATE,
         0.9);
