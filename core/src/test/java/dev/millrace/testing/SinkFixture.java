@@ -69,6 +69,8 @@ public abstract class SinkFixture {
      * form that does not tell old rows from new; what the sink begins itself always does.
      */
     COPIES_BESIDE,
+    /** During a new snapshot, readers have the old documents. If not, its start removes them. */
+    KEEPS_OLD_DOCUMENTS,
     /** Keeps a document that it cannot take aside, and goes on. */
     KEEPS_MISFITS,
     /** Says when all of it is of one time; {@link #committed} reads the last it said. */
@@ -245,8 +247,10 @@ public abstract class SinkFixture {
     }
     Map<String, BsonDocument> found = documents(namespace);
     if (!expected.equals(found)) {
-      // It names the difference, and is slow.
-      assertThat(found).containsExactlyInAnyOrderEntriesOf(expected);
+      Map<String, BsonDocument> differing = new HashMap<>(found);
+      differing.entrySet().removeAll(expected.entrySet());
+      expected.entrySet().removeAll(found.entrySet());
+      assertThat(differing).as("documents that differ").isEqualTo(expected);
     }
   }
 

@@ -87,7 +87,7 @@ public abstract class SweepContractTest extends CopyContractTest {
         source.insert(ITEMS, doc(1, "a")));
     Generation next = resetOrders(sink);
     Change[] copied = {source.read(ORDERS, doc(2, "b"), next), source.insert(ORDERS, doc(3, "b"))};
-    if (has(Trait.COPIES_BESIDE)) {
+    if (has(Trait.COPIES_BESIDE) && has(Trait.KEEPS_OLD_DOCUMENTS)) {
       assertHolds(ORDERS, doc(1, "a"), doc(2, "a"));
       deliverCopy(sink, COPYING, copied);
       assertHolds(ORDERS, doc(1, "a"), doc(2, "b"), doc(3, "b"));

@@ -1,35 +1,25 @@
 package com.example;
 
-import dev.millrace.embedded.ChangeBatch;
-import dev.millrace.embedded.ChangeEvent;
-import dev.millrace.embedded.HandlerSink;
-import dev.millrace.model.Namespace;
-import dev.millrace.settings.Setting;
-import dev.millrace.settings.Settings;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.nio.file.StandardOpenOption.*;
+
+import dev.millrace.embedded.*;
+import dev.millrace.model.*;
+import dev.millrace.settings.*;
 import dev.millrace.sink.Sink;
-import dev.millrace.targets.Target;
-import dev.millrace.targets.TargetContext;
-import dev.millrace.targets.TargetType;
+import dev.millrace.targets.*;
 import java.io.IOException;
-import java.net.URLEncoder;
+import java.net.*;
 import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
+import java.nio.file.*;
+import java.util.*;
+import java.util.stream.*;
 import org.bson.BsonDocument;
 
-/**
- * Keeps one file for each collection, such as {@code shop.users.json}, with all documents by {@code
- * _id}. A batch replaces each file that it changes, so use it for small collections.
- */
+/** Keeps each collection in a file such as {@code shop.users.json}, which each batch replaces. */
 public class JsonFiles implements TargetType {
   private static final String NAME = "json_files"; // sink: {type: json_files, folder: /srv/shop}
-  private static final Setting<Path> FOLDER =
-      Setting.path("folder", "a folder for this pipeline alone.").required();
+  private static final Setting<Path> FOLDER = Setting.path("folder", "for the files.").required();
 
   @Override
   public String name() {
@@ -54,47 +44,57 @@ public class JsonFiles implements TargetType {
 
     @Override
     public Sink open(String pipeline) {
-      return HandlerSink.of(pipeline, this::store);
+      if (!path.toFile().mkdirs() && !(Files.isDirectory(path) && Files.isWritable(path))) {
+        throw Failure.fatal("MR-JSON-FILES", "cannot write to " + path + ": set `sink.folder`");
+      }
+      return HandlerSink.of(pipeline, this::store, this::collections);
+    }
+
+    private Set<Namespace> collections() {
+      return Arrays.stream(path.toFile().list((folder, file) -> file.endsWith(".json")))
+          .map(file -> Namespace.parse(URLDecoder.decode(file.replaceAll(".json$", ""), UTF_8)))
+          .collect(Collectors.toSet());
     }
 
     /** When this returns, the changes are on disk. After an exception, they arrive again. */
     private void store(ChangeBatch batch) throws IOException {
-      Map<Path, BsonDocument> files = new HashMap<>();
+      Map<Namespace, BsonDocument> all = new HashMap<>();
       for (ChangeEvent change : batch) {
-        Path file = file(change.namespace());
-        BsonDocument documents = files.containsKey(file) ? files.get(file) : read(file);
-        files.put(file, documents);
+        Namespace name = change.namespace();
+        BsonDocument documents = all.containsKey(name) ? all.get(name) : read(name);
+        all.put(name, documents);
         switch (change.operation()) {
           case READ, INSERT, UPDATE, REPLACE -> documents.put(change.key(), change.document());
           case DELETE -> documents.remove(change.key());
           case SNAPSHOT_START, DROP -> documents.clear();
-          case RENAME -> files.put(file(change.renamedTo()), files.put(file, new BsonDocument()));
-          case DROP_DATABASE -> files.remove(file);
+          case RENAME -> all.put(change.renamedTo(), all.put(name, new BsonDocument()));
+          case DROP_DATABASE ->
+              Stream.concat(collections().stream(), Set.copyOf(all.keySet()).stream())
+                  .filter(it -> it.database().equals(name.database()))
+                  .forEach(it -> all.put(it, new BsonDocument()));
           case SNAPSHOT_END -> {}
         }
       }
-      Files.createDirectories(path);
-      for (Map.Entry<Path, BsonDocument> each : files.entrySet()) {
-        Path next = path.resolve("next");
-        Files.writeString(next, each.getValue().toJson());
-        sync(next);
-        Files.move(next, each.getKey(), StandardCopyOption.ATOMIC_MOVE);
+      Path next = path.resolve("next");
+      for (Map.Entry<Namespace, BsonDocument> each : all.entrySet()) {
+        if (each.getValue().isEmpty()) {
+          Files.deleteIfExists(file(each.getKey()));
+          continue;
+        }
+        Files.writeString(next, each.getValue().toJson(), CREATE, TRUNCATE_EXISTING, SYNC);
+        Files.move(next, file(each.getKey()), StandardCopyOption.ATOMIC_MOVE);
       }
-      sync(path);
-    }
-
-    private Path file(Namespace name) {
-      return path.resolve(URLEncoder.encode(name + ".json", StandardCharsets.UTF_8));
-    }
-
-    private static BsonDocument read(Path file) throws IOException {
-      return BsonDocument.parse(Files.exists(file) ? Files.readString(file) : "{}");
-    }
-
-    private static void sync(Path path) throws IOException {
-      try (FileChannel file = FileChannel.open(path)) {
-        file.force(true);
+      try (FileChannel folder = FileChannel.open(path)) {
+        folder.force(true);
       }
+    }
+
+    Path file(Namespace name) {
+      return path.resolve(URLEncoder.encode(name + ".json", UTF_8));
+    }
+
+    BsonDocument read(Namespace name) throws IOException {
+      return BsonDocument.parse(Files.exists(file(name)) ? Files.readString(file(name)) : "{}");
     }
   }
 }
