@@ -7,6 +7,8 @@ import dev.millrace.config.MillraceConfig;
 import dev.millrace.config.PipelineConfig;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -24,6 +26,24 @@ class ConfigFileOptions extends LogOptions {
   /** The file that is meant; null where environment variables say all. */
   @Nullable Path file() {
     return file;
+  }
+
+  /**
+   * For commands whose arguments are pipelines: without {@code --file}, one that names a YAML file
+   * is the configuration, as it is for {@code run}.
+   *
+   * @return the other arguments
+   */
+  List<String> takeFileFrom(List<String> arguments) {
+    List<String> others = new ArrayList<>();
+    for (String argument : arguments) {
+      if (file == null && argument.matches("(?i).*\\.ya?ml")) {
+        file = Path.of(argument);
+      } else {
+        others.add(argument);
+      }
+    }
+    return others;
   }
 
   /** Reads it, and nothing more. */

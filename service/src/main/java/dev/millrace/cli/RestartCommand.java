@@ -40,7 +40,7 @@ final class RestartCommand implements Callable<Integer> {
       paramLabel = "PIPELINE",
       arity = "0..*",
       description = {"Pipelines to restart, the same as --pipeline. Default: the only pipeline."})
-  private List<String> names = List.of();
+  private List<String> arguments = List.of();
 
   RestartCommand(Console console) {
     this.console = console;
@@ -48,6 +48,7 @@ final class RestartCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
+    List<String> names = options.takeFileFrom(arguments);
     MillraceConfig config = options.load(console, LogConfig.Level.WARN);
     List<PipelineConfig> those = new ArrayList<>();
     names.forEach(name -> those.add(ConfigFileOptions.one(config, name)));

@@ -10,6 +10,7 @@ import dev.millrace.verify.Findings;
 import dev.millrace.verify.Verification;
 import dev.millrace.wiring.Wiring;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -75,8 +76,9 @@ final class VerifyCommand implements Callable<Integer> {
             .orElseThrow(() ->
                 CommandFailure.usage(
                     "--wait: found %2$s; expected %1$s".formatted(Values.DURATION, wait)));
+    List<String> names = options.takeFileFrom(pipeline == null ? List.of() : List.of(pipeline));
     MillraceConfig config = options.load(console, LogConfig.Level.ERROR);
-    PipelineConfig one = ConfigFileOptions.one(config, pipeline);
+    PipelineConfig one = ConfigFileOptions.one(config, names.isEmpty() ? null : names.getFirst());
     RunningInstance instance = RunningInstance.of(config.http()).leading();
     Wiring wiring = new Wiring(config);
     long begun = System.nanoTime();

@@ -159,6 +159,21 @@ class RequestCommandTest {
   }
 
   @Test
+  void restartAcceptsTheFileWithoutAnOption() {
+    assertThat(execute(Map.of(), "restart", file.toString())).as(text(err)).isZero();
+    assertThat(execute(Map.of(), "restart", file.toString(), "p")).as(text(err)).isZero();
+
+    assertThat(reload.restarts).containsExactly("p", "p");
+  }
+
+  @Test
+  void verifyAcceptsTheFileWithoutAnOption() {
+    assertThat(execute(Map.of(), "verify", file.toString())).isEqualTo(ExitCode.USAGE);
+
+    assertThat(text(err)).contains("pipeline p cannot be verified");
+  }
+
+  @Test
   void restartNamesItsPipelineInEitherWay() {
     done("restart");
     done("restart", "p");
