@@ -40,7 +40,7 @@ final class CheckpointJson {
     }
     int end = start + collections.toJson().length();
     Checkpoint rest = Checkpoint.of(parse(json.substring(0, start) + NONE + json.substring(end)));
-    return rest.with(rest.copy().with(collections));
+    return rest.copy().active() ? rest.with(rest.copy().with(collections)) : rest;
   }
 
   /** Null if they are not as written here: the parser reads them then, or reports what is wrong. */

@@ -60,9 +60,10 @@ final class CollectionsJsonReader {
     if (generation.indexOf('\\') >= 0 || !skip("\", \"t\": {\"$timestamp\": {\"t\": ")) {
       return false;
     }
-    long seconds = Long.parseLong(upTo(','));
+    long seconds = Integer.parseUnsignedInt(upTo(','));
     expect(", \"i\": ");
-    long since = seconds << Integer.SIZE | Long.parseLong(upTo('}'));
+    int increment = Integer.parseUnsignedInt(upTo('}'));
+    long since = seconds << Integer.SIZE | Integer.toUnsignedLong(increment);
     if (!skip("}}, \"u\": {\"$binary\": {\"base64\": \"")) {
       return false;
     }
@@ -70,7 +71,7 @@ final class CollectionsJsonReader {
     expect("\", \"subType\": \"04\"}}");
     long copied = count(", \"n\": {\"$numberLong\": \"");
     long estimated = count(", \"of\": {\"$numberLong\": \"");
-    if (!skip("}")) {
+    if (uuid.remaining() != 2 * Long.BYTES || !skip("}")) {
       return false;
     }
     copies.put(

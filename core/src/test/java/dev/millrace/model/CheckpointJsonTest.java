@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import org.bson.BsonDocument;
 import org.junit.jupiter.api.Test;
 
 class CheckpointJsonTest {
@@ -79,6 +80,25 @@ class CheckpointJsonTest {
     String json = checkpoint.toJson().replace("}, \"d.", "},\n\"d.").replace("\"i\": ", "\"i\":");
 
     assertThat(Checkpoint.ofJson(json)).isEqualTo(checkpoint);
+  }
+
+  @Test
+  void readsDamagedTextAsTheDriverDoesOrRefusesItWithACode() {
+    String characters = "{}\",:\\ -09aD";
+    for (int i = 0; i < 5_000; i++) {
+      StringBuilder damaged = new StringBuilder(checkpoint(3).toJson());
+      damaged.setCharAt(
+          random.nextInt(damaged.length()), characters.charAt(random.nextInt(characters.length())));
+      String json = damaged.toString();
+      Checkpoint byDriver;
+      try {
+        byDriver = Checkpoint.of(BsonDocument.parse(json));
+      } catch (RuntimeException refused) {
+        assertThatThrownBy(() -> Checkpoint.ofJson(json), json).hasMessageContaining("MR-");
+        continue;
+      }
+      assertThat(Checkpoint.ofJson(json)).as(json).isEqualTo(byDriver);
+    }
   }
 
   @Test
