@@ -16,10 +16,10 @@ import java.util.*;
 import java.util.stream.*;
 import org.bson.BsonDocument;
 
-/** Keeps each collection in a file such as {@code shop.users.json}, which each batch replaces. */
+/** For small collections: each batch replaces their files, such as {@code shop.users.json}. */
 public class JsonFiles implements TargetType {
-  private static final String NAME = "json_files"; // sink: {type: json_files, folder: /srv/shop}
-  private static final Setting<Path> FOLDER = Setting.path("folder", "for the files.").required();
+  static final String NAME = "json_files"; // sink: {type: json_files, folder: /srv/shop}
+  static final Setting<Path> FOLDER = Setting.path("folder", "for this pipeline only.").required();
 
   @Override
   public String name() {
