@@ -41,7 +41,7 @@ public abstract class CountingParcel implements Parcel {
   }
 
   @Override
-  public final boolean isFull() {
+  public boolean isFull() {
     return changes >= fullChanges || bytes >= fullBytes;
   }
 

@@ -10,8 +10,8 @@ import dev.millrace.model.Event;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.RawValue;
+import dev.millrace.sink.CountingParcel;
 import dev.millrace.sink.Delivery;
-import dev.millrace.sink.Parcel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiFunction;
@@ -19,7 +19,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** What changes do to tables, in the making: the last state of each document. */
-public final class TableParcel implements Parcel {
+public final class TableParcel extends CountingParcel {
   /** Enough that the sync at its end costs little, and the next one is converted meanwhile. */
   private static final int MAX_CHANGES = 5_000;
 
@@ -34,8 +34,6 @@ public final class TableParcel implements Parcel {
   private TableStep.@Nullable Rows rows;
   private @Nullable String copyVersion;
   private long lastCopiedAt;
-  private int changes;
-  private long bytes;
 
   /**
    * How documents become rows.
@@ -64,19 +62,19 @@ public final class TableParcel implements Parcel {
    */
   public TableParcel(
       Form form, JsonBuffer json, BiFunction<List<TableStep>, Checkpoint, Delivery> sending) {
+    super(MAX_CHANGES, MAX_BYTES);
     this.form = form;
     this.json = json;
     this.sending = sending;
   }
 
   @Override
-  public void add(Change change) {
+  protected long take(Change change) {
     try {
-      convert(change);
+      return convert(change);
     } catch (MalformedBsonException e) {
       throw malformed(change, e);
     }
-    changes++;
   }
 
   /** For a change whose bytes no sink can take for a document. */
@@ -89,8 +87,8 @@ public final class TableParcel implements Parcel {
     return Failure.fatal(MALFORMED, where + " is not valid BSON: " + e.getMessage(), e);
   }
 
-  private void convert(Change change) {
-    switch (change) {
+  private long convert(Change change) {
+    return switch (change) {
       case Change.Upsert upsert ->
           put(upsert, row(upsert, RowVersion.of(upsert.event()), upsert.document()));
       case Change.Read read -> put(read, row(read, copyVersion(read.copiedAt()), read.document()));
@@ -116,9 +114,9 @@ public final class TableParcel implements Parcel {
       case Change.Committed committed -> {
         // It ends no rows: whether before or behind them, it becomes visible with them.
         steps.add(new TableStep.Commit(committed.point()));
-        bytes += TableStep.ROW_BYTES;
+        yield TableStep.ROW_BYTES;
       }
-    }
+    };
   }
 
   private static String version(Event event) {
@@ -134,7 +132,7 @@ public final class TableParcel implements Parcel {
     return copyVersion;
   }
 
-  private void put(Change.OnDocument change, Row row) {
+  private long put(Change.OnDocument change, Row row) {
     String key = form.key().apply(change.id());
     if (rows != null
         && form.cells() != null
@@ -142,15 +140,15 @@ public final class TableParcel implements Parcel {
         && rows.has(change.namespace(), key)) {
       rows = null;
     }
-    bytes += rows().put(change.namespace(), key, row);
+    return rows().put(change.namespace(), key, row);
   }
 
-  private void renew(Change.Renewed renewed) {
+  private long renew(Change.Renewed renewed) {
     String version = copyVersion(renewed.copiedAt());
     RawValue document = renewed.document();
     Row row = document == null ? new Row.Gone(version) : row(renewed, version, document);
     String key = form.key().apply(renewed.id());
-    bytes += rows().renew(renewed.namespace(), key, row);
+    return rows().renew(renewed.namespace(), key, row);
   }
 
   private TableStep.Rows rows() {
@@ -163,10 +161,10 @@ public final class TableParcel implements Parcel {
     return open;
   }
 
-  private void then(TableStep step) {
+  private long then(TableStep step) {
     steps.add(step);
     rows = null;
-    bytes += TableStep.ROW_BYTES;
+    return TableStep.ROW_BYTES;
   }
 
   private Row row(Change change, String version, RawValue document) {
@@ -191,26 +189,6 @@ public final class TableParcel implements Parcel {
     json.clear();
     form.json().write(document.bytes(), document.offset(), json);
     return json.toByteArray();
-  }
-
-  @Override
-  public int changes() {
-    return changes;
-  }
-
-  @Override
-  public long bytes() {
-    return bytes;
-  }
-
-  @Override
-  public boolean isFull() {
-    return changes >= MAX_CHANGES || bytes >= MAX_BYTES;
-  }
-
-  @Override
-  public int room() {
-    return Integer.MAX_VALUE;
   }
 
   @Override

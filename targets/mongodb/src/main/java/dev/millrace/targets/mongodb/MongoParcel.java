@@ -6,8 +6,8 @@ import dev.millrace.model.Change;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Event;
 import dev.millrace.model.RawValue;
+import dev.millrace.sink.CountingParcel;
 import dev.millrace.sink.Delivery;
-import dev.millrace.sink.Parcel;
 import dev.millrace.table.RowVersion;
 import dev.millrace.table.TableParcel;
 import java.util.ArrayList;
@@ -17,7 +17,7 @@ import org.bson.RawBsonDocument;
 import org.jspecify.annotations.Nullable;
 
 /** Changes as what the target is to become. */
-final class MongoParcel implements Parcel {
+final class MongoParcel extends CountingParcel {
   private static final int MAX_CHANGES = 5_000;
   private static final long MAX_BYTES = 8L << 20;
 
@@ -32,38 +32,41 @@ final class MongoParcel implements Parcel {
 
   private @Nullable String copyVersion;
   private long lastCopiedAt;
-  private int changes;
-  private long bytes;
 
   /**
    * @param sending takes the parts, in order, and the checkpoint that becomes durable with the last
    */
   MongoParcel(BiFunction<List<BatchPart>, Checkpoint, Delivery> sending) {
+    super(MAX_CHANGES, MAX_BYTES);
     this.sending = sending;
   }
 
   @Override
-  public void add(Change change) {
+  protected long take(Change change) {
+    long bytes;
     try {
-      take(change);
+      bytes = convert(change);
     } catch (MalformedBsonException e) {
       throw TableParcel.malformed(change, e);
     }
     if (change instanceof Change.Streamed streamed) {
       last = streamed.event();
     }
-    changes++;
+    return bytes;
   }
 
-  private void take(Change change) {
-    switch (change) {
+  private long convert(Change change) {
+    return switch (change) {
       case Change.Upsert upsert -> put(upsert, upsert.document(), RowVersion.of(upsert.event()));
       case Change.Read read -> put(read, read.document(), copyVersion(read.copiedAt()));
       case Change.Renewed renewed ->
           put(renewed, renewed.document(), copyVersion(renewed.copiedAt()));
       case Change.Delete delete -> put(delete, null, RowVersion.of(delete.event()));
       case Change.Patch patch -> patch(patch);
-      case Change.Created created -> parts.getLast().in(created.namespace());
+      case Change.Created created -> {
+        parts.getLast().in(created.namespace());
+        yield 0;
+      }
       case Change.Dropped dropped ->
           end(new CollectionStep.Drop(dropped.namespace()), dropped.event());
       case Change.Renamed renamed ->
@@ -76,8 +79,11 @@ final class MongoParcel implements Parcel {
           end(
               new CollectionStep.Sweep(swept.namespace(), copyVersion(swept.generation().since())),
               last);
-      case Change.Committed committed -> parts.getLast().committed(committed.point());
-    }
+      case Change.Committed committed -> {
+        parts.getLast().committed(committed.point());
+        yield 0;
+      }
+    };
   }
 
   /** A chunk's documents have the same one. */
@@ -89,53 +95,37 @@ final class MongoParcel implements Parcel {
     return copyVersion;
   }
 
-  private void put(Change.OnDocument change, @Nullable RawValue document, String version) {
+  private long put(Change.OnDocument change, @Nullable RawValue document, String version) {
     DocumentEdit edit =
         document == null
             ? DocumentEdit.gone(change.id(), version)
             : DocumentEdit.whole(change.id(), document, version);
-    bytes += parts.getLast().edit(change.namespace(), CanonicalKey.of(change.id()), held -> edit);
+    return parts.getLast().edit(change.namespace(), CanonicalKey.of(change.id()), held -> edit);
   }
 
-  private void patch(Change.Patch patch) {
+  private long patch(Change.Patch patch) {
     List<RawBsonDocument> updates = Updates.of(patch);
     String version = RowVersion.of(patch.event());
-    bytes +=
-        parts
-            .getLast()
-            .edit(
-                patch.namespace(),
-                CanonicalKey.of(patch.id()),
-                held ->
-                    (held == null ? DocumentEdit.found(patch.id(), version) : held)
-                        .then(updates, version));
+    return parts
+        .getLast()
+        .edit(
+            patch.namespace(),
+            CanonicalKey.of(patch.id()),
+            held ->
+                (held == null ? DocumentEdit.found(patch.id(), version) : held)
+                    .then(updates, version));
   }
 
-  private void end(CollectionStep ending, @Nullable Event at) {
+  /** Returns the bytes that this adds: none. */
+  private long end(CollectionStep ending, @Nullable Event at) {
     parts.getLast().endsWith(ending, at == null ? null : at.position());
     parts.add(new BatchPart());
-  }
-
-  @Override
-  public int changes() {
-    return changes;
-  }
-
-  @Override
-  public long bytes() {
-    return bytes;
+    return 0;
   }
 
   @Override
   public boolean isFull() {
-    return changes >= MAX_CHANGES
-        || bytes >= MAX_BYTES
-        || parts.getLast().edits().size() >= MAX_COLLECTIONS;
-  }
-
-  @Override
-  public int room() {
-    return Integer.MAX_VALUE;
+    return super.isFull() || parts.getLast().edits().size() >= MAX_COLLECTIONS;
   }
 
   @Override
