@@ -32,8 +32,7 @@ class JetStreamAtomicTest extends JetStreamDeliveryCases {
   }
 
   private static Parcel sentAhead(JetStreamSink sink, List<Change.Streamed> changes) {
-    Parcel parcel = sink.newParcel();
-    changes.forEach(parcel::add);
+    Parcel parcel = parcel(sink, changes);
     parcel.sendAhead();
     return parcel;
   }

@@ -114,9 +114,13 @@ abstract class JetStreamFixture {
   }
 
   static Delivery send(JetStreamSink sink, Checkpoint before, List<Change.Streamed> changes) {
+    return parcel(sink, changes).send(before.at(changes.getLast().event().position()));
+  }
+
+  static Parcel parcel(JetStreamSink sink, List<Change.Streamed> changes) {
     Parcel parcel = sink.newParcel();
     changes.forEach(parcel::add);
-    return parcel.send(before.at(changes.getLast().event().position()));
+    return parcel;
   }
 
   static List<Change.Streamed> inserts(int from, int to) {
