@@ -33,6 +33,7 @@
     <module>connect</module>
     <module>tools</module>
     <module>service</module>
+    <module>service/tests</module>
     <module>bench</module>
     <module>examples</module>
   </modules>
@@ -60,8 +61,9 @@
     <unused.protobuf>-Xep:LiteByteStringUtf8:OFF -Xep:LiteEnumValueOf:OFF -Xep:LiteProtoToString:OFF -Xep:MixedDescriptors:OFF -Xep:PrivateSecurityContractProtoAccess:OFF -Xep:ProtoBuilderReturnValueIgnored:OFF -Xep:ProtoDurationGetSecondsGetNano:OFF -Xep:ProtoStringFieldReferenceEquality:OFF -Xep:ProtoTimestampGetSecondsGetNano:OFF -Xep:ProtoTruthMixedDescriptors:OFF -Xep:ProtocolBufferOrdinal:OFF -Xep:SetUnrecognized:OFF -Xep:WrongOneof:OFF</unused.protobuf>
     <unused.tests>-Xep:AssertEqualsArgumentOrderChecker:OFF -Xep:AssertSameIncompatible:OFF -Xep:AssertThrowsBlockToExpression:OFF -Xep:AssertThrowsMinimizer:OFF -Xep:AssertThrowsMultipleStatements:OFF -Xep:AssertionFailureIgnored:OFF -Xep:CatchFail:OFF -Xep:ChainedAssertionLosesContext:OFF -Xep:DirectInvocationOnMock:OFF -Xep:DoNotMock:OFF -Xep:DuplicateAssertion:OFF -Xep:ExtendingJUnitAssert:OFF -Xep:FloatingPointAssertionWithinEpsilon:OFF -Xep:JUnit3FloatingPointComparisonWithoutDelta:OFF -Xep:JUnit3TestNotRun:OFF -Xep:JUnit4ClassAnnotationNonStatic:OFF -Xep:JUnit4ClassUsedInJUnit3:OFF -Xep:JUnit4EmptyMethods:OFF -Xep:JUnit4SetUpNotRun:OFF -Xep:JUnit4TearDownNotRun:OFF -Xep:JUnit4TestNotRun:OFF -Xep:JUnit4TestsNotRunWithinEnclosed:OFF -Xep:JUnitAmbiguousTestClass:OFF -Xep:JUnitAssertSameCheck:OFF -Xep:JUnitIncompatibleType:OFF -Xep:JUnitMethodInvoked:OFF -Xep:JUnitParameterMethodNotFound:OFF -Xep:MisformattedTestData:OFF -Xep:MissingFail:OFF -Xep:MissingTestCall:OFF -Xep:MockIllegalThrows:OFF -Xep:MockNotUsedInProduction:OFF -Xep:MockitoUsage:OFF -Xep:ParametersButNotParameterized:OFF -Xep:PreferTestParameter:OFF -Xep:RuleNotRun:OFF -Xep:SelfAssertion:OFF -Xep:ShouldHaveEvenArgs:OFF -Xep:StaticMockMember:OFF -Xep:TestParametersNotInitialized:OFF -Xep:TheoryButNoTheories:OFF -Xep:TruthAssertExpected:OFF -Xep:TruthConstantAsserts:OFF -Xep:TruthGetOrDefault:OFF -Xep:TruthIncompatibleType:OFF -Xep:TryFailThrowable:OFF</unused.tests>
     <test.heap>768m</test.heap>
-    <!-- Where tests and their servers keep files. In memory none waits for a disk: ./try and .ci/run see to that. -->
-    <test.folder>${java.io.tmpdir}</test.folder>
+    <!-- Whether tests and their servers keep their files in memory, if there is plenty. -->
+    <test.in.memory>true</test.in.memory>
+    <test.temp.dirs>dev.millrace.testing.TempDirs</test.temp.dirs>
     <!-- Each loads all classes and starts servers of its own. .mvn/maven.config has Maven test four modules at once instead. -->
     <test.forks>1</test.forks>
     <!-- Flags for JVMs that end before compiling for speed pays; QuickJvm in lab explains them. -->
@@ -369,7 +371,7 @@
           <forkCount>${test.forks}</forkCount>
           <runOrder>${test.order}</runOrder>
           <!-- With two cores the JDK's common pool has one thread: a task that waits would hold up all others for ever. -->
-          <argLine>-Xmx${test.heap} ${test.jvm.args} -Djava.util.concurrent.ForkJoinPool.common.parallelism=16 "-Djava.io.tmpdir=${test.folder}"</argLine>
+          <argLine>-Xmx${test.heap} ${test.jvm.args} -Djava.util.concurrent.ForkJoinPool.common.parallelism=16</argLine>
           <trimStackTrace>false</trimStackTrace>
           <!-- A test that waits for ever fails by name, with the stacks of all threads; the slowest takes a minute. -->
           <properties>
@@ -378,6 +380,7 @@
               junit.jupiter.execution.timeout.thread.mode.default = SEPARATE_THREAD
               junit.jupiter.execution.timeout.threaddump.enabled = true
               junit.jupiter.execution.timeout.mode = disabled_on_debug
+              junit.jupiter.tempdir.factory.default = ${test.temp.dirs}
             </configurationParameters>
           </properties>
           <!-- For what no timeout of JUnit reaches, such as a static initializer. -->
@@ -385,6 +388,7 @@
           <systemPropertyVariables>
             <servers>${servers}</servers>
             <servers.small>true</servers.small>
+            <test.in.memory>${test.in.memory}</test.in.memory>
           </systemPropertyVariables>
           <!-- Otherwise Python compiles the Singer programs at each start. -->
           <excludedEnvironmentVariables>PYTHONDONTWRITEBYTECODE</excludedEnvironmentVariables>

@@ -18,6 +18,8 @@
     <warnings>-g</warnings>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
+    <!-- The usual one is among the tests of core. -->
+    <test.temp.dirs>org.junit.jupiter.api.io.TempDirFactory$Standard</test.temp.dirs>
   </properties>
 
   <dependencies>

@@ -47,7 +47,7 @@ public final class ServerProcess {
 
   /** A new temporary folder that is removed, at the latest, when this JVM exits. */
   public static Path scratchFolder(String prefix) throws IOException {
-    Path folder = Files.createTempDirectory(prefix);
+    Path folder = TemporaryFolders.create(prefix);
     SCRATCH.add(folder);
     return folder;
   }
