@@ -263,11 +263,11 @@
                     <exclude>org/apache/ratis/thirdparty/com/google/protobuf/compiler/**</exclude>
                     <exclude>org/apache/ratis/thirdparty/com/google/protobuf/util/**</exclude>
                     <exclude>org/apache/ratis/thirdparty/com/google/thirdparty/**</exclude>
-                    <exclude>org/apache/ratis/thirdparty/io/netty/handler/codec/compression/**</exclude>
-                    <exclude>org/apache/ratis/thirdparty/io/netty/handler/codec/dns/**</exclude>
-                    <exclude>org/apache/ratis/thirdparty/io/netty/handler/codec/http/multipart/**</exclude>
-                    <exclude>org/apache/ratis/thirdparty/io/netty/handler/codec/http/websocketx/**</exclude>
-                    <exclude>org/apache/ratis/thirdparty/io/netty/handler/codec/spdy/**</exclude>
+                    <exclude>%regex[org/apache/ratis/thirdparty/io/netty/channel/(embedded|local|oio|pool|socket/oio)/.*]</exclude>
+                    <exclude>%regex[org/apache/ratis/thirdparty/io/netty/handler/(ipfilter|pcap|stream|timeout|traffic)/.*]</exclude>
+                    <exclude>%regex[org/apache/ratis/thirdparty/io/netty/handler/codec/(compression|dns|marshalling|rtsp|serialization|spdy)/.*]</exclude>
+                    <exclude>%regex[org/apache/ratis/thirdparty/io/netty/handler/codec/http/(cookie|cors|multipart|websocketx)/.*]</exclude>
+                    <exclude>org/apache/ratis/thirdparty/io/netty/resolver/dns/**</exclude>
                   </excludes>
                 </filter>
                 <!-- Kafka's client brings what pushes its metrics, which is off, and what a broker's log of requests needs. -->
@@ -290,25 +290,61 @@
                     <exclude>net/jpountz/util/linux/s390x/**</exclude>
                   </excludes>
                 </filter>
-                <!-- The NATS client uses its Ed25519 signatures alone, which refer to none of these. -->
+                <!-- The NATS client uses its Ed25519 signatures alone, which refer to none of these. The classes for Java 8 serve all versions. -->
                 <filter>
                   <artifact>org.bouncycastle:*</artifact>
                   <excludes>
                     <exclude>native/**</exclude>
+                    <exclude>META-INF/versions/**</exclude>
                     <exclude>META-INF/services/java.security.Provider</exclude>
-                    <exclude>**/org/bouncycastle/asn1/cryptopro/**</exclude>
-                    <exclude>**/org/bouncycastle/asn1/sec/**</exclude>
-                    <exclude>**/org/bouncycastle/asn1/teletrust/**</exclude>
-                    <exclude>**/org/bouncycastle/crypto/agreement/**</exclude>
-                    <exclude>**/org/bouncycastle/crypto/ec/**</exclude>
-                    <exclude>**/org/bouncycastle/crypto/engines/**</exclude>
-                    <exclude>**/org/bouncycastle/crypto/generators/**</exclude>
-                    <exclude>**/org/bouncycastle/crypto/modes/**</exclude>
-                    <exclude>**/org/bouncycastle/crypto/util/**</exclude>
-                    <exclude>**/org/bouncycastle/jcajce/**</exclude>
-                    <exclude>**/org/bouncycastle/jce/**</exclude>
-                    <exclude>**/org/bouncycastle/math/ec/custom/**</exclude>
-                    <exclude>**/org/bouncycastle/pqc/**</exclude>
+                    <exclude>org/bouncycastle/asn1/cryptopro/**</exclude>
+                    <exclude>org/bouncycastle/asn1/sec/**</exclude>
+                    <exclude>org/bouncycastle/asn1/teletrust/**</exclude>
+                    <exclude>org/bouncycastle/crypto/agreement/**</exclude>
+                    <exclude>org/bouncycastle/crypto/ec/**</exclude>
+                    <exclude>org/bouncycastle/crypto/engines/**</exclude>
+                    <exclude>org/bouncycastle/crypto/generators/**</exclude>
+                    <exclude>org/bouncycastle/crypto/modes/**</exclude>
+                    <exclude>org/bouncycastle/crypto/util/**</exclude>
+                    <exclude>org/bouncycastle/jcajce/**</exclude>
+                    <exclude>org/bouncycastle/jce/**</exclude>
+                    <exclude>org/bouncycastle/math/ec/custom/**</exclude>
+                    <exclude>org/bouncycastle/pqc/**</exclude>
+                  </excludes>
+                </filter>
+                <!-- Metrics of libraries that Millrace does not have. -->
+                <filter>
+                  <artifact>io.micrometer:micrometer-core</artifact>
+                  <excludes>
+                    <exclude>%regex[io/micrometer/core/instrument/binder/(?!jvm/|system/)[a-z0-9]+/.*]</exclude>
+                  </excludes>
+                </filter>
+                <!-- Schemas of web.xml. -->
+                <filter>
+                  <artifact>jakarta.servlet:*</artifact>
+                  <excludes>
+                    <exclude>jakarta/servlet/resources/**</exclude>
+                  </excludes>
+                </filter>
+                <!-- The driver's messages become part of English sentences. -->
+                <filter>
+                  <artifact>org.postgresql:postgresql</artifact>
+                  <excludes>
+                    <exclude>org/postgresql/translation/**</exclude>
+                  </excludes>
+                </filter>
+                <!-- Annotations for compilers. -->
+                <filter>
+                  <artifact>org.checkerframework:*</artifact>
+                  <excludes>
+                    <exclude>org/**</exclude>
+                  </excludes>
+                </filter>
+                <!-- Java 21 does not exist for this system. -->
+                <filter>
+                  <artifact>org.xerial:sqlite-jdbc</artifact>
+                  <excludes>
+                    <exclude>org/sqlite/native/Windows/armv7/**</exclude>
                   </excludes>
                 </filter>
                 <!-- Native code for the usual systems alone: 6 MB less. On others `compressors` falls back to zlib. SQLite has no such substitute. -->
