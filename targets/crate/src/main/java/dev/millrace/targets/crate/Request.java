@@ -9,8 +9,6 @@ import org.jspecify.annotations.Nullable;
  * number, a truth value, a text, or {@link Json}.
  */
 final class Request {
-  private static final int PARAMETER_BYTES = 32;
-
   private Request() {}
 
   /** JSON in UTF-8, put into the body as it is. */
@@ -26,7 +24,7 @@ final class Request {
 
   /** The statement once for each row of parameters. */
   static byte[] bulk(String sql, List<@Nullable Object[]> rows) {
-    JsonBuffer body = new JsonBuffer(sql.length() + usualBytes(rows));
+    JsonBuffer body = new JsonBuffer(1 << 16);
     body.ascii("{\"stmt\": ").quoted(sql).ascii(", \"bulk_args\": [");
     String separator = "";
     for (@Nullable Object[] row : rows) {
@@ -35,17 +33,6 @@ final class Request {
       separator = ",\n";
     }
     return body.ascii("]}").toByteArray();
-  }
-
-  /** Enough unless texts are long, so that a buffer of megabytes need not grow. */
-  private static int usualBytes(List<@Nullable Object[]> rows) {
-    int bytes = PARAMETER_BYTES;
-    for (@Nullable Object[] row : rows) {
-      for (@Nullable Object parameter : row) {
-        bytes += PARAMETER_BYTES + (parameter instanceof Json json ? json.utf8().length : 0);
-      }
-    }
-    return bytes;
   }
 
   private static void write(@Nullable Object[] parameters, JsonBuffer body) {

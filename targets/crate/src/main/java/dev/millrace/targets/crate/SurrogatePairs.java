@@ -33,24 +33,16 @@ final class SurrogatePairs {
 
   /** Where a pair begins; -1 where none does. */
   private static int find(byte[] json, int from) {
-    // What is escaped may be a backslash.
-    for (int at = escape(json, from); at <= json.length - PAIR; at = escape(json, at + 2)) {
+    int at = from;
+    while (at <= json.length - PAIR) {
       if (Character.isHighSurrogate((char) unit(json, at))
           && Character.isLowSurrogate((char) unit(json, at + PAIR / 2))) {
         return at;
       }
+      // What is escaped may be a backslash.
+      at += json[at] == '\\' ? 2 : 1;
     }
     return -1;
-  }
-
-  /** Where the next backslash is; the length if there is none. */
-  private static int escape(byte[] json, int from) {
-    for (int at = from; at < json.length; at++) {
-      if (json[at] == '\\') {
-        return at;
-      }
-    }
-    return json.length;
   }
 
   /** The UTF-16 unit that is escaped there; 0 for none. */
