@@ -34,6 +34,9 @@ final class StreamCommands {
   private static final Set<Operation> ALWAYS =
       EnumSet.of(Operation.DROP, Operation.RENAME, Operation.DROP_DATABASE);
 
+  private static final Set<Operation> ON_DOCUMENTS =
+      EnumSet.of(Operation.INSERT, Operation.UPDATE, Operation.REPLACE, Operation.DELETE);
+
   private final MongoSourceOptions options;
   private final Scope scope;
   private final Set<Operation> operations;
@@ -92,12 +95,11 @@ final class StreamCommands {
   }
 
   /**
-   * One predicate where one will do, for each costs the server time: by kind where everything is
-   * followed, which it applies to the oplog itself; by name where collections are named; by both
-   * only where fewer kinds are wanted. Our own collections are left out in the client: to leave
-   * them out here cost four percent of the server's time, and they are written a few times a second
-   * at most. But where images are required they are left out here: the server asks for an image of
-   * whatever it is not told to leave out, and ends the stream where there is none.
+   * Each predicate costs the server time for every entry of the oplog, so it leaves out only what
+   * can be much: other collections, and unwanted operations on documents. The client leaves out the
+   * rare rest, such as new indexes and our own collections. But where images are required, our own
+   * collections are left out here: the server asks for an image of whatever it is not told to leave
+   * out, and ends the stream where there is none.
    */
   private BsonDocument match() {
     BsonDocument match = wanted();
@@ -107,7 +109,7 @@ final class StreamCommands {
 
   private BsonDocument wanted() {
     BsonDocument names = NameFilter.of(scope, options.uri());
-    if (!names.isEmpty() && operations.size() == Operation.values().length) {
+    if (operations.containsAll(ON_DOCUMENTS)) {
       return names;
     }
     BsonArray kinds = new BsonArray();

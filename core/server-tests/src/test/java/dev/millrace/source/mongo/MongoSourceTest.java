@@ -70,6 +70,19 @@ class MongoSourceTest {
   }
 
   @Test
+  void passesOverChangesOfIndexesAndOptions() {
+    try (Source source = r.now()) {
+      r.in("a").insertOne(doc("{_id: 1}"));
+      r.in("a").createIndex(doc("{n: 1}"));
+      r.db().runCommand(doc("{collMod: 'a', validationLevel: 'off'}"));
+      r.in("a").dropIndexes();
+      r.in("a").insertOne(doc("{_id: 2}"));
+      assertThat(take(source, 3).stream().map(Reading::brief))
+          .containsExactly("create a", "insert a 1", "insert a 2");
+    }
+  }
+
+  @Test
   void deliversADeleteForAnUpdateWhoseDocumentNoLongerExists() {
     try (Source source = r.now()) {
       r.in("a").insertOne(doc("{_id: 1}"));
