@@ -128,6 +128,9 @@ final class RawReply {
    * driver's own raw codec copies through a buffer that doubles as it grows.
    */
   private static final class RawReplyCodec implements Codec<RawReply> {
+    /** The JVM copies megabytes past the CPU's caches, and each document would wait for memory. */
+    private static final int SLICE_BYTES = 256 << 10;
+
     @Override
     public RawReply decode(BsonReader reader, DecoderContext context) {
       if (reader.getCurrentBsonType() == BsonType.NULL) {
@@ -140,7 +143,9 @@ final class RawReply {
       bytes[1] = (byte) (size >>> 8);
       bytes[2] = (byte) (size >>> 16);
       bytes[3] = (byte) (size >>> 24);
-      input.readBytes(bytes, 4, size - 4);
+      for (int at = 4; at < size; at += SLICE_BYTES) {
+        input.readBytes(bytes, at, Math.min(SLICE_BYTES, size - at));
+      }
       return new RawReply(bytes);
     }
 
