@@ -24,8 +24,10 @@ final class Child {
     }
     Contender contender = Contenders.named(args[0]).contender().get();
     long warmUp = Math.min(Long.parseLong(args[2]), course.events());
-    if (warmUp > 0) {
-      contender.run(course.warmUp(warmUp));
+    if (Course.eachWarmUp(warmUp) > 0) {
+      for (Course part : course.warmUps(warmUp)) {
+        contender.run(part);
+      }
       System.gc();
     }
     System.out.println(measured(contender, course).toJson());

@@ -84,7 +84,8 @@ final class CopyBench {
       report.versions(mongo.client(), Broker.versions(nats));
       report.head(setting());
       keepInMemory(mongo);
-      new Orders(mongo.client(), Course.WARM_UP_DATABASE, size).insert(rounds.warmUp());
+      new Orders(mongo.client(), Course.WARM_UP_DATABASE, size)
+          .insert(Course.eachWarmUp(rounds.warmUp()));
       if (memory) {
         memory(mongo, nats, broker);
       } else {

@@ -1,5 +1,6 @@
 package dev.millrace.bench;
 
+import java.util.List;
 import org.bson.BsonDocument;
 import org.bson.BsonInt64;
 import org.bson.BsonString;
@@ -48,13 +49,24 @@ record Course(
         mongoUri, itsDatabase, from, count, task, sinkUrl, intoStream, mongodPid, sinkPid);
   }
 
-  /** The beginning of it, or something like it, into a stream of its own. */
-  Course warmUp(long count) {
-    return of(isCopy() ? WARM_UP_DATABASE : database, count, warmUpStream(stream));
+  /**
+   * The beginning of it, or something like it, into streams of their own. Twice, because the JVM
+   * throws compiled code away when it first meets an end and a new start, and compiles it again.
+   *
+   * @param count of both together
+   */
+  List<Course> warmUps(long count) {
+    return warmUpStreams(stream).stream()
+        .map(into -> of(isCopy() ? WARM_UP_DATABASE : database, eachWarmUp(count), into))
+        .toList();
   }
 
-  static String warmUpStream(String stream) {
-    return stream + WARM_UP;
+  static long eachWarmUp(long count) {
+    return count / 2;
+  }
+
+  static List<String> warmUpStreams(String stream) {
+    return List.of(stream + WARM_UP + 1, stream + WARM_UP + 2);
   }
 
   Course into(String intoStream) {

@@ -102,21 +102,28 @@ final class Latency implements AutoCloseable {
     return start;
   }
 
-  /** Milliseconds from the call of each insert to its arrival, ascending. */
-  double[] singles(int count) throws Exception {
+  /** Milliseconds from the call of each insert, both ascending. */
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  record Singles(double[] untilAcknowledged, double[] untilArrival) {}
+
+  Singles singles(int count) throws Exception {
+    double[] acknowledged = new double[count];
     double[] millis = new double[count];
     try (Arrivals arrivals = Arrivals.watch(nats.url(), name)) {
       settle(arrivals);
       for (int i = -WARM_UP; i < count; i++) {
         long start = insert();
+        double inserted = (System.nanoTime() - start) / 1e6;
         double took = (arrivals.next() - start) / 1e6;
         if (i >= 0) {
+          acknowledged[i] = inserted;
           millis[i] = took;
         }
       }
     }
+    Arrays.sort(acknowledged);
     Arrays.sort(millis);
-    return millis;
+    return new Singles(acknowledged, millis);
   }
 
   /** Seconds from starting the process to the arrival of a change that waits for it. */

@@ -127,8 +127,8 @@ final class Report {
         .toArray();
   }
 
-  /** From insert to arrival, in milliseconds, ascending. */
-  void latency(double[] millis) {
+  void latency(Latency.Singles singles) {
+    double[] millis = singles.untilArrival();
     times.row(
         "latency: insert (w: majority) → arrival, ms, %d single inserts".formatted(millis.length),
         two(quantile(millis, 0.5)),
@@ -138,6 +138,13 @@ final class Report {
     bars.add(Bar.atMost("from insert to JetStream, median", quantile(millis, 0.5), 3, " ms"));
     bars.add(
         Bar.atMost("from insert to JetStream, 99th percentile", quantile(millis, 0.99), 10, " ms"));
+    double floor = quantile(singles.untilAcknowledged(), 0.5);
+    bars.add(
+        Bar.withoutGoal(
+                "that median ÷ MongoDB's acknowledgement of the insert",
+                quantile(millis, 0.5) / floor,
+                " ×")
+            .comparing(quantile(millis, 0.5), floor, " ms"));
   }
 
   /** From starting the process to the first change, in seconds. */

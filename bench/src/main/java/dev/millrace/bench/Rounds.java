@@ -119,7 +119,9 @@ final class Rounds {
                 entry.contender().get().libraries(),
                 List.of(entry.name(), course.into(stream).toJson(), Long.toString(warmUp))));
     leftovers.delete(stream);
-    leftovers.delete(Course.warmUpStream(stream));
+    for (String warmUpStream : Course.warmUpStreams(stream)) {
+      leftovers.delete(warmUpStream);
+    }
     add(as, round, run, results);
   }
 

@@ -70,7 +70,7 @@ final class SqlBench {
       report.versions(mongo.client(), versions(postgres));
       report.head(setting());
       CopyBench.keepInMemory(mongo);
-      CopyBench.fill(mongo, Course.WARM_UP_DATABASE, rounds.warmUp(), size);
+      CopyBench.fill(mongo, Course.WARM_UP_DATABASE, Course.eachWarmUp(rounds.warmUp()), size);
       CopyBench.fill(mongo, DATABASE, documents, size);
       List<Entry> entries =
           CopyContenders.databases().stream().filter(entry -> only.contains(entry.name())).toList();
