@@ -68,17 +68,15 @@ final class StreamBench {
         NatsServer nats = NatsServer.builder().start()) {
       report.versions(mongo.client(), Broker.versions(nats));
       report.head(setting());
-      // First: after the others, the disk is busy with their gigabytes and each insert waits for
-      // it.
-      if (only.contains(FIRST) || only.contains(LATENCY)) {
-        latency(mongo, nats);
-      }
       contend(mongo, nats);
       bars();
       if (only.contains(JSON)) {
         Rounds.say("json");
         report.json(
             JsonBench.run(new Orders(mongo.client(), "unused", size), 3 + 2 * rounds.rounds()));
+      }
+      if (only.contains(FIRST) || only.contains(LATENCY)) {
+        latency(mongo, nats);
       }
     }
     return rounds.conclude(report);
