@@ -4,9 +4,11 @@ import dev.millrace.model.Operation;
 import dev.millrace.model.Position;
 import dev.millrace.source.FullDocument;
 import dev.millrace.source.PreImage;
+import java.util.Collection;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.bson.BsonArray;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
@@ -34,8 +36,8 @@ final class StreamCommands {
   private static final Set<Operation> ALWAYS =
       EnumSet.of(Operation.DROP, Operation.RENAME, Operation.DROP_DATABASE);
 
-  private static final Set<Operation> ON_DOCUMENTS =
-      EnumSet.of(Operation.INSERT, Operation.UPDATE, Operation.REPLACE, Operation.DELETE);
+  private static final List<Operation> ON_DOCUMENTS =
+      Stream.of(Operation.values()).filter(Operation::isOnDocument).toList();
 
   private final MongoSourceOptions options;
   private final Scope scope;
@@ -112,22 +114,22 @@ final class StreamCommands {
     if (operations.containsAll(ON_DOCUMENTS)) {
       return names;
     }
-    BsonArray kinds = new BsonArray();
-    operations.forEach(operation -> kinds.add(new BsonString(operation.wireName())));
+    BsonArray kinds = wireNames(operations);
     kinds.add(new BsonString("invalidate"));
     BsonDocument match = new BsonDocument("operationType", new BsonDocument("$in", kinds));
     match.putAll(names);
     return match;
   }
 
+  private static BsonArray wireNames(Collection<Operation> operations) {
+    BsonArray names = new BsonArray();
+    operations.forEach(operation -> names.add(new BsonString(operation.wireName())));
+    return names;
+  }
+
   /** The events of documents that a query finds, and every other event. */
   private static BsonDocument delivered(BsonDocument events) {
-    BsonArray onDocuments = new BsonArray();
-    for (Operation operation : Operation.values()) {
-      if (operation.isOnDocument()) {
-        onDocuments.add(new BsonString(operation.wireName()));
-      }
-    }
+    BsonArray onDocuments = wireNames(ON_DOCUMENTS);
     BsonDocument others = new BsonDocument("operationType", new BsonDocument("$nin", onDocuments));
     return new BsonDocument("$or", new BsonArray(List.of(others, events)));
   }
