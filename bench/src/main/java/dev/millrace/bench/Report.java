@@ -129,22 +129,21 @@ final class Report {
 
   void latency(Latency.Singles singles) {
     double[] millis = singles.untilArrival();
+    double median = quantile(millis, 0.5);
     times.row(
         "latency: insert (w: majority) → arrival, ms, %d single inserts".formatted(millis.length),
-        two(quantile(millis, 0.5)),
+        two(median),
         two(quantile(millis, 0.9)),
         two(quantile(millis, 0.99)),
         two(quantile(millis, 1)));
-    bars.add(Bar.atMost("from insert to JetStream, median", quantile(millis, 0.5), 3, " ms"));
+    bars.add(Bar.atMost("from insert to JetStream, median", median, 3, " ms"));
     bars.add(
         Bar.atMost("from insert to JetStream, 99th percentile", quantile(millis, 0.99), 10, " ms"));
     double floor = quantile(singles.untilAcknowledged(), 0.5);
     bars.add(
         Bar.withoutGoal(
-                "that median ÷ MongoDB's acknowledgement of the insert",
-                quantile(millis, 0.5) / floor,
-                " ×")
-            .comparing(quantile(millis, 0.5), floor, " ms"));
+                "that median ÷ MongoDB's acknowledgement of the insert", median / floor, " ×")
+            .comparing(median, floor, " ms"));
   }
 
   /** From starting the process to the first change, in seconds. */

@@ -32,7 +32,7 @@ class JetStreamAtomicTest extends JetStreamDeliveryCases {
   }
 
   private static Parcel sentAhead(JetStreamSink sink, List<Change.Streamed> changes) {
-    Parcel parcel = parcel(sink, changes);
+    Parcel parcel = filledBatch(sink, changes);
     parcel.sendAhead();
     return parcel;
   }

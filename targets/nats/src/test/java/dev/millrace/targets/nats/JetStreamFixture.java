@@ -114,10 +114,10 @@ abstract class JetStreamFixture {
   }
 
   static Delivery send(JetStreamSink sink, Checkpoint before, List<Change.Streamed> changes) {
-    return parcel(sink, changes).send(before.at(changes.getLast().event().position()));
+    return filledBatch(sink, changes).send(before.at(changes.getLast().event().position()));
   }
 
-  static Parcel parcel(JetStreamSink sink, List<Change.Streamed> changes) {
+  static Parcel filledBatch(JetStreamSink sink, List<Change.Streamed> changes) {
     Parcel parcel = sink.newParcel();
     changes.forEach(parcel::add);
     return parcel;
