@@ -19,7 +19,7 @@ import org.bson.BsonDocument;
 /** For small collections: each batch replaces their files, such as {@code shop.users.json}. */
 public class JsonFiles implements TargetType {
   static final String NAME = "json_files"; // sink: {type: json_files, folder: /srv/shop}
-  static final Setting<Path> FOLDER = Setting.path("folder", "for this pipeline only.").required();
+  static final Setting<Path> FOLDER = Setting.path("folder", "for files; never shared.").required();
 
   @Override
   public String name() {
