@@ -24,11 +24,11 @@ final class EventFields {
 
   final byte[] bytes;
   final RawValue raw;
-  private int tokenAt;
   private int operationAt;
   private int timeAt;
   private int keyAt;
   private int uuidAt;
+  int tokenAt;
   int nsAt;
   int toAt;
   int fullAt;

@@ -1,5 +1,6 @@
 package dev.millrace.source.mongo;
 
+import com.mongodb.ConnectionString;
 import com.mongodb.MongoCommandException;
 import com.mongodb.MongoException;
 import com.mongodb.client.ClientSession;
@@ -10,16 +11,13 @@ import dev.millrace.model.Change;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Position;
+import dev.millrace.source.FullDocument;
 import dev.millrace.source.Source;
 import dev.millrace.source.mongo.StreamCommands.From;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Iterator;
-import java.util.List;
-import org.bson.BsonArray;
 import org.bson.BsonDocument;
-import org.bson.BsonInt64;
-import org.bson.BsonString;
 import org.bson.BsonTimestamp;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -44,9 +42,7 @@ final class MongoSource implements Source {
   private static final int FIRST_BATCH = 10;
 
   private final MongoClient client;
-  private final MongoDatabase database;
-  private final ClientSession session;
-  private final StreamCommands commands;
+  private final StreamCursors cursors;
   private final ChangeDecoder decoder;
   private final @Nullable UpdateLookup lookup;
   private final MongoSourceOptions options;
@@ -54,7 +50,6 @@ final class MongoSource implements Source {
   private final MajorityWatch majority;
   private final String fingerprint;
   private final int batchSize;
-  private final KeepAlive keepAlive;
   private final Position opened;
 
   /**
@@ -94,16 +89,16 @@ final class MongoSource implements Source {
    */
   MongoSource(Context context, From from, @Nullable Position skipThrough) {
     this.client = context.client;
-    this.session = context.session;
     this.facts = context.facts;
     this.majority = context.majority;
     Scope scope = context.options.scope();
     this.options = context.options;
     this.fingerprint = context.options.fingerprint();
     this.batchSize = context.options.batchSize();
-    this.database = client.getDatabase(scope.database() == null ? "admin" : scope.database());
+    MongoDatabase database =
+        client.getDatabase(scope.database() == null ? "admin" : scope.database());
     this.lookup = UpdateLookup.of(client, options);
-    this.commands =
+    StreamCommands commands =
         new StreamCommands(
             lookup == null ? options : options.withoutLookup(), facts.splitsLargeEvents());
     this.decoder =
@@ -116,7 +111,13 @@ final class MongoSource implements Source {
             new PositionCollections(client, scope, context.options.subset().isAll()),
             PrivateFieldRewriter.of(context.options),
             context.options.rules().keepsUpdates());
-    this.keepAlive = new KeepAlive(client, session, facts.sessionTimeout());
+    this.cursors =
+        new StreamCursors(
+            new CursorSession(client, database, context.session, facts.sessionTimeout()),
+            commands,
+            allowsSecondCursor(options, facts, lookup)
+                ? new Backlog()
+                : StreamCursors.Planner.ONE_CURSOR);
     Stream.Open open = open(from, false);
     this.stream = open;
     this.skipThrough = skipThrough != null ? skipThrough : resumedAfter;
@@ -137,8 +138,22 @@ final class MongoSource implements Source {
     }
   }
 
+  /**
+   * Not behind mongos, where each new cursor is one on every shard. Not if the server looks up the
+   * documents of updates: a later event could get an older document than an earlier one. Not if the
+   * URI leaves no connection for it, beside those of the first cursor and of lookups.
+   */
+  private static boolean allowsSecondCursor(
+      MongoSourceOptions options, ServerFacts facts, @Nullable UpdateLookup lookup) {
+    Integer connections = new ConnectionString(options.uri()).getMaxConnectionPoolSize();
+    return !facts.setName().isEmpty()
+        && (lookup != null || options.fullDocument() != FullDocument.LOOKUP)
+        && (connections == null || connections == 0 || connections > 2)
+        && options.batchSize() == 0;
+  }
+
   private Stream.Open open(From from, boolean slim) {
-    RawReply reply = RawReply.run(database, session, commands.open(from, slim));
+    RawReply reply = cursors.open(from, slim);
     resumedAfter = from instanceof From.After after ? after.position() : null;
     Position at = from instanceof From.After after ? after.position() : tokenOf(reply);
     return new Stream.Open(reply.cursorId, at, slim, true);
@@ -192,14 +207,10 @@ final class MongoSource implements Source {
     RawReply reply;
     try {
       reply =
-          RawReply.run(
-              database,
-              session,
-              commands.getMore(
-                  open.cursor(),
-                  open.fresh() && batchSize == 0 ? FIRST_BATCH : batchSize,
-                  Math.min(waitMillis, patienceMillis())));
-      keepAlive.used();
+          cursors.more(
+              open.cursor(),
+              open.fresh() && batchSize == 0 ? FIRST_BATCH : batchSize,
+              Math.min(waitMillis, patienceMillis()));
     } catch (MongoCommandException e) {
       return afterRefusal(open, e);
     }
@@ -212,7 +223,7 @@ final class MongoSource implements Source {
           "MongoDB closed the change stream because a database was dropped; opening it again after that change");
       stream = new Stream.ToOpen(last != null ? last : at, open.slim() && !pastTheLargeOne);
     } else if (pastTheLargeOne) {
-      closeCursor(reply.cursorId);
+      cursors.kill(reply.cursorId);
       stream = new Stream.ToOpen(at, false);
     } else {
       stream = new Stream.Open(reply.cursorId, at, open.slim(), false);
@@ -330,17 +341,10 @@ final class MongoSource implements Source {
     return false;
   }
 
-  private void closeCursor(long cursor) {
-    database.runCommand(
-        session,
-        new BsonDocument("killCursors", new BsonString("$cmd.aggregate"))
-            .append("cursors", new BsonArray(List.of(new BsonInt64(cursor)))));
-  }
-
   @Override
   public void keepAlive() {
     try {
-      keepAlive.whenDue();
+      cursors.keepAlive();
     } catch (MongoException e) {
       throw MongoFailures.of(e, "keeping the session alive");
     }
@@ -350,7 +354,7 @@ final class MongoSource implements Source {
   @Override
   public void close() {
     try {
-      session.close();
+      cursors.close();
     } finally {
       client.close();
     }

@@ -96,6 +96,14 @@ final class RawReply {
     return batchEnd - batchStart > 5;
   }
 
+  /** Leaves out the events after this one, because another cursor has them. */
+  void endWith(int event, long nextCursor) {
+    batchEnd = event + BsonBytes.readInt32(bytes, event) + 1;
+    bytes[batchEnd - 1] = 0;
+    tokenAt = new EventFields(bytes, event).tokenAt;
+    cursorId = nextCursor;
+  }
+
   /** The post-batch resume token, a document; null from a server that sends none. */
   @Nullable BsonDocument postBatchToken() {
     return tokenAt == 0

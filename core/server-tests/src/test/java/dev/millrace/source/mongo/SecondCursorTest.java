@@ -1,0 +1,256 @@
+package dev.millrace.source.mongo;
+
+import static dev.millrace.source.mongo.Reading.doc;
+import static dev.millrace.source.mongo.Reading.take;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.mongodb.MongoNamespace;
+import com.mongodb.client.ClientSession;
+import com.mongodb.client.MongoClient;
+import dev.millrace.lab.Lab;
+import dev.millrace.lab.MongoServers;
+import dev.millrace.model.CopyState;
+import dev.millrace.model.Position;
+import dev.millrace.source.FullDocument;
+import dev.millrace.source.Source;
+import dev.millrace.source.StartFrom;
+import dev.millrace.source.mongo.Backlog.Share;
+import dev.millrace.source.mongo.StreamCommands.From;
+import dev.millrace.source.mongo.StreamCursors.Planner;
+import dev.millrace.testing.NeedsServers;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.bson.BsonDocument;
+import org.bson.BsonInt32;
+import org.bson.BsonString;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Two cursors give the events of one, wherever the second one begins and whatever it meets. */
+@NeedsServers
+class SecondCursorTest {
+  private static final int BATCH = 7;
+
+  private static MongoServers servers;
+
+  private final Reading r = new Reading(servers, Lab.freshName("behind")).full(FullDocument.DELTA);
+  private MongoClient client;
+  private Position start;
+
+  /** Those of closed clients stay until the server clears their sessions. */
+  private long cursorsOfOthers;
+
+  @BeforeAll
+  static void startServer() {
+    servers = MongoServers.builder().start();
+  }
+
+  @AfterAll
+  static void stopServer() {
+    servers.close();
+  }
+
+  @BeforeEach
+  void connect() {
+    client = MongoClients.connect(servers.uri());
+    r.db().createCollection("a");
+    try (Source source = r.now()) {
+      start = source.opened();
+    }
+    cursorsOfOthers = cursorsOpen();
+  }
+
+  @AfterEach
+  void drop() {
+    servers.failPointOff("failCommand");
+    client.close();
+    r.db().drop();
+  }
+
+  /**
+   * @param cursors all that the replies named as the one to ask next
+   */
+  private record Read(List<Position> events, Set<Long> cursors) {}
+
+  private Read read(Planner planner) {
+    return read(planner, cursors -> {});
+  }
+
+  /**
+   * Up to the end of the oplog or of the stream. Checks that each reply's position is between its
+   * events and the next ones.
+   */
+  private Read read(Planner planner, Consumer<StreamCursors> afterEachReply) {
+    Read read = new Read(new ArrayList<>(), new HashSet<>());
+    CursorSession session =
+        new CursorSession(
+            client, client.getDatabase(r.database), client.startSession(), Duration.ofMinutes(30));
+    try (StreamCursors cursors =
+        new StreamCursors(session, new StreamCommands(r.options(), false), planner)) {
+      long cursor = cursors.open(new From.After(start), false).cursorId;
+      Position through = start;
+      while (cursor != 0) {
+        read.cursors().add(cursor);
+        RawReply reply = cursors.more(cursor, BATCH, 1);
+        cursor = reply.cursorId;
+        if (!reply.hasDocuments()) {
+          cursors.kill(cursor);
+          break;
+        }
+        for (ReplyOffsets at = new ReplyOffsets(reply); at.hasNext(); ) {
+          read.events().add(ChangeDecoder.position(reply.bytes, at.next()));
+          assertThat(read.events().getLast()).isGreaterThan(through);
+        }
+        through = Position.of(reply.postBatchToken());
+        assertThat(through).isGreaterThanOrEqualTo(read.events().getLast());
+        afterEachReply.accept(cursors);
+      }
+    }
+    return read;
+  }
+
+  /** Plans a second cursor after each reply, at one of the next events or between two. */
+  private static Planner anywhere(List<Position> events, Random random) {
+    return reply -> {
+      Position reached = Position.of(reply.postBatchToken());
+      List<Position> rest = events.stream().filter(it -> it.compareTo(reached) > 0).toList();
+      if (rest.isEmpty()) {
+        return null;
+      }
+      long time = rest.get(random.nextInt(Math.min(30, rest.size()))).clusterTime();
+      return new Share(time + random.nextInt(3) - 1, 1 + random.nextInt(20));
+    };
+  }
+
+  private void insert(String collection, int from, int to, int bytes) {
+    r.in(collection)
+        .insertMany(
+            IntStream.range(from, to)
+                .mapToObj(id ->
+                    new BsonDocument("_id", new BsonInt32(id))
+                        .append("text", new BsonString("x".repeat(bytes))))
+                .toList());
+  }
+
+  private void writeOfEachKind() {
+    for (int round = 0; round < 4; round++) {
+      insert("a", 100 * round, 100 * round + 20, 10);
+      insert("b", 0, 5, 10);
+      try (ClientSession transaction = r.client().startSession()) {
+        transaction.withTransaction(
+            () -> r.in("a").updateMany(transaction, doc("{}"), doc("{$inc: {n: 1}}")));
+      }
+      r.in("b").renameCollection(new MongoNamespace(r.database, "c"));
+      r.in("a").deleteMany(doc("{_id: {$mod: [2, 0]}}"));
+      r.in("c").drop();
+    }
+  }
+
+  private static long changeStreamsOpened() {
+    return status().getDocument("aggStageCounters").getNumber("$changeStream").longValue();
+  }
+
+  private static long cursorsOpen() {
+    return status().getDocument("cursor").getDocument("open").getNumber("total").longValue();
+  }
+
+  private static BsonDocument status() {
+    return servers.run(0, doc("{serverStatus: 1}")).getDocument("metrics");
+  }
+
+  @Test
+  void givesEachEventOnceAndInOrderAndLeavesNoCursorOpen() {
+    writeOfEachKind();
+    List<Position> events = read(Planner.ONE_CURSOR).events();
+    assertThat(events).hasSizeGreaterThan(200);
+    for (int seed = 0; seed < 10; seed++) {
+      Read read = read(anywhere(events, new Random(seed)));
+      assertThat(read.events()).as("seed %d", seed).isEqualTo(events);
+      assertThat(read.cursors()).as("seed %d", seed).hasSizeGreaterThan(2);
+    }
+    await().until(() -> cursorsOpen() <= cursorsOfOthers);
+  }
+
+  @Test
+  void endsAtADroppedDatabaseAsOneCursorDoes() {
+    insert("a", 0, 40, 10);
+    r.db().drop();
+    insert("a", 0, 40, 10);
+    List<Position> events = read(Planner.ONE_CURSOR).events();
+    long end = events.getLast().clusterTime();
+    for (long from = end - 3; from <= end + 3; from++) {
+      Share share = new Share(from, 10);
+      assertThat(read(reply -> share).events()).isEqualTo(events);
+    }
+    await().until(() -> cursorsOpen() <= cursorsOfOthers);
+  }
+
+  @Test
+  void theFirstCursorReadsOnIfTheSecondFails() {
+    insert("a", 0, 100, 10);
+    List<Position> events = read(Planner.ONE_CURSOR).events();
+    Read read =
+        read(
+            anywhere(events, new Random(1)),
+            cursors ->
+                servers.failPoint(
+                    "failCommand",
+                    new BsonString("alwaysOn"),
+                    doc("{failCommands: ['aggregate'], appName: 'millrace', errorCode: 8}")));
+    assertThat(read.events()).hasSize(100).isEqualTo(events);
+    assertThat(read.cursors()).hasSize(1);
+  }
+
+  @Test
+  void noSecondCursorIsOpenedForATargetThatIsSlowerThanOne() {
+    insert("a", 0, 100, 10);
+    List<Position> events = read(Planner.ONE_CURSOR).events();
+    long before = changeStreamsOpened();
+    read(anywhere(events, new Random(1)), StreamCursors::keepAlive);
+    assertThat(changeStreamsOpened()).isEqualTo(before + 1);
+  }
+
+  @Test
+  void aSourceThatIsFarBehindUsesASecondCursorIfItMay() {
+    int documents = 8_000;
+    insert("a", 0, documents, 8 << 10);
+    assertThat(cursorsToRead(r.full(FullDocument.LOOKUP).options(), documents)).isGreaterThan(1);
+
+    MongoSourceOptions usual = r.options();
+    MongoSourceOptions twoConnections =
+        new MongoSourceOptions(
+            usual.uri() + "&maxPoolSize=2",
+            usual.scope(),
+            usual.subset(),
+            usual.operations(),
+            usual.fullDocument(),
+            usual.preImage(),
+            0);
+    assertThat(cursorsToRead(twoConnections, documents)).isEqualTo(1);
+
+    MongoSourceOptions serverLooksUp = r.subset("{text: {$exists: true}}", "{}").options();
+    assertThat(cursorsToRead(serverLooksUp, documents)).isEqualTo(1);
+  }
+
+  private long cursorsToRead(MongoSourceOptions options, int documents) {
+    long before = changeStreamsOpened();
+    try (Source source =
+        new MongoSourceOpener(options)
+            .open(Optional.empty(), new StartFrom.After(start), CopyState.Edits.NONE)) {
+      assertThat(take(source, documents).stream().map(Reading::brief).toList())
+          .isEqualTo(IntStream.range(0, documents).mapToObj(id -> "insert a " + id).toList());
+    }
+    return changeStreamsOpened() - before;
+  }
+}

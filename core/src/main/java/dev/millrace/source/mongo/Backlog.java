@@ -1,0 +1,86 @@
+package dev.millrace.source.mongo;
+
+import dev.millrace.model.ClusterTime;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Estimates from the replies of a change stream whether it is far behind, and where a {@link
+ * SecondCursor} should begin. A wrong estimate costs time, never an event.
+ *
+ * <p>A cluster time is a second and a count of the writes in that second. Here it becomes one
+ * number of writes, as if each second had as many as the last whole one.
+ */
+final class Backlog implements StreamCursors.Planner {
+  /** What each cursor reads in one turn; both together hold as much as one full reply. */
+  private static final int SHARE_BYTES = 8 << 20;
+
+  /** A smaller reply says too little about the events to come. */
+  private static final int FEWEST_BYTES = SHARE_BYTES / 2;
+
+  /** If events are larger, MongoDB makes them faster than they are sent. */
+  private static final int LARGEST_EVENT_BYTES = 16 << 10;
+
+  private static final int SAMPLE_EVERY = 32;
+  private static final long COUNT = 0xFFFF_FFFFL;
+
+  private long writesPerSecond = 1;
+  private long last = ClusterTime.NONE;
+
+  /**
+   * The part of the stream that the second cursor reads.
+   *
+   * @param from a cluster time, about {@code events} after the last reply
+   */
+  record Share(long from, int events) {}
+
+  @Override
+  public @Nullable Share after(RawReply reply) {
+    long first = ClusterTime.NONE;
+    int events = 0;
+    for (ReplyOffsets all = new ReplyOffsets(reply); all.hasNext(); events++) {
+      int event = all.next();
+      if (events % SAMPLE_EVERY == 0 || !all.hasNext()) {
+        reached(new EventFields(reply.bytes, event).clusterTime());
+        first = events == 0 ? last : first;
+      }
+    }
+    return share(first, events, reply.bytes.length, reply.operationTime().getValue());
+  }
+
+  /** The stream has come to an event of this time. */
+  void reached(long time) {
+    if (ClusterTime.seconds(time) != ClusterTime.seconds(last)) {
+      writesPerSecond = Math.max(1, last & COUNT);
+    }
+    writesPerSecond = Math.max(writesPerSecond, time & COUNT);
+    last = time;
+  }
+
+  /**
+   * @param first the time of the first event of the reply that was read last
+   * @param newest the cluster time of the server
+   */
+  @Nullable Share share(long first, int events, long bytes, long newest) {
+    if (bytes < FEWEST_BYTES || bytes > (long) events * LARGEST_EVENT_BYTES) {
+      return null;
+    }
+    long span = (writes(last) - writes(first)) * SHARE_BYTES / bytes;
+    long from = writes(last) + span;
+    long written = ClusterTime.seconds(newest) * writesPerSecond + (newest & COUNT);
+    if (span <= 0 || from + span > written) {
+      return null;
+    }
+    return new Share(time(from), (int) ((long) events * SHARE_BYTES / bytes));
+  }
+
+  /** The count of a second begins with 1. */
+  private long writes(long time) {
+    return ClusterTime.seconds(time) * writesPerSecond
+        + Math.clamp(time & COUNT, 1, writesPerSecond)
+        - 1;
+  }
+
+  private long time(long writes) {
+    return (writes / writesPerSecond) << 32 | (writes % writesPerSecond + 1);
+  }
+}

@@ -1,0 +1,75 @@
+package dev.millrace.source.mongo;
+
+import dev.millrace.model.Position;
+import dev.millrace.source.mongo.Backlog.Share;
+import dev.millrace.source.mongo.StreamCommands.From;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.bson.BsonTimestamp;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Opens a change stream once more, at a later cluster time, and reads one reply on a thread of its
+ * own. It reports no failure: the first cursor reads these events then, and meets it by itself.
+ */
+final class SecondCursor {
+  private static final Logger LOG = LoggerFactory.getLogger(SecondCursor.class);
+  private static final Executor OWN_THREAD =
+      work -> Thread.ofPlatform().daemon().name("millrace-catch-up").start(work);
+
+  private final Share share;
+  private final CursorSession session;
+  private final CompletableFuture<Optional<RawReply>> reply;
+
+  /** Zero while none is open. */
+  private volatile long cursor;
+
+  /** Begins to read. */
+  SecondCursor(CursorSession session, StreamCommands commands, Share share) {
+    this.share = share;
+    this.session = session;
+    this.reply =
+        CompletableFuture.supplyAsync(() -> Optional.of(read(commands)), OWN_THREAD)
+            .exceptionally(failure -> {
+              LOG.debug("the second cursor failed; the first one reads its events", failure);
+              return Optional.empty();
+            });
+  }
+
+  private RawReply read(StreamCommands commands) {
+    From from = new From.Time(new BsonTimestamp(share.from()));
+    cursor = session.run(commands.open(from, false)).cursorId;
+    RawReply events = session.run(commands.getMore(cursor, share.events(), 1));
+    cursor = events.cursorId;
+    return events;
+  }
+
+  Share share() {
+    return share;
+  }
+
+  CursorSession session() {
+    return session;
+  }
+
+  /** Waits for its reply. Empty unless that begins with this event and the cursor is still open. */
+  Optional<RawReply> replyFrom(Position event) {
+    return reply
+        .join()
+        .filter(it -> it.cursorId != 0 && it.hasDocuments())
+        .filter(it -> ChangeDecoder.position(it.bytes, new ReplyOffsets(it).next()).equals(event));
+  }
+
+  void keepAlive() {
+    if (reply.isDone()) {
+      session.keepAlive();
+    }
+  }
+
+  /** Closes the cursor and its session as soon as it has read; does not wait for that. */
+  void discard() {
+    CompletableFuture<?> unused = reply.thenRun(() -> session.discard(cursor));
+  }
+}

@@ -1,0 +1,157 @@
+package dev.millrace.source.mongo;
+
+import dev.millrace.model.ClusterTime;
+import dev.millrace.model.Position;
+import dev.millrace.source.mongo.Backlog.Share;
+import dev.millrace.source.mongo.StreamCommands.From;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The cursor of a change stream, and a {@link SecondCursor} while the stream is far behind and the
+ * target keeps up. MongoDB makes the events of a cursor on one core, and none while it sends them.
+ *
+ * <p>When the first cursor comes to the very event that the second one began with, it is closed,
+ * and the second takes its place. So the replies follow each other as those of one cursor do. If
+ * the second has anything else, or fails, the first reads on.
+ */
+final class StreamCursors implements AutoCloseable {
+  /** The first cursor approaches the second in ever smaller steps, so that little is read twice. */
+  private static final int SMALLEST_STEPS_PER_SHARE = 10;
+
+  private final StreamCommands commands;
+  private final Planner planner;
+
+  private volatile CursorSession session;
+  private volatile @Nullable SecondCursor second;
+
+  /** Whether the cursor was opened to get past a large event; it is closed after that. */
+  private boolean isSlim;
+
+  /** Where a second cursor would begin, by the last reply. */
+  private @Nullable Share planned;
+
+  /** How many events the first cursor is estimated to be behind the start of the second. */
+  private int eventsToGo;
+
+  /** What the second cursor read, once it has taken the place of the first. */
+  private @Nullable RawReply next;
+
+  /** Sees each reply, in order. */
+  @FunctionalInterface
+  interface Planner {
+    Planner ONE_CURSOR = reply -> null;
+
+    /** What a second cursor is to read; null if one cursor is enough. */
+    @Nullable Share after(RawReply reply);
+  }
+
+  StreamCursors(CursorSession session, StreamCommands commands, Planner planner) {
+    this.planner = planner;
+    this.session = session;
+    this.commands = commands;
+  }
+
+  RawReply open(From from, boolean slim) {
+    discardSecond();
+    planned = null;
+    next = null;
+    isSlim = slim;
+    return session.run(commands.open(from, slim));
+  }
+
+  /**
+   * The next reply. It can name another cursor as the one to ask next.
+   *
+   * @param batchSize at most so many events; 0 for any number
+   */
+  RawReply more(long cursor, int batchSize, long waitMillis) {
+    RawReply reply = next;
+    next = null;
+    if (reply == null) {
+      if (planned != null && second == null) {
+        second = new SecondCursor(session.another(), commands, planned);
+        eventsToGo = planned.events();
+      }
+      SecondCursor ahead = second;
+      reply =
+          ahead == null
+              ? session.run(commands.getMore(cursor, batchSize, waitMillis))
+              : stepTowards(ahead, cursor, waitMillis);
+    }
+    planned = isSlim ? null : planner.after(reply);
+    return reply;
+  }
+
+  private RawReply stepTowards(SecondCursor ahead, long cursor, long waitMillis) {
+    int step = Math.max(eventsToGo * 2 / 3, 1 + ahead.share().events() / SMALLEST_STEPS_PER_SHARE);
+    eventsToGo = Math.max(0, eventsToGo - step);
+    RawReply reply = session.run(commands.getMore(cursor, step, waitMillis));
+    if (!reply.hasDocuments() || reply.cursorId == 0) {
+      discardSecond();
+      return reply;
+    }
+    int before = 0;
+    for (ReplyOffsets events = new ReplyOffsets(reply); events.hasNext(); ) {
+      int at = events.next();
+      EventFields event = new EventFields(reply.bytes, at);
+      if (!ClusterTime.isAfter(ahead.share().from(), event.clusterTime())) {
+        return handOver(ahead, event.token(), reply, before);
+      }
+      before = at;
+    }
+    return reply;
+  }
+
+  /**
+   * @param met the first event of {@code reply} that the second cursor must have too
+   * @param before where the event before it begins; 0 if there is none
+   */
+  private RawReply handOver(SecondCursor ahead, Position met, RawReply reply, int before) {
+    RawReply rest = ahead.replyFrom(met).orElse(null);
+    if (rest == null) {
+      discardSecond();
+      return reply;
+    }
+    session.discard(reply.cursorId);
+    session = ahead.session();
+    second = null;
+    if (before == 0) {
+      return rest;
+    }
+    next = rest;
+    reply.endWith(before, rest.cursorId);
+    return reply;
+  }
+
+  private void discardSecond() {
+    SecondCursor unused = second;
+    second = null;
+    if (unused != null) {
+      unused.discard();
+    }
+  }
+
+  void kill(long cursor) {
+    session.kill(cursor);
+  }
+
+  /** The target is slower than the cursors, so no further one is begun. */
+  void keepAlive() {
+    planned = null;
+    session.keepAlive();
+    SecondCursor ahead = second;
+    if (ahead != null) {
+      ahead.keepAlive();
+    }
+  }
+
+  /** Any thread. */
+  @Override
+  public void close() {
+    SecondCursor ahead = second;
+    if (ahead != null) {
+      ahead.session().close();
+    }
+    session.close();
+  }
+}

@@ -1,0 +1,72 @@
+package dev.millrace.source.mongo;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.millrace.source.mongo.Backlog.Share;
+import org.junit.jupiter.api.Test;
+
+class BacklogTest {
+  private static final long FULL = 16 << 20;
+  private static final long SECOND = 1_800_000_000L;
+  private static final long MUCH_LATER = time(3_600, 1);
+
+  private final Backlog backlog = new Backlog();
+
+  private static long time(long second, long count) {
+    return (SECOND + second) << 32 | count;
+  }
+
+  private void reach(long... times) {
+    for (long time : times) {
+      backlog.reached(time);
+    }
+  }
+
+  @Test
+  void theSecondCursorBeginsHalfAFullReplyAheadAndReadsAsMuch() {
+    reach(time(0, 1), time(99, 100), time(100, 1));
+    assertThat(backlog.share(time(0, 1), 10_000, FULL, MUCH_LATER))
+        .isEqualTo(new Share(time(150, 1), 5_000));
+  }
+
+  @Test
+  void itBeginsWithinASecondThatHasMoreThanAReply() {
+    reach(time(0, 40_000), time(1, 1), time(1, 10_001));
+    assertThat(backlog.share(time(1, 1), 10_000, FULL, MUCH_LATER))
+        .isEqualTo(new Share(time(1, 15_001), 5_000));
+  }
+
+  @Test
+  void itBeginsInTheNextSecondIfThisOneIsNearlyOver() {
+    reach(time(0, 12_000), time(1, 1), time(1, 10_001));
+    assertThat(backlog.share(time(1, 1), 10_000, FULL, MUCH_LATER))
+        .isEqualTo(new Share(time(2, 3_001), 5_000));
+  }
+
+  @Test
+  void aBurstIsForgotten() {
+    reach(time(-50, 90_000), time(0, 1), time(99, 100), time(100, 51));
+    assertThat(backlog.share(time(0, 51), 10_000, FULL, MUCH_LATER))
+        .isEqualTo(new Share(time(150, 51), 5_000));
+  }
+
+  @Test
+  void oneCursorIsEnoughNearTheEndOfTheOplog() {
+    reach(time(0, 1), time(99, 100), time(100, 1));
+    assertThat(backlog.share(time(0, 1), 10_000, FULL, time(199, 1))).isNull();
+    assertThat(backlog.share(time(0, 1), 10_000, FULL, time(200, 1))).isNotNull();
+  }
+
+  @Test
+  void oneCursorIsEnoughForSmallRepliesAndForLargeEvents() {
+    reach(time(0, 1), time(100, 1));
+    assertThat(backlog.share(time(0, 1), 1_000, 1 << 20, MUCH_LATER)).isNull();
+    assertThat(backlog.share(time(0, 1), 100, FULL, MUCH_LATER)).isNull();
+  }
+
+  @Test
+  void aTransactionSaysNothingOfTheRateOfWrites() {
+    reach(time(0, 7), time(0, 7));
+    assertThat(backlog.share(time(0, 7), 10_000, FULL, MUCH_LATER)).isNull();
+  }
+}
