@@ -8,12 +8,18 @@ import org.bson.BsonDocument;
 interface Contender {
   /**
    * Opens its own connections, runs the whole course once, and returns when its last event or
-   * document is counted or acknowledged. Called twice in a process: to warm up, and to be measured.
+   * document is counted or acknowledged. Called several times in a process: to warm up, and to be
+   * measured.
    */
   void run(Course course) throws Exception;
 
   /** What its JVM needs on the class path, beside this program. */
   default List<String> libraries() {
+    return List.of();
+  }
+
+  /** The options that its users start its JVM with. */
+  default List<String> jvmOptions() {
     return List.of();
   }
 

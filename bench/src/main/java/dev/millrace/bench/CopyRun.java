@@ -127,6 +127,11 @@ final class CopyRun implements Contender {
   }
 
   @Override
+  public List<String> jvmOptions() {
+    return Jvm.OPTIONS_OF_MILLRACE;
+  }
+
+  @Override
   public void run(Course course) throws IOException {
     Path folder = Files.createTempDirectory("millrace-bench-");
     try {

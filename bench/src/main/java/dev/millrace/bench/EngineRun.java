@@ -5,6 +5,7 @@ import dev.millrace.engine.PipelineState;
 import dev.millrace.engine.Supervisor;
 import dev.millrace.sink.Sink;
 import dev.millrace.source.StartFrom;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
@@ -32,6 +33,11 @@ final class EngineRun implements Contender {
 
   static EngineRun to(Function<Course, Supplier<Sink>> sink) {
     return new EngineRun(sink, true);
+  }
+
+  @Override
+  public List<String> jvmOptions() {
+    return Jvm.OPTIONS_OF_MILLRACE;
   }
 
   @Override

@@ -19,6 +19,14 @@ import org.bson.BsonDocument;
  * them by a shutdown hook.
  */
 final class Jvm {
+  /** Those of {@code ./millrace run} that bear on its speed. */
+  static final List<String> OPTIONS_OF_MILLRACE =
+      List.of(
+          "-XX:+UseSerialGC",
+          "-XX:Tier4InvocationThreshold=50000",
+          "-XX:Tier4MinInvocationThreshold=6000",
+          "-XX:Tier4CompileThreshold=150000");
+
   private static final Set<Process> RUNNING = ConcurrentHashMap.newKeySet();
 
   static {
@@ -42,6 +50,7 @@ final class Jvm {
     List<String> command = new ArrayList<>();
     command.add(java().toString());
     command.add("-Xmx" + heap);
+    command.add("--enable-native-access=ALL-UNNAMED");
     command.addAll(flags);
     List<String> classPath = new ArrayList<>(libraries);
     classPath.addFirst(System.getProperty("java.class.path"));

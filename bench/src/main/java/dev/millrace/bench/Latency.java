@@ -17,7 +17,7 @@ import org.bson.BsonDocument;
  * there is one, else as a child of ours.
  */
 final class Latency implements AutoCloseable {
-  private static final int WARM_UP = 100;
+  private static final int WARM_UP = 1_000;
 
   private final MongoServers mongo;
   private final NatsServer nats;

@@ -18,6 +18,29 @@ import org.bson.BsonInt32;
 final class Machine {
   private Machine() {}
 
+  /** Ticks of all cores since the boot: in use or wanted, and of those withheld by a hypervisor. */
+  record CpuTimes(long wanted, long stolen) {
+    static CpuTimes now() {
+      try {
+        return of(Files.readAllLines(Path.of("/proc/stat")).getFirst());
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+
+    /** From {@code cpu user nice system idle iowait irq softirq steal}; see proc_stat(5). */
+    static CpuTimes of(String line) {
+      long[] ticks = Stream.of(line.split(" +")).skip(1).mapToLong(Long::parseLong).toArray();
+      return new CpuTimes(
+          ticks[0] + ticks[1] + ticks[2] + ticks[5] + ticks[6] + ticks[7], ticks[7]);
+    }
+
+    /** From 0 to 1. */
+    double stolenSince(CpuTimes earlier) {
+      return (double) (stolen - earlier.stolen) / Math.max(1, wanted - earlier.wanted);
+    }
+  }
+
   static List<String> versions(MongoClient mongo) {
     String mongod =
         mongo

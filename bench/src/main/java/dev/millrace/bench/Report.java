@@ -19,6 +19,7 @@ final class Report {
   private final String server;
   private final String legend;
   private final List<String> machine = Machine.describe();
+  private final Machine.CpuTimes cpuAtStart = Machine.CpuTimes.now();
   private final Set<String> versions = new LinkedHashSet<>();
   private final List<String> head = new ArrayList<>();
   private final Table writers = new Table("JSON", "documents/s", "min–max", "ratio");
@@ -130,12 +131,10 @@ final class Report {
   void latency(Latency.Singles singles) {
     double[] millis = singles.untilArrival();
     double median = quantile(millis, 0.5);
-    times.row(
+    quantiles(
         "latency: insert (w: majority) → arrival, ms, %d single inserts".formatted(millis.length),
-        two(median),
-        two(quantile(millis, 0.9)),
-        two(quantile(millis, 0.99)),
-        two(quantile(millis, 1)));
+        millis);
+    quantiles("the same inserts → MongoDB's acknowledgement, ms", singles.untilAcknowledged());
     bars.add(Bar.atMost("from insert to JetStream, median", median, 3, " ms"));
     bars.add(
         Bar.atMost("from insert to JetStream, 99th percentile", quantile(millis, 0.99), 10, " ms"));
@@ -150,14 +149,20 @@ final class Report {
   void first(double[] seconds, boolean byLauncher) {
     double[] sorted = seconds.clone();
     Arrays.sort(sorted);
-    times.row(
+    quantiles(
         "first: start of %s → first change arrived, s, %d starts"
             .formatted(byLauncher ? "./millrace run" : "a JVM", sorted.length),
+        sorted);
+    bars.add(Bar.atMost("from start to the first change", Results.median(sorted), 0.8, " s"));
+  }
+
+  private void quantiles(String what, double[] sorted) {
+    times.row(
+        what,
         two(quantile(sorted, 0.5)),
         two(quantile(sorted, 0.9)),
         two(quantile(sorted, 0.99)),
         two(quantile(sorted, 1)));
-    bars.add(Bar.atMost("from start to the first change", Results.median(sorted), 0.8, " s"));
   }
 
   /** From write to durable in the sink, in milliseconds: the median round's, the worst of all. */
@@ -236,6 +241,9 @@ final class Report {
     List<String> lines = new ArrayList<>(machine);
     lines.add(String.join(", ", versions));
     lines.addAll(head);
+    lines.add(
+        "the host gave %.0f %% of this machine's CPU time to others (steal)"
+            .formatted(100 * Machine.CpuTimes.now().stolenSince(cpuAtStart)));
     return lines;
   }
 

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
@@ -65,7 +66,8 @@ final class Rounds {
 
   /** For people: which flags there are beside the usual ones, led by a comma. */
   String moreFlags() {
-    return flags.isEmpty() ? "" : ", " + String.join(" ", flags);
+    return (flags.isEmpty() ? "" : ", " + String.join(" ", flags))
+        + "; Millrace with the options of `millrace run`";
   }
 
   /**
@@ -111,12 +113,15 @@ final class Rounds {
   void one(Entry entry, String as, Course course, int round, Leftovers leftovers, Results results)
       throws Exception {
     String stream = as.replace('-', '_') + "_" + round;
+    Contender contender = entry.contender().get();
+    List<String> options = new ArrayList<>(contender.jvmOptions());
+    flags.forEach(flag -> options.add(flag.replace("NAME", stream)));
     BsonDocument run =
         Jvm.ask(
             Jvm.child(
                 entry.heap(),
-                flags.stream().map(flag -> flag.replace("NAME", stream)).toList(),
-                entry.contender().get().libraries(),
+                options,
+                contender.libraries(),
                 List.of(entry.name(), course.into(stream).toJson(), Long.toString(warmUp))));
     leftovers.delete(stream);
     for (String warmUpStream : Course.warmUpStreams(stream)) {

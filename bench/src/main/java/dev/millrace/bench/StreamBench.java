@@ -22,7 +22,7 @@ final class StreamBench {
         --events N      change events in the oplog (default 200,000)
         --size BYTES    approximate size of a document (default 1,024)
         --lookup        a quarter of them are updates, with their documents (default: inserts)
-        --latencies N   single inserts that measure the latency (default 500)
+        --latencies N   single inserts that measure the latency (default 2,000)
       """;
 
   private static final String JSON = "json";
@@ -41,7 +41,7 @@ final class StreamBench {
     this.events = options.number("--events", 200_000);
     this.size = (int) options.number("--size", 1_024);
     this.lookup = options.has("--lookup");
-    this.latencies = (int) options.number("--latencies", 500);
+    this.latencies = (int) options.number("--latencies", 2_000);
     this.rounds = new Rounds(options, 5, events);
     this.only = rounds.only(known());
   }
