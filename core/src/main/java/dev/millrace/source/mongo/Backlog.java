@@ -41,7 +41,7 @@ final class Backlog implements StreamCursors.Planner {
       int event = all.next();
       if (events % SAMPLE_EVERY == 0 || !all.hasNext()) {
         reached(new EventFields(reply.bytes, event).clusterTime());
-        first = events == 0 ? last : first;
+        first = first == ClusterTime.NONE ? last : first;
       }
     }
     return share(first, events, reply.bytes.length, reply.operationTime().getValue());
@@ -49,6 +49,10 @@ final class Backlog implements StreamCursors.Planner {
 
   /** The stream has come to an event of this time. */
   void reached(long time) {
+    if (time == ClusterTime.NONE) {
+      // A later fragment of a split event.
+      return;
+    }
     if (ClusterTime.seconds(time) != ClusterTime.seconds(last)) {
       writesPerSecond = Math.max(1, last & COUNT);
     }
@@ -64,10 +68,13 @@ final class Backlog implements StreamCursors.Planner {
     if (bytes < FEWEST_BYTES || bytes > (long) events * LARGEST_EVENT_BYTES) {
       return null;
     }
+    if (ClusterTime.seconds(newest) == ClusterTime.seconds(last)) {
+      writesPerSecond = Math.max(writesPerSecond, newest & COUNT);
+    }
     long span = (writes(last) - writes(first)) * SHARE_BYTES / bytes;
     long from = writes(last) + span;
     long written = ClusterTime.seconds(newest) * writesPerSecond + (newest & COUNT);
-    if (span <= 0 || from + span > written) {
+    if (span <= 0 || from + span > written || ClusterTime.isAfter(time(from), newest)) {
       return null;
     }
     return new Share(time(from), (int) ((long) events * SHARE_BYTES / bytes));

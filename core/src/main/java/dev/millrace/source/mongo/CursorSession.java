@@ -59,7 +59,7 @@ final class CursorSession implements AutoCloseable {
         kill(cursor);
       }
     } catch (MongoException | IllegalStateException e) {
-      LOG.debug("could not close a cursor; it ends with its session", e);
+      LOG.debug("could not close a cursor; it ends after the client is closed", e);
     }
   }
 

@@ -1,11 +1,13 @@
 package dev.millrace.source.mongo;
 
+import com.mongodb.MongoException;
 import dev.millrace.model.Position;
 import dev.millrace.source.mongo.Backlog.Share;
 import dev.millrace.source.mongo.StreamCommands.From;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import org.bson.BsonTimestamp;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,6 +20,11 @@ final class SecondCursor {
   private static final Logger LOG = LoggerFactory.getLogger(SecondCursor.class);
   private static final Executor OWN_THREAD =
       work -> Thread.ofPlatform().daemon().name("millrace-catch-up").start(work);
+
+  /**
+   * It began when the first cursor did, with as much to read. If it is later, it finds too little.
+   */
+  private static final long MOST_SECONDS_LATE = 5;
 
   private final Share share;
   private final CursorSession session;
@@ -57,14 +64,23 @@ final class SecondCursor {
   /** Waits for its reply. Empty unless that begins with this event and the cursor is still open. */
   Optional<RawReply> replyFrom(Position event) {
     return reply
+        .copy()
+        .completeOnTimeout(Optional.empty(), MOST_SECONDS_LATE, TimeUnit.SECONDS)
         .join()
         .filter(it -> it.cursorId != 0 && it.hasDocuments())
         .filter(it -> ChangeDecoder.position(it.bytes, new ReplyOffsets(it).next()).equals(event));
   }
 
-  void keepAlive() {
-    if (reply.isDone()) {
-      session.keepAlive();
+  /** Refreshes its session if that is due; returns false if that fails. */
+  boolean staysAlive() {
+    try {
+      if (reply.isDone()) {
+        session.keepAlive();
+      }
+      return true;
+    } catch (MongoException e) {
+      LOG.debug("could not refresh the session of the second cursor", e);
+      return false;
     }
   }
 

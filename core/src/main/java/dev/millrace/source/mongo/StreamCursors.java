@@ -18,6 +18,12 @@ final class StreamCursors implements AutoCloseable {
   /** The first cursor approaches the second in ever smaller steps, so that little is read twice. */
   private static final int SMALLEST_STEPS_PER_SHARE = 10;
 
+  /** So many shares later than estimated, the second cursor is not worth more small steps. */
+  private static final int MOST_SHARES_LATE = 2;
+
+  /** More than the usual queue and a reply: the target has taken it as fast as it was read. */
+  private static final long BYTES_THAT_SHOW_A_FAST_TARGET = 64 << 20;
+
   private final StreamCommands commands;
   private final Planner planner;
 
@@ -27,10 +33,16 @@ final class StreamCursors implements AutoCloseable {
   /** Whether the cursor was opened to get past a large event; it is closed after that. */
   private boolean isSlim;
 
+  /** How much is to be read without waiting for the target, before a second cursor may begin. */
+  private long bytesToReadAlone;
+
   /** Where a second cursor would begin, by the last reply. */
   private @Nullable Share planned;
 
-  /** How many events the first cursor is estimated to be behind the start of the second. */
+  /**
+   * How many events the first cursor is estimated to be behind the start of the second; negative if
+   * that was too few.
+   */
   private int eventsToGo;
 
   /** What the second cursor read, once it has taken the place of the first. */
@@ -68,7 +80,7 @@ final class StreamCursors implements AutoCloseable {
     RawReply reply = next;
     next = null;
     if (reply == null) {
-      if (planned != null && second == null) {
+      if (planned != null && second == null && bytesToReadAlone <= 0) {
         second = new SecondCursor(session.another(), commands, planned);
         eventsToGo = planned.events();
       }
@@ -78,13 +90,14 @@ final class StreamCursors implements AutoCloseable {
               ? session.run(commands.getMore(cursor, batchSize, waitMillis))
               : stepTowards(ahead, cursor, waitMillis);
     }
+    bytesToReadAlone -= reply.bytes.length;
     planned = isSlim ? null : planner.after(reply);
     return reply;
   }
 
   private RawReply stepTowards(SecondCursor ahead, long cursor, long waitMillis) {
     int step = Math.max(eventsToGo * 2 / 3, 1 + ahead.share().events() / SMALLEST_STEPS_PER_SHARE);
-    eventsToGo = Math.max(0, eventsToGo - step);
+    eventsToGo -= step;
     RawReply reply = session.run(commands.getMore(cursor, step, waitMillis));
     if (!reply.hasDocuments() || reply.cursorId == 0) {
       discardSecond();
@@ -98,6 +111,9 @@ final class StreamCursors implements AutoCloseable {
         return handOver(ahead, event.token(), reply, before);
       }
       before = at;
+    }
+    if (eventsToGo < -MOST_SHARES_LATE * ahead.share().events()) {
+      discardSecond();
     }
     return reply;
   }
@@ -135,13 +151,13 @@ final class StreamCursors implements AutoCloseable {
     session.kill(cursor);
   }
 
-  /** The target is slower than the cursors, so no further one is begun. */
+  /** The target is slower than the cursors, so no further one is begun for a while. */
   void keepAlive() {
-    planned = null;
+    bytesToReadAlone = BYTES_THAT_SHOW_A_FAST_TARGET;
     session.keepAlive();
     SecondCursor ahead = second;
-    if (ahead != null) {
-      ahead.keepAlive();
+    if (ahead != null && !ahead.staysAlive()) {
+      discardSecond();
     }
   }
 

@@ -7,7 +7,8 @@ import org.junit.jupiter.api.Test;
 
 class BacklogTest {
   private static final long FULL = 16 << 20;
-  private static final long SECOND = 1_800_000_000L;
+  private static final long SECOND =
+      2_200_000_000L; // after 2038, so the times are negative numbers
   private static final long MUCH_LATER = time(3_600, 1);
 
   private final Backlog backlog = new Backlog();
@@ -55,6 +56,26 @@ class BacklogTest {
     reach(time(0, 1), time(99, 100), time(100, 1));
     assertThat(backlog.share(time(0, 1), 10_000, FULL, time(199, 1))).isNull();
     assertThat(backlog.share(time(0, 1), 10_000, FULL, time(200, 1))).isNotNull();
+  }
+
+  @Test
+  void itBeginsInTheSecondThatIsStillWrittenIn() {
+    reach(time(0, 1), time(0, 10_001));
+    assertThat(backlog.share(time(0, 1), 10_000, FULL, time(0, 40_000)))
+        .isEqualTo(new Share(time(0, 15_001), 5_000));
+  }
+
+  @Test
+  void itDoesNotBeginInTheFuture() {
+    reach(time(0, 1), time(10_000, 1));
+    assertThat(backlog.share(time(0, 1), 10_000, FULL, time(10_010, 50_000))).isNull();
+  }
+
+  @Test
+  void fragmentsWithoutATimeChangeNothing() {
+    reach(time(0, 1), time(99, 100), 0, time(100, 1), 0);
+    assertThat(backlog.share(time(0, 1), 10_000, FULL, MUCH_LATER))
+        .isEqualTo(new Share(time(150, 1), 5_000));
   }
 
   @Test

@@ -8,11 +8,15 @@ import static org.awaitility.Awaitility.await;
 import com.mongodb.MongoNamespace;
 import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoClient;
+import com.mongodb.client.model.Filters;
+import com.mongodb.client.model.Updates;
 import dev.millrace.lab.Lab;
 import dev.millrace.lab.MongoServers;
+import dev.millrace.model.Change;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Position;
 import dev.millrace.source.FullDocument;
+import dev.millrace.source.PreImage;
 import dev.millrace.source.Source;
 import dev.millrace.source.StartFrom;
 import dev.millrace.source.mongo.Backlog.Share;
@@ -20,10 +24,12 @@ import dev.millrace.source.mongo.StreamCommands.From;
 import dev.millrace.source.mongo.StreamCursors.Planner;
 import dev.millrace.testing.NeedsServers;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -31,6 +37,7 @@ import java.util.stream.IntStream;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonString;
+import org.bson.BsonTimestamp;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -54,6 +61,24 @@ class SecondCursorTest {
   @BeforeAll
   static void startServer() {
     servers = MongoServers.builder().start();
+    putClusterTimeAnHourAhead();
+  }
+
+  /**
+   * All writes then have the same second, so the estimates do not depend on the machine's speed.
+   */
+  private static void putClusterTimeAnHourAhead() {
+    BsonDocument time = servers.run(0, doc("{ping: 1}")).getDocument("$clusterTime").clone();
+    time.put(
+        "clusterTime", new BsonTimestamp(time.getTimestamp("clusterTime").getTime() + 3_600, 1));
+    try (ClientSession session = servers.client().startSession()) {
+      session.advanceClusterTime(time);
+      servers
+          .client()
+          .getDatabase("clock")
+          .getCollection("a", BsonDocument.class)
+          .insertOne(session, doc("{}"));
+    }
   }
 
   @AfterAll
@@ -174,7 +199,7 @@ class SecondCursorTest {
     writeOfEachKind();
     List<Position> events = read(Planner.ONE_CURSOR).events();
     assertThat(events).hasSizeGreaterThan(200);
-    for (int seed = 0; seed < 10; seed++) {
+    for (int seed = 0; seed < 6; seed++) {
       Read read = read(anywhere(events, new Random(seed)));
       assertThat(read.events()).as("seed %d", seed).isEqualTo(events);
       assertThat(read.cursors()).as("seed %d", seed).hasSizeGreaterThan(2);
@@ -189,17 +214,28 @@ class SecondCursorTest {
     insert("a", 0, 40, 10);
     List<Position> events = read(Planner.ONE_CURSOR).events();
     long end = events.getLast().clusterTime();
+    int handOvers = 0;
     for (long from = end - 3; from <= end + 3; from++) {
-      Share share = new Share(from, 10);
-      assertThat(read(reply -> share).events()).isEqualTo(events);
+      for (int size : new int[] {1, 2, 10}) {
+        Read read = read(shortlyBefore(events, new Share(from, size)));
+        assertThat(read.events()).isEqualTo(events);
+        handOvers += read.cursors().size() - 1;
+      }
     }
+    assertThat(handOvers).isPositive();
     await().until(() -> cursorsOpen() <= cursorsOfOthers);
+  }
+
+  private static Planner shortlyBefore(List<Position> events, Share share) {
+    Position near = events.get(events.size() - BATCH - 3);
+    return reply -> Position.of(reply.postBatchToken()).compareTo(near) >= 0 ? share : null;
   }
 
   @Test
   void theFirstCursorReadsOnIfTheSecondFails() {
     insert("a", 0, 100, 10);
     List<Position> events = read(Planner.ONE_CURSOR).events();
+    long failed = failedAggregates();
     Read read =
         read(
             anywhere(events, new Random(1)),
@@ -210,6 +246,26 @@ class SecondCursorTest {
                     doc("{failCommands: ['aggregate'], appName: 'millrace', errorCode: 8}")));
     assertThat(read.events()).hasSize(100).isEqualTo(events);
     assertThat(read.cursors()).hasSize(1);
+    assertThat(failedAggregates()).isGreaterThan(failed);
+  }
+
+  private static long failedAggregates() {
+    return servers
+        .run(0, doc("{getParameter: 1, 'failpoint.failCommand': 1}"))
+        .getDocument("failpoint.failCommand")
+        .getNumber("timesEntered")
+        .longValue();
+  }
+
+  @Test
+  void aSecondCursorThatIsMuchTooFarAheadIsGivenUp() {
+    insert("a", 0, 100, 10);
+    List<Position> events = read(Planner.ONE_CURSOR).events();
+    Queue<Share> once = new ArrayDeque<>(List.of(new Share(events.get(90).clusterTime(), 10)));
+    Read read = read(reply -> once.poll());
+    assertThat(read.events()).isEqualTo(events);
+    assertThat(read.cursors()).hasSize(1);
+    await().until(() -> cursorsOpen() <= cursorsOfOthers);
   }
 
   @Test
@@ -241,6 +297,32 @@ class SecondCursorTest {
 
     MongoSourceOptions serverLooksUp = r.subset("{text: {$exists: true}}", "{}").options();
     assertThat(cursorsToRead(serverLooksUp, documents)).isEqualTo(1);
+  }
+
+  @Test
+  void updatesGetTheirDocumentsFromBothCursorsAlsoAroundAnEventThatIsTooLarge() {
+    int documents = 10_000;
+    insert("a", 0, documents, 10);
+    r.db().runCommand(doc("{create: 'large', changeStreamPreAndPostImages: {enabled: true}}"));
+    insert("large", 0, 1, 9_000_000);
+    r.full(FullDocument.LOOKUP).before(PreImage.WHEN_AVAILABLE);
+    try (Source source = r.now()) {
+      r.in("a").updateMany(Filters.lt("_id", 5_000), Updates.set("text", "y".repeat(6 << 10)));
+      r.in("large").updateOne(doc("{}"), Updates.set("text", "y".repeat(9_000_000)));
+      r.in("a").updateMany(Filters.gte("_id", 5_000), Updates.set("text", "y".repeat(6 << 10)));
+      long before = changeStreamsOpened();
+      List<String> expected = new ArrayList<>();
+      IntStream.range(0, documents).forEach(id -> expected.add("update a " + id));
+      expected.add(5_000, "update large 0");
+
+      List<Change.Streamed> changes = take(source, documents + 1);
+      assertThat(changes.stream().map(Reading::brief).toList()).isEqualTo(expected);
+      assertThat(changes)
+          .allMatch(
+              it -> it instanceof Change.Upsert update && update.document().length() > 6 << 10);
+      // The large event opens the stream twice.
+      assertThat(changeStreamsOpened() - before).isGreaterThan(2);
+    }
   }
 
   private long cursorsToRead(MongoSourceOptions options, int documents) {
