@@ -101,7 +101,8 @@ final class Rounds {
   void run(List<Entry> entries, Course course, Leftovers leftovers, Results results)
       throws Exception {
     for (int round = 1; round <= rounds; round++) {
-      for (Entry entry : entries) {
+      // A run is slower or faster by what ran before it, so the order alternates.
+      for (Entry entry : round % 2 == 1 ? entries : entries.reversed()) {
         one(entry, entry.name(), course, round, leftovers, results);
       }
     }
