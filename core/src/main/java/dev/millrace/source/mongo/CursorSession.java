@@ -4,12 +4,9 @@ import com.mongodb.MongoException;
 import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoDatabase;
+import dev.millrace.model.Namespace;
 import java.time.Duration;
-import java.util.List;
-import org.bson.BsonArray;
 import org.bson.BsonDocument;
-import org.bson.BsonInt64;
-import org.bson.BsonString;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,9 +44,7 @@ final class CursorSession implements AutoCloseable {
   }
 
   void kill(long cursor) {
-    run(
-        new BsonDocument("killCursors", new BsonString("$cmd.aggregate"))
-            .append("cursors", new BsonArray(List.of(new BsonInt64(cursor)))));
+    run(CopyCommands.closing(new Namespace(database.getName(), "$cmd.aggregate"), cursor));
   }
 
   /** Closes this session with its cursor, if that is not 0. Nothing depends on the success. */
