@@ -8,13 +8,13 @@ import dev.millrace.table.ColumnType;
 import dev.millrace.table.RowVersion;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.bson.BsonArray;
+import org.jspecify.annotations.Nullable;
 import org.postgresql.PGConnection;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -123,45 +123,46 @@ final class SnapshotCopy {
     List<String> instants = rows.instants();
     String names =
         types.keySet().stream().map(PostgresDialect::quote).collect(Collectors.joining(", "));
-    String sql = "COPY %s (%s) FROM STDIN".formatted(table, names);
-    try (CopyLines lines =
-        new CopyLines(connection.unwrap(PGConnection.class).getCopyAPI().copyIn(sql))) {
+    String sql = "COPY %s (%s) FROM STDIN (FORMAT binary)".formatted(table, names);
+    try (CopyRows out =
+        new CopyRows(
+            connection.unwrap(PGConnection.class).getCopyAPI().copyIn(sql), types.size())) {
       for (int row = 0; row < rows.ids.size(); row++) {
-        lines.text(rows.ids.get(row));
-        lines.utf8(rows.documents.get(row));
-        lines.text(rows.versions.get(row));
+        out.beginRow();
+        out.value(BinaryValues.text(rows.ids.get(row)));
+        out.jsonb(rows.documents.get(row));
+        out.value(BinaryValues.text(rows.versions.get(row)));
         if (shape.columns().marking()) {
-          lines.text(rows.marks.get(row));
+          add(ColumnType.TIMESTAMP, rows.marks.get(row), out);
         }
         if (shape.fields().isPresent()) {
-          addFields(rows.fields.get(row), instants.get(row), lines);
+          addFields(rows.fields.get(row), instants.get(row), out);
         }
-        lines.endRow();
       }
-      lines.end();
+      out.end();
     }
   }
 
-  private void addFields(FieldValues.Fitted row, String instant, CopyLines lines) {
+  private void addFields(FieldValues.Fitted row, String instant, CopyRows out) {
     for (int column = 0; column < fields.size(); column++) {
-      Object value = row.stored()[column];
-      if (!(value instanceof byte[] bytes)) {
-        lines.text((String) value);
-      } else if (fields.get(column).type() == ColumnType.JSON) {
-        lines.utf8(bytes);
-      } else {
-        lines.text("\\x" + HexFormat.of().formatHex(bytes));
-      }
+      add(fields.get(column).type(), row.stored()[column], out);
     }
-    lines.text(instant);
+    out.value(BinaryValues.time(instant));
     String mismatches = row.mismatches();
-    lines.text(mismatches == null ? null : arrayOf(mismatches));
+    out.value(mismatches == null ? null : BinaryValues.texts(names(mismatches)));
   }
 
-  /** A JSON array of strings as an array of the server. */
-  private static String arrayOf(String json) {
-    return BsonArray.parse(json).stream()
-        .map(name -> name.asString().getValue().replace("\\", "\\\\").replace("\"", "\\\""))
-        .collect(Collectors.joining("\",\"", "{\"", "\"}"));
+  private static void add(ColumnType type, @Nullable Object stored, CopyRows out) {
+    if (stored == null) {
+      out.value(null);
+    } else if (type == ColumnType.JSON) {
+      out.jsonb((byte[]) stored);
+    } else {
+      out.value(BinaryValues.of(type, stored));
+    }
+  }
+
+  private static List<String> names(String jsonArray) {
+    return BsonArray.parse(jsonArray).stream().map(name -> name.asString().getValue()).toList();
   }
 }

@@ -19,17 +19,27 @@ import dev.millrace.table.ColumnOptions;
 import dev.millrace.table.TableOptions;
 import dev.millrace.testing.Changes;
 import dev.millrace.testing.NeedsServers;
+import java.math.BigDecimal;
+import java.math.BigInteger;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
+import java.util.UUID;
 import org.awaitility.Awaitility;
+import org.bson.BsonBinary;
+import org.bson.BsonDateTime;
+import org.bson.BsonDecimal128;
 import org.bson.BsonDocument;
+import org.bson.BsonDouble;
 import org.bson.BsonInt32;
+import org.bson.BsonInt64;
 import org.bson.BsonString;
 import org.bson.BsonValue;
+import org.bson.types.Decimal128;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -101,14 +111,45 @@ class SnapshotCopyTest {
 
   @Test
   void writesWhatAnUpsertWrites() {
-    List<Change> rows = rows(1, 601);
+    assertCopyEqualsUpsert(rows(1, 601));
+  }
+
+  @Test
+  void writesRandomNumbersTimesAndUuidsAsAnUpsertDoes() {
+    Random random = new Random(1);
+    List<Change> rows = new ArrayList<>();
+    for (int i = 1; i <= 3_000; i++) {
+      BsonDocument document =
+          new BsonDocument("_id", new BsonString("random " + i))
+              .append("n", number(random))
+              // Of all magnitudes: many are before Christ, or after the year 9999.
+              .append("d", new BsonDateTime(random.nextLong() >> random.nextInt(9, 30)))
+              .append("u", new BsonBinary(new UUID(random.nextLong(), random.nextLong())));
+      rows.add(source.read(ORDERS, document, Generation.NONE));
+    }
+
+    assertCopyEqualsUpsert(rows);
+  }
+
+  private static BsonValue number(Random random) {
+    BigInteger digits = new BigInteger(random.nextInt(112), random);
+    return switch (random.nextInt(4)) {
+      case 0 -> new BsonInt64(random.nextLong() >> random.nextInt(64));
+      case 1 -> new BsonDouble(Double.longBitsToDouble(random.nextLong()));
+      case 2 -> new BsonDouble(random.nextInt() / Math.pow(10, random.nextInt(12)));
+      default ->
+          new BsonDecimal128(new Decimal128(new BigDecimal(digits, random.nextInt(-40, 60))));
+    };
+  }
+
+  private void assertCopyEqualsUpsert(List<Change> rows) {
     deliver(rows);
     List<String> copied = copied();
     reading.execute("UPDATE orders SET t = 'other'");
 
     deliver(rows);
 
-    assertThat(copied).hasSize(600).isEqualTo(copied());
+    assertThat(copied).hasSameSizeAs(rows).isEqualTo(copied());
   }
 
   @ParameterizedTest
