@@ -60,9 +60,8 @@ final class CollectionsBench {
   }
 
   private Report run() throws Exception {
-    try (MongoServers mongo = MongoServers.replicaSet()) {
+    try (MongoServers mongo = MeasuredMongo.start()) {
       report.versions(mongo.client(), SqlitePipeline.versions());
-      CopyBench.keepInMemory(mongo);
       Orders orders = new Orders(mongo.client(), "unused", 1_024);
       List<RawBsonDocument> documents =
           LongStream.rangeClosed(0, Orders.SHAPES + inserts).mapToObj(orders::ready).toList();

@@ -7,9 +7,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import org.bson.BsonDocument;
-import org.bson.BsonInt32;
-import org.bson.BsonString;
 import org.bson.BsonTimestamp;
 
 /**
@@ -78,12 +75,11 @@ final class CopyBench {
   }
 
   private Report run() throws Exception {
-    try (MongoServers mongo = MongoServers.replicaSet();
+    try (MongoServers mongo = MeasuredMongo.start();
         NatsServer nats = NatsServer.builder().start();
         Broker broker = Broker.connect(nats.url())) {
       report.versions(mongo.client(), Broker.versions(nats));
       report.head(setting());
-      keepInMemory(mongo);
       new Orders(mongo.client(), Course.WARM_UP_DATABASE, size)
           .insert(Course.eachWarmUp(rounds.warmUp()));
       if (memory) {
@@ -93,13 +89,6 @@ final class CopyBench {
       }
     }
     return rounds.conclude(report);
-  }
-
-  /** The lab's mongod has a small cache; here reading is measured, not the disk. */
-  static void keepInMemory(MongoServers mongo) {
-    mongo.runOnPrimary(
-        new BsonDocument("setParameter", new BsonInt32(1))
-            .append("wiredTigerEngineRuntimeConfig", new BsonString("cache_size=6GB")));
   }
 
   private List<String> setting() {

@@ -52,9 +52,8 @@ final class GrowthBench {
   }
 
   private Report run() throws Exception {
-    try (MongoServers mongo = MongoServers.replicaSet()) {
+    try (MongoServers mongo = MeasuredMongo.start()) {
       report.versions(mongo.client(), SqlitePipeline.versions());
-      CopyBench.keepInMemory(mongo);
       CopyBench.fill(mongo, BASE, documents, BYTES);
       CopyBench.fill(mongo, MORE, TIMES * documents, BYTES);
       CopyBench.fill(mongo, LARGER, documents, TIMES * BYTES);

@@ -123,7 +123,7 @@ final class KafkaBench {
 
   private Report run() throws Exception {
     Path folder = Files.createTempDirectory("millrace-bench-kafka-");
-    try (MongoServers mongo = MongoServers.replicaSet();
+    try (MongoServers mongo = MeasuredMongo.start();
         KafkaServer kafka = KafkaServer.builder().jvm(JVM).start();
         ConnectServer worker =
             ConnectServer.start(
@@ -133,7 +133,6 @@ final class KafkaBench {
                 Stream.concat(JVM.stream(), rounds.flags().stream()).toList())) {
       report.versions(mongo.client(), versions(worker));
       report.head(setting());
-      CopyBench.keepInMemory(mongo);
       for (int round = 0; round <= rounds.rounds(); round++) {
         round(round, mongo, kafka, worker);
       }

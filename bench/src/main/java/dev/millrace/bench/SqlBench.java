@@ -65,11 +65,10 @@ final class SqlBench {
   }
 
   private Report run() throws Exception {
-    try (MongoServers mongo = MongoServers.replicaSet();
+    try (MongoServers mongo = MeasuredMongo.start();
         PostgresServer postgres = server()) {
       report.versions(mongo.client(), versions(postgres));
       report.head(setting());
-      CopyBench.keepInMemory(mongo);
       CopyBench.fill(mongo, Course.WARM_UP_DATABASE, Course.eachWarmUp(rounds.warmUp()), size);
       CopyBench.fill(mongo, DATABASE, documents, size);
       List<Entry> entries =

@@ -64,7 +64,7 @@ final class StreamBench {
   }
 
   private Report run() throws Exception {
-    try (MongoServers mongo = MongoServers.replicaSet();
+    try (MongoServers mongo = MeasuredMongo.start();
         NatsServer nats = NatsServer.builder().start()) {
       report.versions(mongo.client(), Broker.versions(nats));
       report.head(setting());

@@ -83,10 +83,10 @@ final class TapBench {
     Path folder = Files.createTempDirectory("millrace-bench-tap-");
     // Both collections' changes have to be in it.
     try (MongoServers mongo =
-        MongoServers.builder().oplogMegabytes((int) (documents * size * 40 / 1_000_000)).start()) {
+        MeasuredMongo.start(
+            MongoServers.builder().oplogMegabytes((int) (documents * size * 40 / 1_000_000)))) {
       report.versions(mongo.client(), PythonProgram.TAP_MONGODB.requirement() + " of PyPI");
       report.head(setting());
-      CopyBench.keepInMemory(mongo);
       compare(mongo, folder);
     } finally {
       Folders.delete(folder);

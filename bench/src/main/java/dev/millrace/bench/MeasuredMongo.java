@@ -1,0 +1,26 @@
+package dev.millrace.bench;
+
+import dev.millrace.lab.MongoServers;
+import dev.millrace.lab.MongoServersBuilder;
+import org.bson.BsonDocument;
+import org.bson.BsonInt32;
+import org.bson.BsonString;
+
+/** Starts the MongoDB that speed is measured with: set up as in production, not as for tests. */
+final class MeasuredMongo {
+  private MeasuredMongo() {}
+
+  static MongoServers start() {
+    return start(MongoServers.builder());
+  }
+
+  static MongoServers start(MongoServersBuilder builder) {
+    // With test commands the server parses each of its replies again (validateCursorResponse).
+    MongoServers mongo = builder.parameter("enableTestCommands", "0").start();
+    // The lab's cache is small; here reading is measured, not the disk.
+    mongo.runOnPrimary(
+        new BsonDocument("setParameter", new BsonInt32(1))
+            .append("wiredTigerEngineRuntimeConfig", new BsonString("cache_size=6GB")));
+    return mongo;
+  }
+}
