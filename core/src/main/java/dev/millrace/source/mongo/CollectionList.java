@@ -11,6 +11,7 @@ import dev.millrace.model.Namespace;
 import dev.millrace.source.CopySource.Entry;
 import dev.millrace.source.CopySource.Listing;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -18,6 +19,7 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.bson.BsonArray;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
@@ -66,21 +68,23 @@ final class CollectionList {
    * @param copied collections that need no requests of their own, unless others have their names
    */
   Listing look(Map<Namespace, UUID> copied) {
-    List<Runnable> requests = new ArrayList<>();
+    List<Listed> unknown = new ArrayList<>();
     for (String database : databases()) {
       for (BsonDocument info : collections(database)) {
         Namespace name = new Namespace(database, info.getString("name").getValue());
         if (!scope.includes(name)) {
           continue;
         }
-        if (isCollection(info) && uuid(info).equals(copied.get(name))) {
+        if (!isCollection(info)) {
+          found.put(name, entry(name, info));
+        } else if (uuid(info).equals(copied.get(name))) {
           found.put(name, copyable(info, -1, -1));
         } else {
-          requests.add(() -> examine(name, info));
+          unknown.add(new Listed(name, info));
         }
       }
     }
-    ParallelRequests.run(requests);
+    ParallelRequests.run(unknown, this::examine);
     for (Namespace name : scope.named()) {
       if (scope.includes(name)) {
         found.putIfAbsent(
@@ -103,10 +107,21 @@ final class CollectionList {
     return names;
   }
 
+  /** A collection with what {@code listCollections} has of it. */
+  private record Listed(Namespace name, BsonDocument info) {}
+
   /** On any thread, so without the session. */
-  private void examine(Namespace name, BsonDocument info) {
-    if (!isCollection(info) || !positions.isOne(name)) {
-      found.put(name, entry(name, info));
+  private void examine(List<Listed> collections) {
+    Set<Namespace> candidates = new HashSet<>();
+    collections.stream()
+        .map(Listed::name)
+        .collect(Collectors.groupingBy(Namespace::database))
+        .values()
+        .forEach(ofDatabase -> candidates.addAll(positions.candidates(ofDatabase)));
+    for (Listed each : collections) {
+      if (!candidates.contains(each.name()) || !positions.isOne(each.name())) {
+        found.put(each.name(), entry(each.name(), each.info()));
+      }
     }
   }
 

@@ -8,6 +8,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.function.Consumer;
 
 /** Short requests for each of many collections: one after the other, round trips would add up. */
 final class ParallelRequests {
@@ -18,10 +19,14 @@ final class ParallelRequests {
 
   private ParallelRequests() {}
 
-  /** Returns when all are done. If one throws, so does this, and it interrupts the others. */
-  static void run(List<Runnable> requests) {
-    if (requests.size() <= PER_TASK) {
-      requests.forEach(Runnable::run);
+  /**
+   * Returns when all are done. If one throws, so does this, and it interrupts the others.
+   *
+   * @param requests gets at most {@value #PER_TASK} of the collections at a time
+   */
+  static <T> void run(List<T> collections, Consumer<List<T>> requests) {
+    if (collections.size() <= PER_TASK) {
+      requests.accept(collections);
       return;
     }
     ExecutorService threads =
@@ -29,9 +34,9 @@ final class ParallelRequests {
             THREADS, Thread.ofPlatform().daemon().name("millrace-list-", 1).factory());
     try {
       List<Future<?>> tasks = new ArrayList<>();
-      for (int from = 0; from < requests.size(); from += PER_TASK) {
-        List<Runnable> some = requests.subList(from, Math.min(from + PER_TASK, requests.size()));
-        tasks.add(threads.submit(() -> some.forEach(Runnable::run)));
+      for (int from = 0; from < collections.size(); from += PER_TASK) {
+        List<T> some = collections.subList(from, Math.min(from + PER_TASK, collections.size()));
+        tasks.add(threads.submit(() -> requests.accept(some)));
       }
       for (Future<?> task : tasks) {
         task.get();

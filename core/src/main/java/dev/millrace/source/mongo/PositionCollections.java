@@ -5,6 +5,7 @@ import com.mongodb.MongoExecutionTimeoutException;
 import com.mongodb.ReadPreference;
 import com.mongodb.client.FindIterable;
 import com.mongodb.client.MongoClient;
+import com.mongodb.client.MongoCollection;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Position;
 import java.util.ArrayList;
@@ -16,7 +17,10 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import org.bson.BsonArray;
 import org.bson.BsonDocument;
+import org.bson.BsonInt32;
+import org.bson.BsonString;
 import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -38,6 +42,11 @@ final class PositionCollections {
 
   private static final int LOOKED_AT = 20;
   private static final long MAX_MILLIS = 5_000;
+  private static final int FEWEST_ASKED_TOGETHER = 10;
+
+  /** Finds each document that {@link #isPosition} is true for, and some others. */
+  private static final BsonDocument MAY_BE_POSITION =
+      BsonDocument.parse("{$or: [{format: {$type: 'number'}}, {value: {$type: 'string'}}]}");
 
   private final MongoClient client;
   private final Set<Namespace> named;
@@ -56,6 +65,51 @@ final class PositionCollections {
   /** Whether positions are stored there; false for a collection without documents. */
   boolean isOne(Namespace name) {
     return look(name).orElse(false);
+  }
+
+  /**
+   * Those of these collections that {@link #isOne} may be true for, by one request.
+   *
+   * @param names of one database; a pipeline has room for some hundreds
+   */
+  Set<Namespace> candidates(List<Namespace> names) {
+    List<Namespace> open = names.stream().filter(name -> !named.contains(name)).toList();
+    if (open.size() < FEWEST_ASKED_TOGETHER) {
+      return Set.copyOf(open);
+    }
+    try {
+      return collection(open.getFirst())
+          .aggregate(placesOfCandidates(open))
+          .maxTime(MAX_MILLIS, TimeUnit.MILLISECONDS)
+          .map(found -> open.get(found.getNumber("place").intValue()))
+          .into(new HashSet<>());
+    } catch (MongoCommandException | MongoExecutionTimeoutException e) {
+      if (e instanceof MongoCommandException && MongoFailures.isTransient(e)) {
+        throw e;
+      }
+      // For example, the user may not read one of them.
+      LOG.debug("looking for collections with positions one by one", e);
+      return Set.copyOf(open);
+    }
+  }
+
+  private static List<BsonDocument> placesOfCandidates(List<Namespace> names) {
+    List<BsonDocument> pipeline = new ArrayList<>(placeIfCandidate(0));
+    for (int place = 1; place < names.size(); place++) {
+      BsonDocument other =
+          new BsonDocument("coll", new BsonString(names.get(place).collection()))
+              .append("pipeline", new BsonArray(placeIfCandidate(place)));
+      pipeline.add(new BsonDocument("$unionWith", other));
+    }
+    return pipeline;
+  }
+
+  private static List<BsonDocument> placeIfCandidate(int place) {
+    BsonDocument found = new BsonDocument("place", new BsonInt32(place));
+    return List.of(
+        new BsonDocument("$limit", new BsonInt32(1)),
+        new BsonDocument("$match", MAY_BE_POSITION),
+        new BsonDocument("$replaceWith", new BsonDocument("$literal", found)));
   }
 
   /**
@@ -137,12 +191,7 @@ final class PositionCollections {
     }
     try {
       FindIterable<BsonDocument> found =
-          client
-              .getDatabase(name.database())
-              .getCollection(name.collection(), BsonDocument.class)
-              .withReadPreference(ReadPreference.primary())
-              .find()
-              .maxTime(MAX_MILLIS, TimeUnit.MILLISECONDS);
+          collection(name).find().maxTime(MAX_MILLIS, TimeUnit.MILLISECONDS);
       // Alone, for documents of others may be large.
       BsonDocument first = found.first();
       return first == null
@@ -155,6 +204,13 @@ final class PositionCollections {
       // Whoever reads it in earnest says what is wrong.
       return Optional.empty();
     }
+  }
+
+  private MongoCollection<BsonDocument> collection(Namespace name) {
+    return client
+        .getDatabase(name.database())
+        .getCollection(name.collection(), BsonDocument.class)
+        .withReadPreference(ReadPreference.primary());
   }
 
   private static boolean areAll(FindIterable<BsonDocument> found) {

@@ -12,7 +12,14 @@ import dev.millrace.model.Namespace;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.Source;
 import dev.millrace.testing.NeedsServers;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.bson.BsonString;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Positions of other processes are no data, and a user's own collection of that name is. */
 @NeedsServers
@@ -50,6 +57,45 @@ class PositionCollectionsTest {
     try (CopySource copying = r.copying()) {
       assertThat(copying.list(copying.now()).collections()).containsOnlyKeys(name());
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void findsPositionsAmongManyCollections(boolean refusesAggregations) {
+    List<Namespace> data = new ArrayList<>();
+    for (int i = 0; i < 10; i++) {
+      r.in("c" + i).insertOne(doc(i % 2 == 0 ? "{_id: 1}" : "{format: 2, value: 'text'}"));
+      data.add(r.named("c" + i));
+    }
+    r.db().createCollection("empty");
+    data.add(r.named("empty"));
+    storePosition("elsewhere");
+    r.in("tokens").insertOne(doc("{value: '" + TOKEN + "'}"));
+    r.in("roster").insertOne(doc("{_id: {cluster: 'a'}, format: 1}"));
+    if (refusesAggregations) {
+      r.servers.failPoint(
+          "failCommand",
+          new BsonString("alwaysOn"),
+          doc("{failCommands: ['aggregate'], errorCode: 13, appName: 'millrace'}"));
+    }
+
+    try (CopySource copying = r.copying()) {
+      assertThat(copying.list(copying.now()).collections()).containsOnlyKeys(data);
+      assertThat(copying.follows(r.named("tokens"))).isFalse();
+    } finally {
+      r.servers.failPointOff("failCommand");
+    }
+  }
+
+  @Test
+  void rulesOutOrdinaryCollectionsTogether() {
+    List<Namespace> names = IntStream.range(0, 12).mapToObj(i -> r.named("c" + i)).toList();
+    names.forEach(name -> r.in(name.collection()).insertOne(doc("{_id: 1}")));
+    r.in("c7").replaceOne(doc("{_id: 1}"), doc("{format: 2}"));
+    Scope scope = new Scope(r.database, List.of(), Set.of());
+
+    assertThat(new PositionCollections(r.client(), scope, true).candidates(names))
+        .containsExactly(r.named("c7"));
   }
 
   private Namespace name() {
