@@ -13,8 +13,10 @@ import dev.millrace.source.CopySource.Entry;
 import dev.millrace.source.CopySource.Listing;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -88,6 +90,9 @@ final class CopyCatalog {
   }
 
   void listed(Listing listing) {
+    if (!ledger.isListed()) {
+      context.sink().askAhead(newIn(listing));
+    }
     List<CollectionWindows> before = new ArrayList<>(ledger.all());
     listing
         .collections()
@@ -111,6 +116,12 @@ final class CopyCatalog {
         ledger.forget(each.namespace);
       }
     }
+  }
+
+  private Stream<Namespace> newIn(Listing listing) {
+    return listing.collections().entrySet().stream()
+        .filter(it -> it.getValue() instanceof Entry.Copyable && ledger.find(it.getKey()) == null)
+        .map(Map.Entry::getKey);
   }
 
   /** Should it be followed again, rows that went meanwhile are to be found. */

@@ -5,6 +5,9 @@ import dev.millrace.sink.Sink;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.bson.BsonValue;
 
 /** What the order of things depends on in the sink. Belongs to the delivering thread. */
@@ -60,6 +63,16 @@ final class SinkTraits {
   /** As {@link Sink#rejected}. */
   Map<Namespace, List<BsonValue>> rejected() {
     return sink.rejected();
+  }
+
+  /** Asks at once what {@link #copiesBeside} is going to be asked about these collections. */
+  void askAhead(Stream<Namespace> collections) {
+    Set<Namespace> unknown =
+        collections.filter(it -> !beside.containsKey(it)).collect(Collectors.toSet());
+    if (!unknown.isEmpty()) {
+      Set<Namespace> first = sink.copiesFirst(unknown);
+      unknown.forEach(it -> beside.put(it, !first.contains(it)));
+    }
   }
 
   /** As {@link Sink#copiesBeside}. */

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.bson.BsonValue;
 
 /**
@@ -69,6 +70,14 @@ public interface Sink extends AutoCloseable {
    */
   default boolean copiesBeside(Namespace namespace) {
     return true;
+  }
+
+  /**
+   * Those of these collections that {@link #copiesBeside} is false for. The first snapshot asks
+   * this instead, so that a target need not send requests for each of thousands.
+   */
+  default Set<Namespace> copiesFirst(Set<Namespace> collections) {
+    return collections.stream().filter(it -> !copiesBeside(it)).collect(Collectors.toSet());
   }
 
   /**

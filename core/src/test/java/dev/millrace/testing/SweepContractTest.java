@@ -6,6 +6,7 @@ import dev.millrace.model.Change;
 import dev.millrace.model.Generation;
 import dev.millrace.model.Namespace;
 import dev.millrace.sink.Sink;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** What every sink keeps to when a collection is copied anew: part of its contract. */
@@ -188,6 +189,8 @@ public abstract class SweepContractTest extends CopyContractTest {
       assertThat(again.copiesBeside(begun)).isTrue();
       assertThat(again.copiesBeside(unseen)).isTrue();
       assertThat(again.copiesBeside(ORDERS)).isEqualTo(has(Trait.COPIES_BESIDE));
+      assertThat(again.copiesFirst(Set.of(begun, unseen, ORDERS)))
+          .isEqualTo(has(Trait.COPIES_BESIDE) ? Set.of() : Set.of(ORDERS));
     }
     deliver(again, FIRST, source.drop(ORDERS), source.insert(ORDERS, doc(2, "b")));
     assertThat(again.copiesBeside(ORDERS)).isTrue();

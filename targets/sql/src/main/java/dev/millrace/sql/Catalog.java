@@ -356,6 +356,19 @@ final class Catalog {
     return isUnversioned(known.isPresent() ? known.get() : names.free(namespace));
   }
 
+  /** Those of these collections that {@link #isUnversioned(Namespace)} holds for. */
+  Set<Namespace> unversioned(Set<Namespace> collections) throws SQLException {
+    Set<Namespace> found = new HashSet<>();
+    if (!dialect.tablesWith(connection, "version").containsAll(dialect.tables(connection))) {
+      for (Namespace each : collections) {
+        if (isUnversioned(each)) {
+          found.add(each);
+        }
+      }
+    }
+    return found;
+  }
+
   private boolean isUnversioned(String name) throws SQLException {
     return dialect.columns(connection, name).filter(columns -> !columns.versioned()).isPresent();
   }

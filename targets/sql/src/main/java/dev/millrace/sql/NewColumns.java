@@ -113,9 +113,8 @@ final class NewColumns {
       // Such as id: easier to type than a hash.
       name = dialect.fitting(wanted + "_");
     }
-    String hash = RowKey.sha256(field);
     for (int digits = HASH_DIGITS; isTaken(name, taken); digits++) {
-      name = dialect.fitting(wanted + "_" + hash.substring(0, digits));
+      name = dialect.fitting(wanted + "_" + RowKey.sha256(field).substring(0, digits));
     }
     return name;
   }

@@ -248,6 +248,16 @@ public final class SqlSink implements Sink {
   }
 
   @Override
+  public Set<Namespace> copiesFirst(Set<Namespace> collections) {
+    Catalog tables = fenced();
+    return await(
+        submit(() ->
+            database.read(
+                "reading the columns of tables in",
+                connection -> tables.unversioned(collections))));
+  }
+
+  @Override
   public Set<Namespace> collections() {
     Catalog tables = fenced();
     return await(
