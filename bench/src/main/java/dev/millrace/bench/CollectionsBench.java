@@ -14,7 +14,6 @@ import java.util.Set;
 import java.util.stream.LongStream;
 import org.bson.BsonDocument;
 import org.bson.BsonDouble;
-import org.bson.BsonInt32;
 import org.bson.BsonInt64;
 import org.bson.RawBsonDocument;
 
@@ -73,7 +72,7 @@ final class CollectionsBench {
         for (; made < count; made++) {
           collection(mongo, "many", made).insertOne(documents.getFirst());
         }
-        mongo.runOnPrimary(new BsonDocument("fsync", new BsonInt32(1)));
+        MeasuredMongo.settle(mongo);
         for (int round = 1; round <= rounds.rounds(); round++) {
           rounds.add("few-" + count, round, once(mongo, "few", documents), results);
           rounds.add("many-" + count, round, once(mongo, "many", documents), results);

@@ -128,6 +128,7 @@ final class CopyBench {
     Rounds.say(String.format(Locale.ROOT, "writing %,d documents", count));
     Orders orders = new Orders(mongo.client(), database, size);
     orders.insert(count);
+    MeasuredMongo.settle(mongo);
     return orders;
   }
 

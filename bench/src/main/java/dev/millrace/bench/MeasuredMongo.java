@@ -23,4 +23,9 @@ final class MeasuredMongo {
             .append("wiredTigerEngineRuntimeConfig", new BsonString("cache_size=6GB")));
     return mongo;
   }
+
+  /** Has new data written to disk. Otherwise the server does that during the first round. */
+  static void settle(MongoServers mongo) {
+    mongo.runOnPrimary(new BsonDocument("fsync", new BsonInt32(1)));
+  }
 }

@@ -142,6 +142,7 @@ final class StreamBench {
     Rounds.say(String.format(Locale.ROOT, "writing %,d events", events));
     Orders orders = new Orders(mongo.client(), "bench", size);
     BsonTimestamp from = lookup ? orders.mix(events) : orders.insert(events);
+    MeasuredMongo.settle(mongo);
     Course course =
         new Course(
             mongo.uri(),
