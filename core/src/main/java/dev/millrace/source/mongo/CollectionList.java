@@ -76,7 +76,7 @@ final class CollectionList {
           continue;
         }
         if (!isCollection(info)) {
-          found.put(name, entry(name, info));
+          found.put(name, notCopyable(info));
         } else if (uuid(info).equals(copied.get(name))) {
           found.put(name, copyable(info, -1, -1));
         } else {
@@ -120,7 +120,7 @@ final class CollectionList {
         .forEach(ofDatabase -> candidates.addAll(positions.candidates(ofDatabase)));
     for (Listed each : collections) {
       if (!candidates.contains(each.name()) || !positions.isOne(each.name())) {
-        found.put(each.name(), entry(each.name(), each.info()));
+        found.put(each.name(), measured(each.name(), each.info()));
       }
     }
   }
@@ -196,10 +196,9 @@ final class CollectionList {
     return reply;
   }
 
-  private Entry entry(Namespace name, BsonDocument info) {
+  private static Entry notCopyable(BsonDocument info) {
     BsonDocument options = info.getDocument("options", new BsonDocument());
     return switch (info.getString("type").getValue()) {
-      case "collection" -> measured(name, info);
       case "view" -> {
         String behind = options.getString("viewOn", new BsonString("another")).getValue();
         yield new Entry.NotCopyable(
