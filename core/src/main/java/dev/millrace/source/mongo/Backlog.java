@@ -15,7 +15,7 @@ final class Backlog implements StreamCursors.Planner {
   private static final int SHARE_BYTES = 8 << 20;
 
   /** A smaller reply says too little about the events to come. */
-  private static final int FEWEST_BYTES = SHARE_BYTES / 2;
+  private static final int FEWEST_BYTES = SHARE_BYTES / 16;
 
   /** If events are larger, MongoDB makes them faster than they are sent. */
   private static final int LARGEST_EVENT_BYTES = 16 << 10;
@@ -74,10 +74,13 @@ final class Backlog implements StreamCursors.Planner {
     long span = (writes(last) - writes(first)) * SHARE_BYTES / bytes;
     long from = writes(last) + span;
     long written = ClusterTime.seconds(newest) * writesPerSecond + (newest & COUNT);
-    if (span <= 0 || from + span > written || ClusterTime.isAfter(time(from), newest)) {
+    // A busy second may go on for many more shares than the one before. If it ends sooner, the
+    // cursor begins with the next one: too near, which costs less than too far.
+    long time = ClusterTime.seconds(first) == ClusterTime.seconds(last) ? last + span : time(from);
+    if (span <= 0 || from + span > written || ClusterTime.isAfter(time, newest)) {
       return null;
     }
-    return new Share(time(from), (int) ((long) events * SHARE_BYTES / bytes));
+    return new Share(time, (int) ((long) events * SHARE_BYTES / bytes));
   }
 
   /** The count of a second begins with 1. */

@@ -17,6 +17,7 @@ import dev.millrace.source.mongo.StreamCommands.From;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Iterator;
+import java.util.List;
 import org.bson.BsonDocument;
 import org.bson.BsonTimestamp;
 import org.jspecify.annotations.Nullable;
@@ -38,8 +39,11 @@ import org.slf4j.LoggerFactory;
 final class MongoSource implements Source {
   private static final Logger LOG = LoggerFactory.getLogger(MongoSource.class);
 
-  /** A stream that was behind has something to deliver at once, while the server reads on. */
-  private static final int FIRST_BATCH = 10;
+  /**
+   * The events of a cursor's first replies. A stream that was behind has something to deliver at
+   * once, and enough to do while the server fills 16 MB.
+   */
+  private static final List<Integer> FIRST_BATCHES = List.of(10, 1_000, 4_000);
 
   private final MongoClient client;
   private final StreamCursors cursors;
@@ -74,8 +78,13 @@ final class MongoSource implements Source {
 
   /** The stream's condition; the position in it is where reading goes on. */
   private sealed interface Stream {
-    /** A cursor is open. {@code fresh} until its first answer, which is when old history shows. */
-    record Open(long cursor, Position at, boolean slim, boolean fresh) implements Stream {}
+    /** A cursor is open, and has answered so often. */
+    record Open(long cursor, Position at, boolean slim, long answers) implements Stream {
+      /** Old history shows with the first answer. */
+      boolean fresh() {
+        return answers == 0;
+      }
+    }
 
     /** No cursor: the next poll opens one. */
     record ToOpen(Position after, boolean slim) implements Stream {}
@@ -156,7 +165,7 @@ final class MongoSource implements Source {
     RawReply reply = cursors.open(from, slim);
     resumedAfter = from instanceof From.After after ? after.position() : null;
     Position at = from instanceof From.After after ? after.position() : tokenOf(reply);
-    return new Stream.Open(reply.cursorId, at, slim, true);
+    return new Stream.Open(reply.cursorId, at, slim, 0);
   }
 
   private static Position tokenOf(RawReply reply) {
@@ -207,10 +216,7 @@ final class MongoSource implements Source {
     RawReply reply;
     try {
       reply =
-          cursors.more(
-              open.cursor(),
-              open.fresh() && batchSize == 0 ? FIRST_BATCH : batchSize,
-              Math.min(waitMillis, patienceMillis()));
+          cursors.more(open.cursor(), nextBatchSize(open), Math.min(waitMillis, patienceMillis()));
     } catch (MongoCommandException e) {
       return afterRefusal(open, e);
     }
@@ -226,7 +232,7 @@ final class MongoSource implements Source {
       cursors.kill(reply.cursorId);
       stream = new Stream.ToOpen(at, false);
     } else {
-      stream = new Stream.Open(reply.cursorId, at, open.slim(), false);
+      stream = new Stream.Open(reply.cursorId, at, open.slim(), open.answers() + 1);
     }
     if (!reply.hasDocuments()) {
       majority.quiet(at, client);
@@ -242,6 +248,12 @@ final class MongoSource implements Source {
       skipThrough = null;
     }
     return events;
+  }
+
+  private int nextBatchSize(Stream.Open open) {
+    return batchSize == 0 && open.answers() < FIRST_BATCHES.size()
+        ? FIRST_BATCHES.get((int) open.answers())
+        : batchSize;
   }
 
   /** Opened by time, a stream begins before what was delivered already. */

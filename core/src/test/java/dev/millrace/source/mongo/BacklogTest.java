@@ -38,10 +38,17 @@ class BacklogTest {
   }
 
   @Test
-  void itBeginsInTheNextSecondIfThisOneIsNearlyOver() {
+  void aBusySecondMayHaveMoreWritesThanTheOneBefore() {
     reach(time(0, 12_000), time(1, 1), time(1, 10_001));
     assertThat(backlog.share(time(1, 1), 10_000, FULL, MUCH_LATER))
-        .isEqualTo(new Share(time(2, 3_001), 5_000));
+        .isEqualTo(new Share(time(1, 15_001), 5_000));
+  }
+
+  @Test
+  void aThousandEventsAreEnoughToPlanWith() {
+    reach(time(0, 1), time(0, 1_001));
+    assertThat(backlog.share(time(0, 1), 1_000, 1 << 20, MUCH_LATER))
+        .isEqualTo(new Share(time(0, 9_001), 8_000));
   }
 
   @Test
@@ -81,7 +88,7 @@ class BacklogTest {
   @Test
   void oneCursorIsEnoughForSmallRepliesAndForLargeEvents() {
     reach(time(0, 1), time(100, 1));
-    assertThat(backlog.share(time(0, 1), 1_000, 1 << 20, MUCH_LATER)).isNull();
+    assertThat(backlog.share(time(0, 1), 100, 100 << 10, MUCH_LATER)).isNull();
     assertThat(backlog.share(time(0, 1), 100, FULL, MUCH_LATER)).isNull();
   }
 
