@@ -11,6 +11,8 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,6 +47,9 @@ final class SqliteFile implements Database {
   private final Path file;
   private final Connection connection;
   private volatile boolean closed;
+
+  /** Held during a transaction, for a {@link SharedFile} has another thread. */
+  private final ReentrantLock inUse = new ReentrantLock(true);
 
   private SqliteFile(Path file, Connection connection) {
     this.file = file;
@@ -141,6 +146,7 @@ final class SqliteFile implements Database {
   /** Makes the journal a write-ahead log, for good; readers and a writer then do not wait. */
   @Override
   public void prepare() {
+    inUse.lock();
     try {
       patiently(() -> {
         try (Statement statement = connection.createStatement();
@@ -156,12 +162,15 @@ final class SqliteFile implements Database {
       });
     } catch (SQLException e) {
       throw failure(e, "opening");
+    } finally {
+      inUse.unlock();
     }
   }
 
   /** The transaction has the write lock from its beginning. */
   @Override
   public <T> T write(String doing, Work<T> work) {
+    inUse.lock();
     try {
       patiently(() -> {
         execute("BEGIN IMMEDIATE");
@@ -177,11 +186,14 @@ final class SqliteFile implements Database {
       }
     } catch (SQLException e) {
       throw failure(e, doing);
+    } finally {
+      inUse.unlock();
     }
   }
 
   @Override
   public <T> T read(String doing, Work<T> work) {
+    inUse.lock();
     try {
       return patiently(() -> {
         execute("BEGIN");
@@ -193,7 +205,38 @@ final class SqliteFile implements Database {
       });
     } catch (SQLException e) {
       throw failure(e, doing);
+    } finally {
+      inUse.unlock();
     }
+  }
+
+  /**
+   * Keeps other threads from beginning a transaction until {@link #release}.
+   *
+   * @return false if one is under way for longer than that, or if the file is closed
+   */
+  boolean reserve(Duration patience) {
+    try {
+      if (closed || !inUse.tryLock(patience.toNanos(), TimeUnit.NANOSECONDS)) {
+        return false;
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+    if (closed) {
+      release();
+      return false;
+    }
+    return true;
+  }
+
+  void release() {
+    inUse.unlock();
+  }
+
+  boolean isClosed() {
+    return closed;
   }
 
   /** Tries until the lock is ours; others hold it for the time of a transaction. */

@@ -36,7 +36,11 @@ public final class SqliteSink {
    * @throws MillraceException {@code Fatal} when it cannot be opened
    */
   public static Sink open(SqliteTarget config, String pipeline) {
-    return new SqlSink(SqliteFile.open(config.file()), config.tables(), CanonicalKey::of, pipeline);
+    return new SqlSink(
+        SharedFile.openForSink(config.file(), pipeline),
+        config.tables(),
+        CanonicalKey::of,
+        pipeline);
   }
 
   /**
@@ -122,10 +126,10 @@ public final class SqliteSink {
 
   /** Only instances that share the file see each other's terms: on one machine, not across. */
   public static CheckpointStore store(Path file, String pipeline) {
-    return new SqlCheckpointStore(new Place(file), pipeline);
+    return new SqlCheckpointStore(new Place(file, pipeline), pipeline);
   }
 
-  private record Place(Path file) implements SqlCheckpointStore.Place {
+  private record Place(Path file, String pipeline) implements SqlCheckpointStore.Place {
     @Override
     public Dialect dialect() {
       return SqliteDialect.INSTANCE;
@@ -138,7 +142,7 @@ public final class SqliteSink {
 
     @Override
     public Database open() {
-      return SqliteFile.open(file);
+      return new SharedFile(file, pipeline);
     }
 
     @Override

@@ -1,0 +1,114 @@
+package dev.millrace.targets.sqlite;
+
+import dev.millrace.model.MillraceException;
+import dev.millrace.sql.Database;
+import dev.millrace.sql.Dialect;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A file as a checkpoint store uses it: by the connection of the pipeline's sink, between that
+ * one's transactions. Each connection parses and holds the definitions of all tables, and parses
+ * them again after another connection has created a table.
+ *
+ * <p>It opens a connection of its own if no sink is open, or if the sink keeps its connection for
+ * long.
+ */
+final class SharedFile implements Database {
+  private static final Duration PATIENCE = Duration.ofSeconds(1);
+  private static final Map<Key, SqliteFile> OF_SINKS = new ConcurrentHashMap<>();
+
+  private final Path file;
+  private final Key key;
+  private @Nullable SqliteFile own;
+  private volatile boolean closed;
+
+  private record Key(Path file, String pipeline) {}
+
+  SharedFile(Path file, String pipeline) {
+    this.file = file;
+    this.key = new Key(file.toAbsolutePath(), pipeline);
+  }
+
+  /** Opens the connection of a sink, which is shared until it is closed. */
+  static SqliteFile openForSink(Path file, String pipeline) {
+    SqliteFile opened = SqliteFile.open(file);
+    OF_SINKS.values().removeIf(SqliteFile::isClosed);
+    OF_SINKS.put(new Key(file.toAbsolutePath(), pipeline), opened);
+    return opened;
+  }
+
+  private <T> T on(Function<Database, T> work) {
+    SqliteFile shared = closed ? null : OF_SINKS.get(key);
+    if (shared == null || !shared.reserve(PATIENCE)) {
+      return work.apply(own());
+    }
+    try {
+      return work.apply(shared);
+    } finally {
+      shared.release();
+    }
+  }
+
+  private synchronized SqliteFile own() {
+    if (closed) {
+      throw closed(null);
+    }
+    if (own == null) {
+      own = SqliteFile.open(file);
+    }
+    return own;
+  }
+
+  @Override
+  public Dialect dialect() {
+    return SqliteDialect.INSTANCE;
+  }
+
+  @Override
+  public String name() {
+    return file.toString();
+  }
+
+  @Override
+  public void prepare() {
+    on(database -> {
+      database.prepare();
+      return true;
+    });
+  }
+
+  @Override
+  public <T> T write(String doing, Work<T> work) {
+    return on(database -> database.write(doing, work));
+  }
+
+  @Override
+  public <T> T read(String doing, Work<T> work) {
+    return on(database -> database.read(doing, work));
+  }
+
+  @Override
+  public MillraceException failure(SQLException e, String doing) {
+    return SqliteFailures.of(e, doing, file);
+  }
+
+  @Override
+  public MillraceException closed(@Nullable RuntimeException cause) {
+    return SqliteFile.closed(file, cause);
+  }
+
+  /** A transaction on the sink's connection ends by itself, or when the sink is closed. */
+  @Override
+  public synchronized void close() {
+    closed = true;
+    if (own != null) {
+      own.close();
+    }
+  }
+}
