@@ -217,13 +217,16 @@ final class CollectionWindows {
     }
   }
 
-  boolean isAllCopied() {
+  int completeRanges() {
+    int complete = 0;
     for (RangeCopy range : ranges) {
-      if (!range.range.complete()) {
-        return false;
-      }
+      complete += range.range.complete() ? 1 : 0;
     }
-    return true;
+    return complete;
+  }
+
+  boolean isAllCopied() {
+    return completeRanges() == ranges.size();
   }
 
   /** Cuts a range behind what is done of it. */

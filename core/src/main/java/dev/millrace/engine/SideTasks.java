@@ -189,14 +189,13 @@ final class SideTasks {
         delivered != null && delivered.generation().equals(copy.generation()) ? delivered : null;
     boolean done = readable != null && readable.status() == Status.DONE;
     String suspended = context.suspended().reason(it.namespace);
-    int complete = (int) it.ranges().stream().filter(range -> range.range.complete()).count();
     return new CopyView.Collection(
         it.namespace,
         copy.status() == Status.DONE && !done ? Status.PENDING : copy.status(),
         suspended.isEmpty() ? copy.reason() : suspended,
         readable == null ? 0 : Math.min(copy.copied(), readable.copied()),
         copy.estimated(),
-        complete,
+        it.completeRanges(),
         copy.status() == Status.DONE ? 0 : it.ranges().size(),
         it.windows(),
         ledger.isPaused(it.namespace),

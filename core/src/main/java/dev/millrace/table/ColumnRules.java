@@ -82,7 +82,8 @@ public record ColumnRules(FieldRules usual, Map<String, FieldRules> named) {
 
   /** Whether some collection has child tables or a history. */
   public boolean hasRelatedTables() {
-    return named.values().stream().anyMatch(FieldRules::hasRelatedTables);
+    return usual.hasRelatedTables()
+        || named.values().stream().anyMatch(FieldRules::hasRelatedTables);
   }
 
   /** Reads {@link #SETTINGS}. */

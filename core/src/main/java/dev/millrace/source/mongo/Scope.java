@@ -4,6 +4,7 @@ import dev.millrace.model.CopyState;
 import dev.millrace.model.NamePattern;
 import dev.millrace.model.Namespace;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -86,9 +87,16 @@ public record Scope(
       return false;
     }
     String name = database != null ? namespace.collection() : namespace.toString();
-    return (patterns.isEmpty()
-            || patterns.stream().anyMatch(pattern -> NamePattern.matches(pattern, name)))
-        && removed.stream().noneMatch(pattern -> NamePattern.matches(pattern, name));
+    return (patterns.isEmpty() || matchesAny(patterns, name)) && !matchesAny(removed, name);
+  }
+
+  private static boolean matchesAny(Collection<String> patterns, String name) {
+    for (String pattern : patterns) {
+      if (NamePattern.matches(pattern, name)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Whether the drop of this database concerns the scope. */

@@ -207,7 +207,7 @@ final class Catalog {
       throws SQLException {
     if (!dialect.exists(connection, name)) {
       make(namespace, name, first);
-    } else if (hasRows(name)) {
+    } else if (inventory().hasRows(name)) {
       foreign.add(name);
       LOG.warn(
           "{}: {}: table {} contains rows that Millrace did not write. A snapshot of collection {} will DELETE every row whose document does not exist in MongoDB, and save it in table {}. To keep the table as it is, stop the pipeline now and choose other table names with `sink.table`",
@@ -221,25 +221,8 @@ final class Catalog {
     return name;
   }
 
-  /** Whether it is a table with our columns that is not empty. */
-  private boolean hasRows(String name) throws SQLException {
-    Optional<OptionalColumns> columns = dialect.columns(connection, name);
-    return columns.isPresent() && rows(name, columns.get()).isAny(TableRows.ALL);
-  }
-
   private TableRows rows(String name, OptionalColumns columns) {
     return new TableRows(connection, dialect, name, columns);
-  }
-
-  /** Those of these tables that have our columns and are not empty. */
-  Set<String> filled(Collection<String> names) throws SQLException {
-    Set<String> filled = new LinkedHashSet<>();
-    for (String name : names) {
-      if (hasRows(name)) {
-        filled.add(name);
-      }
-    }
-    return filled;
   }
 
   /**
@@ -350,55 +333,15 @@ final class Catalog {
     return columns;
   }
 
-  /** Whether the collection's rows are, or would be, in a table without versions. */
-  boolean isUnversioned(Namespace namespace) throws SQLException {
-    Optional<String> known = nameOf(namespace);
-    return isUnversioned(known.isPresent() ? known.get() : names.free(namespace));
-  }
-
-  /** Those of these collections that {@link #isUnversioned(Namespace)} holds for. */
-  Set<Namespace> unversioned(Set<Namespace> collections) throws SQLException {
-    Set<Namespace> found = new HashSet<>();
-    if (!dialect.tablesWith(connection, "version").containsAll(dialect.tables(connection))) {
-      for (Namespace each : collections) {
-        if (isUnversioned(each)) {
-          found.add(each);
-        }
-      }
-    }
-    return found;
-  }
-
-  private boolean isUnversioned(String name) throws SQLException {
-    return dialect.columns(connection, name).filter(columns -> !columns.versioned()).isPresent();
+  TableInventory inventory() {
+    return new TableInventory(dialect, connection, names);
   }
 
   /**
-   * What a start finds.
-   *
-   * @param tables all collections with their tables' names
-   * @param unversioned the collections whose tables have no versions
-   * @param vanished the collections whose tables somebody dropped
+   * Somebody dropped the tables of these collections; they are made again with their first rows.
    */
-  record Inventory(
-      Map<Namespace, String> tables, List<Namespace> unversioned, Set<Namespace> vanished) {}
-
-  /** Looks at all tables. From here on, those that vanished are made again. */
-  Inventory takeInventory() throws SQLException {
-    Map<Namespace, String> tables = known();
-    Set<String> versioned = tables.isEmpty() ? Set.of() : dialect.tablesWith(connection, "version");
-    List<Namespace> unversioned = new ArrayList<>();
-    for (Map.Entry<Namespace, String> entry : tables.entrySet()) {
-      if (versioned.contains(entry.getValue())) {
-        continue;
-      }
-      if (!dialect.exists(connection, entry.getValue())) {
-        vanished.add(entry.getKey());
-      } else if (isUnversioned(entry.getValue())) {
-        unversioned.add(entry.getKey());
-      }
-    }
-    return new Inventory(tables, unversioned, Set.copyOf(vanished));
+  void makeAgain(Set<Namespace> collections) {
+    vanished.addAll(collections);
   }
 
   /** Whether a sink ever wrote here. */
@@ -520,6 +463,13 @@ final class Catalog {
         table(to).replaced(version);
       }
     }
+  }
+
+  /** Whether there are child tables or histories, or the configuration asks for some. */
+  boolean hasRelatedTables() throws SQLException {
+    return typed.isPresent()
+        && (config.columns().rules().hasRelatedTables()
+            || !new RelatedTables(dialect, connection).all().isEmpty());
   }
 
   /**

@@ -27,7 +27,9 @@ public final class ExistingRows {
               return wrote
                   ? Optional.<String>empty()
                   : of(
-                      new Catalog(database, connection, config).filled(dialect.tables(connection)),
+                      new Catalog(database, connection, config)
+                          .inventory()
+                          .filled(dialect.tables(connection)),
                       "do not start the pipeline before you choose");
             });
     return found.map(text -> Finding.warning(dialect.code(Catalog.OVER), text));

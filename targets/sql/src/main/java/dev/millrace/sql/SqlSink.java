@@ -28,7 +28,6 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -156,7 +155,7 @@ public final class SqlSink implements Sink {
           database.name());
     }
     form = form(layout);
-    Catalog.Inventory found = opened.takeInventory();
+    TableInventory.Findings found = opened.inventory().take();
     List<Namespace> unversioned = found.unversioned();
     if (!unversioned.isEmpty()) {
       LOG.warn(
@@ -167,17 +166,20 @@ public final class SqlSink implements Sink {
           unversioned);
     }
     if (own.isEmpty()) {
-      ExistingRows.of(opened.filled(found.tables().values()), "stop the pipeline now and choose")
+      ExistingRows.of(
+              opened.inventory().filled(opened.known().values()),
+              "stop the pipeline now and choose")
           .ifPresent(rows ->
               LOG.warn("{}: {}: {}", database.dialect().code(Catalog.OVER), database.name(), rows));
     }
     catalog = Optional.of(opened);
     Set<Namespace> vanished = found.vanished();
+    opened.makeAgain(vanished);
     if (!vanished.isEmpty()) {
       commits.withdraw(connection, "a table no longer exists");
     }
-    if (own.isPresent()) {
-      Map<Namespace, String> mine = new LinkedHashMap<>(found.tables());
+    if (own.isPresent() && opened.hasRelatedTables()) {
+      Map<Namespace, String> mine = opened.known();
       mine.keySet().retainAll(own(opened, own.get()));
       mine.keySet().removeAll(suspended.names());
       opened.createRelatedTables(mine);
@@ -244,7 +246,7 @@ public final class SqlSink implements Sink {
         submit(() ->
             database.read(
                 "reading the columns of a table in",
-                connection -> tables.isUnversioned(namespace))));
+                connection -> tables.inventory().isUnversioned(namespace))));
   }
 
   @Override
@@ -254,7 +256,7 @@ public final class SqlSink implements Sink {
         submit(() ->
             database.read(
                 "reading the columns of tables in",
-                connection -> tables.unversioned(collections))));
+                connection -> tables.inventory().unversioned(collections))));
   }
 
   @Override

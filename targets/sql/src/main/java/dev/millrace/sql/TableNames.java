@@ -8,6 +8,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -67,6 +68,11 @@ final class TableNames {
       }
     }
     return known;
+  }
+
+  /** The names of all their tables. */
+  List<String> tables() throws SQLException {
+    return Queries.texts(connection, "SELECT table_name FROM " + dialect.quoted(NAME));
   }
 
   Optional<String> of(Namespace namespace) throws SQLException {

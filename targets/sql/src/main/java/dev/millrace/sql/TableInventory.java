@@ -1,0 +1,106 @@
+package dev.millrace.sql;
+
+import dev.millrace.model.Namespace;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Finds the tables that are not as Millrace would leave them: without versions, dropped, or filled
+ * by somebody else. It changes nothing.
+ *
+ * <p>Every method works inside the transaction that is open.
+ */
+final class TableInventory {
+  private final Dialect dialect;
+  private final Connection connection;
+  private final TableNames names;
+
+  TableInventory(Dialect dialect, Connection connection, TableNames names) {
+    this.dialect = dialect;
+    this.connection = connection;
+    this.names = names;
+  }
+
+  /**
+   * What a start must know of the collections that have tables.
+   *
+   * @param unversioned those whose tables have no versions
+   * @param vanished those whose tables somebody dropped
+   */
+  record Findings(List<Namespace> unversioned, Set<Namespace> vanished) {}
+
+  Findings take() throws SQLException {
+    Set<String> doubtful = new HashSet<>(names.tables());
+    if (!doubtful.isEmpty()) {
+      doubtful.removeAll(versioned());
+    }
+    Findings found = new Findings(new ArrayList<>(), new HashSet<>());
+    if (doubtful.isEmpty()) {
+      return found;
+    }
+    for (Map.Entry<Namespace, String> entry : names.known().entrySet()) {
+      if (!doubtful.contains(entry.getValue())) {
+        continue;
+      }
+      if (!dialect.exists(connection, entry.getValue())) {
+        found.vanished().add(entry.getKey());
+      } else if (isUnversioned(entry.getValue())) {
+        found.unversioned().add(entry.getKey());
+      }
+    }
+    return found;
+  }
+
+  /** Whether the collection's rows are, or would be, in a table without versions. */
+  boolean isUnversioned(Namespace namespace) throws SQLException {
+    Optional<String> known = names.of(namespace);
+    return isUnversioned(known.isPresent() ? known.get() : names.free(namespace));
+  }
+
+  /** Those of these collections that {@link #isUnversioned(Namespace)} holds for. */
+  Set<Namespace> unversioned(Set<Namespace> collections) throws SQLException {
+    Set<Namespace> found = new HashSet<>();
+    if (!versioned().containsAll(dialect.tables(connection))) {
+      for (Namespace each : collections) {
+        if (isUnversioned(each)) {
+          found.add(each);
+        }
+      }
+    }
+    return found;
+  }
+
+  private Set<String> versioned() throws SQLException {
+    return dialect.tablesWith(connection, "version");
+  }
+
+  private boolean isUnversioned(String table) throws SQLException {
+    return dialect.columns(connection, table).filter(columns -> !columns.versioned()).isPresent();
+  }
+
+  /** Those of these tables that {@link #hasRows} holds for. */
+  Set<String> filled(Collection<String> tables) throws SQLException {
+    Set<String> filled = new LinkedHashSet<>();
+    for (String table : tables) {
+      if (hasRows(table)) {
+        filled.add(table);
+      }
+    }
+    return filled;
+  }
+
+  /** Whether it is a table with our columns that is not empty. */
+  boolean hasRows(String table) throws SQLException {
+    Optional<OptionalColumns> columns = dialect.columns(connection, table);
+    return columns.isPresent()
+        && new TableRows(connection, dialect, table, columns.get()).isAny(TableRows.ALL);
+  }
+}
