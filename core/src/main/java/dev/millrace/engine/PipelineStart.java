@@ -11,6 +11,7 @@ import dev.millrace.model.Term;
 import dev.millrace.sink.Sink;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.Source;
+import dev.millrace.source.SourceOpener.Connecting;
 import dev.millrace.source.StartFrom;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -57,6 +58,19 @@ record PipelineStart(
       PipelineMetrics metrics,
       Beginning beginning,
       ResourceStack closer) {
+    // Connecting reads no change, so it need not wait for the term and the fence.
+    try (Connecting connecting = plan.source().connect()) {
+      return open(plan, connecting, tenure, metrics, beginning, closer);
+    }
+  }
+
+  private static PipelineStart open(
+      PipelinePlan plan,
+      Connecting connecting,
+      LeadershipTerm tenure,
+      PipelineMetrics metrics,
+      Beginning beginning,
+      ResourceStack closer) {
     CheckpointStore store = closer.keep(plan.store().get());
     Sink sink = closer.keep(openSink(plan, tenure, store));
     boolean anew = beginning == Beginning.ANEW;
@@ -68,8 +82,8 @@ record PipelineStart(
     Source source =
         closer.keep(
             anew
-                ? plan.source().open(Optional.empty(), new StartFrom.Now(), copy.edits())
-                : plan.source().open(stored, plan.startFrom(), copy.edits()));
+                ? connecting.open(Optional.empty(), new StartFrom.Now(), copy.edits())
+                : connecting.open(stored, plan.startFrom(), copy.edits()));
     if (stored.isPresent() && !stored.get().scope().equals(source.scope())) {
       copy = followingChanged(plan, copy, stored.get().scope(), source.scope());
     }

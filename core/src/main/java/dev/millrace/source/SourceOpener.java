@@ -18,6 +18,24 @@ public interface SourceOpener {
   Source open(Optional<Checkpoint> checkpoint, StartFrom first, CopyState.Edits edits);
 
   /**
+   * Begins to connect, for a caller that has yet to find out where to open. It neither waits nor
+   * fails.
+   */
+  default Connecting connect() {
+    return this::open;
+  }
+
+  /** A connection in the making, for one source. For one thread. */
+  interface Connecting extends AutoCloseable {
+    /** As {@link SourceOpener#open}; also throws what went wrong while connecting. */
+    Source open(Optional<Checkpoint> checkpoint, StartFrom first, CopyState.Edits edits);
+
+    /** Gives the connection up, unless a source has it. Does not wait. */
+    @Override
+    default void close() {}
+  }
+
+  /**
    * Opens what copies are read with.
    *
    * @param edits what was changed of the scope while running

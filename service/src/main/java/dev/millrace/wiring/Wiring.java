@@ -28,6 +28,7 @@ import dev.millrace.source.FullDocument;
 import dev.millrace.source.PreImage;
 import dev.millrace.source.Source;
 import dev.millrace.source.SourceOpener;
+import dev.millrace.source.SourceOpener.Connecting;
 import dev.millrace.source.StartFrom;
 import dev.millrace.source.mongo.MongoFailures;
 import dev.millrace.source.mongo.MongoPing;
@@ -157,8 +158,27 @@ public final class Wiring {
       }
 
       @Override
+      public Connecting connect() {
+        return withOwnFailures(opener.connect());
+      }
+
+      @Override
       public CopySource copying(CopyState.Edits edits) {
         return MongoFailures.opened("the source", () -> opener.copying(edits));
+      }
+    };
+  }
+
+  private static Connecting withOwnFailures(Connecting mongo) {
+    return new Connecting() {
+      @Override
+      public Source open(Optional<Checkpoint> checkpoint, StartFrom first, CopyState.Edits edits) {
+        return MongoFailures.opened("the source", () -> mongo.open(checkpoint, first, edits));
+      }
+
+      @Override
+      public void close() {
+        mongo.close();
       }
     };
   }

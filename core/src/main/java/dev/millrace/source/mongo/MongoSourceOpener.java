@@ -17,6 +17,9 @@ import dev.millrace.source.SourceOpener;
 import dev.millrace.source.StartFrom;
 import dev.millrace.source.mongo.StreamCommands.From;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import org.bson.BsonTimestamp;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -25,6 +28,8 @@ import org.slf4j.LoggerFactory;
 /** Opens change streams, each with a client and a session of its own. */
 public final class MongoSourceOpener implements SourceOpener {
   private static final Logger LOG = LoggerFactory.getLogger(MongoSourceOpener.class);
+  private static final Executor OWN_THREAD =
+      work -> Thread.ofPlatform().daemon().name("millrace-connect").start(work);
 
   private final MongoSourceOptions options;
   private final MajorityWatch majority = new MajorityWatch(System::nanoTime);
@@ -35,11 +40,61 @@ public final class MongoSourceOpener implements SourceOpener {
 
   @Override
   public Source open(Optional<Checkpoint> checkpoint, StartFrom first, CopyState.Edits edits) {
-    MongoSourceOptions edited = options.edited(edits);
+    return open(reach(), checkpoint, first, edits);
+  }
+
+  @Override
+  public Connecting connect() {
+    CompletableFuture<Server> reached = CompletableFuture.supplyAsync(this::reach, OWN_THREAD);
+    return new Connecting() {
+      private boolean isTaken;
+
+      @Override
+      public Source open(Optional<Checkpoint> checkpoint, StartFrom first, CopyState.Edits edits) {
+        Server server = await(reached);
+        isTaken = true;
+        return MongoSourceOpener.this.open(server, checkpoint, first, edits);
+      }
+
+      @Override
+      public void close() {
+        if (!isTaken) {
+          CompletableFuture<?> unused = reached.thenAccept(server -> server.client().close());
+        }
+      }
+    };
+  }
+
+  /** A client that has reached its server. */
+  private record Server(MongoClient client, ServerFacts facts) {}
+
+  private Server reach() {
     MongoClient client = MongoClients.connect(options.uri());
+    try {
+      return new Server(client, ServerFacts.probe(client));
+    } catch (RuntimeException e) {
+      client.close();
+      throw e instanceof MillraceException known ? told(known) : e;
+    }
+  }
+
+  private static Server await(CompletableFuture<Server> reached) {
+    try {
+      return reached.get();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw MongoFailures.closed("connecting", null);
+    } catch (ExecutionException e) {
+      throw e.getCause() instanceof RuntimeException cause ? cause : Failure.fault(e);
+    }
+  }
+
+  private Source open(
+      Server server, Optional<Checkpoint> checkpoint, StartFrom first, CopyState.Edits edits) {
+    MongoClient client = server.client();
     ClientSession session = null;
     try {
-      ServerFacts facts = ServerFacts.probe(client);
+      MongoSourceOptions edited = options.edited(edits);
       majority.opening(client);
       if (edited.requiresImages()) {
         edited = edited.leavingOut(PositionCollections.withoutImages(client, edited.scope()));
@@ -47,7 +102,7 @@ public final class MongoSourceOpener implements SourceOpener {
       session =
           client.startSession(ClientSessionOptions.builder().causallyConsistent(false).build());
       MongoSource.Context context =
-          new MongoSource.Context(client, session, facts, edited, majority);
+          new MongoSource.Context(client, session, server.facts(), edited, majority);
       return checkpoint.isPresent() ? resume(context, checkpoint.get()) : begin(context, first);
     } catch (MongoException e) {
       close(client, session);

@@ -1,0 +1,94 @@
+package dev.millrace.source.mongo;
+
+import static dev.millrace.source.mongo.Reading.doc;
+import static dev.millrace.source.mongo.Reading.take;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.millrace.lab.Lab;
+import dev.millrace.lab.Ports;
+import dev.millrace.model.CopyState;
+import dev.millrace.model.Failure;
+import dev.millrace.model.MillraceException;
+import dev.millrace.source.Source;
+import dev.millrace.source.SourceOpener.Connecting;
+import dev.millrace.source.StartFrom;
+import dev.millrace.testing.NeedsServers;
+import java.util.List;
+import java.util.Optional;
+import org.bson.BsonDocument;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+@NeedsServers
+class ConnectingTest {
+  private final Reading r = new Reading(Lab.mongo(), Lab.freshName("connecting"));
+
+  @AfterEach
+  void drop() {
+    r.db().drop();
+  }
+
+  private Connecting connect() {
+    return connect(r.options().uri() + "&appName=" + r.database);
+  }
+
+  private Connecting connect(String uri) {
+    MongoSourceOptions usual = r.options();
+    return new MongoSourceOpener(
+            new MongoSourceOptions(
+                uri,
+                usual.scope(),
+                usual.subset(),
+                usual.operations(),
+                usual.fullDocument(),
+                usual.preImage(),
+                0))
+        .connect();
+  }
+
+  private static Source open(Connecting connecting) {
+    return connecting.open(Optional.empty(), new StartFrom.Now(), CopyState.Edits.NONE);
+  }
+
+  private boolean isConnected() {
+    List<BsonDocument> ours =
+        List.of(
+            doc("{$currentOp: {idleConnections: true}}"),
+            doc("{$match: {appName: '%s'}}".formatted(r.database)));
+    return r.client().getDatabase("admin").aggregate(ours).first() != null;
+  }
+
+  @Test
+  void connectsAtOnceAndDisconnectsIfNoSourceIsOpened() {
+    Connecting connecting = connect();
+    await().until(this::isConnected);
+    connecting.close();
+    await().until(() -> !isConnected());
+  }
+
+  @Test
+  void theStreamBeginsWhenItIsOpenedAndKeepsTheConnection() {
+    Connecting connecting = connect();
+    await().until(this::isConnected);
+    r.in("a").insertOne(doc("{_id: 1}"));
+    r.in("a").insertOne(doc("{_id: 2}"));
+    try (Source source = open(connecting)) {
+      connecting.close();
+      r.in("a").insertOne(doc("{_id: 3}"));
+      assertThat(take(source, 1).stream().map(Reading::brief)).containsExactly("insert a 3");
+    }
+  }
+
+  @Test
+  void aServerThatIsAwayIsReportedWhenTheSourceIsOpened() {
+    String away = "mongodb://127.0.0.1:%d/?serverSelectionTimeoutMS=50".formatted(Ports.free());
+    try (Connecting connecting = connect(away)) {
+      assertThatThrownBy(() -> open(connecting))
+          .isInstanceOfSatisfying(
+              MillraceException.class,
+              e -> assertThat(e.failure()).isInstanceOf(Failure.Transient.class));
+    }
+  }
+}
