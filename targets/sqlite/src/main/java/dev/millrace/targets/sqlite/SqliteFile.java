@@ -44,6 +44,10 @@ final class SqliteFile implements Database {
   /** A checkpoint of the log syncs the file: every 32 MiB is rare enough, and the log is small. */
   private static final int CHECKPOINT_PAGES = (32 << 20) / PAGE_BYTES;
 
+  static {
+    SqliteLibrary.useCached();
+  }
+
   private final Path file;
   private final Connection connection;
   private volatile boolean closed;

@@ -1,0 +1,67 @@
+package dev.millrace.targets.sqlite;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.sqlite.SQLiteJDBCLoader;
+import org.sqlite.util.LibraryLoaderUtil;
+
+/**
+ * Keeps SQLite's native library in the cache folder that the launcher names. Otherwise the driver
+ * unpacks it into the temporary folder at each start, which takes a tenth of the start, and leaves
+ * it there if the process is killed.
+ */
+final class SqliteLibrary {
+  private static final Logger LOG = LoggerFactory.getLogger(SqliteLibrary.class);
+  private static final String DRIVER_LOOKS_IN = "org.sqlite.lib.path";
+
+  private SqliteLibrary() {}
+
+  /** Has an effect only before the first connection of the process. */
+  static void useCached() {
+    String cache = System.getProperty("millrace.cache");
+    if (cache == null || System.getProperty(DRIVER_LOOKS_IN) != null) {
+      return;
+    }
+    try {
+      System.setProperty(DRIVER_LOOKS_IN, unpacked(Path.of(cache)).toString());
+    } catch (IOException e) {
+      LOG.debug("cannot keep SQLite's library in {}; the driver unpacks it by itself", cache, e);
+    }
+  }
+
+  /** The folder in the cache that has the library; unpacks it if it is not there yet. */
+  static Path unpacked(Path cache) throws IOException {
+    // Machines of several kinds can share a home folder.
+    String resources = LibraryLoaderUtil.getNativeLibResourcePath();
+    String platform = resources.substring(resources.indexOf("/native/")).replace('/', '-');
+    Path folder = cache.resolve("sqlite-" + SQLiteJDBCLoader.getVersion() + platform);
+    Path library = folder.resolve(LibraryLoaderUtil.getNativeLibName());
+    if (!Files.exists(library)) {
+      // Other processes, and this one after a power failure, find all of it or nothing.
+      Path part = Files.createTempFile(Files.createDirectories(folder), "unpacking-", "");
+      try {
+        Files.write(part, read(resources + "/" + library.getFileName()), StandardOpenOption.DSYNC);
+        Files.move(part, library, StandardCopyOption.ATOMIC_MOVE);
+      } finally {
+        Files.deleteIfExists(part);
+      }
+    }
+    return folder;
+  }
+
+  private static byte[] read(String resource) throws IOException {
+    try (InputStream packed = SQLiteJDBCLoader.class.getResourceAsStream(resource)) {
+      if (packed == null) {
+        throw new NoSuchFileException(resource);
+      }
+      return packed.readAllBytes();
+    }
+  }
+}
