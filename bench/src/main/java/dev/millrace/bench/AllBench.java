@@ -10,7 +10,7 @@ final class AllBench {
   static final String USAGE =
       """
       bench/run all [--rounds R] [--markdown FILE]
-        --rounds R      runs of each program (default: 1 to 3, by what a run takes)
+        --rounds R      runs of each program (default: 1 to 5, by what a run takes)
         --markdown FILE also write the table to this file
       """;
 
@@ -28,11 +28,11 @@ final class AllBench {
       List.of(
           new Part(
               StreamBench::main,
-              "--rounds 3 --warm-up 100000 --only raw,null,publish,relay,jetstream,jetstream-256m,json,first,latency"),
+              "--rounds 3 --only raw,null,publish,relay,jetstream,jetstream-256m,json,first,latency"),
           new Part(
               StreamBench::main,
-              "--rounds 2 --lookup --events 400000 --warm-up 100000 --only raw,null,to-json,mongo-kafka,debezium"),
-          new Part(args -> CopyBench.main(args, false), "--rounds 3 --only find-4,null-4"),
+              "--rounds 2 --lookup --events 400000 --only raw,null,to-json,mongo-kafka,debezium"),
+          new Part(args -> CopyBench.main(args, false), "--rounds 5 --only find-4,null-4"),
           new Part(
               SqlBench::main,
               "--rounds 2 --documents 300000 --warm-up 100000 --only upsert,sqlite-4,arrays-postgres,postgres-4"

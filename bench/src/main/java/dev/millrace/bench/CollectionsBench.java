@@ -29,10 +29,11 @@ final class CollectionsBench {
       """;
 
   private static final String LEGEND =
-      "All of whole processes that write into SQLite. restart: until a change that waited is readable."
+      "All of whole processes that write into SQLite. restart: until a change that waited is readable, median of five."
           + " inserts: from the first one until the last one is readable. memory: peak (VmHWM).";
 
   private static final int WRITTEN = 10;
+  private static final int RESTARTS = 5;
   private static final int AT_ONCE = 100;
   private static final double SNAPSHOT_SECONDS_EACH = 0.004;
   private static final Duration DEADLINE = Duration.ofMinutes(5);
@@ -63,7 +64,9 @@ final class CollectionsBench {
       report.versions(mongo.client(), SqlitePipeline.versions());
       Orders orders = new Orders(mongo.client(), "unused", 1_024);
       List<RawBsonDocument> documents =
-          LongStream.rangeClosed(0, Orders.SHAPES + inserts).mapToObj(orders::ready).toList();
+          LongStream.rangeClosed(0, Orders.SHAPES + RESTARTS + inserts)
+              .mapToObj(orders::ready)
+              .toList();
       // Not measured: the launcher makes its archive of classes.
       once(mongo, "few", documents);
       long made = WRITTEN;
@@ -106,7 +109,7 @@ final class CollectionsBench {
 
   /**
    * @param documents one of each shape is in the snapshot, so that the inserts bring no new
-   *     columns; the next one waits for the restart
+   *     columns; each of the next ones waits for a start
    */
   private BsonDocument once(MongoServers mongo, String database, List<RawBsonDocument> documents)
       throws Exception {
@@ -118,24 +121,48 @@ final class CollectionsBench {
       double snapshot = pipeline.snapshot().seconds();
       try (Connection target = pipeline.connect();
           PreparedStatement find = target.prepareStatement("SELECT 1 FROM c0 WHERE id = ?")) {
-        collection(mongo, database, 0).insertOne(documents.get(Orders.SHAPES));
+        double restart = restart(pipeline, collection(mongo, database, 0), documents, find);
+        collection(mongo, database, 0).insertOne(documents.get(Orders.SHAPES + RESTARTS));
         Program program = pipeline.following();
-        long started = System.nanoTime();
         Process process = program.start();
         try {
-          long running = await(documents.get(Orders.SHAPES), find, program, process);
-          insert(mongo, database, documents.subList(Orders.SHAPES + 1, documents.size()));
+          long running = await(documents.get(Orders.SHAPES + RESTARTS), find, program, process);
+          insert(
+              mongo, database, documents.subList(Orders.SHAPES + RESTARTS + 1, documents.size()));
           long delivered = await(documents.getLast(), find, program, process);
           return new BsonDocument("events", new BsonInt64(inserts))
               .append("seconds", new BsonDouble((delivered - running) / 1e9))
               .append("snapshot", new BsonDouble(snapshot))
-              .append("restart", new BsonDouble((running - started) / 1e9))
+              .append("restart", new BsonDouble(restart))
               .append("rss", new BsonInt64(ProcStat.peakBytes(process.pid())));
         } finally {
           Jvm.stop(process);
         }
       }
     }
+  }
+
+  /** The median of the seconds from a start until the change that waited is readable. */
+  private static double restart(
+      SqlitePipeline pipeline,
+      MongoCollection<RawBsonDocument> collection,
+      List<RawBsonDocument> documents,
+      PreparedStatement find)
+      throws Exception {
+    double[] seconds = new double[RESTARTS];
+    for (int i = 0; i < RESTARTS; i++) {
+      RawBsonDocument waiting = documents.get(Orders.SHAPES + i);
+      collection.insertOne(waiting);
+      Program program = pipeline.following();
+      long started = System.nanoTime();
+      Process process = program.start();
+      try {
+        seconds[i] = (await(waiting, find, program, process) - started) / 1e9;
+      } finally {
+        Jvm.stop(process);
+      }
+    }
+    return Results.median(seconds);
   }
 
   /** Into the collections in turn; the last document into the first one. */
