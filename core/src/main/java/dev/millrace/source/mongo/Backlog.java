@@ -74,13 +74,13 @@ final class Backlog implements StreamCursors.Planner {
     long span = (writes(last) - writes(first)) * SHARE_BYTES / bytes;
     long from = writes(last) + span;
     long written = ClusterTime.seconds(newest) * writesPerSecond + (newest & COUNT);
-    // A busy second may go on for many more shares than the one before. If it ends sooner, the
-    // cursor begins with the next one: too near, which costs less than too far.
-    long time = ClusterTime.seconds(first) == ClusterTime.seconds(last) ? last + span : time(from);
-    if (span <= 0 || from + span > written || ClusterTime.isAfter(time, newest)) {
+    // Nothing tells how many writes a busy second has. If it has too few, the cursor begins with
+    // the next second: too near, which costs less than too far.
+    long start = ClusterTime.seconds(first) == ClusterTime.seconds(last) ? last + span : time(from);
+    if (span <= 0 || from + span > written || ClusterTime.isAfter(start, newest)) {
       return null;
     }
-    return new Share(time, (int) ((long) events * SHARE_BYTES / bytes));
+    return new Share(start, (int) ((long) events * SHARE_BYTES / bytes));
   }
 
   /** The count of a second begins with 1. */

@@ -40,12 +40,14 @@ public final class MongoSourceOpener implements SourceOpener {
 
   @Override
   public Source open(Optional<Checkpoint> checkpoint, StartFrom first, CopyState.Edits edits) {
-    return open(reach(), checkpoint, first, edits);
+    return open(reach(newClient()), checkpoint, first, edits);
   }
 
   @Override
   public Connecting connect() {
-    CompletableFuture<Server> reached = CompletableFuture.supplyAsync(this::reach, OWN_THREAD);
+    CompletableFuture<MongoClient> client =
+        CompletableFuture.supplyAsync(this::newClient, OWN_THREAD);
+    CompletableFuture<Server> reached = client.thenApplyAsync(this::reach, OWN_THREAD);
     return new Connecting() {
       private boolean isTaken;
 
@@ -59,7 +61,7 @@ public final class MongoSourceOpener implements SourceOpener {
       @Override
       public void close() {
         if (!isTaken) {
-          CompletableFuture<?> unused = reached.thenAccept(server -> server.client().close());
+          CompletableFuture<?> unused = client.thenAccept(MongoClient::close);
         }
       }
     };
@@ -68,8 +70,11 @@ public final class MongoSourceOpener implements SourceOpener {
   /** A client that has reached its server. */
   private record Server(MongoClient client, ServerFacts facts) {}
 
-  private Server reach() {
-    MongoClient client = MongoClients.connect(options.uri());
+  private MongoClient newClient() {
+    return MongoClients.connect(options.uri());
+  }
+
+  private Server reach(MongoClient client) {
     try {
       return new Server(client, ServerFacts.probe(client));
     } catch (RuntimeException e) {
@@ -85,6 +90,9 @@ public final class MongoSourceOpener implements SourceOpener {
       Thread.currentThread().interrupt();
       throw MongoFailures.closed("connecting", null);
     } catch (ExecutionException e) {
+      if (e.getCause() instanceof Error error) {
+        throw error;
+      }
       throw e.getCause() instanceof RuntimeException cause ? cause : Failure.fault(e);
     }
   }

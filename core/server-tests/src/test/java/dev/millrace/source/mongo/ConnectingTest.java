@@ -82,6 +82,22 @@ class ConnectingTest {
   }
 
   @Test
+  void stopsLookingForAServerThatIsAwayWhenItIsClosed() {
+    String address = "127.0.0.1:" + Ports.free();
+    Connecting connecting =
+        connect("mongodb://%s/?serverSelectionTimeoutMS=3600000".formatted(address));
+    await().until(() -> isMonitored(address));
+    connecting.close();
+    await().until(() -> !isMonitored(address));
+  }
+
+  /** The driver names its threads after their servers. */
+  private static boolean isMonitored(String address) {
+    return Thread.getAllStackTraces().keySet().stream()
+        .anyMatch(it -> it.getName().endsWith(address));
+  }
+
+  @Test
   void aServerThatIsAwayIsReportedWhenTheSourceIsOpened() {
     String away = "mongodb://127.0.0.1:%d/?serverSelectionTimeoutMS=50".formatted(Ports.free());
     try (Connecting connecting = connect(away)) {
