@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Threads: one for {@link #prepare}, {@link #write} and {@link #read}; any for {@link #close},
  * which ends what is under way without committing it: that, and whatever is asked later, fails with
- * {@code Transient}.
+ * {@code Transient}. Work on a borrowed connection ends only when its owner closes it.
  */
 public interface Database extends AutoCloseable {
   Dialect dialect();

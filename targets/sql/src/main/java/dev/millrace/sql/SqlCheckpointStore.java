@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * the same term finds it raised, and the sink's transactions carry the checkpoint, so that {@link
  * #save} mostly finds that the row is as far already.
  *
- * <p>A connection that failed is closed, and another one opened for the next call.
+ * <p>A {@link Database} that failed is closed, and another one opened for the next call.
  */
 public final class SqlCheckpointStore implements CheckpointStore {
   private final Place place;

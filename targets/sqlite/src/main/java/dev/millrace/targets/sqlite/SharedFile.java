@@ -3,6 +3,7 @@ package dev.millrace.targets.sqlite;
 import dev.millrace.model.MillraceException;
 import dev.millrace.sql.Database;
 import dev.millrace.sql.Dialect;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -43,10 +44,19 @@ final class SharedFile implements Database {
     return opened;
   }
 
+  private @Nullable SqliteFile ofSink() {
+    SqliteFile shared = OF_SINKS.get(key);
+    return closed || shared == null || shared.isClosed() ? null : shared;
+  }
+
   private <T> T on(Function<Database, T> work) {
-    SqliteFile shared = closed ? null : OF_SINKS.get(key);
-    if (shared == null || !shared.reserve(PATIENCE)) {
+    SqliteFile shared = ofSink();
+    if (shared == null) {
       return work.apply(own());
+    }
+    if (!shared.reserve(PATIENCE)) {
+      // If the file was deleted, a new connection would create an empty one.
+      return work.apply(shared.isClosed() || Files.exists(file) ? own() : shared);
     }
     try {
       return work.apply(shared);
@@ -90,7 +100,16 @@ final class SharedFile implements Database {
 
   @Override
   public <T> T read(String doing, Work<T> work) {
-    return on(database -> database.read(doing, work));
+    SqliteFile shared = ofSink();
+    try {
+      return on(database -> database.read(doing, work));
+    } catch (MillraceException e) {
+      // The pipeline has stopped meanwhile, but this store can belong to a verification.
+      if (shared != null && shared.isClosed()) {
+        return own().read(doing, work);
+      }
+      throw e;
+    }
   }
 
   @Override

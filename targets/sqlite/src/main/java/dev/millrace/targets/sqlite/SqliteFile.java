@@ -52,7 +52,7 @@ final class SqliteFile implements Database {
   private final Connection connection;
   private volatile boolean closed;
 
-  /** Held during a transaction, for a {@link SharedFile} has another thread. */
+  /** Held during a transaction, because a {@link SharedFile} uses the connection too. */
   private final ReentrantLock inUse = new ReentrantLock(true);
 
   private SqliteFile(Path file, Connection connection) {
@@ -184,7 +184,7 @@ final class SqliteFile implements Database {
         T outcome = work.on(connection);
         execute("COMMIT");
         return outcome;
-      } catch (SQLException | RuntimeException e) {
+      } catch (SQLException | RuntimeException | Error e) {
         rollback();
         throw e;
       }

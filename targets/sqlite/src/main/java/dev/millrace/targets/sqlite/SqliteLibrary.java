@@ -2,7 +2,9 @@ package dev.millrace.targets.sqlite;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -31,7 +33,7 @@ final class SqliteLibrary {
     }
     try {
       System.setProperty(DRIVER_LOOKS_IN, unpacked(Path.of(cache)).toString());
-    } catch (IOException e) {
+    } catch (IOException | InvalidPathException e) {
       LOG.debug("cannot keep SQLite's library in {}; the driver unpacks it by itself", cache, e);
     }
   }
@@ -48,10 +50,15 @@ final class SqliteLibrary {
       Path part = Files.createTempFile(Files.createDirectories(folder), "unpacking-", "");
       try {
         Files.write(part, read(resources + "/" + library.getFileName()), StandardOpenOption.DSYNC);
+        part.toFile().setExecutable(true);
         Files.move(part, library, StandardCopyOption.ATOMIC_MOVE);
       } finally {
         Files.deleteIfExists(part);
       }
+    }
+    // It may be another user's, or on a file system that runs no programs.
+    if (!Files.isReadable(library) || !Files.isExecutable(library)) {
+      throw new AccessDeniedException(library.toString());
     }
     return folder;
   }

@@ -90,6 +90,32 @@ class SharedFileTest {
   }
 
   @Test
+  void readsAgainIfTheSinkIsClosedMeanwhile() {
+    execute(sink, "INSERT INTO t VALUES (1)");
+    boolean found =
+        store.read(
+            "reading",
+            connection -> {
+              sink.close();
+              return Queries.any(connection, "SELECT 1 FROM t");
+            });
+    assertThat(found).isTrue();
+  }
+
+  @Test
+  void findsNoTransactionOpenAfterTheSinkRanOutOfMemory() {
+    assertThatThrownBy(() ->
+            sink.write(
+                "writing to",
+                connection -> {
+                  Queries.execute(connection, "INSERT INTO t VALUES (1)");
+                  throw new OutOfMemoryError("as a test");
+                }))
+        .isInstanceOf(OutOfMemoryError.class);
+    assertThat(hasRows(store)).isFalse();
+  }
+
+  @Test
   void leavesTheSinkOpenWhenItIsClosed() {
     execute(store, "INSERT INTO t VALUES (1)");
     store.close();

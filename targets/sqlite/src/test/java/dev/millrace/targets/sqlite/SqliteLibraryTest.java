@@ -1,9 +1,11 @@
 package dev.millrace.targets.sqlite;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -28,6 +30,13 @@ class SqliteLibraryTest {
             LibraryLoaderUtil.getNativeLibResourcePath() + "/" + NAME)) {
       assertThat(folder.resolve(NAME)).hasBinaryContent(packed.readAllBytes());
     }
+  }
+
+  @Test
+  void rejectsALibraryThatMayNotBeRun() throws IOException {
+    SqliteLibrary.unpacked(cache).resolve(NAME).toFile().setExecutable(false, false);
+    assertThatThrownBy(() -> SqliteLibrary.unpacked(cache))
+        .isInstanceOf(AccessDeniedException.class);
   }
 
   @Test
