@@ -87,6 +87,20 @@ class RaftLeadershipTest {
         .orElseThrow();
   }
 
+  private record Leading(RaftLeadership instance, Lead lead) {}
+
+  /** On a busy machine even one that all follow can lose the next election before it leads. */
+  private Leading leading() {
+    while (true) {
+      RaftLeadership leader = leader();
+      CompletableFuture<Lead> lead = lead(leader);
+      await().atMost(Duration.ofMinutes(1)).until(() -> lead.isDone() || !isFollowed(leader));
+      if (lead.isDone()) {
+        return new Leading(leader, lead.join());
+      }
+    }
+  }
+
   private boolean isFollowed(RaftLeadership leader) {
     Optional<String> id = Optional.of(view(leader).self());
     return all.stream().allMatch(one -> view(one).leader().equals(id));
@@ -116,8 +130,9 @@ class RaftLeadershipTest {
     await().until(() -> first.waitingFor().startsWith("1 of 3 instances"));
     join();
     join();
-    RaftLeadership leader = leader();
-    Lead lead = lead(leader).join();
+    Leading leading = leading();
+    RaftLeadership leader = leading.instance();
+    Lead lead = leading.lead();
     lead.confirm();
     assertThat(lead.held()).isTrue();
     assertThat(all)
@@ -130,9 +145,7 @@ class RaftLeadershipTest {
     all.remove(leader);
     leader.close();
     assertThat(lead.held()).isFalse();
-    RaftLeadership next = leader();
-    Lead second = lead(next).join();
-    assertThat(second.prevails()).isTrue();
+    assertThat(leading().lead().prevails()).isTrue();
   }
 
   @Test
