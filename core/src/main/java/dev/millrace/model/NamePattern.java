@@ -1,5 +1,6 @@
 package dev.millrace.model;
 
+import java.util.Collection;
 import java.util.Objects;
 import java.util.regex.Pattern;
 
@@ -17,6 +18,16 @@ public final class NamePattern {
     return isPattern(pattern)
         ? Pattern.compile(regex(pattern), Pattern.DOTALL).matcher(name).find()
         : Objects.equals(pattern, name);
+  }
+
+  /** Whether one of the patterns {@link #matches} the name. */
+  public static boolean matchesAny(Collection<String> patterns, String name) {
+    for (String pattern : patterns) {
+      if (matches(pattern, name)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Whether some name matches both. */

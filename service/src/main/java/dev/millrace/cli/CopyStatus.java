@@ -107,8 +107,7 @@ final class CopyStatus {
     if (mine.isPresent()) {
       List<String> patterns = mine.get().source().collections();
       Predicate<String> inFile =
-          name ->
-              patterns.isEmpty() || patterns.stream().anyMatch(p -> NamePattern.matches(p, name));
+          name -> patterns.isEmpty() || NamePattern.matchesAny(patterns, name);
       told("added while running", edits.path("added"), inFile.negate(), "not in the file", lines);
       told("removed while running", edits.path("removed"), inFile, "still in the file", lines);
       String follows = mine.get().source().summary();

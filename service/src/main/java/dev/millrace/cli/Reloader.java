@@ -245,8 +245,7 @@ final class Reloader implements Reload {
     Optional<String> database = pipeline.source().database();
     String shown = database.isPresent() ? name.collection() : name.toString();
     return database.map(name.database()::equals).orElse(true)
-        && (patterns.isEmpty()
-            || patterns.stream().anyMatch(pattern -> NamePattern.matches(pattern, shown)));
+        && (patterns.isEmpty() || NamePattern.matchesAny(patterns, shown));
   }
 
   /**

@@ -4,7 +4,6 @@ import dev.millrace.model.CopyState;
 import dev.millrace.model.NamePattern;
 import dev.millrace.model.Namespace;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -48,7 +47,7 @@ public record Scope(
   Scope edited(CopyState.Edits edits) {
     List<String> wanted = new ArrayList<>(patterns);
     for (String name : patterns.isEmpty() ? Set.<String>of() : edits.added()) {
-      if (wanted.stream().noneMatch(pattern -> NamePattern.matches(pattern, name))) {
+      if (!NamePattern.matchesAny(wanted, name)) {
         wanted.add(name);
       }
     }
@@ -87,16 +86,8 @@ public record Scope(
       return false;
     }
     String name = database != null ? namespace.collection() : namespace.toString();
-    return (patterns.isEmpty() || matchesAny(patterns, name)) && !matchesAny(removed, name);
-  }
-
-  private static boolean matchesAny(Collection<String> patterns, String name) {
-    for (String pattern : patterns) {
-      if (NamePattern.matches(pattern, name)) {
-        return true;
-      }
-    }
-    return false;
+    return (patterns.isEmpty() || NamePattern.matchesAny(patterns, name))
+        && !NamePattern.matchesAny(removed, name);
   }
 
   /** Whether the drop of this database concerns the scope. */
@@ -117,8 +108,7 @@ public record Scope(
   List<Namespace> named() {
     List<Namespace> names = new ArrayList<>();
     for (String pattern : patterns) {
-      if (NamePattern.isPattern(pattern)
-          || removed.stream().anyMatch(gone -> NamePattern.matches(gone, pattern))) {
+      if (NamePattern.isPattern(pattern) || NamePattern.matchesAny(removed, pattern)) {
         continue;
       }
       names.add(namespace(pattern));
