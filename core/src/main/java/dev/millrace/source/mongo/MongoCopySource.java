@@ -213,9 +213,7 @@ final class MongoCopySource implements CopySource {
             Span inRange = options.range().cut(span);
             return new IdSample(client, session, namespace).cuts(inRange, parts);
           } catch (MongoCommandException | MongoExecutionTimeoutException e) {
-            if (e instanceof MongoCommandException && MongoFailures.isTransient(e)) {
-              throw e;
-            }
+            MongoFailures.throwIfWorthRetrying(e);
             LOG.info(
                 "Millrace reads collection {} in one range, because it could not divide it: {}",
                 namespace,

@@ -4,6 +4,7 @@ import com.mongodb.MongoBulkWriteException;
 import com.mongodb.MongoCommandException;
 import com.mongodb.MongoConnectionPoolClearedException;
 import com.mongodb.MongoException;
+import com.mongodb.MongoExecutionTimeoutException;
 import com.mongodb.MongoInterruptedException;
 import com.mongodb.MongoSecurityException;
 import com.mongodb.MongoServerUnavailableException;
@@ -193,6 +194,16 @@ public final class MongoFailures {
     return failure.failure() instanceof Failure.Transient
         && !failure.failure().code().equals(UNKNOWN)
         && !isRefusedByAtlas(e);
+  }
+
+  /**
+   * For a command that a caller can do without: throws the error if it passes by itself. A command
+   * that has run out of time would do so again.
+   */
+  static void throwIfWorthRetrying(MongoException e) {
+    if (!(e instanceof MongoExecutionTimeoutException) && isTransient(e)) {
+      throw e;
+    }
   }
 
   /** Whether an Atlas Free or Flex cluster refused it, for whatever reason. */

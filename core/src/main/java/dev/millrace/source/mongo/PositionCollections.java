@@ -84,9 +84,7 @@ final class PositionCollections {
           .map(found -> open.get(found.getNumber("place").intValue()))
           .into(new HashSet<>());
     } catch (MongoCommandException | MongoExecutionTimeoutException e) {
-      if (e instanceof MongoCommandException && MongoFailures.isTransient(e)) {
-        throw e;
-      }
+      MongoFailures.throwIfWorthRetrying(e);
       // For example, the user may not read one of them.
       LOG.debug("looking for collections with positions one by one", e);
       return Set.copyOf(open);
@@ -198,9 +196,7 @@ final class PositionCollections {
           ? Optional.empty()
           : Optional.of(note(name, isPosition(first) && areAll(found.limit(LOOKED_AT))));
     } catch (MongoCommandException | MongoExecutionTimeoutException e) {
-      if (e instanceof MongoCommandException && MongoFailures.isTransient(e)) {
-        throw e;
-      }
+      MongoFailures.throwIfWorthRetrying(e);
       // Whoever reads it in earnest says what is wrong.
       return Optional.empty();
     }
