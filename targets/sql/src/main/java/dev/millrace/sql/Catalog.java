@@ -337,9 +337,7 @@ final class Catalog {
     return new TableInventory(dialect, connection, names);
   }
 
-  /**
-   * Somebody dropped the tables of these collections; they are made again with their first rows.
-   */
+  /** A user dropped the tables of these collections; they are made again with their first rows. */
   void makeAgain(Set<Namespace> collections) {
     vanished.addAll(collections);
   }

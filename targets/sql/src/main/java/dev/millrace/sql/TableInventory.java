@@ -14,7 +14,7 @@ import java.util.Set;
 
 /**
  * Finds the tables that are not as Millrace would leave them: without versions, dropped, or filled
- * by somebody else. It changes nothing.
+ * by another program. It changes nothing.
  *
  * <p>Every method works inside the transaction that is open.
  */
@@ -33,7 +33,7 @@ final class TableInventory {
    * What a start must know of the collections that have tables.
    *
    * @param unversioned those whose tables have no versions
-   * @param vanished those whose tables somebody dropped
+   * @param vanished those whose tables a user dropped
    */
   record Findings(List<Namespace> unversioned, Set<Namespace> vanished) {}
 

@@ -49,8 +49,7 @@ final class SharedFile implements Database {
     return closed || shared == null || shared.isClosed() ? null : shared;
   }
 
-  private <T> T on(Function<Database, T> work) {
-    SqliteFile shared = ofSink();
+  private <T> T on(@Nullable SqliteFile shared, Function<Database, T> work) {
     if (shared == null) {
       return work.apply(own());
     }
@@ -87,22 +86,24 @@ final class SharedFile implements Database {
 
   @Override
   public void prepare() {
-    on(database -> {
-      database.prepare();
-      return true;
-    });
+    on(
+        ofSink(),
+        database -> {
+          database.prepare();
+          return true;
+        });
   }
 
   @Override
   public <T> T write(String doing, Work<T> work) {
-    return on(database -> database.write(doing, work));
+    return on(ofSink(), database -> database.write(doing, work));
   }
 
   @Override
   public <T> T read(String doing, Work<T> work) {
     SqliteFile shared = ofSink();
     try {
-      return on(database -> database.read(doing, work));
+      return on(shared, database -> database.read(doing, work));
     } catch (MillraceException e) {
       // The pipeline has stopped meanwhile, but this store can belong to a verification.
       if (shared != null && shared.isClosed()) {

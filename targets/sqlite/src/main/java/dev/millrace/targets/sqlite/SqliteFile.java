@@ -150,63 +150,61 @@ final class SqliteFile implements Database {
   /** Makes the journal a write-ahead log, for good; readers and a writer then do not wait. */
   @Override
   public void prepare() {
-    inUse.lock();
-    try {
-      patiently(() -> {
-        try (Statement statement = connection.createStatement();
-            ResultSet mode = statement.executeQuery("PRAGMA journal_mode=WAL")) {
-          if (!mode.next() || !mode.getString(1).equals("wal")) {
-            LOG.warn(
-                "{}: the file system does not support SQLite's write-ahead log, so readers must"
-                    + " wait while Millrace writes",
-                file);
-          }
-        }
-        return true;
-      });
-    } catch (SQLException e) {
-      throw failure(e, "opening");
-    } finally {
-      inUse.unlock();
+    if (!exclusively("opening", () -> patiently(this::useWriteAheadLog))) {
+      LOG.warn(
+          "{}: the file system does not support SQLite's write-ahead log, so readers must wait"
+              + " while Millrace writes",
+          file);
+    }
+  }
+
+  private boolean useWriteAheadLog() throws SQLException {
+    try (Statement statement = connection.createStatement();
+        ResultSet mode = statement.executeQuery("PRAGMA journal_mode=WAL")) {
+      return mode.next() && mode.getString(1).equals("wal");
     }
   }
 
   /** The transaction has the write lock from its beginning. */
   @Override
   public <T> T write(String doing, Work<T> work) {
-    inUse.lock();
+    return exclusively(doing, () -> committed(work));
+  }
+
+  private <T> T committed(Work<T> work) throws SQLException {
+    patiently(() -> {
+      execute("BEGIN IMMEDIATE");
+      return true;
+    });
     try {
-      patiently(() -> {
-        execute("BEGIN IMMEDIATE");
-        return true;
-      });
-      try {
-        T outcome = work.on(connection);
-        execute("COMMIT");
-        return outcome;
-      } catch (SQLException | RuntimeException | Error e) {
-        rollback();
-        throw e;
-      }
-    } catch (SQLException e) {
-      throw failure(e, doing);
-    } finally {
-      inUse.unlock();
+      T outcome = work.on(connection);
+      execute("COMMIT");
+      return outcome;
+    } catch (SQLException | RuntimeException | Error e) {
+      rollback();
+      throw e;
     }
   }
 
   @Override
   public <T> T read(String doing, Work<T> work) {
+    return exclusively(doing, () -> patiently(() -> rolledBack(work)));
+  }
+
+  private <T> T rolledBack(Work<T> work) throws SQLException {
+    execute("BEGIN");
+    try {
+      return work.on(connection);
+    } finally {
+      rollback();
+    }
+  }
+
+  /** While no other thread uses the connection. */
+  private <T> T exclusively(String doing, Step<T> step) {
     inUse.lock();
     try {
-      return patiently(() -> {
-        execute("BEGIN");
-        try {
-          return work.on(connection);
-        } finally {
-          rollback();
-        }
-      });
+      return step.run();
     } catch (SQLException e) {
       throw failure(e, doing);
     } finally {
