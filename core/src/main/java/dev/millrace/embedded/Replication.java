@@ -1,7 +1,6 @@
 package dev.millrace.embedded;
 
 import com.mongodb.ConnectionString;
-import com.mongodb.MongoException;
 import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.checkpoint.CheckpointStore.Owner;
 import dev.millrace.checkpoint.mongo.MongoCheckpointStore;
@@ -12,17 +11,12 @@ import dev.millrace.engine.PipelinePlan;
 import dev.millrace.engine.PipelineState;
 import dev.millrace.engine.Supervisor;
 import dev.millrace.ha.SoloLeadership;
-import dev.millrace.model.Checkpoint;
-import dev.millrace.model.CopyState;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.NamePattern;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Operation;
-import dev.millrace.source.CopySource;
 import dev.millrace.source.FullDocument;
 import dev.millrace.source.PreImage;
-import dev.millrace.source.Source;
-import dev.millrace.source.SourceOpener;
 import dev.millrace.source.StartFrom;
 import dev.millrace.source.Subset;
 import dev.millrace.source.mongo.MongoFailures;
@@ -32,7 +26,6 @@ import dev.millrace.source.mongo.Scope;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Callable;
@@ -40,7 +33,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -276,7 +268,7 @@ public final class Replication implements AutoCloseable {
               0);
       return new PipelinePlan(
           name,
-          new Opener(new MongoSourceOpener(options)),
+          new MongoSourceOpener(options),
           () -> new HandlerSink(handler, this::follows),
           () -> store(handler, positions),
           new StartFrom.Now(),
@@ -293,35 +285,14 @@ public final class Replication implements AutoCloseable {
     private CheckpointStore store(HandlerThread handler, Namespace positions) {
       return handler.storesPositions()
           ? new HandlerPositions(handler)
-          : opened(() -> new MongoCheckpointStore(uri, positions, name));
+          : MongoFailures.opened(
+              "the checkpoint store", () -> new MongoCheckpointStore(uri, positions, name));
     }
 
     private boolean follows(Namespace namespace) {
       String found = database == null ? namespace.toString() : namespace.collection();
       return (database == null || database.equals(namespace.database()))
-          && (collections.isEmpty()
-              || collections.stream().anyMatch(it -> NamePattern.matches(it, found)));
-    }
-  }
-
-  private record Opener(SourceOpener mongo) implements SourceOpener {
-    @Override
-    public Source open(Optional<Checkpoint> checkpoint, StartFrom first, CopyState.Edits edits) {
-      return opened(() -> mongo.open(checkpoint, first, edits));
-    }
-
-    @Override
-    public CopySource copying(CopyState.Edits edits) {
-      return opened(() -> mongo.copying(edits));
-    }
-  }
-
-  /** The driver throws its own exceptions while a client is made, as when a name is not found. */
-  private static <T> T opened(Supplier<T> maker) {
-    try {
-      return maker.get();
-    } catch (MongoException e) {
-      throw MongoFailures.of(e, "connecting to MongoDB");
+          && (collections.isEmpty() || NamePattern.matchesAny(collections, found));
     }
   }
 }

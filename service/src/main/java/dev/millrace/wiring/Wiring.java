@@ -15,7 +15,6 @@ import dev.millrace.ha.Leadership;
 import dev.millrace.ha.RosterStore;
 import dev.millrace.ha.SoloLeadership;
 import dev.millrace.ha.raft.RaftLeadership;
-import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
@@ -23,13 +22,9 @@ import dev.millrace.model.Operation;
 import dev.millrace.model.Probe;
 import dev.millrace.settings.Secret;
 import dev.millrace.sink.Sink;
-import dev.millrace.source.CopySource;
 import dev.millrace.source.FullDocument;
 import dev.millrace.source.PreImage;
-import dev.millrace.source.Source;
 import dev.millrace.source.SourceOpener;
-import dev.millrace.source.SourceOpener.Connecting;
-import dev.millrace.source.StartFrom;
 import dev.millrace.source.mongo.MongoFailures;
 import dev.millrace.source.mongo.MongoPing;
 import dev.millrace.source.mongo.MongoSourceOpener;
@@ -126,7 +121,7 @@ public final class Wiring {
   }
 
   public SourceOpener source(PipelineConfig pipeline) {
-    return opener(sourceOptions(pipeline));
+    return new MongoSourceOpener(sourceOptions(pipeline));
   }
 
   /** What the pipeline follows with these edits, as its checkpoints have it. */
@@ -137,7 +132,7 @@ public final class Wiring {
   /** All that changed, and not into what: as {@link #source}, and cheaper. */
   public SourceOpener changes(PipelineConfig pipeline) {
     MongoSourceOptions options = sourceOptions(pipeline);
-    return opener(
+    return new MongoSourceOpener(
         new MongoSourceOptions(
             options.uri(),
             options.scope(),
@@ -147,40 +142,6 @@ public final class Wiring {
             PreImage.OFF,
             options.batchSize(),
             options.privateFields()));
-  }
-
-  private static SourceOpener opener(MongoSourceOptions options) {
-    MongoSourceOpener opener = new MongoSourceOpener(options);
-    return new SourceOpener() {
-      @Override
-      public Source open(Optional<Checkpoint> checkpoint, StartFrom first, CopyState.Edits edits) {
-        return MongoFailures.opened("the source", () -> opener.open(checkpoint, first, edits));
-      }
-
-      @Override
-      public Connecting connect() {
-        return withOwnFailures(opener.connect());
-      }
-
-      @Override
-      public CopySource copying(CopyState.Edits edits) {
-        return MongoFailures.opened("the source", () -> opener.copying(edits));
-      }
-    };
-  }
-
-  private static Connecting withOwnFailures(Connecting mongo) {
-    return new Connecting() {
-      @Override
-      public Source open(Optional<Checkpoint> checkpoint, StartFrom first, CopyState.Edits edits) {
-        return MongoFailures.opened("the source", () -> mongo.open(checkpoint, first, edits));
-      }
-
-      @Override
-      public void close() {
-        mongo.close();
-      }
-    };
   }
 
   /** Opens the store that a pipeline keeps its position in. */

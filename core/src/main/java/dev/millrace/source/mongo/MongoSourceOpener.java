@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import org.bson.BsonTimestamp;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -28,8 +29,7 @@ import org.slf4j.LoggerFactory;
 /** Opens change streams, each with a client and a session of its own. */
 public final class MongoSourceOpener implements SourceOpener {
   private static final Logger LOG = LoggerFactory.getLogger(MongoSourceOpener.class);
-  private static final Executor OWN_THREAD =
-      work -> Thread.ofPlatform().daemon().name("millrace-connect").start(work);
+  private static final Executor OWN_THREAD = new ThreadPerTask("millrace-connect");
 
   private final MongoSourceOptions options;
   private final MajorityWatch majority = new MajorityWatch(System::nanoTime);
@@ -40,7 +40,7 @@ public final class MongoSourceOpener implements SourceOpener {
 
   @Override
   public Source open(Optional<Checkpoint> checkpoint, StartFrom first, CopyState.Edits edits) {
-    return open(reach(newClient()), checkpoint, first, edits);
+    return opened(() -> open(reach(newClient()), checkpoint, first, edits));
   }
 
   @Override
@@ -53,9 +53,9 @@ public final class MongoSourceOpener implements SourceOpener {
 
       @Override
       public Source open(Optional<Checkpoint> checkpoint, StartFrom first, CopyState.Edits edits) {
-        Server server = await(reached);
+        Server server = opened(() -> await(reached));
         isTaken = true;
-        return MongoSourceOpener.this.open(server, checkpoint, first, edits);
+        return opened(() -> MongoSourceOpener.this.open(server, checkpoint, first, edits));
       }
 
       @Override
@@ -131,7 +131,11 @@ public final class MongoSourceOpener implements SourceOpener {
 
   @Override
   public CopySource copying(CopyState.Edits edits) {
-    return new MongoCopySource(options.edited(edits));
+    return opened(() -> new MongoCopySource(options.edited(edits)));
+  }
+
+  private static <T> T opened(Supplier<T> maker) {
+    return MongoFailures.opened("the source", maker);
   }
 
   private static Source begin(MongoSource.Context context, StartFrom first) {

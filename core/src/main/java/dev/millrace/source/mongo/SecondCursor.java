@@ -18,8 +18,7 @@ import org.slf4j.LoggerFactory;
  */
 final class SecondCursor {
   private static final Logger LOG = LoggerFactory.getLogger(SecondCursor.class);
-  private static final Executor OWN_THREAD =
-      work -> Thread.ofPlatform().daemon().name("millrace-catch-up").start(work);
+  private static final Executor OWN_THREAD = new ThreadPerTask("millrace-catch-up");
 
   /**
    * It began when the first cursor did, with as much to read. If it is later, it finds too little.

@@ -107,8 +107,12 @@ final class Reading {
   }
 
   MongoSourceOptions options() {
+    return options(servers.uri());
+  }
+
+  MongoSourceOptions options(String uri) {
     return new MongoSourceOptions(
-        servers.uri(), scope, subset, operations, fullDocument, preImage, 0, privateFields, rules);
+        uri, scope, subset, operations, fullDocument, preImage, 0, privateFields, rules);
   }
 
   Source now() {

@@ -17,6 +17,7 @@ import dev.millrace.source.StartFrom;
 import dev.millrace.testing.NeedsServers;
 import java.util.List;
 import java.util.Optional;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.bson.BsonDocument;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -35,17 +36,7 @@ class ConnectingTest {
   }
 
   private Connecting connect(String uri) {
-    MongoSourceOptions usual = r.options();
-    return new MongoSourceOpener(
-            new MongoSourceOptions(
-                uri,
-                usual.scope(),
-                usual.subset(),
-                usual.operations(),
-                usual.fullDocument(),
-                usual.preImage(),
-                0))
-        .connect();
+    return new MongoSourceOpener(r.options(uri)).connect();
   }
 
   private static Source open(Connecting connecting) {
@@ -105,6 +96,21 @@ class ConnectingTest {
           .isInstanceOfSatisfying(
               MillraceException.class,
               e -> assertThat(e.failure()).isInstanceOf(Failure.Transient.class));
+    }
+  }
+
+  @Test
+  void aClientThatCannotBeMadeIsReportedWithACode() {
+    MongoSourceOpener opener = new MongoSourceOpener(r.options("mongodb://127.0.0.1:port"));
+    List<ThrowingCallable> ways =
+        List.of(
+            () -> opener.open(Optional.empty(), new StartFrom.Now(), CopyState.Edits.NONE),
+            () -> open(opener.connect()),
+            () -> opener.copying(CopyState.Edits.NONE));
+    for (ThrowingCallable way : ways) {
+      assertThatThrownBy(way)
+          .isInstanceOfSatisfying(
+              MillraceException.class, e -> assertThat(e.failure().code()).isEqualTo("MR-CONFIG"));
     }
   }
 }

@@ -283,16 +283,7 @@ class SecondCursorTest {
     insert("a", 0, documents, 8 << 10);
     assertThat(cursorsToRead(r.full(FullDocument.LOOKUP).options(), documents)).isGreaterThan(1);
 
-    MongoSourceOptions usual = r.options();
-    MongoSourceOptions twoConnections =
-        new MongoSourceOptions(
-            usual.uri() + "&maxPoolSize=2",
-            usual.scope(),
-            usual.subset(),
-            usual.operations(),
-            usual.fullDocument(),
-            usual.preImage(),
-            0);
+    MongoSourceOptions twoConnections = r.options(r.servers.uri() + "&maxPoolSize=2");
     assertThat(cursorsToRead(twoConnections, documents)).isEqualTo(1);
 
     MongoSourceOptions serverLooksUp = r.subset("{text: {$exists: true}}", "{}").options();
