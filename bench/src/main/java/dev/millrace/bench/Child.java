@@ -1,6 +1,7 @@
 package dev.millrace.bench;
 
 import java.io.IOException;
+import java.util.concurrent.Semaphore;
 import org.bson.BsonDocument;
 import org.bson.BsonDouble;
 import org.bson.BsonInt64;
@@ -10,13 +11,16 @@ import org.bson.BsonInt64;
  * measured, and prints one line of JSON. Ends with its parent, whose end closes its input.
  */
 final class Child {
+  /** The line between warm-up and measurement. The parent answers with a byte when it is ready. */
+  static final String WARMED_UP = "warmed up";
+
   private Child() {}
 
   /**
    * @param args the contender's name, the course, and how many events to warm up with
    */
   static void run(String[] args) throws Exception {
-    endWithParent();
+    Semaphore answers = listenToParent();
     Course course = Course.ofJson(args[1]);
     if (args[0].equals("serve")) {
       Contenders.jetStream().serve(course);
@@ -28,6 +32,8 @@ final class Child {
       for (Course part : course.warmUps(warmUp)) {
         contender.run(part);
       }
+      System.out.println(WARMED_UP);
+      answers.acquire();
       System.gc();
     }
     System.out.println(measured(contender, course).toJson());
@@ -59,13 +65,15 @@ final class Child {
     return run;
   }
 
-  static void endWithParent() {
+  /** Has a permit for each byte of the input, and ends the process with the input. */
+  private static Semaphore listenToParent() {
+    Semaphore answers = new Semaphore(0);
     Thread watch =
         new Thread(
             () -> {
               try {
                 while (System.in.read() >= 0) {
-                  // Nothing is said here; only the end counts.
+                  answers.release();
                 }
               } catch (IOException e) {
                 // Then it is gone as well.
@@ -75,5 +83,6 @@ final class Child {
             "parent-watch");
     watch.setDaemon(true);
     watch.start();
+    return answers;
   }
 }

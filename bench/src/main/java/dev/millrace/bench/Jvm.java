@@ -66,12 +66,18 @@ final class Jvm {
     return Path.of(System.getProperty("java.home"), "bin", "java");
   }
 
+  /** What happens while a child waits between its warm-up and its measurement. */
+  @FunctionalInterface
+  interface Pause {
+    void run() throws Exception;
+  }
+
   /**
-   * Runs a child to its end and reads its one line.
+   * Runs a child to its end and reads its last line.
    *
    * @throws IOException when it fails; what it complained of went to standard error
    */
-  static BsonDocument ask(List<String> command) throws IOException, InterruptedException {
+  static BsonDocument ask(List<String> command, Pause afterWarmUp) throws Exception {
     Process process =
         start(new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT));
     String answer = null;
@@ -79,7 +85,13 @@ final class Jvm {
         new BufferedReader(
             new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8))) {
       for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-        answer = line;
+        if (line.equals(Child.WARMED_UP)) {
+          afterWarmUp.run();
+          process.getOutputStream().write('\n');
+          process.getOutputStream().flush();
+        } else {
+          answer = line;
+        }
       }
     }
     int status = process.waitFor();

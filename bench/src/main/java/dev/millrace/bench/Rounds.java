@@ -123,12 +123,17 @@ final class Rounds {
                 entry.heap(),
                 options,
                 contender.libraries(),
-                List.of(entry.name(), course.into(stream).toJson(), Long.toString(warmUp))));
+                List.of(entry.name(), course.into(stream).toJson(), Long.toString(warmUp))),
+            () -> deleteWarmUp(stream, leftovers));
     leftovers.delete(stream);
+    add(as, round, run, results);
+  }
+
+  /** Otherwise the server would hold it during the measurement, and need new memory for that. */
+  private static void deleteWarmUp(String stream, Leftovers leftovers) throws Exception {
     for (String warmUpStream : Course.warmUpStreams(stream)) {
       leftovers.delete(warmUpStream);
     }
-    add(as, round, run, results);
   }
 
   /** Keeps what a run did, and tells of it. */
