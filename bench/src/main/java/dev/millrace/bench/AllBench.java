@@ -5,6 +5,7 @@ import java.util.Set;
 
 /**
  * `bench/run all`: the other benchmarks in sizes that take minutes, and their figures in one table.
+ * Those of Kafka Connect and of failover would not fit into the half hour.
  */
 final class AllBench {
   static final String USAGE =
@@ -28,10 +29,11 @@ final class AllBench {
       List.of(
           new Part(
               StreamBench::main,
-              "--rounds 3 --only raw,null,publish,relay,jetstream,jetstream-256m,json,first,latency"),
+              "--rounds 5 --only raw,null,publish,relay,jetstream,jetstream-256m,json,first,latency"),
+          new Part(StreamBench::main, "--rounds 5 --lookup --events 400000 --only raw,null"),
           new Part(
               StreamBench::main,
-              "--rounds 2 --lookup --events 400000 --only raw,null,to-json,mongo-kafka,debezium"),
+              "--rounds 2 --lookup --events 400000 --only to-json,mongo-kafka,debezium"),
           new Part(args -> CopyBench.main(args, false), "--rounds 5 --only find-4,null-4"),
           new Part(
               SqlBench::main,
@@ -39,7 +41,6 @@ final class AllBench {
                   + (BareCrate.URL.isPresent() ? ",bulk-crate,crate-4" : "")),
           new Part(GrowthBench::main, "--rounds 1"),
           new Part(CollectionsBench::main, "--rounds 2"),
-          new Part(KafkaBench::main, "--rounds 2"),
           new Part(TapBench::main, "--rounds 1 --documents 150000"));
 
   private AllBench() {}

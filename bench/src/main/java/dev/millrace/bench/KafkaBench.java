@@ -53,9 +53,7 @@ final class KafkaBench {
 
   private static final List<String> COLLECTIONS = List.of("a", "b", "c", "d");
   private static final String AT_LEAST_ONCE = "--at-least-once";
-  private static final Path BUILT = Program.home().resolve("connect/target");
   private static final String MONGO_KAFKA = "mongo-kafka";
-  private static final String DEBEZIUM = "debezium";
 
   /** The round that is not measured has one part in so many of the documents and changes. */
   private static final int WARM_UP_PART = 4;
@@ -256,7 +254,7 @@ final class KafkaBench {
   private static String plugins(Path folder) throws IOException {
     Path ours = Files.createDirectories(folder.resolve("millrace"));
     try (ZipInputStream zip =
-        new ZipInputStream(Files.newInputStream(built("", "millrace-connect-.*\\.zip")))) {
+        new ZipInputStream(Files.newInputStream(ConnectorFiles.millraceZip()))) {
       for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
         if (entry.getName().endsWith(".jar")) {
           Files.copy(zip, ours.resolve(Path.of(entry.getName()).getFileName()));
@@ -264,14 +262,14 @@ final class KafkaBench {
       }
     }
     addMongoKafka(folder.resolve(MONGO_KAFKA));
-    return folder + "," + BUILT.resolve(DEBEZIUM);
+    return folder + "," + ConnectorFiles.debeziumFolder();
   }
 
   /**
    * With the service file that it lacks: without one, a worker searches all classes for minutes.
    */
   private static void addMongoKafka(Path folder) throws IOException {
-    Path jar = built(MONGO_KAFKA, "mongo-kafka-connect-.*\\.jar");
+    Path jar = ConnectorFiles.mongoKafkaJar();
     Files.createDirectories(folder);
     Files.copy(jar, folder.resolve(jar.getFileName()));
     try (JarOutputStream services =
@@ -282,23 +280,13 @@ final class KafkaBench {
     }
   }
 
-  private static Path built(String folder, String name) throws IOException {
-    try (Stream<Path> files = Files.walk(BUILT.resolve(folder))) {
-      return files
-          .filter(file -> file.getFileName().toString().matches(name))
-          .findFirst()
-          .orElseThrow(() -> new IOException("no file %s in %s".formatted(name, BUILT)));
-    }
-  }
-
   private static String versions(ConnectServer worker) throws IOException {
-    return "Kafka %s, %s, %s"
+    return "Kafka %s, %s"
         .formatted(
             BsonDocument.parse(worker.request("GET", "/", "").body())
                 .getString("version")
                 .getValue(),
-            built(MONGO_KAFKA, "mongo-kafka-connect-.*\\.jar").getFileName(),
-            built(DEBEZIUM, "debezium-connector-mongodb-.*\\.jar").getFileName());
+            ConnectorFiles.versionsOfPeers());
   }
 
   private List<String> setting() {

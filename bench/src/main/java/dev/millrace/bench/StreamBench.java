@@ -67,6 +67,9 @@ final class StreamBench {
     try (MongoServers mongo = MeasuredMongo.start();
         NatsServer nats = NatsServer.builder().start()) {
       report.versions(mongo.client(), Broker.versions(nats));
+      if (lookup && (only.contains(Contenders.MONGO_KAFKA) || only.contains(Contenders.DEBEZIUM))) {
+        report.versions(mongo.client(), ConnectorFiles.versionsOfPeers());
+      }
       report.head(setting());
       contend(mongo, nats);
       bars();
