@@ -6,6 +6,7 @@ import static dev.millrace.source.mongo.Reading.doc;
 import static dev.millrace.source.mongo.Reading.take;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import com.mongodb.client.ClientSession;
 import com.mongodb.client.model.RenameCollectionOptions;
@@ -196,8 +197,14 @@ class MongoSourceTest {
     }
   }
 
+  /** A server that splits large events sends them whole, so nothing is left out of them. */
+  private void assumeNoSplitting() {
+    assumeFalse(ServerFacts.probe(r.client()).splitsLargeEvents());
+  }
+
   @Test
   void deliversTheDocumentOfAnUpdateThatExceeds16Megabytes() {
+    assumeNoSplitting();
     // The server tests the documents, so it adds them to the events by itself.
     r.subset("{$expr: true}", "{}");
     r.in("a").insertOne(doc("{_id: 1}"));
@@ -223,6 +230,7 @@ class MongoSourceTest {
 
   @Test
   void leavesOutAPreImageOnlyIfItDoesNotFit() {
+    assumeNoSplitting();
     r.before(PreImage.WHEN_AVAILABLE).subset("{$expr: true}", "{}");
     r.db().runCommand(doc("{create: 'a', changeStreamPreAndPostImages: {enabled: true}}"));
     byte[] large = new byte[9_000_000];
