@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
 import java.util.function.Supplier;
 import org.bson.BsonTimestamp;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +30,9 @@ import org.slf4j.LoggerFactory;
 /** Opens change streams, each with a client and a session of its own. */
 public final class MongoSourceOpener implements SourceOpener {
   private static final Logger LOG = LoggerFactory.getLogger(MongoSourceOpener.class);
-  private static final Executor OWN_THREAD = new ThreadPerTask("millrace-connect");
+  private static final Executor OWN_THREAD =
+      Executors.newThreadPerTaskExecutor(
+          Thread.ofPlatform().daemon().name("millrace-connect").factory());
 
   private final MongoSourceOptions options;
   private final MajorityWatch majority = new MajorityWatch(System::nanoTime);

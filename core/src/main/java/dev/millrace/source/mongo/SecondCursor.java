@@ -7,6 +7,7 @@ import dev.millrace.source.mongo.StreamCommands.From;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import org.bson.BsonTimestamp;
 import org.slf4j.Logger;
@@ -18,7 +19,9 @@ import org.slf4j.LoggerFactory;
  */
 final class SecondCursor {
   private static final Logger LOG = LoggerFactory.getLogger(SecondCursor.class);
-  private static final Executor OWN_THREAD = new ThreadPerTask("millrace-catch-up");
+  private static final Executor OWN_THREAD =
+      Executors.newThreadPerTaskExecutor(
+          Thread.ofPlatform().daemon().name("millrace-catch-up").factory());
 
   /**
    * It began when the first cursor did, with as much to read. If it is later, it finds too little.
