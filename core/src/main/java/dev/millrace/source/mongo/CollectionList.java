@@ -256,9 +256,7 @@ final class CollectionList {
                     BsonDocument.class);
         return List.of(size.append("count", size.getNumber("numObjects")));
       } catch (MongoCommandException e) {
-        if (MongoFailures.isTransient(e)) {
-          throw e;
-        }
+        MongoFailures.throwIfWorthRetrying(e);
         hasDataSize = e.getErrorCode() == MongoFailures.UNAUTHORIZED;
       }
     }

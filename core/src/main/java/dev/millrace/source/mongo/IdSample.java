@@ -83,9 +83,7 @@ final class IdSample {
         bytes += shard.getNumber("size", new BsonInt64(0)).longValue();
       }
     } catch (MongoCommandException e) {
-      if (MongoFailures.isTransient(e)) {
-        throw e;
-      }
+      MongoFailures.throwIfWorthRetrying(e);
       // The user may read documents, but no statistics.
       return false;
     }

@@ -392,9 +392,7 @@ final class MongoCopySource implements CopySource {
                 ? Optional.<Long>empty()
                 : Optional.of(first.getTimestamp("ts").getValue());
           } catch (MongoCommandException e) {
-            if (MongoFailures.isTransient(e)) {
-              throw e;
-            }
+            MongoFailures.throwIfWorthRetrying(e);
             return Optional.empty();
           }
         });

@@ -157,9 +157,7 @@ final class PositionCollections {
         }
       }
     } catch (MongoCommandException e) {
-      if (MongoFailures.isTransient(e)) {
-        throw e;
-      }
+      MongoFailures.throwIfWorthRetrying(e);
       LOG.debug("looking for collections with positions", e);
     }
     return positions.all();

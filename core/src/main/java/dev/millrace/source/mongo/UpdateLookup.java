@@ -85,9 +85,7 @@ final class UpdateLookup {
       return new UpdateLookup(
           reader, options.subset().isProjecting() && !options.subset().isExcluding());
     } catch (MongoCommandException e) {
-      if (MongoFailures.isTransient(e)) {
-        throw e;
-      }
+      MongoFailures.throwIfWorthRetrying(e);
       LOG.info(
           "MongoDB adds the documents of updates to the change stream, which is slower, because it does not let Millrace look them up: {}",
           MongoFailures.of(e, "looking up documents").failure().message());
