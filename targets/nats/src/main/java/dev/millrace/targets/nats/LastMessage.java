@@ -1,7 +1,6 @@
 package dev.millrace.targets.nats;
 
 import dev.millrace.model.Checkpoint;
-import dev.millrace.model.Operation;
 import dev.millrace.model.Position;
 import dev.millrace.model.Term;
 import java.nio.charset.StandardCharsets;
@@ -12,9 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.bson.BsonDocument;
-import org.bson.BsonInvalidOperationException;
 import org.bson.BsonString;
-import org.bson.json.JsonParseException;
 
 /** A message at the end of a stream, as far as it tells from where to go on. */
 sealed interface LastMessage {
@@ -114,7 +111,9 @@ sealed interface LastMessage {
     }
     String id = headers.getOrDefault(key(MessageHeader.ID), "");
     Optional<Place> place =
-        Position.looksLikeToken(id) ? Optional.of(place(id, body(message))) : Optional.empty();
+        Position.looksLikeToken(id)
+            ? Optional.of(EventHead.place(id, body(message)))
+            : Optional.empty();
     Optional<Term> term = term(headers);
     if (term.isPresent() || headers.containsKey(key(MessageHeader.BATCH_ID))) {
       return new Cut(sequence, place, term.orElse(Term.NONE), Optional.empty());
@@ -138,30 +137,6 @@ sealed interface LastMessage {
   private static boolean isByServer(Map<String, String> headers) {
     return headers.containsKey(key(MessageHeader.MARKER_REASON))
         || headers.containsKey(key(MessageHeader.SCHEDULER));
-  }
-
-  /** From the event in the message's body, which has the type bits that the id leaves out. */
-  private static Place place(String id, String body) {
-    boolean isOfDocument = false;
-    try {
-      BsonDocument event = BsonDocument.parse(body);
-      isOfDocument = Operation.named(operation(event)).map(Operation::isOnDocument).orElse(false);
-      Position whole = Position.of(event.getDocument("_id"));
-      if (whole.data().equals(id)) {
-        return new Place(whole, isOfDocument);
-      }
-    } catch (JsonParseException | BsonInvalidOperationException | IllegalArgumentException e) {
-      // No event in it, or a field of that name that is something else: the id is all there is.
-    }
-    return new Place(Position.of(id), isOfDocument);
-  }
-
-  /** A dead letter stands for an event, and says of which kind that was. */
-  private static String operation(BsonDocument event) {
-    String type = event.getString("operationType", NOTHING).getValue();
-    return type.equals(DeadLetterMessageMaker.OPERATION)
-        ? event.getString("change", NOTHING).getValue()
-        : type;
   }
 
   private static OptionalLong copyAt(Map<String, String> headers) {

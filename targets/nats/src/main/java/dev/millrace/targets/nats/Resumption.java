@@ -72,7 +72,7 @@ final class Resumption {
    */
   private Optional<Checkpoint> byCut(LastMessage.Cut cut) {
     if (cut.base().isPresent()) {
-      return byTail(cut.sequence(), after(base(cut.base().get()), cut));
+      return byTail(cut.sequence(), after(base(cut.base().get(), cut), cut));
     }
     boolean copies = stored.isPresent() && stored.get().copy().active();
     return copies || cut.place().isEmpty()
@@ -80,12 +80,14 @@ final class Resumption {
         : byTail(cut.sequence(), known(cut.place().get().position(), cut.term()));
   }
 
-  private Checkpoint base(LastMessage.State state) {
+  /** Not one that was stored behind the cut: an operator may have set it to an earlier position. */
+  private Checkpoint base(LastMessage.State state, LastMessage.Cut cut) {
     boolean isStoredLater =
         mark.isPresent()
             && !isOtherStream()
             && !isShorter()
             && mark.get().sequence() >= state.sequence()
+            && mark.get().sequence() < cut.sequence()
             && stored.orElseThrow().supersedes(state.checkpoint());
     return isStoredLater ? stored.orElseThrow() : state.checkpoint();
   }

@@ -116,6 +116,13 @@ class JetStreamResumptionTest {
   }
 
   @Test
+  void keepsAnEarlierPositionThatWasSetAfterAPartialBatch() {
+    LastMessage.State base = new LastMessage.State(4, copying(4, 2, 7, PRESENT.at(3)));
+    Checkpoint startedAfterSet = copying(1, 4, 7, PRESENT);
+    assertThat(decide(startedAfterSet, cut(2, base))).contains(startedAfterSet);
+  }
+
+  @Test
   void keepsTheStoredSnapshotStateIfTheStreamHasNone() {
     Checkpoint stored = copying(4, 2, 7, PRESENT.at(3));
     assertThat(decide(stored, cut(2, null))).contains(stored.marked(PRESENT.toText()));
@@ -141,6 +148,23 @@ class JetStreamResumptionTest {
     for (String body : new String[] {"", "[1]", "{\"_id\": 7}", "{\"_id\": {\"_data\": \"82\"}}"}) {
       assertThat(position(body).token()).isEqualTo(Samples.position(1).token());
     }
+  }
+
+  @Test
+  void readsTypeBitsFromPlainJson() {
+    String body = "{\"_id\": {\"_data\": \"%s\", \"_typeBits\": \"Ag==\"}}";
+    assertThat(position(body.formatted(Samples.token(1))).typeBits())
+        .isEqualTo(new BsonBinary(new byte[] {2}));
+  }
+
+  @Test
+  void recognisesTheEventOfADocumentWhoseFieldsLookLikeExtendedJson() {
+    String body =
+        """
+        {"_id": {"_data": "%s"}, "operationType": "insert", "fullDocument": {"a": {"$oid": "no"}}}
+        """;
+    LastMessage.Cut cut = (LastMessage.Cut) tail(body.formatted(Samples.token(1)));
+    assertThat(cut.place()).contains(new LastMessage.Place(Samples.position(1), true));
   }
 
   private static Position position(String body) {
