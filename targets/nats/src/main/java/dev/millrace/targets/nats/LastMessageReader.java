@@ -1,7 +1,6 @@
 package dev.millrace.targets.nats;
 
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the end of a stream until it is known from where to go on: the last message where it has
@@ -63,19 +62,21 @@ final class LastMessageReader {
     Optional<LastMessage.Place> any = cut.place();
     Optional<LastMessage.Place> ofDocument = any.filter(LastMessage.Place::isOfDocument);
     long lowest = Math.max(1, cut.sequence() - FARTHEST);
-    for (long sequence = cut.sequence() - 1; sequence >= lowest; sequence--) {
-      @Nullable LastMessage before = admin.message(sequence);
-      if (before instanceof LastMessage.State it) {
-        Optional<LastMessage.State> base = whole(it);
-        boolean copies = base.isEmpty() || base.get().checkpoint().copy().active();
-        return new LastMessage.Cut(cut.sequence(), copies ? ofDocument : any, cut.term(), base);
-      }
-      if (before instanceof LastMessage.Cut it) {
-        any = any.or(it::place);
-        ofDocument = ofDocument.or(() -> it.place().filter(LastMessage.Place::isOfDocument));
-      }
-      if (before instanceof LastMessage.Foreign it && it.isByServer()) {
-        lowest = Math.max(1, lowest - 1);
+    for (long next = cut.sequence(); next > lowest; next -= admin.atOnce()) {
+      for (LastMessage before :
+          admin.messages(Math.max(1, next - admin.atOnce()), next).reversed()) {
+        if (before instanceof LastMessage.State it) {
+          Optional<LastMessage.State> base = whole(it);
+          boolean copies = base.isEmpty() || base.get().checkpoint().copy().active();
+          return new LastMessage.Cut(cut.sequence(), copies ? ofDocument : any, cut.term(), base);
+        }
+        if (before instanceof LastMessage.Cut it) {
+          any = any.or(it::place);
+          ofDocument = ofDocument.or(() -> it.place().filter(LastMessage.Place::isOfDocument));
+        }
+        if (before instanceof LastMessage.Foreign it && it.isByServer()) {
+          lowest = Math.max(1, lowest - 1);
+        }
       }
     }
     return new LastMessage.Cut(cut.sequence(), any, cut.term(), Optional.empty());

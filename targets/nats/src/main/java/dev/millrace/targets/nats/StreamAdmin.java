@@ -20,8 +20,8 @@ final class StreamAdmin {
   /** The first server whose atomic batches may carry message ids. */
   static final String ATOMIC_SINCE = "2.12.1";
 
-  /** As many messages are asked for at once: they may be large. */
-  private static final int AT_ONCE = 16;
+  /** Of messages that are asked for at once. The server drops a client that is 64 MB behind. */
+  private static final long BYTES_AT_ONCE = 16 << 20;
 
   private static final BsonDocument NOTHING = new BsonDocument();
   private static final BsonInt32 NONE = new BsonInt32(0);
@@ -215,8 +215,8 @@ final class StreamAdmin {
 
   /** The newest message before this one that the server did not write of its own accord. */
   private Optional<LastMessage> before(long sequence, long first) {
-    for (long next = sequence; next > first; next -= AT_ONCE) {
-      for (LastMessage one : messages(Math.max(first, next - AT_ONCE), next).reversed()) {
+    for (long next = sequence; next > first; next -= atOnce()) {
+      for (LastMessage one : messages(Math.max(first, next - atOnce()), next).reversed()) {
         if (!isByServer(one)) {
           return Optional.of(one);
         }
@@ -233,8 +233,8 @@ final class StreamAdmin {
   boolean isWrittenByServer(StreamView view, long ours) {
     long last = view.mark().sequence();
     long there = 0;
-    for (long next = ours + 1; next <= last; next += AT_ONCE) {
-      List<LastMessage> some = messages(next, Math.min(last + 1, next + AT_ONCE));
+    for (long next = ours + 1; next <= last; next += atOnce()) {
+      List<LastMessage> some = messages(next, Math.min(last + 1, next + atOnce()));
       if (!some.stream().allMatch(StreamAdmin::isByServer)) {
         return false;
       }
@@ -247,8 +247,13 @@ final class StreamAdmin {
     return message instanceof LastMessage.Foreign it && it.isByServer();
   }
 
+  /** How many messages to ask for at once: each may be as large as the server allows. */
+  long atOnce() {
+    return Math.clamp(BYTES_AT_ONCE / session.maxPayload(), 1, 16);
+  }
+
   /** Those of a range that are still there, in order. */
-  private List<LastMessage> messages(long from, long to) {
+  List<LastMessage> messages(long from, long to) {
     List<String> which =
         LongStream.range(from, to)
             .mapToObj(sequence -> new BsonDocument("seq", new BsonInt64(sequence)).toJson())
