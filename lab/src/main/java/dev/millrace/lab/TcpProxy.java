@@ -11,6 +11,7 @@ import java.net.Socket;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +35,7 @@ public final class TcpProxy implements AutoCloseable {
   private final int port;
   private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
   private final Object gate = new Object();
+  private final AtomicLong bytesUntilStall = new AtomicLong(Long.MAX_VALUE);
   private volatile Link link = Link.CUT;
   private @Nullable ServerSocket listener;
   private @Nullable Thread acceptor;
@@ -78,6 +80,11 @@ public final class TcpProxy implements AutoCloseable {
       }
       become(Link.STALLED);
     }
+  }
+
+  /** Stalls once it has forwarded so many more bytes, or up to 64 KiB beyond that. */
+  public void stallAfter(long bytes) {
+    bytesUntilStall.set(bytes);
   }
 
   /** Ends a cut or a stall. What was held back by a stall goes through now. */
@@ -172,6 +179,10 @@ public final class TcpProxy implements AutoCloseable {
       for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
         awaitOpen();
         out.write(buffer, 0, count);
+        if (bytesUntilStall.addAndGet(-count) <= 0) {
+          bytesUntilStall.set(Long.MAX_VALUE);
+          stall();
+        }
       }
     } catch (IOException e) {
       // One side closed or the link was cut: so is the other side, below.

@@ -26,10 +26,6 @@ final class AtomicPublisher implements Publisher {
   private final HeaderWriter headers = new HeaderWriter();
   private final String batchPrefix = NUID.nextGlobal() + "-";
   private long batches;
-
-  /** Where the stream ends if the last batch that was sent is stored as it is. */
-  private long endAfterLastSent;
-
   private @Nullable Staged ahead;
 
   /** The first {@code count} messages of a batch, which the server holds until the commit. */
@@ -42,7 +38,6 @@ final class AtomicPublisher implements Publisher {
     this.session = session;
     this.end = end;
     this.chain = chain;
-    this.endAfterLastSent = end.sequence();
   }
 
   /**
@@ -58,15 +53,15 @@ final class AtomicPublisher implements Publisher {
   }
 
   @Override
-  public void sendAhead(List<OutgoingMessage> messages) {
-    ahead = stage(newBatch(endAfterLastSent), messages);
+  public void sendAhead(List<OutgoingMessage> messages, boolean divisible) {
+    ahead = stage(newBatch(end.afterLastSent()), messages);
   }
 
   @Override
   public Delivery send(MessageBatch load) {
     Staged begun = ahead;
     ahead = null;
-    endAfterLastSent = end.sequence() + load.size();
+    end.willGrowBy(load.size());
     if (load.size() == 1) {
       return chain.send(load);
     }

@@ -156,11 +156,7 @@ final class ChainPublisher implements Publisher {
 
   private long publish(MessageBatch load, int index) {
     OutgoingMessage message = load.get(index);
-    if (load.isLast(index)) {
-      load.putState(headers, end.term());
-    } else {
-      headers.put(MessageHeader.TERM, end.term().number());
-    }
+    load.putStateOrTerm(index, headers, end.term());
     return session.publishForReply(message.subject(), headers.end(), message.body());
   }
 

@@ -21,6 +21,7 @@ final class JetStreamParcel extends CountingParcel {
   private final Subjects subjects;
   private final DeadLetterSubjects.Notes letters;
   private final List<OutgoingMessage> messages = new ArrayList<>();
+  private boolean isDivisible = true;
 
   JetStreamParcel(
       Publisher publisher,
@@ -46,6 +47,10 @@ final class JetStreamParcel extends CountingParcel {
     }
     OutgoingMessage message = maker.make(change, messages.isEmpty() ? null : messages.getLast());
     messages.add(message);
+    isDivisible &=
+        change instanceof Change.OnDocument
+            && change instanceof Change.Streamed it
+            && !it.event().inTransaction();
     note(change, message);
     return message.bytes();
   }
@@ -74,7 +79,7 @@ final class JetStreamParcel extends CountingParcel {
   @Override
   public void sendAhead() {
     if (messages.size() > 1) {
-      publisher.sendAhead(messages.subList(0, messages.size() - 1));
+      publisher.sendAhead(messages.subList(0, messages.size() - 1), isDivisible);
     }
   }
 

@@ -21,8 +21,9 @@ import org.slf4j.LoggerFactory;
  * ended with, so a second writer is refused by the server itself.
  *
  * <p>Where the server knows atomic batches (2.12.1) a parcel is one, so that messages and state are
- * stored together or not at all: exactly once, in order. On older servers the messages form a chain
- * of expected sequences; a parcel may then be cut, and goes on after the last message stored.
+ * stored together or not at all: exactly once, in order. A backlog may go another way ({@link
+ * FastIngestPublisher}). On older servers the messages form a chain of expected sequences; a parcel
+ * may then be cut, and goes on after the last message stored.
  *
  * <p>The connection is never mended. Any doubt is a failure, and whoever starts again asks the
  * stream.
@@ -71,7 +72,12 @@ public final class JetStreamSink implements Sink {
 
   @Override
   public Optional<Checkpoint> fence(Term term, Optional<Checkpoint> stored) {
-    Optional<Checkpoint> start = lookAt(admin.prepare(config.replicas()), term, stored);
+    StreamView stream = admin.prepare(config.replicas());
+    Optional<LastMessage> tail = new LastMessageReader(admin).read(stream);
+    Optional<Checkpoint> start = lookAt(stream, tail, term, stored);
+    if (stream.allowsFastIngest() && tail.orElse(null) instanceof LastMessage.Cut cut) {
+      FastIngestPublisher.abort(session, subjects.state(), cut.term());
+    }
     // Removes those that are over, which is for who writes to the stream alone.
     letters.load();
     Writing ready = writing();
@@ -80,7 +86,7 @@ public final class JetStreamSink implements Sink {
         config.stream(),
         session.where(),
         session.version(),
-        ready.publisher() instanceof AtomicPublisher ? "atomic batches" : "chained messages",
+        ready.publisher() instanceof ChainPublisher ? "chained messages" : "atomic batches",
         ready.end().sequence());
     return start;
   }
@@ -89,30 +95,28 @@ public final class JetStreamSink implements Sink {
   public void rehearse(Term term, Optional<Checkpoint> stored, Iterator<? extends Change> changes) {
     Optional<StreamView> stream = admin.find();
     if (stream.isPresent()) {
-      lookAt(stream.get(), term, stored);
+      lookAt(stream.get(), new LastMessageReader(admin).read(stream.get()), term, stored);
       changes.forEachRemaining(newParcel()::add);
     }
   }
 
-  private Optional<Checkpoint> lookAt(StreamView stream, Term term, Optional<Checkpoint> stored) {
+  private Optional<Checkpoint> lookAt(
+      StreamView stream, Optional<LastMessage> tail, Term term, Optional<Checkpoint> stored) {
     // What is written from now on makes the first parcel's expectation false.
     StreamMark mark = stream.mark();
-    Optional<LastMessage> tail = new LastMessageReader(admin).read(stream);
     Optional<Checkpoint> start =
         new Resumption(mark, stored, stream.isWrittenByServer()).decide(term, tail);
     CopyState copy =
         tail.flatMap(LastMessage::state).map(it -> it.checkpoint().copy()).orElse(CopyState.NONE);
-    boolean atomic = session.isAtLeast(StreamAdmin.ATOMIC_SINCE) && stream.isAtomic();
     writing =
-        writing(new StreamEnd(mark, term, maxMessage(stream), StoredCopyState.found(copy)), atomic);
+        writing(new StreamEnd(mark, term, maxMessage(stream), StoredCopyState.found(copy)), stream);
     return start;
   }
 
-  private Writing writing(StreamEnd end, boolean atomic) {
+  private Writing writing(StreamEnd end, StreamView stream) {
     MessageIds ids = new MessageIds();
     StateWriter states = new StateWriter(end, subjects, ids, session.where());
-    ChainPublisher chain = new ChainPublisher(session, admin, end, states);
-    Publisher publisher = atomic ? new AtomicPublisher(session, end, chain) : chain;
+    Publisher publisher = publisher(stream, end, states);
     MessageMaker maker =
         new MessageMaker(
             end,
@@ -123,6 +127,19 @@ public final class JetStreamSink implements Sink {
             config.misfits() == MisfitPolicy.DEAD_LETTER,
             session.replySubjectLength());
     return new Writing(end, states, publisher, maker);
+  }
+
+  private Publisher publisher(StreamView stream, StreamEnd end, StateWriter states) {
+    ChainPublisher chain = new ChainPublisher(session, admin, end, states);
+    if (!session.isAtLeast(StreamAdmin.ATOMIC_SINCE) || !stream.isAtomic()) {
+      return chain;
+    }
+    AtomicPublisher atomic = new AtomicPublisher(session, end, chain);
+    boolean gainsByFastIngest =
+        stream.allowsFastIngest() && stream.stagesBatchesOnDisk() && !stream.isWrittenByServer();
+    return gainsByFastIngest && stream.keepsRecentMessages()
+        ? new FastIngestPublisher(session, end, states, atomic)
+        : atomic;
   }
 
   private long maxMessage(StreamView stream) {

@@ -30,6 +30,25 @@ record MessageBatch(List<OutgoingMessage> messages, StateText state, Place place
     return index == messages.size() - 1;
   }
 
+  /** The first message alone, without the state. */
+  MessageBatch first() {
+    return new MessageBatch(messages.subList(0, 1), state, Place.NOWHERE);
+  }
+
+  /** The messages from this one on. */
+  MessageBatch from(int index) {
+    return new MessageBatch(messages.subList(index, size()), state, place);
+  }
+
+  /** For a batch that may be cut: whichever message comes to be last tells who wrote it. */
+  void putStateOrTerm(int index, HeaderWriter headers, Term term) {
+    if (isLast(index)) {
+      putState(headers, term);
+    } else {
+      headers.put(MessageHeader.TERM, term.number());
+    }
+  }
+
   /** Puts the headers of the last message by which its state is found. */
   void putState(HeaderWriter headers, Term term) {
     if (place == Place.NOWHERE) {

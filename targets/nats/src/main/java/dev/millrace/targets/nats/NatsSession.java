@@ -53,7 +53,7 @@ final class NatsSession implements AutoCloseable {
     this.troubles = troubles;
     this.where = where;
     this.inbox = connection.createInbox() + ".";
-    this.replies = connection.subscribe(inbox + "*");
+    this.replies = connection.subscribe(inbox + ">");
   }
 
   /**
@@ -119,6 +119,20 @@ final class NatsSession implements AutoCloseable {
   /** The number that the next publish or request will have. */
   long nextNumber() {
     return number + 1;
+  }
+
+  /** A number for {@link #publishInBatch}. */
+  long takeNumber() {
+    return ++number;
+  }
+
+  /**
+   * Publishes a message of a fast batch. Any number of replies may come, all with this number.
+   *
+   * @param control the end of the reply subject, from which the server reads what to do
+   */
+  void publishInBatch(long batch, String control, String subject, Headers headers, byte[] body) {
+    send(subject, inbox + batch + '.' + control, headers, body);
   }
 
   /** Publishes without asking for a reply. */
@@ -310,7 +324,9 @@ final class NatsSession implements AutoCloseable {
       return null;
     }
     String subject = message.getSubject();
-    return reply(Long.parseLong(subject, inbox.length(), subject.length(), 10), message);
+    int control = subject.indexOf('.', inbox.length());
+    int numberEnd = control < 0 ? subject.length() : control;
+    return reply(Long.parseLong(subject, inbox.length(), numberEnd, 10), message);
   }
 
   private void refuseIfForbidden(String subject) {

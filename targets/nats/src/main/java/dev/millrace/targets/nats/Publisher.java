@@ -8,8 +8,10 @@ interface Publisher {
   /**
    * May pass these messages to the server without storing them. The next {@link #send} begins with
    * them, and has at least one more.
+   *
+   * @param divisible whether all of that parcel are changes of documents outside transactions
    */
-  default void sendAhead(List<OutgoingMessage> messages) {}
+  default void sendAhead(List<OutgoingMessage> messages, boolean divisible) {}
 
   Delivery send(MessageBatch load);
 

@@ -42,6 +42,11 @@ record Reply(long number, boolean isUnheard, BsonDocument body) {
     return body.getBoolean("duplicate", BsonBoolean.FALSE).getValue();
   }
 
+  /** Whether it tells of the progress of a fast batch, rather than of its end. */
+  boolean isFlowControl() {
+    return body.containsKey("type");
+  }
+
   /** How many messages an atomic batch stored. */
   int batchCount() {
     return body.getNumber("count", ZERO).intValue();

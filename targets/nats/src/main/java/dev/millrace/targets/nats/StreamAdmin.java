@@ -20,6 +20,8 @@ final class StreamAdmin {
   /** The first server whose atomic batches may carry message ids. */
   static final String ATOMIC_SINCE = "2.12.1";
 
+  private static final String FAST_INGEST_SINCE = "2.14.0";
+
   /** Of messages that are asked for at once. The server drops a client that is 64 MB behind. */
   private static final long BYTES_AT_ONCE = 16 << 20;
 
@@ -101,6 +103,9 @@ final class StreamAdmin {
             .append("num_replicas", new BsonInt32(replicas));
     if (session.isAtLeast(ATOMIC_SINCE)) {
       config.append("allow_atomic", BsonBoolean.TRUE);
+    }
+    if (replicas == 1 && session.isAtLeast(FAST_INGEST_SINCE)) {
+      config.append("allow_batched", BsonBoolean.TRUE);
     }
     Reply reply = session.change("STREAM.CREATE." + stream, config.toJson());
     int error = reply.errorCode();

@@ -12,12 +12,14 @@ final class StreamEnd {
   private final long maxMessage;
   private StreamMark mark;
   private StoredCopyState held;
+  private long afterLastSent;
 
   /**
    * @param maxMessage bytes, headers included
    */
   StreamEnd(StreamMark mark, Term term, long maxMessage, StoredCopyState held) {
     this.mark = mark;
+    this.afterLastSent = mark.sequence();
     this.held = held;
     this.term = term;
     this.maxMessage = maxMessage;
@@ -45,6 +47,16 @@ final class StreamEnd {
 
   void moveTo(long sequence) {
     mark = mark.at(sequence);
+  }
+
+  /** So many messages are being sent. */
+  void willGrowBy(int messages) {
+    afterLastSent = sequence() + messages;
+  }
+
+  /** Where the stream ends if what was sent last is stored as it is. */
+  long afterLastSent() {
+    return afterLastSent;
   }
 
   /** The copy state that the stream has. */

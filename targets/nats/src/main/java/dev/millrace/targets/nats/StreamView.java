@@ -15,6 +15,8 @@ import org.bson.BsonString;
  */
 record StreamView(StreamMark mark, long first, BsonDocument config) {
   private static final BsonInt32 NONE = new BsonInt32(-1);
+  private static final long AMPLE_MESSAGES = 100_000;
+  private static final long AMPLE_BYTES = 256L << 20;
 
   static StreamView of(String name, BsonDocument info) {
     return new StreamView(
@@ -45,6 +47,28 @@ record StreamView(StreamMark mark, long first, BsonDocument config) {
 
   boolean isAtomic() {
     return is("allow_atomic");
+  }
+
+  boolean allowsFastIngest() {
+    return is("allow_batched");
+  }
+
+  /** Whether the server holds an atomic batch in files until its commit, rather than in memory. */
+  boolean stagesBatchesOnDisk() {
+    return config.getNumber("num_replicas", NONE).intValue() == 1
+        && config.getString("storage", new BsonString("")).getValue().equals("file");
+  }
+
+  /** Whether a batch cannot push the state of the one before it out of the stream. */
+  boolean keepsRecentMessages() {
+    return limit("max_msgs_per_subject") == Long.MAX_VALUE
+        && limit("max_msgs") >= AMPLE_MESSAGES
+        && limit("max_bytes") >= AMPLE_BYTES;
+  }
+
+  private long limit(String setting) {
+    long limit = config.getNumber(setting, NONE).longValue();
+    return limit > 0 ? limit : Long.MAX_VALUE;
   }
 
   /** Whether the server writes into it of its own accord; such messages often expire soon. */

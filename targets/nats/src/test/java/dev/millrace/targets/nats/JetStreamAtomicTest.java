@@ -59,9 +59,15 @@ class JetStreamAtomicTest extends JetStreamDeliveryCases {
     return StreamReader.header(reader.message(sequence), "Nats-Batch-Id").orElseThrow();
   }
 
+  /** Its stream does not allow fast ingest. */
+  private JetStreamSink sinkOfAtomicBatchesOnly() throws Exception {
+    reader().make(StreamConfiguration.builder().subjects(stream + ".>"));
+    return sink();
+  }
+
   @Test
   void storesABatchThatWasSentAheadOnlyWithItsLastMessage() throws Exception {
-    JetStreamSink sink = sink();
+    JetStreamSink sink = sinkOfAtomicBatchesOnly();
     sink.fence(FIRST, Optional.empty());
     Delivery underWay = send(sink, Samples.start(FIRST), inserts(1, 3));
     Parcel next = sentAhead(sink, inserts(4, 7));
@@ -77,7 +83,7 @@ class JetStreamAtomicTest extends JetStreamDeliveryCases {
 
   @Test
   void publishesABatchAgainIfTheOneBeforeItEndedElsewhere() throws Exception {
-    JetStreamSink sink = sink();
+    JetStreamSink sink = sinkOfAtomicBatchesOnly();
     sink.fence(FIRST, Optional.empty());
     Checkpoint first = send(sink, Samples.start(FIRST), inserts(1, 2)).await();
     // The server drops two of them as duplicates.
@@ -93,7 +99,7 @@ class JetStreamAtomicTest extends JetStreamDeliveryCases {
 
   @Test
   void storesNothingOfABatchThatWasSentAheadOfANewerLeader() throws Exception {
-    JetStreamSink older = sink();
+    JetStreamSink older = sinkOfAtomicBatchesOnly();
     older.fence(FIRST, Optional.empty());
     Delivery underWay = send(older, Samples.start(FIRST), inserts(1, 3));
     Parcel next = sentAhead(older, inserts(8, 9));

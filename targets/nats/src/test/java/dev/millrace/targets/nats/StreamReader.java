@@ -85,6 +85,27 @@ final class StreamReader implements AutoCloseable {
     }
   }
 
+  /** Whether the stream has come so far. */
+  boolean has(long sequence) {
+    try {
+      return last() >= sequence;
+    } catch (Exception e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  /** Whether the server would take a message with this id for a duplicate; stores nothing. */
+  boolean knowsId(String id) {
+    Headers headers = new Headers().put("Nats-Msg-Id", id).put("Nats-Expected-Last-Msg-Id", "none");
+    try {
+      return connection.jetStream().publish(stream + ".probe", headers, new byte[0]).isDuplicate();
+    } catch (JetStreamApiException e) {
+      return false;
+    } catch (IOException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
   /** Whether the server left a marker there for a subject whose messages expired. */
   boolean isMarked(long sequence) {
     try {
