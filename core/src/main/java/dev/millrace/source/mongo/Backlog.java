@@ -11,11 +11,14 @@ import org.jspecify.annotations.Nullable;
  * number of writes, as if each second had as many as the last whole one.
  */
 final class Backlog implements StreamCursors.Planner {
-  /** What each cursor reads in one turn; both together hold as much as one full reply. */
-  private static final int SHARE_BYTES = 8 << 20;
+  /**
+   * How far the second cursor is ahead. Its reply and a step of the first are together smaller than
+   * one full reply.
+   */
+  private static final int SHARE_BYTES = 12 << 20;
 
   /** A smaller reply says too little about the events to come. */
-  private static final int FEWEST_BYTES = SHARE_BYTES / 16;
+  private static final int FEWEST_BYTES = 512 << 10;
 
   /** If events are larger, MongoDB makes them faster than they are sent. */
   private static final int LARGEST_EVENT_BYTES = 16 << 10;
@@ -27,9 +30,9 @@ final class Backlog implements StreamCursors.Planner {
   private long last = ClusterTime.NONE;
 
   /**
-   * The part of the stream that the second cursor reads.
+   * The part of the stream that the first cursor reads in one turn.
    *
-   * @param from a cluster time, about {@code events} after the last reply
+   * @param from the cluster time where the second begins, about {@code events} after the last reply
    */
   record Share(long from, int events) {}
 

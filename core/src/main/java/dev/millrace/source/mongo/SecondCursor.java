@@ -23,12 +23,11 @@ final class SecondCursor {
       Executors.newThreadPerTaskExecutor(
           Thread.ofPlatform().daemon().name("millrace-catch-up").factory());
 
-  /**
-   * It began when the first cursor did, with as much to read. If it is later, it finds too little.
-   */
+  /** It began when the first cursor did, with less to read. If it is later, it finds too little. */
   private static final long MOST_SECONDS_LATE = 5;
 
   private final Share share;
+  private final Approach approach;
   private final CursorSession session;
   private final CompletableFuture<Optional<RawReply>> reply;
 
@@ -38,6 +37,7 @@ final class SecondCursor {
   /** Begins to read. */
   SecondCursor(CursorSession session, StreamCommands commands, Share share) {
     this.share = share;
+    this.approach = new Approach(share);
     this.session = session;
     this.reply =
         CompletableFuture.supplyAsync(() -> Optional.of(read(commands)), OWN_THREAD)
@@ -50,13 +50,22 @@ final class SecondCursor {
   private RawReply read(StreamCommands commands) {
     From from = new From.Time(new BsonTimestamp(share.from()));
     cursor = session.run(commands.open(from, false)).cursorId;
-    RawReply events = session.run(commands.getMore(cursor, share.events(), 1));
+    // Less than the first cursor reads meanwhile, which is open already and sends in parts.
+    int most = Math.ceilDiv(share.events() * 3, 4);
+    RawReply events = session.run(commands.getMore(cursor, most, 1));
     cursor = events.cursorId;
     return events;
   }
 
-  Share share() {
-    return share;
+  /** The first cursor's way to where this one begins. */
+  Approach approach() {
+    return approach;
+  }
+
+  /** Returns its session, and closes the first cursor; does not wait for that. */
+  CursorSession replace(CursorSession first, long firstCursor) {
+    OWN_THREAD.execute(() -> first.discard(firstCursor));
+    return session;
   }
 
   CursorSession session() {

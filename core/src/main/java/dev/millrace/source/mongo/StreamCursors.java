@@ -1,6 +1,5 @@
 package dev.millrace.source.mongo;
 
-import dev.millrace.model.ClusterTime;
 import dev.millrace.model.Position;
 import dev.millrace.source.mongo.Backlog.Share;
 import dev.millrace.source.mongo.StreamCommands.From;
@@ -15,12 +14,6 @@ import org.jspecify.annotations.Nullable;
  * the second has anything else, or fails, the first reads on.
  */
 final class StreamCursors implements AutoCloseable {
-  /** The first cursor approaches the second in ever smaller steps, so that little is read twice. */
-  private static final int SMALLEST_STEPS_PER_SHARE = 10;
-
-  /** So many shares later than estimated, the second cursor is not worth more small steps. */
-  private static final int MOST_SHARES_LATE = 2;
-
   /** More than the usual queue and a reply: the target has taken it as fast as it was read. */
   private static final long BYTES_THAT_SHOW_A_FAST_TARGET = 64 << 20;
 
@@ -39,12 +32,6 @@ final class StreamCursors implements AutoCloseable {
   /** Where a second cursor would begin, by the last reply. */
   private @Nullable Share planned;
 
-  /**
-   * How many events the first cursor is estimated to be behind the start of the second; negative if
-   * that was too few.
-   */
-  private int eventsToGo;
-
   /** What the second cursor read, once it has taken the place of the first. */
   private @Nullable RawReply next;
 
@@ -53,7 +40,7 @@ final class StreamCursors implements AutoCloseable {
   interface Planner {
     Planner ONE_CURSOR = reply -> null;
 
-    /** What a second cursor is to read; null if one cursor is enough. */
+    /** Where a second cursor is to begin; null if one cursor is enough. */
     @Nullable Share after(RawReply reply);
   }
 
@@ -82,7 +69,6 @@ final class StreamCursors implements AutoCloseable {
     if (reply == null) {
       if (planned != null && second == null && bytesToReadAlone <= 0) {
         second = new SecondCursor(session.another(), commands, planned);
-        eventsToGo = planned.events();
       }
       SecondCursor ahead = second;
       reply =
@@ -96,9 +82,8 @@ final class StreamCursors implements AutoCloseable {
   }
 
   private RawReply stepTowards(SecondCursor ahead, long cursor, long waitMillis) {
-    int step = Math.max(eventsToGo * 2 / 3, 1 + ahead.share().events() / SMALLEST_STEPS_PER_SHARE);
-    eventsToGo -= step;
-    RawReply reply = session.run(commands.getMore(cursor, step, waitMillis));
+    Approach approach = ahead.approach();
+    RawReply reply = session.run(commands.getMore(cursor, approach.step(), waitMillis));
     if (!reply.hasDocuments() || reply.cursorId == 0) {
       discardSecond();
       return reply;
@@ -107,12 +92,12 @@ final class StreamCursors implements AutoCloseable {
     for (ReplyOffsets events = new ReplyOffsets(reply); events.hasNext(); ) {
       int at = events.next();
       EventFields event = new EventFields(reply.bytes, at);
-      if (!ClusterTime.isAfter(ahead.share().from(), event.clusterTime())) {
+      if (approach.arrivesWith(event.clusterTime())) {
         return handOver(ahead, event.token(), reply, before);
       }
       before = at;
     }
-    if (eventsToGo < -MOST_SHARES_LATE * ahead.share().events()) {
+    if (approach.isMuchTooLate()) {
       discardSecond();
     }
     return reply;
@@ -128,8 +113,7 @@ final class StreamCursors implements AutoCloseable {
       discardSecond();
       return reply;
     }
-    session.discard(reply.cursorId);
-    session = ahead.session();
+    session = ahead.replace(session, reply.cursorId);
     second = null;
     if (before == 0) {
       return rest;
