@@ -27,6 +27,7 @@ final class FastIngestPublisher implements Publisher {
   private static final byte[] NOTHING = {};
 
   private final NatsSession session;
+  private final Subjects subjects;
   private final StreamEnd end;
   private final StateWriter states;
   private final AtomicPublisher atomic;
@@ -57,8 +58,13 @@ final class FastIngestPublisher implements Publisher {
   }
 
   FastIngestPublisher(
-      NatsSession session, StreamEnd end, StateWriter states, AtomicPublisher atomic) {
+      NatsSession session,
+      Subjects subjects,
+      StreamEnd end,
+      StateWriter states,
+      AtomicPublisher atomic) {
     this.session = session;
+    this.subjects = subjects;
     this.end = end;
     this.states = states;
     this.atomic = atomic;
@@ -67,14 +73,12 @@ final class FastIngestPublisher implements Publisher {
   /**
    * Ends the open batch of this term, if it has one, by telling the server of a gap in it. The
    * server does that before it looks at later messages of this session.
-   *
-   * @param subject any of the stream
    */
-  static void abort(NatsSession session, String subject, Term term) {
+  static void abort(NatsSession session, Subjects subjects, Term term) {
     WireHeaders never =
         new HeaderWriter().begin().put(MessageHeader.EXPECTED_SEQUENCE, NO_SEQUENCE).end();
     String gap = Step.PING.control(term, Integer.MAX_VALUE);
-    session.publishInBatch(session.takeNumber(), gap, subject, never, NOTHING);
+    session.publishInBatch(session.takeNumber(), gap, subjects.state(), never, NOTHING);
   }
 
   @Override
@@ -104,7 +108,7 @@ final class FastIngestPublisher implements Publisher {
 
   private Delivery sendFast(MessageBatch load) {
     long start = end.sequence();
-    long opening = open(load.get(0).subject());
+    long opening = open();
     Delivery first = atomic.send(load.first());
     boolean isOpen = session.reply(opening).isFlowControl();
     first.await();
@@ -128,11 +132,11 @@ final class FastIngestPublisher implements Publisher {
   }
 
   /** Opens with a duplicate, which the server passes over; returns the number of the reply. */
-  private long open(String subject) {
+  private long open() {
     long number = session.takeNumber();
     headers.begin().put(MessageHeader.ID, lastId).put(MessageHeader.EXPECTED_SEQUENCE, NO_SEQUENCE);
     session.publishInBatch(
-        number, Step.OPEN.control(end.term(), 1), subject, headers.end(), NOTHING);
+        number, Step.OPEN.control(end.term(), 1), subjects.state(), headers.end(), NOTHING);
     return number;
   }
 

@@ -76,7 +76,7 @@ public final class JetStreamSink implements Sink {
     Optional<LastMessage> tail = new LastMessageReader(admin).read(stream);
     Optional<Checkpoint> start = lookAt(stream, tail, term, stored);
     if (stream.allowsFastIngest() && tail.orElse(null) instanceof LastMessage.Cut cut) {
-      FastIngestPublisher.abort(session, subjects.state(), cut.term());
+      FastIngestPublisher.abort(session, subjects, cut.term());
     }
     // Removes those that are over, which is for who writes to the stream alone.
     letters.load();
@@ -138,7 +138,7 @@ public final class JetStreamSink implements Sink {
     boolean gainsByFastIngest =
         stream.allowsFastIngest() && stream.stagesBatchesOnDisk() && !stream.isWrittenByServer();
     return gainsByFastIngest && stream.keepsRecentMessages()
-        ? new FastIngestPublisher(session, end, states, atomic)
+        ? new FastIngestPublisher(session, subjects, end, states, atomic)
         : atomic;
   }
 

@@ -3,6 +3,7 @@ package dev.millrace.targets.nats;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.json.JsonMode;
+import dev.millrace.lab.NatsServer;
 import dev.millrace.lab.Poll;
 import dev.millrace.lab.TcpProxy;
 import dev.millrace.model.Change;
@@ -200,6 +201,18 @@ class JetStreamFastIngestTest extends JetStreamFixture {
     Checkpoint found = sink().fence(FIRST, Optional.empty()).orElseThrow();
     assertThat(found.position()).isEqualTo(Samples.position(600));
     assertThat(found.copy()).isEqualTo(COPIED.copy());
+  }
+
+  @Test
+  void reportsAServerThatRunsOutOfStorage() {
+    NatsServer small = keep(builder().maxFileStore(1 << 20).start());
+    JetStreamSink sink = started(sink(small));
+    List<Change.Streamed> changes =
+        IntStream.range(4, 24).mapToObj(n -> Samples.insert(n, "x".repeat(100_000))).toList();
+
+    Failure failure = failure(() -> sendBacklog(sink, COPIED, changes).await());
+
+    assertThat(failure.code()).isEqualTo("MR-NATS-STORAGE");
   }
 
   @Test
