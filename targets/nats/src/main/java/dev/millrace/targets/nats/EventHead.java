@@ -22,7 +22,6 @@ final class EventHead {
   private static final String TOKEN = "_id";
   private static final String OPERATION = "operationType";
   private static final String TYPE_BITS = "_typeBits";
-  private static final BsonString NOTHING = new BsonString("");
   private static final Set<String> OF_EVENT = Set.of(TOKEN, OPERATION);
 
   private EventHead() {}
@@ -61,12 +60,15 @@ final class EventHead {
   }
 
   private static boolean isDeadLetter(BsonDocument head) {
-    return head.getString(OPERATION, NOTHING).getValue().equals(DeadLetterMessageMaker.OPERATION);
+    return head.getString(OPERATION, LastMessage.NOTHING)
+        .getValue()
+        .equals(DeadLetterMessageMaker.OPERATION);
   }
 
   /** A dead letter stands for an event, and says of which kind that was. */
   private static String operation(BsonDocument head) {
-    return head.getString(isDeadLetter(head) ? "change" : OPERATION, NOTHING).getValue();
+    return head.getString(isDeadLetter(head) ? "change" : OPERATION, LastMessage.NOTHING)
+        .getValue();
   }
 
   /** In plain JSON, the type bits are Base64 text. */

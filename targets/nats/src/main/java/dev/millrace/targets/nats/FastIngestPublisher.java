@@ -9,13 +9,13 @@ import java.util.List;
  * stream with one replica writes an atomic batch to disk twice, and a fast one once.
  *
  * <p>A fast batch is stored message by message, and ends at the first one that is refused. So only
- * parcels go this way that may be cut anywhere, and that follow the state of the one before.
+ * batches go this way that may be cut anywhere, and that follow the state of the one before.
  *
  * <p>Each message expects its sequence, but that is no complete fence: the server passes over
  * duplicates, so a batch could go on behind a newer leader that stored the same first changes.
  * Therefore the batch is opened, then its first message is stored outside of it, and only then the
  * rest follows. A newer leader either wrote earlier, and that message is refused; or it finds a cut
- * parcel, and {@linkplain #abort aborts} the open batch before it writes.
+ * batch, and {@linkplain #abort aborts} it before it writes.
  */
 final class FastIngestPublisher implements Publisher {
   /** Leaves room in a message's first line for the longer reply subject. */

@@ -9,7 +9,7 @@ interface Publisher {
    * May pass these messages to the server without storing them. The next {@link #send} begins with
    * them, and has at least one more.
    *
-   * @param divisible whether all of that parcel are changes of documents outside transactions
+   * @param divisible whether that batch has only changes of documents outside transactions
    */
   default void sendAhead(List<OutgoingMessage> messages, boolean divisible) {}
 
