@@ -6,6 +6,8 @@ import com.mongodb.ReadPreference;
 import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoCollection;
+import com.mongodb.client.model.Projections;
+import com.mongodb.client.model.Sorts;
 import com.mongodb.connection.ClusterType;
 import dev.millrace.model.Namespace;
 import dev.millrace.source.CopySource.Span;
@@ -17,7 +19,8 @@ import org.bson.BsonInt64;
 import org.bson.BsonValue;
 
 /**
- * Divides a collection into parts of about the same number of documents, by a sample of its ids.
+ * Divides a collection into parts of about the same number of documents, by a sample of its ids:
+ * random ones, or the two at the ends of a range.
  */
 final class IdSample {
   /** So many ids for each part hold the parts within some ten percent of each other. */
@@ -47,6 +50,35 @@ final class IdSample {
 
   /** The first ids of all parts but the first one; fewer if the span has few documents. */
   List<BsonValue> cuts(Span span, int parts) {
+    List<BsonValue> even = evenCuts(span, parts);
+    return even.isEmpty() ? sampledCuts(span, parts) : even;
+  }
+
+  /**
+   * For a range that is being read and takes longer than the others. Another sample would repeat
+   * the error of the first: {@code $sample} can miss most of a collection's newest documents.
+   */
+  private List<BsonValue> evenCuts(Span span, int parts) {
+    BsonValue after = span.after();
+    if (after == null || !EvenCuts.canDivideFrom(after)) {
+      return List.of();
+    }
+    BsonDocument bounds = new BsonDocument("$gt", after);
+    if (span.to() != null) {
+      bounds.append("$lt", span.to());
+    }
+    BsonDocument last =
+        collection
+            .find(session, new BsonDocument("_id", bounds))
+            .projection(Projections.include("_id"))
+            .sort(Sorts.descending("_id"))
+            .maxTime(MAX_SECONDS, TimeUnit.SECONDS)
+            .first();
+    BsonValue high = last == null ? null : last.get("_id");
+    return high == null ? List.of() : EvenCuts.between(after, high, parts);
+  }
+
+  private List<BsonValue> sampledCuts(Span span, int parts) {
     int size = PER_PART * parts;
     List<BsonDocument> ids =
         collection

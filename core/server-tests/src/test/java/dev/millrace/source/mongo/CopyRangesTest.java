@@ -19,6 +19,7 @@ import org.bson.BsonBinary;
 import org.bson.BsonDocument;
 import org.bson.BsonDouble;
 import org.bson.BsonInt32;
+import org.bson.BsonInt64;
 import org.bson.BsonMaxKey;
 import org.bson.BsonMinKey;
 import org.bson.BsonNull;
@@ -226,7 +227,7 @@ class CopyRangesTest {
     assertThat(source.cuts(r.named("none"), Copying.ALL, 8)).isEmpty();
     insertNumbers(20_000);
     List<BsonValue> cuts =
-        source.cuts(r.named("a"), new Span(new BsonInt32(5_000), null, new BsonInt32(15_000)), 4);
+        source.cuts(r.named("a"), new Span(null, new BsonInt32(5_000), new BsonInt32(15_000)), 4);
     assertThat(cuts).hasSize(3);
     for (int i = 0; i < 3; i++) {
       int ideal = 5_000 + 2_500 * (i + 1);
@@ -234,6 +235,26 @@ class CopyRangesTest {
     }
     Span two = new Span(null, new BsonInt32(4), new BsonInt32(6));
     assertThat(source.cuts(r.named("a"), two, 2)).isEmpty();
+  }
+
+  /** A sample of the collection has hardly a document of so small a part. */
+  @Test
+  void dividesTheRestOfARangeThatASampleMisses() {
+    insertNumbers(20_000);
+    Copying.insert(r.in("a"), List.of(new BsonString("behind all numbers")));
+    Span open = new Span(new BsonInt32(19_991), null, null);
+    assertThat(source.cuts(r.named("a"), open, 4))
+        .containsExactly(new BsonInt64(19_993), new BsonInt64(19_995), new BsonInt64(19_997));
+    Span bounded = new Span(new BsonInt32(10), null, new BsonInt32(15));
+    assertThat(source.cuts(r.named("a"), bounded, 2)).containsExactly(new BsonInt64(12));
+  }
+
+  @Test
+  void samplesTheRestOfARangeThatEndsInAnotherType() {
+    insertNumbers(4);
+    Span rest = new Span(new BsonInt32(0), null, new BsonString("a"));
+    assertThat(source.cuts(r.named("a"), rest, 3))
+        .containsExactly(new BsonInt32(2), new BsonInt32(3));
   }
 
   private void insertNumbers(int count) {
