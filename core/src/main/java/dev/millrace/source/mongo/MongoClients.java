@@ -73,6 +73,7 @@ public final class MongoClients {
     MongoClientSettings.Builder settings =
         MongoClientSettings.builder()
             .applyConnectionString(connection)
+            .applyToClusterSettings(cluster -> cluster.serverSelector(new OneRouter()))
             .readPreference(ReadPreference.primary());
     if (connection.getApplicationName() == null) {
       settings.applicationName("millrace");
