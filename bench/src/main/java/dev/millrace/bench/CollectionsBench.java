@@ -100,6 +100,9 @@ final class CollectionsBench {
     report.bar(
         Bar.atMost(these + "restart ÷ with 10", restart / usualRestart, 1.1, " ×")
             .comparing(restart, usualRestart, " s"));
+    report.bar(
+        Bar.withoutGoal(
+            these + "SQLite alone opens the file", results.typical(many, "open"), " s"));
     double memory = results.mostMebibytes(many, "rss");
     double usualMemory = results.mostMebibytes(few, "rss");
     report.bar(
@@ -119,6 +122,7 @@ final class CollectionsBench {
     }
     try (SqlitePipeline pipeline = new SqlitePipeline(mongo.uri(database))) {
       double snapshot = pipeline.snapshot().seconds();
+      double open = pipeline.secondsToOpen();
       try (Connection target = pipeline.connect();
           PreparedStatement find = target.prepareStatement("SELECT 1 FROM c0 WHERE id = ?")) {
         double restart = restart(pipeline, collection(mongo, database, 0), documents, find);
@@ -133,6 +137,7 @@ final class CollectionsBench {
           return new BsonDocument("events", new BsonInt64(inserts))
               .append("seconds", new BsonDouble((delivered - running) / 1e9))
               .append("snapshot", new BsonDouble(snapshot))
+              .append("open", new BsonDouble(open))
               .append("restart", new BsonDouble(restart))
               .append("rss", new BsonInt64(ProcStat.peakBytes(process.pid())));
         } finally {

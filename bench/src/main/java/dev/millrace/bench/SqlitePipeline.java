@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.concurrent.TimeUnit;
 import org.sqlite.SQLiteJDBCLoader;
 
@@ -67,6 +68,16 @@ final class SqlitePipeline implements AutoCloseable {
 
   Connection connect() throws SQLException {
     return DriverManager.getConnection("jdbc:sqlite:" + file());
+  }
+
+  /** What any program waits for before its first statement: SQLite parses all definitions. */
+  double secondsToOpen() throws SQLException {
+    long start = System.nanoTime();
+    try (Connection connection = connect();
+        Statement statement = connection.createStatement()) {
+      statement.execute("SELECT 1 FROM sqlite_schema LIMIT 1");
+      return (System.nanoTime() - start) / 1e9;
+    }
   }
 
   private Path file() {
