@@ -163,9 +163,14 @@ class JetStreamFastIngestTest extends JetStreamFixture {
 
   @Test
   void goesOnIfTheServerHasForgottenTheIdThatOpensTheBatch() throws Exception {
-    JetStreamSink sink = started(sink());
-    changeStream(settings -> settings.duplicateWindow(Duration.ofMillis(100)));
     StreamReader reader = reader();
+    // From the start: a server whose window is shortened later may wait for the old one once more.
+    reader.make(
+        StreamConfiguration.builder()
+            .subjects(stream + ".>")
+            .allowBatched(true)
+            .duplicateWindow(Duration.ofMillis(100)));
+    JetStreamSink sink = started(sink());
     Poll.until(
         Duration.ofSeconds(20),
         () -> !reader.knowsId(Samples.token(3)),
