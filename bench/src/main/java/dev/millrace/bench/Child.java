@@ -1,18 +1,28 @@
 package dev.millrace.bench;
 
-import java.io.IOException;
-import java.util.concurrent.Semaphore;
+import java.io.BufferedReader;
+import java.io.InputStreamReader;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 import org.bson.BsonDocument;
 import org.bson.BsonDouble;
 import org.bson.BsonInt64;
 
 /**
- * One contender in a JVM of its own: runs the beginning of the course to warm up, then all of it
- * measured, and prints one line of JSON. Ends with its parent, whose end closes its input.
+ * One contender in a JVM of its own. It runs the beginning of the course to warm up. Then each line
+ * of its input names a stream: it runs all of the course into that, and prints one line of figures.
+ * Ends with its parent, whose end closes its input.
  */
 final class Child {
-  /** The line between warm-up and measurement. The parent answers with a byte when it is ready. */
   static final String WARMED_UP = "warmed up";
+
+  /** Begins the line with the figures of a run, which are JSON. */
+  static final String MEASURED = "measured ";
+
+  /** The line that ends it; no stream has this name. */
+  static final String END = ".";
 
   private Child() {}
 
@@ -20,7 +30,7 @@ final class Child {
    * @param args the contender's name, the course, and how many events to warm up with
    */
   static void run(String[] args) throws Exception {
-    Semaphore answers = listenToParent();
+    BlockingQueue<String> orders = listenToParent();
     Course course = Course.ofJson(args[1]);
     if (args[0].equals("serve")) {
       Contenders.jetStream().serve(course);
@@ -32,12 +42,12 @@ final class Child {
       for (Course part : course.warmUps(warmUp)) {
         contender.run(part);
       }
-      System.out.println(WARMED_UP);
-      answers.acquire();
-      System.gc();
     }
-    System.out.println(measured(contender, course).toJson());
-    System.out.flush();
+    System.out.println(WARMED_UP);
+    for (String stream = orders.take(); !stream.equals(END); stream = orders.take()) {
+      System.gc();
+      System.out.println(MEASURED + measured(contender, course.into(stream)).toJson());
+    }
     // Whatever threads a contender's client left running; a flight recording is written still.
     System.exit(0);
   }
@@ -61,21 +71,22 @@ final class Child {
             .append("heap", new BsonInt64(heap.most()))
             .append("kept", new BsonInt64(heap.mostKept()))
             .append("rss", new BsonInt64(ProcStat.ownPeakBytes()));
+    heap.stop();
     run.putAll(contender.figures());
     return run;
   }
 
-  /** Has a permit for each byte of the input, and ends the process with the input. */
-  private static Semaphore listenToParent() {
-    Semaphore answers = new Semaphore(0);
+  /** Gets the lines of the input, and ends the process with the input. */
+  private static BlockingQueue<String> listenToParent() {
+    BlockingQueue<String> orders = new LinkedBlockingQueue<>();
     Thread watch =
         new Thread(
             () -> {
               try {
-                while (System.in.read() >= 0) {
-                  answers.release();
-                }
-              } catch (IOException e) {
+                new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))
+                    .lines()
+                    .forEach(orders::add);
+              } catch (UncheckedIOException e) {
                 // Then it is gone as well.
               }
               Runtime.getRuntime().halt(3);
@@ -83,6 +94,6 @@ final class Child {
             "parent-watch");
     watch.setDaemon(true);
     watch.start();
-    return answers;
+    return orders;
   }
 }

@@ -103,9 +103,10 @@ final class CopyBench {
             rounds.rounds()),
         String.format(
             Locale.ROOT,
-            "each run has its own JVM (%s%s). It warms up with %,d documents, then opens new"
+            "%s (%s%s). It warms up with %,d documents, then opens new"
                 + " connections. The time includes opening them and ends when all documents are"
                 + " counted, or are in the target with a commit point",
+            rounds.processes(),
             memory ? "-Xmx256m" : "-Xmx1g",
             rounds.moreFlags(),
             rounds.warmUp()));

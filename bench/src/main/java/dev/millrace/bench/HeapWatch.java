@@ -25,6 +25,7 @@ final class HeapWatch {
           .map(MemoryPoolMXBean::getName)
           .collect(Collectors.toUnmodifiableSet());
 
+  private volatile boolean isStopped;
   private volatile long most;
   private long mostKept;
 
@@ -41,16 +42,20 @@ final class HeapWatch {
     return watch;
   }
 
+  void stop() {
+    isStopped = true;
+  }
+
   private void look() {
     Runtime runtime = Runtime.getRuntime();
-    while (true) {
+    while (!isStopped) {
       most = Math.max(most, runtime.totalMemory() - runtime.freeMemory());
       LockSupport.parkNanos(EVERY_NANOS);
     }
   }
 
   private synchronized void collected(Notification told) {
-    if (told.getUserData() instanceof CompositeData data) {
+    if (!isStopped && told.getUserData() instanceof CompositeData data) {
       Map<String, MemoryUsage> after =
           GarbageCollectionNotificationInfo.from(data).getGcInfo().getMemoryUsageAfterGc();
       long kept = 0;

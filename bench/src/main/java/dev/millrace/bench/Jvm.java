@@ -1,10 +1,7 @@
 package dev.millrace.bench;
 
-import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,7 +9,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import org.bson.BsonDocument;
 
 /**
  * Starts processes that end with this one: children of our own by the end of their input, all of
@@ -64,41 +60,6 @@ final class Jvm {
 
   static Path java() {
     return Path.of(System.getProperty("java.home"), "bin", "java");
-  }
-
-  /** What happens while a child waits between its warm-up and its measurement. */
-  @FunctionalInterface
-  interface Pause {
-    void run() throws Exception;
-  }
-
-  /**
-   * Runs a child to its end and reads its last line.
-   *
-   * @throws IOException when it fails; what it complained of went to standard error
-   */
-  static BsonDocument ask(List<String> command, Pause afterWarmUp) throws Exception {
-    Process process =
-        start(new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT));
-    String answer = null;
-    try (BufferedReader lines =
-        new BufferedReader(
-            new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8))) {
-      for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-        if (line.equals(Child.WARMED_UP)) {
-          afterWarmUp.run();
-          process.getOutputStream().write('\n');
-          process.getOutputStream().flush();
-        } else {
-          answer = line;
-        }
-      }
-    }
-    int status = process.waitFor();
-    if (status != 0 || answer == null) {
-      throw new IOException("a run failed with exit code " + status + ": " + command.getLast());
-    }
-    return BsonDocument.parse(answer);
   }
 
   /** Asks it to end, and ends it where it does not. */

@@ -114,7 +114,7 @@ final class KafkaBench {
 
   static Report main(List<String> args) throws Exception {
     Set<String> valued = new HashSet<>(Rounds.VALUED);
-    valued.remove("--warm-up");
+    valued.removeAll(List.of("--warm-up", "--rounds-per-jvm"));
     valued.addAll(List.of("--documents", "--changes", "--size"));
     return new KafkaBench(new Options(args, valued, Set.of(AT_LEAST_ONCE))).run();
   }

@@ -6,9 +6,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import org.bson.BsonDocument;
 import org.bson.BsonInt64;
@@ -19,11 +21,19 @@ import org.jspecify.annotations.Nullable;
 final class Rounds {
   /** The options that say how; see {@link #USAGE}. */
   static final Set<String> VALUED =
-      Set.of("--rounds", "--only", "--warm-up", "--markdown", "--jvm", "--json-lines");
+      Set.of(
+          "--rounds",
+          "--rounds-per-jvm",
+          "--only",
+          "--warm-up",
+          "--markdown",
+          "--jvm",
+          "--json-lines");
 
   static final String USAGE =
       """
         --rounds R      runs of each program (default %s)
+        --rounds-per-jvm N  keep each process for so many rounds, which saves warm-ups (default 1)
         --only NAMES    run only some of %s
         --warm-up N     %s that each process handles before it is measured (default %s)
         --markdown FILE also write the tables to this file
@@ -32,6 +42,7 @@ final class Rounds {
       """;
 
   private final int rounds;
+  private final long roundsPerJvm;
   private final long warmUp;
   private final List<String> flags;
   private final @Nullable String only;
@@ -43,6 +54,7 @@ final class Rounds {
    */
   Rounds(Options options, int usualRounds, long warmUp) {
     this.rounds = (int) options.number("--rounds", usualRounds);
+    this.roundsPerJvm = options.number("--rounds-per-jvm", 1);
     this.warmUp = options.number("--warm-up", warmUp);
     String jvm = options.text("--jvm");
     this.flags = jvm == null ? List.of() : List.of(jvm.strip().split("\\s+"));
@@ -62,6 +74,13 @@ final class Rounds {
   /** More flags for the JVMs. */
   List<String> flags() {
     return flags;
+  }
+
+  /** For people: how long a process is kept. */
+  String processes() {
+    return roundsPerJvm == 1
+        ? "each run has its own JVM"
+        : "each program has a new JVM every %d rounds".formatted(roundsPerJvm);
   }
 
   /** For people: which flags there are beside the usual ones, led by a comma. */
@@ -100,40 +119,57 @@ final class Rounds {
 
   void run(List<Entry> entries, Course course, Leftovers leftovers, Results results)
       throws Exception {
+    Map<String, ChildProcess> kept = new HashMap<>();
     for (int round = 1; round <= rounds; round++) {
       // A run is slower or faster by what ran before it, so the order alternates.
       for (Entry entry : round % 2 == 1 ? entries : entries.reversed()) {
-        one(entry, entry.name(), course, round, leftovers, results);
+        ChildProcess child = kept.remove(entry.name());
+        String stream = stream(entry.name(), round);
+        if (child == null) {
+          child = warmedUp(entry, course.into(stream), leftovers);
+        }
+        add(entry.name(), round, child.run(stream), results);
+        if (round % roundsPerJvm == 0 || round == rounds) {
+          child.end();
+        } else {
+          kept.put(entry.name(), child);
+        }
+        leftovers.delete(stream);
       }
     }
   }
 
   /**
+   * One run in a process of its own.
+   *
    * @param as the name that the result is kept under
    */
   void one(Entry entry, String as, Course course, int round, Leftovers leftovers, Results results)
       throws Exception {
-    String stream = as.replace('-', '_') + "_" + round;
-    Contender contender = entry.contender().get();
-    List<String> options = new ArrayList<>(contender.jvmOptions());
-    flags.forEach(flag -> options.add(flag.replace("NAME", stream)));
-    BsonDocument run =
-        Jvm.ask(
-            Jvm.child(
-                entry.heap(),
-                options,
-                contender.libraries(),
-                List.of(entry.name(), course.into(stream).toJson(), Long.toString(warmUp))),
-            () -> deleteWarmUp(stream, leftovers));
+    String stream = stream(as, round);
+    ChildProcess child = warmedUp(entry, course.into(stream), leftovers);
+    add(as, round, child.run(stream), results);
+    child.end();
     leftovers.delete(stream);
-    add(as, round, run, results);
   }
 
-  /** Otherwise the server would hold it during the measurement, and need new memory for that. */
-  private static void deleteWarmUp(String stream, Leftovers leftovers) throws Exception {
-    for (String warmUpStream : Course.warmUpStreams(stream)) {
+  private static String stream(String name, int round) {
+    return name.replace('-', '_') + "_" + round;
+  }
+
+  private ChildProcess warmedUp(Entry entry, Course course, Leftovers leftovers) throws Exception {
+    Contender contender = entry.contender().get();
+    List<String> options = new ArrayList<>(contender.jvmOptions());
+    flags.forEach(flag -> options.add(flag.replace("NAME", course.stream())));
+    List<String> args = List.of(entry.name(), course.toJson(), Long.toString(warmUp));
+    ChildProcess child =
+        ChildProcess.warmedUp(
+            entry.name(), Jvm.child(entry.heap(), options, contender.libraries(), args));
+    // Otherwise the server would hold it during the measurement, and need new memory for that.
+    for (String warmUpStream : Course.warmUpStreams(course.stream())) {
       leftovers.delete(warmUpStream);
     }
+    return child;
   }
 
   /** Keeps what a run did, and tells of it. */

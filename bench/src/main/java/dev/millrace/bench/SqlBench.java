@@ -156,8 +156,9 @@ final class SqlBench {
             rounds.rounds()),
         String.format(
             Locale.ROOT,
-            "each run has its own JVM (-Xmx1g%s). It warms up with %,d documents, then opens new"
+            "%s (-Xmx1g%s). It warms up with %,d documents, then opens new"
                 + " connections. bare: only writes ready rows, 5,000 per transaction",
+            rounds.processes(),
             rounds.moreFlags(),
             rounds.warmUp()),
         BareCrate.URL

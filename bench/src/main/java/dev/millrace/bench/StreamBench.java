@@ -126,9 +126,10 @@ final class StreamBench {
             + " rounds, one program after the other",
         String.format(
             Locale.ROOT,
-            "each run has its own JVM (-Xmx1g unless the table says otherwise%s). It warms up with %,d"
+            "%s (-Xmx1g unless the table says otherwise%s). It warms up with %,d"
                 + " events, then opens new connections. The time includes opening them and ends with"
                 + " the last event that is counted or acknowledged",
+            rounds.processes(),
             rounds.moreFlags(),
             Math.min(rounds.warmUp(), events)));
   }
