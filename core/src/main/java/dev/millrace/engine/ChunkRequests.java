@@ -16,12 +16,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class ChunkRequests {
   private final ReentrantLock lock = new ReentrantLock();
-  private final Condition ordered = lock.newCondition();
-  private final ArrayDeque<Errand<?>> chunks = new ArrayDeque<>();
-  private final ArrayDeque<Errand<?>> others = new ArrayDeque<>();
+  private final Lane chunks = new Lane(new ArrayDeque<>(), lock.newCondition());
+  private final Lane others = new Lane(new ArrayDeque<>(), lock.newCondition());
   private final ArrayDeque<Runnable> done = new ArrayDeque<>();
   private final Runnable whenDone;
   private boolean closed;
+
+  /** The errands of one kind of readers, and what these wait on. */
+  private record Lane(ArrayDeque<Errand<?>> errands, Condition ordered) {}
 
   /**
    * @param whenDone called by a reader when something can be {@link #collect}ed
@@ -66,11 +68,11 @@ final class ChunkRequests {
     order(errand, others);
   }
 
-  private void order(Errand<?> errand, ArrayDeque<Errand<?>> to) {
+  private void order(Errand<?> errand, Lane to) {
     lock.lock();
     try {
-      to.addLast(errand);
-      ordered.signalAll();
+      to.errands().addLast(errand);
+      to.ordered().signal();
     } finally {
       lock.unlock();
     }
@@ -84,7 +86,7 @@ final class ChunkRequests {
   @Nullable Errand<?> take(boolean ofChunks) {
     lock.lock();
     try {
-      return (ofChunks ? chunks : others).pollFirst();
+      return (ofChunks ? chunks : others).errands().pollFirst();
     } finally {
       lock.unlock();
     }
@@ -94,9 +96,10 @@ final class ChunkRequests {
   void await(boolean ofChunks, long nanos) throws InterruptedException {
     lock.lock();
     try {
+      Lane lane = ofChunks ? chunks : others;
       long left = nanos;
-      while ((ofChunks ? chunks : others).isEmpty() && !closed && left > 0) {
-        left = ordered.awaitNanos(left);
+      while (lane.errands().isEmpty() && !closed && left > 0) {
+        left = lane.ordered().awaitNanos(left);
       }
     } finally {
       lock.unlock();
@@ -127,7 +130,8 @@ final class ChunkRequests {
     lock.lock();
     try {
       closed = true;
-      ordered.signalAll();
+      chunks.ordered().signalAll();
+      others.ordered().signalAll();
     } finally {
       lock.unlock();
     }

@@ -83,9 +83,12 @@ final class SaveStage implements Stage {
   /** A parcel became durable with this. Called by the delivering thread. */
   void delivered(Checkpoint checkpoint) {
     synchronized (monitor) {
+      // If an earlier one waits, the saver already knows when to wake.
+      if (delivered == null) {
+        monitor.notifyAll();
+      }
       delivered = checkpoint;
       idle = null;
-      monitor.notifyAll();
     }
   }
 
