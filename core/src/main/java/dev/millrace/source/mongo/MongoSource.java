@@ -155,7 +155,7 @@ final class MongoSource implements Source {
   private static boolean allowsSecondCursor(
       MongoSourceOptions options, ServerFacts facts, @Nullable UpdateLookup lookup) {
     Integer connections = new ConnectionString(options.uri()).getMaxConnectionPoolSize();
-    return !facts.setName().isEmpty()
+    return !facts.isSharded()
         && (lookup != null || options.fullDocument() != FullDocument.LOOKUP)
         && (connections == null || connections == 0 || connections > 2)
         && options.batchSize() == 0;

@@ -56,18 +56,20 @@ public final class Preflight {
       ServerFacts facts = ServerFacts.probe(client);
       findings.add(
           Finding.ok(
-              "MongoDB %s, replica set %s, session timeout %d minutes"
+              "MongoDB %s, %s, session timeout %d minutes"
                   .formatted(
-                      facts.version(), facts.setName(), facts.sessionTimeout().toMinutes())));
+                      facts.version(),
+                      facts.isSharded() ? "sharded cluster" : "replica set " + facts.setName(),
+                      facts.sessionTimeout().toMinutes())));
       boolean isAtlasFreeOrFlex = ServerFacts.isAtlasFreeOrFlex(client);
       if (isAtlasFreeOrFlex) {
         findings.add(Finding.warning("MR-SOURCE-ATLAS-SHARED", ATLAS_LIMITS));
       }
-      connection(facts.setName());
+      connection(facts);
       new Privileges(client, options.scope(), checkpoint, isAtlasFreeOrFlex).check(findings);
       database(client);
       collections(client);
-      oplog(client);
+      oplog(client, facts);
       stream();
     } catch (MillraceException e) {
       findings.add(explained(e.failure()));
@@ -81,7 +83,7 @@ public final class Preflight {
     return Finding.fault(Members.explain(options.uri(), failure));
   }
 
-  private void connection(String setName) {
+  private void connection(ServerFacts facts) {
     ClusterConnectionMode mode =
         MongoClientSettings.builder()
             .applyConnectionString(new ConnectionString(options.uri()))
@@ -89,14 +91,20 @@ public final class Preflight {
             .getClusterSettings()
             .getMode();
     if (mode == ClusterConnectionMode.SINGLE) {
-      findings.add(
-          Finding.warning(
-              "MR-SOURCE-DIRECT",
-              "Millrace cannot continue when another member becomes primary, because the URI"
-                  + " connects to one server only: add replicaSet=%s to the URI and remove"
-                      .formatted(setName.isEmpty() ? "NAME" : setName)
-                  + " directConnection=true"));
+      findings.add(ofSingleServer(facts));
     }
+  }
+
+  static Finding ofSingleServer(ServerFacts facts) {
+    return Finding.warning(
+        "MR-SOURCE-DIRECT",
+        facts.isSharded()
+            ? "Millrace cannot continue while this mongos is down, because the URI connects to it"
+                + " only: name several mongos in the URI and remove directConnection=true"
+            : "Millrace cannot continue when another member becomes primary, because the URI"
+                + " connects to one server only: add replicaSet=%s to the URI and remove"
+                    .formatted(facts.setName())
+                + " directConnection=true");
   }
 
   /**
@@ -237,7 +245,15 @@ public final class Preflight {
             : Finding.warning("MR-SOURCE-IMAGES-OFF", message));
   }
 
-  private void oplog(MongoClient client) {
+  private void oplog(MongoClient client, ServerFacts facts) {
+    if (facts.isSharded()) {
+      findings.add(
+          Finding.warning(
+              "MR-SOURCE-OPLOG-UNKNOWN",
+              "Millrace cannot check how much time the oplogs cover, because mongos does not show"
+                  + " them: run rs.printReplicationInfo() in mongosh on each shard"));
+      return;
+    }
     try {
       var oplog = client.getDatabase("local").getCollection("oplog.rs", BsonDocument.class);
       BsonDocument oldest =

@@ -90,6 +90,11 @@ public record ServerFacts(
         + " mongosh: rs.initiate()";
   }
 
+  /** Whether the server is a {@code mongos}. */
+  boolean isSharded() {
+    return !standalone && setName.isEmpty();
+  }
+
   /** Whether the server splits events over 16 MB by itself. */
   boolean splitsLargeEvents() {
     String[] parts = version.split("[.-]");

@@ -174,11 +174,11 @@ public final class SourceCodes implements CodeSection {
             "MR-SOURCE-DIRECT",
             Reaction.REPORTS,
             "The URI names one server, so Millrace cannot follow an election.",
-            "Add `?replicaSet=NAME` to the URI, and remove `directConnection`."),
+            "Add `?replicaSet=NAME` to the URI, and remove `directConnection`. For a sharded cluster, name several `mongos` instead."),
         new Code(
             "MR-SOURCE-OPLOG-UNKNOWN",
             Reaction.REPORTS,
             "The user may not read the oplog, so `check` cannot tell how far it reaches" + " back.",
-            "Grant `find` on `local.oplog.rs`."));
+            "Grant `find` on `local.oplog.rs`. In a sharded cluster, run `rs.printReplicationInfo()` on each shard instead."));
   }
 }

@@ -21,10 +21,12 @@ import dev.millrace.source.Subset;
 import dev.millrace.source.mongo.Members.Condition;
 import dev.millrace.testing.NeedsServers;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.bson.BsonTimestamp;
 import org.bson.Document;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,6 +53,16 @@ class PreflightTest {
     List<Finding> those = findings.stream().filter(f -> f.level() == level).toList();
     assertThat(those).as(findings.toString()).hasSize(1);
     return those.get(0);
+  }
+
+  @Test
+  void advisesNoReplicaSetInTheUriOfAMongos() {
+    ServerFacts mongos =
+        new ServerFacts("8.0.23", false, "", "", Duration.ZERO, new BsonTimestamp());
+
+    assertThat(Preflight.ofSingleServer(mongos).message())
+        .contains("several mongos")
+        .doesNotContain("replicaSet");
   }
 
   @Test
