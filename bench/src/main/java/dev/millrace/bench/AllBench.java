@@ -16,7 +16,7 @@ final class AllBench {
       """;
 
   private static final String LEGEND =
-      "measured: medians, in the order of the first column. result: of two rates, the median of the ratios of all rounds.";
+      "measured: medians, in the order of the first column. result: of two rates, the median of the ratios of all rounds, ± its standard error.";
 
   @FunctionalInterface
   private interface Benchmark {

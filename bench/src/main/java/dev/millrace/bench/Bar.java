@@ -6,8 +6,16 @@ import java.util.List;
  * A figure, with the goal that it meets or misses.
  *
  * @param compared the two measurements that the figure is made of; empty if it is one itself
+ * @param error the standard error of the figure; NaN if it is unknown
  */
-record Bar(String what, String compared, double figure, Kind kind, double bound, String unit) {
+record Bar(
+    String what,
+    String compared,
+    double figure,
+    double error,
+    Kind kind,
+    double bound,
+    String unit) {
   enum Kind {
     AT_LEAST,
     AT_MOST,
@@ -15,20 +23,24 @@ record Bar(String what, String compared, double figure, Kind kind, double bound,
   }
 
   static Bar atLeast(String what, double figure, double bound, String unit) {
-    return new Bar(what, "", figure, Kind.AT_LEAST, bound, unit);
+    return new Bar(what, "", figure, Double.NaN, Kind.AT_LEAST, bound, unit);
   }
 
   static Bar atMost(String what, double figure, double bound, String unit) {
-    return new Bar(what, "", figure, Kind.AT_MOST, bound, unit);
+    return new Bar(what, "", figure, Double.NaN, Kind.AT_MOST, bound, unit);
   }
 
   static Bar withoutGoal(String what, double figure, String unit) {
-    return new Bar(what, "", figure, Kind.NO_GOAL, 0, unit);
+    return new Bar(what, "", figure, Double.NaN, Kind.NO_GOAL, 0, unit);
   }
 
   Bar comparing(double one, double other, String theirUnit) {
     return new Bar(
-        what, number(one) + " : " + number(other) + theirUnit, figure, kind, bound, unit);
+        what, number(one) + " : " + number(other) + theirUnit, figure, error, kind, bound, unit);
+  }
+
+  Bar within(double standardError) {
+    return new Bar(what, compared, figure, standardError, kind, bound, unit);
   }
 
   boolean met() {
@@ -42,14 +54,13 @@ record Bar(String what, String compared, double figure, Kind kind, double bound,
   static Table table(List<Bar> bars) {
     Table table = new Table("work", "measured", "result", "goal", "");
     for (Bar bar : bars) {
-      table.row(
-          bar.what,
-          bar.compared,
-          number(bar.figure) + bar.unit,
-          bar.goal(),
-          bar.met() ? "" : "MISSED");
+      table.row(bar.what, bar.compared, bar.result(), bar.goal(), bar.met() ? "" : "MISSED");
     }
     return table;
+  }
+
+  private String result() {
+    return number(figure) + (Double.isNaN(error) ? "" : " ± " + Report.two(error)) + unit;
   }
 
   private String goal() {

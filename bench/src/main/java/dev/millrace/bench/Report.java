@@ -36,7 +36,7 @@ final class Report {
         results,
         unit,
         server,
-        ("%1$ss/s: median, then slowest and fastest round. ratio: median of the ratios of all rounds."
+        ("%1$ss/s: median, then slowest and fastest round. ratio: median of the ratios of all rounds, ± its standard error."
                 + " µs: CPU time per %1$s of the program, of mongod and of %2$s. heap: highest use,"
                 + " measured every 20 ms. RSS: peak memory of the process (VmHWM).")
             .formatted(unit, server));
@@ -85,8 +85,10 @@ final class Report {
 
   private void compare(String name, String anchor, DoubleFunction<Bar> bar) {
     if (results.has(name) && results.has(anchor)) {
+      Ratio ratio = results.compare(name, anchor);
       bars.add(
-          bar.apply(results.ratio(name, anchor))
+          bar.apply(ratio.median())
+              .within(ratio.error())
               .comparing(results.rate(name), results.rate(anchor), "/s"));
     }
   }

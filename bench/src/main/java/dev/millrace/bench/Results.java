@@ -48,11 +48,20 @@ final class Results {
    * alike, so the ratio of two medians would be worse.
    */
   double ratio(String name, String anchor) {
-    return ratioToFastest(name, List.of(anchor));
+    return compare(name, anchor).median();
+  }
+
+  /** As {@link #ratio}, with how exact it is. */
+  Ratio compare(String name, String anchor) {
+    return Ratio.of(ratios(name, List.of(anchor)));
   }
 
   /** As {@link #ratio}, to the one that was the fastest in the round. */
   double ratioToFastest(String name, List<String> anchors) {
+    return median(ratios(name, anchors));
+  }
+
+  private double[] ratios(String name, List<String> anchors) {
     double[] own = rates(name);
     List<double[]> others = anchors.stream().map(this::rates).toList();
     int rounds = others.stream().mapToInt(rates -> rates.length).reduce(own.length, Math::min);
@@ -61,7 +70,7 @@ final class Results {
       int round = i;
       ratios[i] = own[i] / others.stream().mapToDouble(rates -> rates[round]).max().orElseThrow();
     }
-    return median(ratios);
+    return ratios;
   }
 
   /** Microseconds of CPU per event, of {@code cpu}, {@code mongodCpu} or {@code sinkCpu}. */

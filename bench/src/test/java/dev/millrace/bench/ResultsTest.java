@@ -2,6 +2,7 @@ package dev.millrace.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import org.bson.BsonDocument;
 import org.bson.BsonDouble;
 import org.bson.BsonInt64;
@@ -16,6 +17,17 @@ final class ResultsTest {
       results.add("own", run(1 * slowness));
     }
     assertThat(results.ratio("own", "anchor")).isEqualTo(2);
+  }
+
+  @Test
+  void showsTheErrorOfARatioFromFourRoundsOn() {
+    assertThat(shown(Ratio.of(0.8, 0.9, 1.0, 1.1))).contains(" 0.95 ± 0.08 ×");
+    assertThat(shown(Ratio.of(0.8, 0.9, 1.0))).contains(" 0.90 ×");
+  }
+
+  private static String shown(Ratio ratio) {
+    Bar bar = Bar.withoutGoal("x", ratio.median(), " ×").within(ratio.error());
+    return Bar.table(List.of(bar.comparing(1, 1, ""))).plain();
   }
 
   @Test
