@@ -3,7 +3,9 @@ package dev.millrace.bench;
 import dev.millrace.lab.MongoServers;
 import java.util.List;
 import java.util.Set;
+import java.util.function.DoubleFunction;
 import java.util.stream.LongStream;
+import org.bson.BsonDouble;
 import org.bson.RawBsonDocument;
 
 /** `bench/run collections`: ten collections that are written to, alone and among thousands. */
@@ -23,7 +25,10 @@ final class CollectionsBench {
 
   private static final String FEW = "few";
   private static final String MANY = "many";
-  private static final String SNAPSHOT = "-snapshot";
+
+  /** Few collections in a file with the tables of many: what SQLite itself adds to a restart. */
+  private static final String CROWDED = "crowded";
+
   private static final String RESTART = "-restart";
   private static final int RESTARTS = 5;
   private static final double SNAPSHOT_SECONDS_EACH = 0.004;
@@ -71,7 +76,7 @@ final class CollectionsBench {
         for (int round = 1; round <= rounds.rounds(); round++) {
           round(mongo, count, round, documents);
         }
-        bars(count, MANY + "-" + count, FEW + "-" + count);
+        bars(count, name(MANY, count), name(FEW, count));
       }
     }
     return rounds.conclude(report);
@@ -85,20 +90,27 @@ final class CollectionsBench {
     List<RawBsonDocument> shapes = documents.subList(0, Orders.SHAPES);
     List<RawBsonDocument> waiting = documents.subList(Orders.SHAPES, Orders.SHAPES + RESTARTS);
     List<RawBsonDocument> inserted = documents.subList(Orders.SHAPES + RESTARTS, documents.size());
-    String ofFew = FEW + "-" + count;
-    String ofMany = MANY + "-" + count;
     try (CollectionsRun few = new CollectionsRun(mongo, FEW);
+        CollectionsRun crowded = new CollectionsRun(mongo, CROWDED);
         CollectionsRun many = new CollectionsRun(mongo, MANY)) {
       few.snapshot(shapes);
-      results.add(ofMany + SNAPSHOT, many.snapshot(shapes));
-      // In turn, so that both meet the machine in the same state.
+      crowded.snapshot(shapes);
+      BsonDouble snapshot = new BsonDouble(many.snapshot(shapes));
+      crowded.addTablesOf(many);
+      // In turn, so that all meet the machine in the same state.
       for (RawBsonDocument document : waiting) {
-        results.add(ofFew + RESTART, few.restart(document));
-        results.add(ofMany + RESTART, many.restart(document));
+        results.add(name(CROWDED, count) + RESTART, crowded.restart(document));
+        results.add(name(FEW, count) + RESTART, few.restart(document));
+        results.add(name(MANY, count) + RESTART, many.restart(document));
       }
-      rounds.add(ofFew, round, few.inserts(inserted), results);
-      rounds.add(ofMany, round, many.inserts(inserted), results);
+      rounds.add(name(FEW, count), round, few.inserts(inserted), results);
+      rounds.add(
+          name(MANY, count), round, many.inserts(inserted).append("snapshot", snapshot), results);
     }
+  }
+
+  private static String name(String database, long count) {
+    return database + "-" + count;
   }
 
   private void bars(long count, String many, String few) {
@@ -106,25 +118,33 @@ final class CollectionsBench {
     report.bar(
         Bar.atMost(
             these + "first snapshot",
-            results.typical(many + SNAPSHOT, "snapshot"),
+            results.typical(many, "snapshot"),
             count * SNAPSHOT_SECONDS_EACH,
             " s"));
     report.ratioBar(these + "inserts ÷ with 10", many, few, 0.9);
-    Ratio restart = results.compare(few + RESTART, many + RESTART);
     report.bar(
-        Bar.atMost(these + "restart ÷ with 10", restart.median(), 1.1, " ×")
-            .within(restart.error())
-            .comparing(
-                results.typical(many + RESTART, "seconds"),
-                results.typical(few + RESTART, "seconds"),
-                " s"));
+        restartBar(many, few, ratio -> Bar.atMost(these + "restart ÷ with 10", ratio, 1.1, " ×")));
     report.bar(
-        Bar.withoutGoal(
-            these + "SQLite alone opens the file", results.typical(many + SNAPSHOT, "open"), " s"));
+        restartBar(
+            name(CROWDED, count),
+            few,
+            ratio ->
+                Bar.withoutGoal(
+                    "10 collections in a file with as many tables: the same", ratio, " ×")));
     double memory = results.mostMebibytes(many, "rss");
     double usualMemory = results.mostMebibytes(few, "rss");
     report.bar(
         Bar.atMost(these + "memory − with 10", Math.rint(memory - usualMemory), 64, " MiB")
             .comparing(memory, usualMemory, " MiB"));
+  }
+
+  private Bar restartBar(String name, String few, DoubleFunction<Bar> bar) {
+    Ratio longer = results.compare(few + RESTART, name + RESTART);
+    return bar.apply(longer.median())
+        .within(longer.error())
+        .comparing(
+            results.typical(name + RESTART, "seconds"),
+            results.typical(few + RESTART, "seconds"),
+            " s");
   }
 }

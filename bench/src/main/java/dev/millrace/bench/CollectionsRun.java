@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import org.bson.BsonDocument;
@@ -34,17 +35,21 @@ final class CollectionsRun implements AutoCloseable {
   }
 
   /**
-   * Takes the first snapshot; returns its seconds, and those in which SQLite opens the result.
+   * Takes the first snapshot; returns its seconds.
    *
    * @param shapes what the written collections begin with, so that inserts bring no new columns
    */
-  BsonDocument snapshot(List<RawBsonDocument> shapes) throws Exception {
+  double snapshot(List<RawBsonDocument> shapes) throws Exception {
     for (int i = 0; i < WRITTEN; i++) {
       collection(i).drop();
       collection(i).insertMany(shapes);
     }
-    return new BsonDocument("snapshot", new BsonDouble(pipeline.snapshot().seconds()))
-        .append("open", new BsonDouble(pipeline.secondsToOpen()));
+    return pipeline.snapshot().seconds();
+  }
+
+  /** Gives the file as many tables as that one's; Millrace does not use them. */
+  void addTablesOf(CollectionsRun other) throws SQLException {
+    pipeline.addTablesOf(other.pipeline);
   }
 
   /** Measures from a start until the document that waited for it is readable. */
@@ -88,7 +93,7 @@ final class CollectionsRun implements AutoCloseable {
   }
 
   /** Before Millrace starts, because it makes SQLite parse all definitions. */
-  private static PreparedStatement find(Connection target) throws Exception {
+  private static PreparedStatement find(Connection target) throws SQLException {
     return target.prepareStatement("SELECT 1 FROM c0 WHERE id = ?");
   }
 

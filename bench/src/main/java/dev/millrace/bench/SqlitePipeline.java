@@ -7,8 +7,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.sqlite.SQLiteJDBCLoader;
 
@@ -70,13 +73,23 @@ final class SqlitePipeline implements AutoCloseable {
     return DriverManager.getConnection("jdbc:sqlite:" + file());
   }
 
-  /** What any program waits for before its first statement: SQLite parses all definitions. */
-  double secondsToOpen() throws SQLException {
-    long start = System.nanoTime();
+  /** Creates the tables and indexes of the other file that this one lacks, without rows. */
+  void addTablesOf(SqlitePipeline other) throws SQLException {
     try (Connection connection = connect();
+        PreparedStatement attach = connection.prepareStatement("ATTACH ? AS other");
         Statement statement = connection.createStatement()) {
-      statement.execute("SELECT 1 FROM sqlite_schema LIMIT 1");
-      return (System.nanoTime() - start) / 1e9;
+      attach.setString(1, other.file().toString());
+      attach.execute();
+      String definitions;
+      try (ResultSet row =
+          statement.executeQuery(
+              """
+              SELECT group_concat(sql, ';' ORDER BY rowid) FROM other.sqlite_schema
+              WHERE name NOT IN (SELECT name FROM main.sqlite_schema)
+              """)) {
+        definitions = row.next() ? Objects.toString(row.getString(1), "") : "";
+      }
+      statement.executeUpdate("DETACH other; BEGIN; " + definitions + "; COMMIT");
     }
   }
 
