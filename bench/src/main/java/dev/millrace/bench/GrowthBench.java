@@ -102,7 +102,7 @@ final class GrowthBench {
             .copying(CopyState.Edits.NONE)) {
       source.list(source.now());
       Namespace orders = new Namespace(database, Orders.COLLECTION);
-      if (source.cuts(orders, new CopySource.Span(null, null, null), RANGES).isEmpty()) {
+      if (source.roughCuts(orders, new CopySource.Span(null, null, null), RANGES).isEmpty()) {
         throw new IllegalStateException(orders + " was not divided");
       }
     }

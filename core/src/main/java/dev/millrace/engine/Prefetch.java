@@ -15,6 +15,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
@@ -215,19 +216,18 @@ final class Prefetch {
     if (parts < 2 || it.ranges().size() > 1 || it.copy().copied() > 0) {
       return false;
     }
-    orderCut(it, it.ranges().getFirst(), parts);
+    RangeCopy all = it.ranges().getFirst();
+    Span span = all.rest();
+    orderCut(it, all, source -> source.roughCuts(it.namespace, span, parts));
     return true;
   }
 
-  private void orderCut(CollectionWindows it, RangeCopy range, int parts) {
+  private void orderCut(
+      CollectionWindows it, RangeCopy range, Function<CopySource, List<BsonValue>> cuts) {
     range.cut = Cut.ORDERED;
     it.chunksSinceCut = 0;
-    Span rest = range.rest();
     desk.order(
-        new Errand<>(
-            source -> source.cuts(it.namespace, rest, parts),
-            keys -> wereFound(it, range, keys),
-            failure -> range.cut = Cut.NONE));
+        new Errand<>(cuts, keys -> wereFound(it, range, keys), failure -> range.cut = Cut.NONE));
   }
 
   private void wereFound(CollectionWindows it, RangeCopy range, List<BsonValue> keys) {
@@ -252,7 +252,9 @@ final class Prefetch {
         }
         cutting |= range.cut != Cut.NONE;
         if (range.cut == Cut.WANTED && range.windows.isEmpty()) {
-          orderCut(each, range, 2 * plan.parallelism());
+          Span rest = range.rest();
+          orderCut(
+              each, range, source -> source.cuts(each.namespace, rest, 2 * plan.parallelism()));
         }
       }
       if (!cutting && each.chunksSinceCut >= CHUNKS_BEFORE_CUT) {

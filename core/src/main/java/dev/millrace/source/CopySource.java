@@ -61,6 +61,14 @@ public interface CopySource extends AutoCloseable {
    */
   List<BsonValue> cuts(Namespace namespace, Span span, int parts);
 
+  /**
+   * Like {@link #cuts}, but sooner: one part may hold twice as much as another. That is enough for
+   * readers that take one part after the other.
+   */
+  default List<BsonValue> roughCuts(Namespace namespace, Span span, int parts) {
+    return cuts(namespace, span, parts);
+  }
+
   /** Reads the next rows of a range, in the order of their {@code _id}. */
   Outcome read(Chunk chunk);
 

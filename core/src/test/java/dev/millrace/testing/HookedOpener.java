@@ -109,6 +109,12 @@ record HookedOpener(Hooks hooks, SourceOpener inner) implements SourceOpener {
     }
 
     @Override
+    public List<BsonValue> roughCuts(Namespace namespace, Span span, int parts) {
+      hooks.aliveOrThrow();
+      return inner.roughCuts(namespace, span, parts);
+    }
+
+    @Override
     public Outcome read(Chunk asked) {
       Chunk chunk = hooks.chunk(asked);
       hooks.pass(Point.BEFORE_CHUNK, new Moment.Reading(chunk, null));

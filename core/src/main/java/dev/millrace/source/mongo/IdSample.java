@@ -26,6 +26,9 @@ final class IdSample {
   /** So many ids for each part hold the parts within some ten percent of each other. */
   private static final int PER_PART = 400;
 
+  /** So many hold them within some forty percent. Each id may be a read from the disk. */
+  private static final int PER_ROUGH_PART = 25;
+
   /** For one document in so many, or more, {@code $sample} reads all of them. */
   private static final int READS_ALL_FROM = 20;
 
@@ -51,7 +54,12 @@ final class IdSample {
   /** The first ids of all parts but the first one; fewer if the span has few documents. */
   List<BsonValue> cuts(Span span, int parts) {
     List<BsonValue> even = evenCuts(span, parts);
-    return even.isEmpty() ? sampledCuts(span, parts) : even;
+    return even.isEmpty() ? sampledCuts(span, parts, PER_PART * parts) : even;
+  }
+
+  /** As {@link #cuts}, by a small sample. */
+  List<BsonValue> roughCuts(Span span, int parts) {
+    return sampledCuts(span, parts, PER_ROUGH_PART * parts);
   }
 
   /**
@@ -78,8 +86,7 @@ final class IdSample {
     return high == null ? List.of() : EvenCuts.between(after, high, parts);
   }
 
-  private List<BsonValue> sampledCuts(Span span, int parts) {
-    int size = PER_PART * parts;
+  private List<BsonValue> sampledCuts(Span span, int parts, int size) {
     List<BsonDocument> ids =
         collection
             .withReadConcern(ReadConcern.MAJORITY)

@@ -205,13 +205,21 @@ final class MongoCopySource implements CopySource {
    */
   @Override
   public List<BsonValue> cuts(Namespace namespace, Span span, int parts) {
+    return sampled(namespace, sample -> sample.cuts(options.range().cut(span), parts));
+  }
+
+  @Override
+  public List<BsonValue> roughCuts(Namespace namespace, Span span, int parts) {
+    return sampled(namespace, sample -> sample.roughCuts(options.range().cut(span), parts));
+  }
+
+  private List<BsonValue> sampled(Namespace namespace, Function<IdSample, List<BsonValue>> cuts) {
     String doing = "sampling " + namespace;
     return call(
         doing,
         session -> {
           try {
-            Span inRange = options.range().cut(span);
-            return new IdSample(client, session, namespace).cuts(inRange, parts);
+            return cuts.apply(new IdSample(client, session, namespace));
           } catch (MongoCommandException | MongoExecutionTimeoutException e) {
             MongoFailures.throwIfWorthRetrying(e);
             LOG.info(

@@ -91,6 +91,25 @@ class CopyRangesTest {
         .allMatch(read -> read.getNumber("docsExamined").intValue() == 0);
   }
 
+  /** No reader has work until the collection is divided. */
+  @Test
+  void readsFewDocumentsToDivideRoughly() {
+    insertNumbers(20_000);
+    r.db().runCommand(doc("{profile: 2}"));
+
+    List<BsonValue> cuts = source.roughCuts(r.named("a"), Copying.ALL, 16);
+
+    r.db().runCommand(doc("{profile: 0}"));
+    assertThat(cuts.stream().map(cut -> cut.asInt32().getValue()))
+        .hasSize(15)
+        .isSorted()
+        .doesNotHaveDuplicates();
+    assertThat(cuts.get(7).asInt32().getValue()).isBetween(5_000, 15_000);
+    assertThat(r.in("system.profile").find(doc("{'command.pipeline.0.$sample': {$exists: true}}")))
+        .singleElement()
+        .matches(read -> read.getNumber("docsExamined").intValue() < 1_000);
+  }
+
   @Test
   void measuresOnlyCollectionsThatAreNotCopied() {
     r.in("copied").insertOne(doc("{}"));
