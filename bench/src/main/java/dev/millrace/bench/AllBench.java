@@ -1,6 +1,7 @@
 package dev.millrace.bench;
 
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 
 /**
@@ -11,7 +12,7 @@ final class AllBench {
   static final String USAGE =
       """
       bench/run all [--rounds R] [--markdown FILE]
-        --rounds R      runs of each program (default: 1 to 5, by what a run takes)
+        --rounds R      runs of each program (default: 1 to 14, by what a run takes)
         --markdown FILE also write the table to this file
       """;
 
@@ -25,23 +26,31 @@ final class AllBench {
 
   private record Part(Benchmark benchmark, String args) {}
 
+  /**
+   * Ratios near 1 get the most rounds. A program that follows changes keeps its JVM, as it does in
+   * use; each snapshot gets a new one.
+   */
   private static final List<Part> PARTS =
       List.of(
           new Part(
               StreamBench::main,
-              "--rounds 5 --only raw,null,publish,relay,jetstream,jetstream-256m,json,first,latency"),
-          new Part(StreamBench::main, "--rounds 5 --lookup --events 400000 --only raw,null"),
+              "--rounds 4 --rounds-per-jvm 4 --only raw,null,publish,relay,jetstream,json,first,latency"),
+          new Part(
+              StreamBench::main, "--rounds 14 --rounds-per-jvm 7 --only jetstream,jetstream-256m"),
           new Part(
               StreamBench::main,
-              "--rounds 2 --lookup --events 400000 --only to-json,mongo-kafka,debezium"),
-          new Part(args -> CopyBench.main(args, false), "--rounds 5 --only find-4,null-4"),
+              "--rounds 4 --rounds-per-jvm 4 --lookup --events 400000 --only raw,null"),
+          new Part(
+              StreamBench::main,
+              "--rounds 3 --rounds-per-jvm 3 --lookup --events 400000 --only to-json,mongo-kafka,debezium"),
+          new Part(args -> CopyBench.main(args, false), "--rounds 12 --only find-4,null-4"),
           new Part(
               SqlBench::main,
               "--rounds 2 --documents 300000 --warm-up 100000 --only upsert,sqlite-4,arrays-postgres,postgres-4"
                   + (BareCrate.URL.isPresent() ? ",bulk-crate,crate-4" : "")),
           new Part(GrowthBench::main, "--rounds 1"),
           new Part(CollectionsBench::main, "--rounds 2"),
-          new Part(TapBench::main, "--rounds 1 --documents 150000"));
+          new Part(TapBench::main, "--rounds 1 --documents 100000"));
 
   private AllBench() {}
 
@@ -55,8 +64,13 @@ final class AllBench {
       Report report = part.benchmark().run(List.of(line.split(" ")));
       System.err.println(report.plain());
       all.include(report);
+      Rounds.say(minutesSince(start) + " so far");
     }
-    all.head(List.of("%.0f minutes".formatted((System.nanoTime() - start) / 60e9)));
+    all.head(List.of(minutesSince(start)));
     return rounds.conclude(all);
+  }
+
+  private static String minutesSince(long start) {
+    return String.format(Locale.ROOT, "%.1f minutes", (System.nanoTime() - start) / 60e9);
   }
 }

@@ -58,7 +58,7 @@ final class Results {
 
   /** As {@link #ratio}, to the one that was the fastest in the round. */
   double ratioToFastest(String name, List<String> anchors) {
-    return median(ratios(name, anchors));
+    return Ratio.of(ratios(name, anchors)).median();
   }
 
   private double[] ratios(String name, List<String> anchors) {
