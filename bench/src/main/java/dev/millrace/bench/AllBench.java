@@ -12,7 +12,7 @@ final class AllBench {
   static final String USAGE =
       """
       bench/run all [--rounds R] [--markdown FILE]
-        --rounds R      runs of each program (default: 1 to 14, by what a run takes)
+        --rounds R      runs of each program (default: 1 to 12, by what a run takes)
         --markdown FILE also write the table to this file
       """;
 
@@ -24,7 +24,11 @@ final class AllBench {
     Report run(List<String> args) throws Exception;
   }
 
-  private record Part(Benchmark benchmark, String args) {}
+  private record Part(Benchmark benchmark, String args, boolean hasServers) {
+    Part(Benchmark benchmark, String args) {
+      this(benchmark, args, true);
+    }
+  }
 
   /**
    * Ratios near 1 get the most rounds. A program that follows changes keeps its JVM, as it does in
@@ -36,18 +40,22 @@ final class AllBench {
               StreamBench::main,
               "--rounds 4 --rounds-per-jvm 4 --only raw,null,publish,relay,jetstream,json,first,latency"),
           new Part(
-              StreamBench::main, "--rounds 14 --rounds-per-jvm 7 --only jetstream,jetstream-256m"),
+              StreamBench::main, "--rounds 12 --rounds-per-jvm 6 --only jetstream,jetstream-256m"),
           new Part(
               StreamBench::main,
               "--rounds 4 --rounds-per-jvm 4 --lookup --events 400000 --only raw,null"),
           new Part(
               StreamBench::main,
-              "--rounds 3 --rounds-per-jvm 3 --lookup --events 400000 --only to-json,mongo-kafka,debezium"),
+              "--rounds 2 --rounds-per-jvm 2 --lookup --events 400000 --only to-json,mongo-kafka,debezium"),
           new Part(args -> CopyBench.main(args, false), "--rounds 12 --only find-4,null-4"),
           new Part(
               SqlBench::main,
-              "--rounds 2 --documents 300000 --warm-up 100000 --only upsert,sqlite-4,arrays-postgres,postgres-4"
-                  + (BareCrate.URL.isPresent() ? ",bulk-crate,crate-4" : "")),
+              "--rounds 2 --documents 300000 --warm-up 100000 --only upsert,sqlite-4,arrays-postgres,postgres-4"),
+          // Not fewer documents: making the tables and the last REFRESH take two seconds.
+          new Part(
+              SqlBench::main,
+              "--rounds 2 --documents 600000 --warm-up 100000 --only bulk-crate,crate-4",
+              BareCrate.URL.isPresent()),
           new Part(GrowthBench::main, "--rounds 1"),
           new Part(CollectionsBench::main, "--rounds 2"),
           new Part(TapBench::main, "--rounds 1 --documents 100000"));
@@ -59,7 +67,7 @@ final class AllBench {
     Rounds rounds = new Rounds(options, 1, 1);
     Report all = new Report(new Results(), "", "", LEGEND);
     long start = System.nanoTime();
-    for (Part part : PARTS) {
+    for (Part part : PARTS.stream().filter(Part::hasServers).toList()) {
       String line = part.args() + (options.has("--rounds") ? " --rounds " + rounds.rounds() : "");
       Report report = part.benchmark().run(List.of(line.split(" ")));
       System.err.println(report.plain());
