@@ -24,11 +24,7 @@ final class AllBench {
     Report run(List<String> args) throws Exception;
   }
 
-  private record Part(Benchmark benchmark, String args, boolean hasServers) {
-    Part(Benchmark benchmark, String args) {
-      this(benchmark, args, true);
-    }
-  }
+  private record Part(Benchmark benchmark, String args) {}
 
   /**
    * Ratios near 1 get the most rounds. A program that follows changes keeps its JVM, as it does in
@@ -48,14 +44,11 @@ final class AllBench {
               StreamBench::main,
               "--rounds 2 --rounds-per-jvm 2 --lookup --events 400000 --only to-json,mongo-kafka,debezium"),
           new Part(args -> CopyBench.main(args, false), "--rounds 12 --only find-4,null-4"),
+          // With fewer documents, the start and the end of a pipeline would weigh too much.
           new Part(
               SqlBench::main,
-              "--rounds 2 --documents 300000 --warm-up 100000 --only upsert,sqlite-4,arrays-postgres,postgres-4"),
-          // Not fewer documents: making the tables and the last REFRESH take two seconds.
-          new Part(
-              SqlBench::main,
-              "--rounds 2 --documents 600000 --warm-up 100000 --only bulk-crate,crate-4",
-              BareCrate.URL.isPresent()),
+              "--rounds 2 --warm-up 100000 --only upsert,sqlite-4,arrays-postgres,postgres-4"
+                  + (BareCrate.URL.isPresent() ? ",bulk-crate,crate-4" : "")),
           new Part(GrowthBench::main, "--rounds 1"),
           new Part(CollectionsBench::main, "--rounds 2"),
           new Part(TapBench::main, "--rounds 1 --documents 100000"));
@@ -67,7 +60,7 @@ final class AllBench {
     Rounds rounds = new Rounds(options, 1, 1);
     Report all = new Report(new Results(), "", "", LEGEND);
     long start = System.nanoTime();
-    for (Part part : PARTS.stream().filter(Part::hasServers).toList()) {
+    for (Part part : PARTS) {
       String line = part.args() + (options.has("--rounds") ? " --rounds " + rounds.rounds() : "");
       Report report = part.benchmark().run(List.of(line.split(" ")));
       System.err.println(report.plain());
