@@ -6,10 +6,6 @@ import com.mongodb.event.CommandFailedEvent;
 import com.mongodb.event.CommandListener;
 import com.mongodb.event.CommandStartedEvent;
 import com.mongodb.event.CommandSucceededEvent;
-import com.mongodb.event.ConnectionCheckOutFailedEvent;
-import com.mongodb.event.ConnectionCheckedOutEvent;
-import com.mongodb.event.ConnectionPoolClearedEvent;
-import com.mongodb.event.ConnectionPoolListener;
 import dev.millrace.conformance.ProseTests.Bench;
 import dev.millrace.conformance.ProseTests.Body;
 import java.util.LinkedHashMap;
@@ -45,24 +41,7 @@ final class RetryErrors {
 
   /** Two threads share one connection: the second one waits for it while the pool is cleared. */
   static void poolCleared(Bench bench) {
-    List<String> pool = new CopyOnWriteArrayList<>();
-    ConnectionPoolListener listener =
-        new ConnectionPoolListener() {
-          @Override
-          public void connectionCheckedOut(ConnectionCheckedOutEvent event) {
-            pool.add("checked out");
-          }
-
-          @Override
-          public void connectionPoolCleared(ConnectionPoolClearedEvent event) {
-            pool.add("cleared");
-          }
-
-          @Override
-          public void connectionCheckOutFailed(ConnectionCheckOutFailedEvent event) {
-            pool.add("check-out failed: " + event.getReason());
-          }
-        };
+    TwoThreadPool listener = new TwoThreadPool();
     bench
         .deployment()
         .failPoint(
@@ -76,6 +55,7 @@ final class RetryErrors {
       bench.by(client).insertOne(new BsonDocument());
       other.join();
     }
+    List<String> pool = listener.events();
     // The driver tells of the other two from two threads.
     ProseTests.expect("the pool's first event", "checked out", pool.getFirst());
     ProseTests.expect(
