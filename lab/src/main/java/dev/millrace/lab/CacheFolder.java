@@ -6,6 +6,7 @@ import java.nio.channels.FileLock;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -14,10 +15,46 @@ import java.util.function.Consumer;
  * @param progress gets a line when something is fetched, on the calling thread
  */
 record CacheFolder(Path folder, Consumer<String> progress) {
+  /** Written last: a folder without it is the rest of an interrupted installation. */
+  private static final String READY = "millrace-ready";
+
+  /** Fills an empty folder. */
+  @FunctionalInterface
+  interface Installation {
+    void into(Path folder) throws IOException;
+  }
+
   /** What adds to the folder. */
   @FunctionalInterface
   interface Addition {
     void make() throws IOException;
+  }
+
+  /**
+   * Installs a program unless it is there. It is installed where it stays, because its files may
+   * contain their own path.
+   *
+   * @param name of its folder
+   * @param program its path within that folder
+   * @param announcement the line of progress if it is not there
+   */
+  Path installed(String name, String program, String announcement, Installation installation)
+      throws IOException {
+    Path home = folder.resolve(name);
+    Path binary = home.resolve(program);
+    BooleanSupplier isReady = () -> Files.exists(home.resolve(READY)) && Files.isExecutable(binary);
+    if (!isReady.getAsBoolean()) {
+      locked(() -> {
+        if (!isReady.getAsBoolean()) {
+          say(announcement);
+          Folders.delete(home);
+          installation.into(Files.createDirectory(home));
+          Files.createFile(home.resolve(READY));
+          say("ready: " + binary);
+        }
+      });
+    }
+    return binary;
   }
 
   void say(String line) {

@@ -40,11 +40,6 @@ record MavenJar(
     return artifact + "-" + version;
   }
 
-  @Override
-  public String command() {
-    return "mvn dependency:copy -Dartifact=" + requirement();
-  }
-
   /** Fetches it with Maven, from wherever the user's settings have it go. */
   void download(Path maven, Path folder) throws IOException {
     // In a folder of its own, for in that of a project Maven reads the project first.

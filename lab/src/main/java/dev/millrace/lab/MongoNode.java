@@ -11,17 +11,21 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.conversions.Bson;
 import org.jspecify.annotations.Nullable;
 
-/** One mongod: its process, its folder and a direct connection for administration. */
+/** One mongod or mongos: its process, its folder and a direct connection for administration. */
 final class MongoNode extends LocalServer {
+  /** A debug build on a busy machine takes many seconds for a command such as {@code addShard}. */
+  private static final int PATIENCE_SECONDS = 120;
+
   private final List<String> command;
+  private final boolean storesData;
   private volatile int logStart;
   private @Nullable MongoClient client;
   private volatile String credentials = "";
@@ -32,8 +36,18 @@ final class MongoNode extends LocalServer {
    * @param scratch the deployment's folder, removed by the watchdog if it is a temporary one
    */
   MongoNode(List<String> command, Path folder, Path scratch) {
-    super("mongod", "SocketException", folder, scratch);
+    this("mongod", true, command, folder, scratch);
+  }
+
+  private MongoNode(
+      String name, boolean storesData, List<String> command, Path folder, Path scratch) {
+    super(name, "SocketException", folder, scratch);
     this.command = command;
+    this.storesData = storesData;
+  }
+
+  static MongoNode router(List<String> command, Path folder, Path scratch) {
+    return new MongoNode("mongos", false, command, folder, scratch);
   }
 
   @Override
@@ -45,10 +59,12 @@ final class MongoNode extends LocalServer {
   @Override
   List<String> command(int port) {
     logStart = log().length;
-    return Stream.concat(
-            command.stream(),
-            Stream.of("--port", Integer.toString(port), "--dbpath", data().toString()))
-        .toList();
+    List<String> line = new ArrayList<>(command);
+    line.addAll(List.of("--port", Integer.toString(port)));
+    if (storesData) {
+      line.addAll(List.of("--dbpath", data().toString()));
+    }
+    return line;
   }
 
   /** Whether this start, not an earlier one, logged that it listens. */
@@ -77,7 +93,7 @@ final class MongoNode extends LocalServer {
   /**
    * Runs a command on the admin database of this node, whatever its state.
    *
-   * @throws MongoException when it fails or the node does not answer within ten seconds
+   * @throws MongoException when it fails or the node does not answer in time
    */
   BsonDocument run(Bson command) {
     return client().getDatabase("admin").runCommand(command, BsonDocument.class);
@@ -103,13 +119,14 @@ final class MongoNode extends LocalServer {
               MongoClientSettings.builder()
                   .applyConnectionString(new ConnectionString(directUri()))
                   .applyToClusterSettings(
-                      cluster -> cluster.serverSelectionTimeout(10, TimeUnit.SECONDS))
+                      cluster -> cluster.serverSelectionTimeout(30, TimeUnit.SECONDS))
                   // Asks when something is to be done, not all the time: tests have many nodes.
                   .applyToServerSettings(server ->
                       server
                           .serverMonitoringMode(ServerMonitoringMode.POLL)
                           .minHeartbeatFrequency(20, TimeUnit.MILLISECONDS))
-                  .applyToSocketSettings(socket -> socket.readTimeout(10, TimeUnit.SECONDS))
+                  .applyToSocketSettings(
+                      socket -> socket.readTimeout(PATIENCE_SECONDS, TimeUnit.SECONDS))
                   .applicationName("millrace-lab")
                   .build());
     }

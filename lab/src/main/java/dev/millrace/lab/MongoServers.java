@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  * from 0. {@link #close} kills it and removes its temporary folder; so do the end and the sudden
  * death of this JVM. Thread-safe, but two threads that break the same node get what they ask for.
  */
-public final class MongoServers implements AutoCloseable {
-  /** The name of the replica set. */
+public final class MongoServers implements MongoDeployment {
+  /** The name of a replica set that is no part of a sharded cluster. */
   public static final String SET_NAME = "lab";
 
   /** The user that exists with {@link MongoServersBuilder#auth}; it may do everything. */
@@ -52,13 +52,16 @@ public final class MongoServers implements AutoCloseable {
   }
 
   private final Kind kind;
+  private final String setName;
   private final boolean auth;
   private final List<MongoNode> nodes;
   private final @Nullable Path scratch;
   private @Nullable MongoClient client;
 
-  MongoServers(Kind kind, boolean auth, List<MongoNode> nodes, @Nullable Path scratch) {
+  MongoServers(
+      Kind kind, String setName, boolean auth, List<MongoNode> nodes, @Nullable Path scratch) {
     this.kind = kind;
+    this.setName = setName;
     this.auth = auth;
     this.nodes = List.copyOf(nodes);
     this.scratch = scratch;
@@ -95,7 +98,10 @@ public final class MongoServers implements AutoCloseable {
               .append("host", new BsonString(nodes.get(i).address())));
     }
     BsonDocument config =
-        new BsonDocument("_id", new BsonString(SET_NAME)).append("members", members);
+        new BsonDocument("_id", new BsonString(setName)).append("members", members);
+    if (setName.equals(ShardedCluster.CONFIG_SET)) {
+      config.append("configsvr", BsonBoolean.TRUE);
+    }
     if (nodes.size() > 1) {
       config.append(
           "settings",
@@ -125,11 +131,13 @@ public final class MongoServers implements AutoCloseable {
    * A connection string for all nodes, with {@code replicaSet=} except for a standalone server, as
    * root if there is authentication; names no database.
    */
+  @Override
   public String uri() {
     return uri("");
   }
 
   /** Like {@link #uri()}, with this default database. */
+  @Override
   public String uri(String database) {
     return auth ? uri(ROOT_USER, ROOT_PASSWORD, database) : uriWith("", database, "");
   }
@@ -142,11 +150,19 @@ public final class MongoServers implements AutoCloseable {
     return uriWith(user + ":" + password + "@", database, "authSource=admin");
   }
 
+  /** {@code name/host,host}, as mongos names a replica set. */
+  String seedList() {
+    return setName + "/" + hosts();
+  }
+
+  private String hosts() {
+    return nodes.stream().map(MongoNode::address).collect(Collectors.joining(","));
+  }
+
   private String uriWith(String credentials, String database, String option) {
-    String hosts = nodes.stream().map(MongoNode::address).collect(Collectors.joining(","));
-    String set = kind == Kind.STANDALONE ? "directConnection=true" : "replicaSet=" + SET_NAME;
+    String set = kind == Kind.STANDALONE ? "directConnection=true" : "replicaSet=" + setName;
     return "mongodb://%s%s/%s?%s%s"
-        .formatted(credentials, hosts, database, set, option.isEmpty() ? "" : "&" + option);
+        .formatted(credentials, hosts(), database, set, option.isEmpty() ? "" : "&" + option);
   }
 
   /** A connection string for one node in whatever state, as root if there is authentication. */
@@ -158,6 +174,7 @@ public final class MongoServers implements AutoCloseable {
    * A client of the whole deployment that notices failovers fast. Shared: closed by {@link #close},
    * not by the caller.
    */
+  @Override
   public synchronized MongoClient client() {
     if (client == null) {
       client =
@@ -266,7 +283,7 @@ public final class MongoServers implements AutoCloseable {
   /**
    * Runs a command on the admin database of one node, whatever its state.
    *
-   * @throws com.mongodb.MongoException when it fails or is not answered within ten seconds
+   * @throws com.mongodb.MongoException when it fails or is not answered in time
    */
   public BsonDocument run(int node, Bson command) {
     return nodes.get(node).run(command);

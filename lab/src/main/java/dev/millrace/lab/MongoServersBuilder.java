@@ -27,6 +27,8 @@ public final class MongoServersBuilder {
   private MongoServers.Kind kind = MongoServers.Kind.REPLICA_SET;
   private int nodes = 1;
   private boolean auth;
+  private String setName = MongoServers.SET_NAME;
+  private @Nullable Path clusterFolder;
   private @Nullable Path folder;
   private @Nullable Path binary;
   private final List<String> arguments = new ArrayList<>();
@@ -68,6 +70,13 @@ public final class MongoServersBuilder {
     return this;
   }
 
+  /** Makes it a replica set of the sharded cluster that has this folder, and shares its key. */
+  MongoServersBuilder partOf(Path cluster, String name) {
+    clusterFolder = cluster;
+    setName = name;
+    return folder(cluster.resolve(name));
+  }
+
   /** The mongod to run; by default what {@link Binaries} finds. */
   public MongoServersBuilder binary(Path mongod) {
     binary = mongod;
@@ -105,12 +114,13 @@ public final class MongoServersBuilder {
     try {
       Path scratch = folder == null ? ServerProcess.scratchFolder("millrace-mongo-") : null;
       Path base = scratch == null ? Files.createDirectories(folder()) : scratch;
-      List<String> command = command(mongod, base);
+      Path deployment = clusterFolder == null ? base : clusterFolder;
+      List<String> command = command(mongod, deployment);
       List<MongoNode> members = new ArrayList<>();
       for (int i = 0; i < nodes; i++) {
-        members.add(new MongoNode(command, base.resolve("node" + i), base));
+        members.add(new MongoNode(command, base.resolve("node" + i), deployment));
       }
-      MongoServers servers = new MongoServers(kind, auth, members, scratch);
+      MongoServers servers = new MongoServers(kind, setName, auth, members, scratch);
       try {
         servers.startAll();
       } catch (IOException | RuntimeException e) {
@@ -139,7 +149,7 @@ public final class MongoServersBuilder {
       command.addAll(List.of("--wiredTigerEngineConfigString", SMALL_ENGINE));
     }
     if (kind != MongoServers.Kind.STANDALONE) {
-      command.addAll(List.of("--replSet", MongoServers.SET_NAME));
+      command.addAll(List.of("--replSet", setName));
     }
     if (auth) {
       command.add("--auth");
@@ -156,7 +166,7 @@ public final class MongoServersBuilder {
   /**
    * Members with authentication know each other by a shared secret that only the owner may read.
    */
-  private static Path keyFile(Path base) throws IOException {
+  static synchronized Path keyFile(Path base) throws IOException {
     Path file = base.resolve("key");
     if (!Files.exists(file)) {
       byte[] secret = new byte[KEY_BYTES];

@@ -11,9 +11,6 @@ sealed interface PinnedPackage permits Wheel, MavenJar {
   /** Its name and exact version, as a file name. */
   String fileName();
 
-  /** What a person types to fetch it. */
-  String command();
-
   /** SHA-256 of the file, lower-case hex. */
   String sha256();
 

@@ -1,10 +1,13 @@
 package dev.millrace.lab;
 
 import java.io.IOException;
+import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 
 /** Loopback ports for servers. */
@@ -17,14 +20,26 @@ public final class Ports {
   private static final int TRIES = 200;
   private static final int CONNECT_MILLIS = 1_000;
 
+  /**
+   * A UDP socket for each port that was returned. It does not hinder the server, which uses TCP,
+   * but no process can open a second one, and the kernel closes it however this JVM ends.
+   */
+  private static final List<DatagramSocket> RESERVATIONS = new ArrayList<>();
+
   private Ports() {}
 
-  /** A port nobody listens on now; somebody else may take it before the server does. */
-  public static int free() {
+  /**
+   * A TCP port on which nothing listens. While this JVM runs, no other call returns it, in any JVM
+   * of this machine. So it stays free while its server is down, and if no server ever takes it.
+   */
+  public static synchronized int free() {
     for (int i = 0; i < TRIES; i++) {
       int port = ThreadLocalRandom.current().nextInt(LOWEST, HIGHEST);
-      try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-        return socket.getLocalPort();
+      try {
+        // Reserved first: the trial must not occupy a port whose server is just starting.
+        RESERVATIONS.add(new DatagramSocket(port, InetAddress.getLoopbackAddress()));
+        new ServerSocket(port, 1, InetAddress.getLoopbackAddress()).close();
+        return port;
       } catch (IOException e) {
         // Taken: the next one.
       }

@@ -13,7 +13,21 @@ final class Processes {
   private Processes() {}
 
   /** What a command printed, both streams together, and its exit status. */
-  record Result(int status, String output) {}
+  record Result(int status, String output) {
+    String lastLine() {
+      return output.lines().reduce("", (first, second) -> second);
+    }
+
+    /**
+     * @param what names the command in the message
+     */
+    void requireSuccess(String what) throws IOException {
+      if (status != 0) {
+        throw new IOException(
+            "%s failed with exit status %d: %s".formatted(what, status, lastLine()));
+      }
+    }
+  }
 
   /**
    * Runs a command to its end; kills it at the deadline.

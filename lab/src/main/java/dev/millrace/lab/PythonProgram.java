@@ -87,12 +87,7 @@ public record PythonProgram(String project, String version, List<String> more, S
   }
 
   private static void run(String what, List<String> line) throws IOException {
-    Processes.Result result = Processes.run(line, PackageCache.FETCH_DEADLINE);
-    if (result.status() != 0) {
-      String last = result.output().lines().reduce("", (first, second) -> second);
-      throw new IOException(
-          "%s failed with exit status %d: %s".formatted(what, result.status(), last));
-    }
+    Processes.run(line, PackageCache.FETCH_DEADLINE).requireSuccess(what);
   }
 
   /** A Python that was removed since leaves a link to nothing. */

@@ -17,8 +17,7 @@ public final class QuickJvm {
           "-XX:MetaspaceSize=256m",
           "-XX:ReservedCodeCacheSize=512m",
           "-XX:-UsePerfData",
-          "-XX:+UnlockDiagnosticVMOptions",
-          "-XX:-BytecodeVerificationRemote",
+
           // Only Linux has huge pages, and warns on stdout if they are switched off.
           "-XX:+IgnoreUnrecognizedVMOptions",
           "-XX:+UseTransparentHugePages",

@@ -33,6 +33,11 @@ public record Version(int major, int minor, int patch) implements Comparable<Ver
     return compareTo(other) >= 0;
   }
 
+  /** Whether this version is the one named, or of that series: {@code 7.0.34}, {@code 7.0}. */
+  public boolean matches(String wanted) {
+    return (this + ".").startsWith(wanted + ".");
+  }
+
   @Override
   public int compareTo(Version other) {
     return Comparator.comparingInt(Version::major)

@@ -14,6 +14,7 @@ import com.mongodb.client.model.WriteModel;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -50,17 +51,22 @@ public final class Workload implements Runnable {
   private long preloaded;
 
   /** A planned write and where it goes. */
-  private record Planned(Target target, WriteModel<BsonDocument> model) {}
+  private record Planned(Target target, BsonValue id, WriteModel<BsonDocument> model) {}
 
   /** One collection, and which of its documents exist once all that is planned is done. */
   private static final class Target {
     private final MongoCollection<BsonDocument> collection;
     private final List<BsonValue> living = new ArrayList<>();
     private final List<BsonValue> deleted = new ArrayList<>();
+    private final Zones zones = new Zones();
     private int made;
 
     Target(MongoCollection<BsonDocument> collection) {
       this.collection = collection;
+    }
+
+    BsonDocument filter(BsonValue id) {
+      return zones.addTo(Writes.byId(id), id);
     }
   }
 
@@ -75,6 +81,11 @@ public final class Workload implements Runnable {
                   .client
                   .getDatabase(options.database)
                   .getCollection("c" + i, BsonDocument.class)));
+    }
+    ShardedCluster cluster = options.cluster;
+    if (cluster != null) {
+      cluster.createDatabase(options.database);
+      targets.forEach(target -> Zones.spread(cluster, target.collection.getNamespace()));
     }
   }
 
@@ -198,23 +209,30 @@ public final class Workload implements Runnable {
 
   private Planned insert(Target target, BsonValue id) {
     target.living.add(id);
-    return new Planned(target, new InsertOneModel<>(maker.document(id)));
+    if (options.cluster != null) {
+      target.zones.assign(id, random);
+    }
+    return new Planned(target, id, new InsertOneModel<>(document(target, id)));
+  }
+
+  private BsonDocument document(Target target, BsonValue id) {
+    return target.zones.addTo(maker.document(id), id);
   }
 
   private Planned update(Target target) {
-    return new Planned(
-        target, new UpdateOneModel<>(Writes.byId(any(target.living)), maker.update()));
+    BsonValue id = any(target.living);
+    return new Planned(target, id, new UpdateOneModel<>(target.filter(id), maker.update()));
   }
 
   private Planned replace(Target target) {
     BsonValue id = any(target.living);
-    return new Planned(target, new ReplaceOneModel<>(Writes.byId(id), maker.document(id)));
+    return new Planned(target, id, new ReplaceOneModel<>(target.filter(id), document(target, id)));
   }
 
   private Planned delete(Target target) {
     BsonValue id = take(target.living);
     target.deleted.add(id);
-    return new Planned(target, new DeleteOneModel<>(Writes.byId(id)));
+    return new Planned(target, id, new DeleteOneModel<>(target.filter(id)));
   }
 
   private BsonValue any(List<BsonValue> ids) {
@@ -241,6 +259,9 @@ public final class Workload implements Runnable {
       }
       return;
     }
+    // mongos waits for a shard whenever an ordered batch turns to another one. The sort is stable,
+    // so the writes of one document keep their order.
+    plan.sort(Comparator.comparingInt(write -> write.target.zones.of(write.id)));
     writes.execute(plan.getFirst().target.collection, plan.stream().map(Planned::model).toList());
   }
 

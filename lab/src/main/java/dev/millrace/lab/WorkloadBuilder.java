@@ -1,6 +1,7 @@
 package dev.millrace.lab;
 
 import com.mongodb.client.MongoClient;
+import org.jspecify.annotations.Nullable;
 
 /** What a {@link Workload} does; every setting has a default. */
 public final class WorkloadBuilder {
@@ -13,6 +14,7 @@ public final class WorkloadBuilder {
   double rate;
   int transactionPercent = 3;
   boolean endless;
+  @Nullable ShardedCluster cluster;
 
   WorkloadBuilder(MongoClient client, String database) {
     this.client = client;
@@ -64,7 +66,13 @@ public final class WorkloadBuilder {
     return this;
   }
 
-  /** Ready to run; nothing is written yet. */
+  /** Spreads each collection over all shards of this cluster, which the client connects to. */
+  public WorkloadBuilder shardedOn(ShardedCluster shards) {
+    cluster = shards;
+    return this;
+  }
+
+  /** Ready to run; no document is written yet. */
   public Workload build() {
     return new Workload(this);
   }

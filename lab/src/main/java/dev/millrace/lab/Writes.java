@@ -119,8 +119,12 @@ final class Writes {
       MongoCollection<BsonDocument> collection, WriteModel<BsonDocument> model) {
     if (model instanceof InsertOneModel<BsonDocument> insert) {
       BsonDocument document = insert.getDocument();
-      collection.replaceOne(
-          byId(document.get("_id", BsonNull.VALUE)), document, new ReplaceOptions().upsert(true));
+      BsonDocument filter = byId(document.get("_id", BsonNull.VALUE));
+      if (document.containsKey(Zones.FIELD)) {
+        // An upsert must name the shard key.
+        filter.append(Zones.FIELD, document.get(Zones.FIELD));
+      }
+      collection.replaceOne(filter, document, new ReplaceOptions().upsert(true));
     } else {
       single(collection, model);
     }

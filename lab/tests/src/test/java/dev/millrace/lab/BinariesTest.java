@@ -36,7 +36,7 @@ class BinariesTest {
   @Test
   void usesTheEnvironmentFirstAndReportsAWrongValue() throws IOException {
     Path mongod = script("mongod", "db version v9.0.0");
-    assertThat(binaries(Map.of("MONGOD", mongod.toString())).mongod()).isEqualTo(mongod);
+    assertThat(binaries(Map.of("MONGOD", mongod.toString())).mongod("")).isEqualTo(mongod);
     assertThatThrownBy(() -> binaries(Map.of("MONGOD", "/nowhere")).mongod())
         .isInstanceOf(ServerUnavailable.class)
         .hasMessageStartingWith("MR-LAB-01")
@@ -72,9 +72,9 @@ class BinariesTest {
     Path path = Files.createDirectory(folder.resolve("bin"));
     Path server = script("bin/nats-server", "nats-server: v2.12.1");
     Binaries binaries = binaries(Map.of("PATH", path.toString()));
-    assertThat(binaries.natsServer()).isEqualTo(server);
+    assertThat(binaries.natsServer("")).isEqualTo(server);
     script("bin/nats-server", "nats-server: v2.12.0");
-    assertThatThrownBy(binaries::natsServer)
+    assertThatThrownBy(() -> binaries.natsServer(""))
         .hasMessageContaining("NATS_SERVER")
         .hasMessageContaining("2.12.1");
     assertThat(binaries.natsServerOld()).contains(server);

@@ -7,6 +7,7 @@ import com.mongodb.MongoNamespace;
 import com.mongodb.client.ClientSession;
 import dev.millrace.lab.Lab;
 import dev.millrace.lab.MongoServers;
+import dev.millrace.lab.Version;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Failure;
@@ -113,8 +114,11 @@ class CopyTimesTest {
     r.in("a").insertOne(doc("{_id: 1}"));
     Copying copying = copying("a");
     assertThat(copying.facts().exact()).isFalse();
+    // Newer servers can read it as of a time too.
     assertThat(copying.read(Copying.ALL, source.now(), true, 10))
-        .isEqualTo(new Outcome.NotAtThatTime());
+        .satisfiesAnyOf(
+            read -> assertThat(read).isEqualTo(new Outcome.NotAtThatTime()),
+            read -> assertThat(Copying.keys(read)).containsExactly("1"));
     assertThat(Copying.keys(copying.read(Copying.ALL, source.now(), false, 10)))
         .containsExactly("1");
   }
@@ -123,7 +127,13 @@ class CopyTimesTest {
   void neverReadsACollectionAsEmptyBeforeItWasCreated() {
     long before = source.now();
     r.in("a").insertOne(doc("{_id: 1}"));
-    assertThat(copying("a").read(Copying.ALL, before, 10)).isEqualTo(new Outcome.NotAtThatTime());
+    assertThat(copying("a").read(Copying.ALL, before, 10))
+        .isInstanceOf(keepsPastCatalogs() ? Outcome.Gone.class : Outcome.NotAtThatTime.class);
+  }
+
+  /** From 7.0 on, a read as of a time sees the collections of that time. */
+  private boolean keepsPastCatalogs() {
+    return Version.in(ServerFacts.probe(r.client()).version()).major() >= 7;
   }
 
   @Test
@@ -137,7 +147,7 @@ class CopyTimesTest {
     r.in("dropped").drop();
     r.in("renamed").renameCollection(new MongoNamespace(r.database, "other"));
     r.in("anew").drop();
-    r.in("anew").insertOne(doc("{_id: 1}"));
+    r.in("anew").insertOne(doc("{_id: 2}"));
     r.in("view").drop();
     r.db().createView("view", "anew", List.of());
     long after = source.now();
@@ -148,6 +158,17 @@ class CopyTimesTest {
         long time = ((Outcome.Gone) outcome).time();
         assertThat(ClusterTime.isAfter(after, time)).isFalse();
       }
+    }
+    if (keepsPastCatalogs()) {
+      for (Copying copying : all) {
+        assertThat(copying.read(Copying.ALL, before, true, 10))
+            .satisfiesAnyOf(
+                read ->
+                    assertThat(read)
+                        .isInstanceOfAny(Outcome.Gone.class, Outcome.NotAtThatTime.class),
+                read -> assertThat(Copying.keys(read)).containsExactly("1"));
+      }
+      return;
     }
     // At a time when they were there, too; only a name that has another collection by now says that
     // its time is not to be had, and a later time then that the collection is gone.
@@ -270,7 +291,14 @@ class CopyTimesTest {
     BsonDocument where =
         new BsonDocument("nss", new BsonString(copying.namespace().toString()))
             .append("shouldCheckForInterrupt", BsonBoolean.TRUE);
-    r.servers.failPoint("waitInFindBeforeMakingBatch", new BsonString("alwaysOn"), where);
+    // Newer servers have one for mongod and one for mongos.
+    String failPoint =
+        r.servers
+                .runOnPrimary(doc("{getParameter: '*'}"))
+                .containsKey("failpoint.waitInFindBeforeMakingBatch")
+            ? "waitInFindBeforeMakingBatch"
+            : "shardWaitInFindBeforeMakingBatch";
+    r.servers.failPoint(failPoint, new BsonString("alwaysOn"), where);
     try {
       CompletableFuture<Outcome> read =
           CompletableFuture.supplyAsync(() -> copying.read(Copying.ALL, at, 10));
@@ -290,7 +318,7 @@ class CopyTimesTest {
       assertThat(failure).isInstanceOf(Failure.Transient.class);
       assertThat(failure.code()).isEqualTo("MR-SOURCE-CLOSED");
     } finally {
-      r.servers.failPointOff("waitInFindBeforeMakingBatch");
+      r.servers.failPointOff(failPoint);
     }
     assertThat(failureOf(source::now).code()).isEqualTo("MR-SOURCE-CLOSED");
   }
@@ -298,7 +326,7 @@ class CopyTimesTest {
   private boolean isReading(String collection) {
     return !r.servers
         .runOnPrimary(
-            doc("{currentOp: 1, failpointMsg: 'waitInFindBeforeMakingBatch'}")
+            doc("{currentOp: 1, failpointMsg: /waitInFindBeforeMakingBatch/i}")
                 .append("ns", new BsonString(r.named(collection).toString())))
         .getArray("inprog")
         .isEmpty();

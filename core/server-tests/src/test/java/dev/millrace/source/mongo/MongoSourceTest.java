@@ -6,9 +6,10 @@ import static dev.millrace.source.mongo.Reading.doc;
 import static dev.millrace.source.mongo.Reading.take;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
+import com.mongodb.ClientSessionOptions;
 import com.mongodb.client.ClientSession;
+import com.mongodb.client.MongoClient;
 import com.mongodb.client.model.RenameCollectionOptions;
 import dev.millrace.lab.Lab;
 import dev.millrace.lab.MongoServers;
@@ -197,19 +198,31 @@ class MongoSourceTest {
     }
   }
 
-  /** A server that splits large events sends them whole, so nothing is left out of them. */
-  private void assumeNoSplitting() {
-    assumeFalse(ServerFacts.probe(r.client()).splitsLargeEvents());
+  /** Reads as from a server before 6.0.9. Newer ones split an event only if they are asked to. */
+  private Source withoutSplitting() {
+    MongoClient client = MongoClients.connect(r.servers.uri());
+    ServerFacts real = ServerFacts.probe(client);
+    ServerFacts old =
+        new ServerFacts(
+            "6.0.8", false, real.setName(), real.deployment(), real.sessionTimeout(), real.now());
+    return new MongoSource(
+        new MongoSource.Context(
+            client,
+            client.startSession(ClientSessionOptions.builder().causallyConsistent(false).build()),
+            old,
+            r.options(),
+            new MajorityWatch(System::nanoTime)),
+        new StreamCommands.From.Opening(),
+        null);
   }
 
   @Test
   void deliversTheDocumentOfAnUpdateThatExceeds16Megabytes() {
-    assumeNoSplitting();
     // The server tests the documents, so it adds them to the events by itself.
     r.subset("{$expr: true}", "{}");
     r.in("a").insertOne(doc("{_id: 1}"));
     r.in("a").insertOne(doc("{_id: 2}"));
-    try (Source source = r.now()) {
+    try (Source source = withoutSplitting()) {
       String large = "x".repeat(9_000_000);
       r.in("a").updateOne(doc("{_id: 2}"), doc("{$set: {n: 1}}"));
       r.in("a")
@@ -230,14 +243,13 @@ class MongoSourceTest {
 
   @Test
   void leavesOutAPreImageOnlyIfItDoesNotFit() {
-    assumeNoSplitting();
     r.before(PreImage.WHEN_AVAILABLE).subset("{$expr: true}", "{}");
     r.db().runCommand(doc("{create: 'a', changeStreamPreAndPostImages: {enabled: true}}"));
     byte[] large = new byte[9_000_000];
     Arrays.fill(large, (byte) 'y');
     r.in("a").insertOne(doc("{_id: 1}").append("large", new BsonBinary(large)));
     r.in("a").insertOne(doc("{_id: 2}"));
-    try (Source source = r.now()) {
+    try (Source source = withoutSplitting()) {
       r.in("a").updateOne(doc("{_id: 1}"), doc("{$set: {n: 1}}"));
       r.in("a").updateOne(doc("{_id: 2}"), doc("{$set: {n: 1}}"));
       List<Change.Streamed> changes = take(source, 2);

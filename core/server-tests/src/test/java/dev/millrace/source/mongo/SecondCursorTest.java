@@ -311,8 +311,9 @@ class SecondCursorTest {
       assertThat(changes)
           .allMatch(
               it -> it instanceof Change.Upsert update && update.document().length() > 6 << 10);
-      // The large event opens the stream twice.
-      assertThat(changeStreamsOpened() - before).isGreaterThan(2);
+      // A large event that the server does not split opens the stream twice.
+      int reopened = ServerFacts.probe(r.client()).splitsLargeEvents() ? 0 : 2;
+      assertThat(changeStreamsOpened() - before).isGreaterThan(reopened);
     }
   }
 
