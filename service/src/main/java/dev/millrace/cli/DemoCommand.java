@@ -46,6 +46,9 @@ import picocli.CommandLine.Option;
     },
     footer = {"", "Example:", "  ./millrace demo --documents 5000 --exit"})
 final class DemoCommand implements Callable<Integer> {
+  /** Each shard is at least one process with its own cache. */
+  private static final int MOST_SHARDS = 9;
+
   private final Console console;
   private final DemoTargets targets = new DemoTargets();
 
@@ -113,6 +116,14 @@ final class DemoCommand implements Callable<Integer> {
       },
       paramLabel = "URI")
   private @Nullable String mongoUri;
+
+  @Option(
+      names = "--shards",
+      paramLabel = "N",
+      description = {
+        "Start a sharded cluster with 1 to 9 shards as the source, and spread each collection over them. Default: a replica set."
+      })
+  private @Nullable Integer shards;
 
   @Option(
       names = "--stepdown",
@@ -257,6 +268,21 @@ final class DemoCommand implements Callable<Integer> {
     }
   }
 
+  private int shardCount() {
+    if (shards == null) {
+      return 0;
+    }
+    if (shards < 1 || shards > MOST_SHARDS) {
+      throw CommandFailure.usage(
+          "--shards: found %d; expected 1 to %d".formatted(shards, MOST_SHARDS));
+    }
+    if (mongoUri != null || standalone || uninitiated) {
+      throw CommandFailure.usage(
+          "--shards starts a sharded cluster: leave out --mongo-uri, --standalone and --uninitiated");
+    }
+    return shards;
+  }
+
   private Optional<Duration> stepDowns() {
     if (stepdown == null) {
       return Optional.empty();
@@ -281,6 +307,7 @@ final class DemoCommand implements Callable<Integer> {
             target.address().map(addresses::get),
             sink == null && instances == 1 ? targets.standIn() : Optional.empty(),
             mongo,
+            shardCount(),
             stepDowns()),
         console.err()::println);
   }

@@ -39,6 +39,7 @@ public final class Demo implements AutoCloseable {
     this.client = servers.client();
     WorkloadBuilder builder =
         Workload.builder(client, servers.database()).seed(work.seed()).rate(work.rate());
+    servers.cluster().ifPresent(builder::shardedOn);
     this.workload =
         work.documents() > 0
             ? builder.documents(work.documents()).build()

@@ -13,6 +13,7 @@ import java.util.Optional;
  * @param targetAddress an existing server of that kind; empty starts one
  * @param instead used if the target's server cannot be started; empty if that is an error
  * @param kind of the MongoDB that is started
+ * @param shards how many it has; 0 if it is no sharded cluster
  * @param stepDowns how often the primary of each MongoDB that is started steps down; empty for
  *     never
  */
@@ -22,6 +23,7 @@ public record DemoOptions(
     Optional<String> targetAddress,
     Optional<DemoTargetType> instead,
     MongoServers.Kind kind,
+    int shards,
     Optional<Duration> stepDowns) {
   /** How many nodes a MongoDB that is started has: who steps down needs others to take over. */
   int nodes() {

@@ -10,6 +10,7 @@ import dev.millrace.lab.DemoTargetType;
 import dev.millrace.lab.MongoServers;
 import dev.millrace.lab.ServerProcess;
 import dev.millrace.lab.ServerUnavailable;
+import dev.millrace.lab.ShardedCluster;
 import dev.millrace.model.MillraceException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -35,6 +37,7 @@ public final class DemoServers implements AutoCloseable {
   private final Deque<AutoCloseable> closing;
   private final Path folder;
   private final String mongoUri;
+  private final Optional<ShardedCluster> cluster;
   private final String database;
   private final DemoTarget sink;
   private final Optional<StepDowns> stepDowns;
@@ -43,12 +46,14 @@ public final class DemoServers implements AutoCloseable {
       Deque<AutoCloseable> closing,
       Path folder,
       String mongoUri,
+      Optional<ShardedCluster> cluster,
       String database,
       DemoTarget sink,
       Optional<StepDowns> stepDowns) {
     this.closing = closing;
     this.folder = folder;
     this.mongoUri = mongoUri;
+    this.cluster = cluster;
     this.database = database;
     this.sink = sink;
     this.stepDowns = stepDowns;
@@ -73,10 +78,15 @@ public final class DemoServers implements AutoCloseable {
     List<MongoServers> started = new ArrayList<>();
     try {
       Path folder = folder(closing);
+      Optional<ShardedCluster> cluster =
+          options.shards() == 0
+              ? Optional.empty()
+              : Optional.of(startShards(binaries, options, started, closing));
       String mongoUri =
           options
               .mongoUri()
               .map(uri -> given(uri, database, options.kind(), closing))
+              .or(() -> cluster.map(ShardedCluster::uri))
               .orElseGet(() -> startMongo(binaries, options, started, closing));
       DemoPlace place =
           new DemoPlace(
@@ -86,7 +96,7 @@ public final class DemoServers implements AutoCloseable {
       Optional<StepDowns> stepDowns =
           options.stepDowns().map(every -> new StepDowns(started, every));
       stepDowns.ifPresent(closing::push);
-      return new DemoServers(closing, folder, mongoUri, database, sink, stepDowns);
+      return new DemoServers(closing, folder, mongoUri, cluster, database, sink, stepDowns);
     } catch (RuntimeException e) {
       closeAll(closing);
       throw e;
@@ -114,6 +124,22 @@ public final class DemoServers implements AutoCloseable {
     closing.push(mongo);
     started.add(mongo);
     return kind == MongoServers.Kind.REPLICA_SET ? mongo.uri() : mongo.directUri(0);
+  }
+
+  private static ShardedCluster startShards(
+      Binaries binaries,
+      DemoOptions options,
+      List<MongoServers> started,
+      Deque<AutoCloseable> closing) {
+    ShardedCluster cluster =
+        ShardedCluster.builder()
+            .binary(binaries.mongod())
+            .shards(options.shards())
+            .members(options.nodes())
+            .start();
+    closing.push(cluster);
+    IntStream.range(0, options.shards()).mapToObj(cluster::shard).forEach(started::add);
+    return cluster;
   }
 
   private static String given(
@@ -175,6 +201,11 @@ public final class DemoServers implements AutoCloseable {
   /** How often a primary stepped down. */
   int stepDowns() {
     return stepDowns.map(StepDowns::done).orElse(0);
+  }
+
+  /** The source, if it is a sharded cluster that was started here. */
+  Optional<ShardedCluster> cluster() {
+    return cluster;
   }
 
   /** A client of the source; the caller closes it. */

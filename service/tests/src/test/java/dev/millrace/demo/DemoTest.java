@@ -72,6 +72,12 @@ class DemoTest {
   }
 
   @Test
+  void noDocumentOfAShardedClusterIsMissing() {
+    assertZeros(
+        "--shards", "2", "--sink", "sqlite", "--documents", DOCUMENTS, "--kill", "1", "--exit");
+  }
+
+  @Test
   void everyWriteIsAppliedOnceDuringRepeatedStepDowns() {
     int rate = Repeats.of(250, 1_000);
     assertZeros(
