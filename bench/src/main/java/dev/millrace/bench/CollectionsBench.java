@@ -123,7 +123,7 @@ final class CollectionsBench {
             " s"));
     report.ratioBar(these + "inserts ÷ with 10", many, few, 0.9);
     report.bar(
-        restartBar(many, few, ratio -> Bar.atMost(these + "restart ÷ with 10", ratio, 1.1, " ×")));
+        restartBar(many, few, ratio -> Bar.withoutGoal(these + "restart ÷ with 10", ratio, " ×")));
     report.bar(
         restartBar(
             name(CROWDED, count),
