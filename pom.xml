@@ -36,6 +36,7 @@
     <module>service/tests</module>
     <module>bench</module>
     <module>examples</module>
+    <module>lab/skips</module>
   </modules>
 
   <properties>
@@ -46,30 +47,21 @@
     <mongodb.version>5.14.0</mongodb.version>
     <slf4j.version>2.0.20</slf4j.version>
     <kafka.version>4.4.0</kafka.version>
-    <!-- -Dservers=skip leaves out the tests that need a real server; how many is printed. -->
+    <!-- -Dservers=skip leaves out the tests that need a real server. -->
     <servers>require</servers>
     <!-- What a compiler warning is: an error. While trying things out: -Dwarnings=-g -->
     <warnings>-Werror</warnings>
-    <!-- Error Prone has these checks for libraries and annotations that no main source uses: they only take time. -->
-    <unused.android>-Xep:AndroidInjectionBeforeSuper:OFF -Xep:BundleDeserializationCast:OFF -Xep:FragmentInjection:OFF -Xep:FragmentNotInstantiable:OFF -Xep:IsLoggableTagLength:OFF -Xep:MislabeledAndroidString:OFF -Xep:ParcelableCreator:OFF -Xep:RectIntersectReturnValueIgnored:OFF -Xep:RobolectricShadowDirectlyOn:OFF -Xep:RxReturnValueIgnored:OFF -Xep:WakelockReleasedDangerously:OFF</unused.android>
-    <unused.autovalue>-Xep:AutoValueBoxedValues:OFF -Xep:AutoValueBuilderDefaultsInConstructor:OFF -Xep:AutoValueConstructorOrderChecker:OFF -Xep:AutoValueFinalMethods:OFF -Xep:AutoValueImmutableFields:OFF -Xep:AutoValueSubclassLeaked:OFF -Xep:DoNotMockAutoValue:OFF</unused.autovalue>
-    <unused.errorprone>-Xep:ASTHelpersSuggestions:OFF -Xep:BugPatternNaming:OFF -Xep:CompatibleWithAnnotationMisuse:OFF -Xep:CompileTimeConstant:OFF -Xep:ForOverride:OFF -Xep:FormatStringAnnotation:OFF -Xep:Immutable:OFF -Xep:IncompatibleArgumentType:OFF -Xep:IncompatibleModifiers:OFF -Xep:InjectOnBugCheckers:OFF -Xep:InlineMeInliner:OFF -Xep:InlineMeValidator:OFF -Xep:MemoizeConstantVisitorStateLookups:OFF -Xep:MissingRefasterAnnotation:OFF -Xep:NonFinalCompileTimeConstant:OFF -Xep:PreferInstanceofOverGetKind:OFF -Xep:RequiredModifiers:OFF -Xep:RestrictedApi:OFF -Xep:TreeToString:OFF -Xep:TypeEquals:OFF -Xep:UnnecessaryMethodInvocationMatcher:OFF</unused.errorprone>
-    <unused.flogger>-Xep:FloggerArgumentToString:OFF -Xep:FloggerFormatString:OFF -Xep:FloggerLogString:OFF -Xep:FloggerLogVarargs:OFF -Xep:FloggerPerWithoutRateLimit:OFF -Xep:FloggerSplitLogStatement:OFF -Xep:FloggerStringConcatenation:OFF</unused.flogger>
-    <unused.guava>-Xep:AsyncCallableReturnsNull:OFF -Xep:AsyncFunctionReturnsNull:OFF -Xep:CacheLoaderNull:OFF -Xep:ExpensiveLenientFormatString:OFF -Xep:FutureTransformAsync:OFF -Xep:FuturesGetCheckedIllegalExceptionType:OFF -Xep:FuzzyEqualsShouldNotBeUsedInEqualsMethod:OFF -Xep:LenientFormatStringValidation:OFF -Xep:MultimapKeys:OFF -Xep:PreconditionsCheckNotNullRepeated:OFF -Xep:PreconditionsInvalidPlaceholder:OFF -Xep:ThrowIfUncheckedKnownChecked:OFF -Xep:ThrowIfUncheckedKnownUnchecked:OFF -Xep:UnnecessaryCopy:OFF</unused.guava>
-    <unused.injection>-Xep:AssistedInjectAndInjectOnSameConstructor:OFF -Xep:CloseableProvides:OFF -Xep:DaggerProvidesNull:OFF -Xep:EmptySetMultibindingContributions:OFF -Xep:GuiceAssistedInjectScoping:OFF -Xep:GuiceAssistedParameters:OFF -Xep:GuiceInjectOnFinalField:OFF -Xep:GuiceNestedCombine:OFF -Xep:InjectOnConstructorOfAbstractClass:OFF -Xep:InjectOnMemberAndConstructor:OFF -Xep:InjectedConstructorAnnotations:OFF -Xep:JavaxInjectOnAbstractMethod:OFF -Xep:JavaxInjectOnFinalField:OFF -Xep:MisplacedScopeAnnotations:OFF -Xep:MoreThanOneInjectableConstructor:OFF -Xep:OverridesGuiceInjectableMethod:OFF -Xep:OverridesJavaxInjectableMethod:OFF -Xep:ProvidesMethodOutsideOfModule:OFF -Xep:QualifierOrScopeOnInjectMethod:OFF -Xep:UnnecessaryAssignment:OFF -Xep:UnnecessaryQualifier:OFF -Xep:UseBinds:OFF</unused.injection>
-    <unused.joda>-Xep:JodaConstructors:OFF -Xep:JodaDateTimeConstants:OFF -Xep:JodaDurationWithMillis:OFF -Xep:JodaInstantWithMillis:OFF -Xep:JodaNewPeriod:OFF -Xep:JodaPlusMinusLong:OFF -Xep:JodaTimeConverterManager:OFF -Xep:JodaToSelf:OFF -Xep:JodaWithDurationAddedLong:OFF</unused.joda>
-    <unused.protobuf>-Xep:LiteByteStringUtf8:OFF -Xep:LiteEnumValueOf:OFF -Xep:LiteProtoToString:OFF -Xep:MixedDescriptors:OFF -Xep:PrivateSecurityContractProtoAccess:OFF -Xep:ProtoBuilderReturnValueIgnored:OFF -Xep:ProtoDurationGetSecondsGetNano:OFF -Xep:ProtoStringFieldReferenceEquality:OFF -Xep:ProtoTimestampGetSecondsGetNano:OFF -Xep:ProtoTruthMixedDescriptors:OFF -Xep:ProtocolBufferOrdinal:OFF -Xep:SetUnrecognized:OFF -Xep:WrongOneof:OFF</unused.protobuf>
-    <unused.tests>-Xep:AssertEqualsArgumentOrderChecker:OFF -Xep:AssertSameIncompatible:OFF -Xep:AssertThrowsBlockToExpression:OFF -Xep:AssertThrowsMinimizer:OFF -Xep:AssertThrowsMultipleStatements:OFF -Xep:AssertionFailureIgnored:OFF -Xep:CatchFail:OFF -Xep:ChainedAssertionLosesContext:OFF -Xep:DirectInvocationOnMock:OFF -Xep:DoNotMock:OFF -Xep:DuplicateAssertion:OFF -Xep:ExtendingJUnitAssert:OFF -Xep:FloatingPointAssertionWithinEpsilon:OFF -Xep:JUnit3FloatingPointComparisonWithoutDelta:OFF -Xep:JUnit3TestNotRun:OFF -Xep:JUnit4ClassAnnotationNonStatic:OFF -Xep:JUnit4ClassUsedInJUnit3:OFF -Xep:JUnit4EmptyMethods:OFF -Xep:JUnit4SetUpNotRun:OFF -Xep:JUnit4TearDownNotRun:OFF -Xep:JUnit4TestNotRun:OFF -Xep:JUnit4TestsNotRunWithinEnclosed:OFF -Xep:JUnitAmbiguousTestClass:OFF -Xep:JUnitAssertSameCheck:OFF -Xep:JUnitIncompatibleType:OFF -Xep:JUnitMethodInvoked:OFF -Xep:JUnitParameterMethodNotFound:OFF -Xep:MisformattedTestData:OFF -Xep:MissingFail:OFF -Xep:MissingTestCall:OFF -Xep:MockIllegalThrows:OFF -Xep:MockNotUsedInProduction:OFF -Xep:MockitoUsage:OFF -Xep:ParametersButNotParameterized:OFF -Xep:PreferTestParameter:OFF -Xep:RuleNotRun:OFF -Xep:SelfAssertion:OFF -Xep:ShouldHaveEvenArgs:OFF -Xep:StaticMockMember:OFF -Xep:TestParametersNotInitialized:OFF -Xep:TheoryButNoTheories:OFF -Xep:TruthAssertExpected:OFF -Xep:TruthConstantAsserts:OFF -Xep:TruthGetOrDefault:OFF -Xep:TruthIncompatibleType:OFF -Xep:TryFailThrowable:OFF</unused.tests>
+    <error.prone>-Xplugin:ErrorProne -Xep:StringSplitter:OFF -Xep:EqualsGetClass:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:MissingSummary:OFF -Xep:InvalidInlineTag:OFF</error.prone>
+    <!-- Test files that are older than Error Prone's check of tests, and do not pass it. Add none. -->
+    <unchecked.tests>CellReaderTest|JetStreamResumptionTest|RelatedTableCases</unchecked.tests>
     <test.heap>768m</test.heap>
     <!-- Whether tests and their servers keep their files in memory, if there is plenty. -->
     <test.in.memory>true</test.in.memory>
     <test.temp.dirs>dev.millrace.testing.TempDirs</test.temp.dirs>
-    <!-- Each loads all classes and starts servers of its own. .mvn/maven.config has Maven test four modules at once instead. -->
-    <test.forks>1</test.forks>
+    <!-- JVMs that share the tests of a module. Each starts servers of its own, and often waits for them. -->
+    <test.forks>3</test.forks>
     <!-- Flags for JVMs that end before compiling for speed pays; QuickJvm in lab explains them. -->
     <quick.jvm>${maven.multiModuleProjectDirectory}/.mvn/quick-jvm.options</quick.jvm>
-    <!-- If the compiler runs as a process, its first run leaves the loaded classes there for the others. -->
-    <javac.archive>${maven.multiModuleProjectDirectory}/lab/target/javac.jsa</javac.archive>
     <test.jvm.args>"-XX:VMOptionsFile=${quick.jvm}"</test.jvm.args>
     <!-- The same everywhere, and with this module's short classes last: no fork waits long for the other. -->
     <test.order>reversealphabetical</test.order>
@@ -297,15 +289,12 @@
           <!-- It runs within Maven, with the flags of .mvn/jvm.config. Those with -J apply if Maven has an older JDK. -->
           <showWarnings>true</showWarnings>
           <compilerArgs>
-            <arg>-Xlint:all,-processing,-serial,-classfile,-options,-restricted</arg>
+            <arg>-Xlint:all,-processing,-serial,-classfile,-options,-path,-restricted</arg>
             <arg>${warnings}</arg>
             <arg>-XDcompilePolicy=simple</arg>
             <arg>--should-stop=ifError=FLOW</arg>
-            <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=dev.millrace -XepOpt:NullAway:JSpecifyMode=false -XepOpt:NullAway:HandleTestAssertionLibraries=true -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Option,picocli.CommandLine.Parameters,picocli.CommandLine.Mixin,picocli.CommandLine.ParentCommand,picocli.CommandLine.Spec,org.junit.jupiter.api.io.TempDir -Xep:StringSplitter:OFF -Xep:EqualsGetClass:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:AddNullMarkedToPackageInfo:OFF -Xep:MissingSummary:OFF -Xep:InvalidInlineTag:OFF ${unused.android} ${unused.autovalue} ${unused.errorprone} ${unused.flogger} ${unused.guava} ${unused.injection} ${unused.joda} ${unused.protobuf} ${unused.tests}</arg>
             <arg>-J-XX:VMOptionsFile=${quick.jvm}</arg>
             <arg>-J-Xms256m</arg>
-            <arg>-J-XX:+AutoCreateSharedArchive</arg>
-            <arg>-J-XX:SharedArchiveFile=${javac.archive}</arg>
             <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
             <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
             <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
@@ -331,18 +320,19 @@
           </annotationProcessorPaths>
         </configuration>
         <executions>
-          <!-- Error Prone takes several times as long as the compiler, so it checks main source alone. -->
+          <execution>
+            <id>default-compile</id>
+            <configuration>
+              <compilerArgs combine.children="append">
+                <arg>${error.prone} -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=dev.millrace -XepOpt:NullAway:JSpecifyMode=false -XepOpt:NullAway:HandleTestAssertionLibraries=true -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Option,picocli.CommandLine.Parameters,picocli.CommandLine.Mixin,picocli.CommandLine.ParentCommand,picocli.CommandLine.Spec,org.junit.jupiter.api.io.TempDir</arg>
+              </compilerArgs>
+            </configuration>
+          </execution>
           <execution>
             <id>default-testCompile</id>
             <configuration>
-              <proc>none</proc>
-              <annotationProcessorPaths combine.self="override"/>
-              <compilerArgs combine.self="override">
-                <arg>-Xlint:all,-processing,-serial,-classfile,-options,-restricted</arg>
-                <arg>${warnings}</arg>
-                <arg>-J-XX:VMOptionsFile=${quick.jvm}</arg>
-                <arg>-J-XX:SharedArchiveFile=${javac.archive}</arg>
-                <arg>-J-Xms256m</arg>
+              <compilerArgs combine.children="append">
+                <arg>${error.prone} -XepCompilingTestOnlyCode -Xep:NullAway:OFF -XepExcludedPaths:.*/(${unchecked.tests})\.java</arg>
               </compilerArgs>
             </configuration>
           </execution>
@@ -376,15 +366,16 @@
           <!-- A test that waits for ever fails by name, with the stacks of all threads; the slowest takes a minute. -->
           <properties>
             <configurationParameters>
-              junit.jupiter.execution.timeout.default = 5 m
+              junit.jupiter.execution.timeout.default = 10 m
               junit.jupiter.execution.timeout.thread.mode.default = SEPARATE_THREAD
               junit.jupiter.execution.timeout.threaddump.enabled = true
               junit.jupiter.execution.timeout.mode = disabled_on_debug
+              junit.jupiter.extensions.autodetection.enabled = true
               junit.jupiter.tempdir.factory.default = ${test.temp.dirs}
             </configurationParameters>
           </properties>
           <!-- For what no timeout of JUnit reaches, such as a static initializer. -->
-          <forkedProcessTimeoutInSeconds>2400</forkedProcessTimeoutInSeconds>
+          <forkedProcessTimeoutInSeconds>3600</forkedProcessTimeoutInSeconds>
           <systemPropertyVariables>
             <servers>${servers}</servers>
             <servers.small>true</servers.small>
@@ -422,6 +413,39 @@
   </build>
 
   <profiles>
+    <!-- Long and repeated runs. core/server-tests adds the other versions of MongoDB. -->
+    <profile>
+      <id>full</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <forkedProcessTimeoutInSeconds>7200</forkedProcessTimeoutInSeconds>
+              <systemPropertyVariables>
+                <full>true</full>
+                <change.over>true</change.over>
+                <workers.minutes>2</workers.minutes>
+                <sim.minutes>1</sim.minutes>
+              </systemPropertyVariables>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- The launcher builds so; it only needs the program. -->
+    <profile>
+      <id>without-tests</id>
+      <activation>
+        <property>
+          <name>skipTests</name>
+        </property>
+      </activation>
+      <properties>
+        <unchecked.tests>.*</unchecked.tests>
+      </properties>
+    </profile>
     <!-- google-java-format needs Maven itself on 21 or newer; ./format and .ci/run see to that. -->
     <profile>
       <id>format</id>

@@ -13,8 +13,6 @@
   <description>Builds and runs the projects in this folder as their users do. They are no modules.</description>
 
   <properties>
-    <!-- javac warns that there is no main source. -->
-    <warnings>-g</warnings>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>

@@ -11,11 +11,9 @@
   </parent>
   <artifactId>millrace-core-server-tests</artifactId>
   <name>Millrace core: tests with MongoDB</name>
-  <description>The tests of core that need a server. They mostly wait, so they run beside the modules that need core.</description>
+  <description>The tests of core that need a server. With -Pfull they run on each version of MongoDB.</description>
 
   <properties>
-    <!-- javac warns that there is no main source. -->
-    <warnings>-g</warnings>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
@@ -51,4 +49,56 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <profiles>
+    <profile>
+      <id>full</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>mongodb-6.0</id>
+                <goals>
+                  <goal>test</goal>
+                </goals>
+                <configuration>
+                  <reportNameSuffix>mongodb-6.0</reportNameSuffix>
+                  <systemPropertyVariables>
+                    <mongod.version>6.0</mongod.version>
+                  </systemPropertyVariables>
+                </configuration>
+              </execution>
+              <execution>
+                <id>mongodb-7.0</id>
+                <goals>
+                  <goal>test</goal>
+                </goals>
+                <configuration>
+                  <reportNameSuffix>mongodb-7.0</reportNameSuffix>
+                  <systemPropertyVariables>
+                    <mongod.version>7.0</mongod.version>
+                  </systemPropertyVariables>
+                </configuration>
+              </execution>
+              <execution>
+                <id>mongodb-8.3</id>
+                <goals>
+                  <goal>test</goal>
+                </goals>
+                <configuration>
+                  <reportNameSuffix>mongodb-8.3</reportNameSuffix>
+                  <systemPropertyVariables>
+                    <mongod.version>8.3</mongod.version>
+                  </systemPropertyVariables>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -11,11 +11,9 @@
   </parent>
   <artifactId>millrace-lab-tests</artifactId>
   <name>Millrace lab: tests</name>
-  <description>The tests of lab. As a module of their own they run while core is compiled; otherwise every module waits for them.</description>
+  <description>The tests of lab. In a parallel build (-T), no other module waits for them.</description>
 
   <properties>
-    <!-- javac warns that there is no main source. -->
-    <warnings>-g</warnings>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
     <!-- The usual one is among the tests of core. -->

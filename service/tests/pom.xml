@@ -11,16 +11,14 @@
   </parent>
   <artifactId>millrace-service-tests</artifactId>
   <name>Millrace service: tests</name>
-  <description>The tests of service. They often wait, so they run beside the modules that need its jar.</description>
+  <description>The tests of service. In a parallel build (-T), no other module waits for them.</description>
 
   <properties>
-    <!-- javac warns that there is no main source. -->
-    <warnings>-g</warnings>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
     <test.order>alphabetical</test.order>
     <!-- Most of these wait for elections and timeouts. -->
-    <test.forks>5</test.forks>
+    <test.forks>4</test.forks>
   </properties>
 
   <dependencies>
