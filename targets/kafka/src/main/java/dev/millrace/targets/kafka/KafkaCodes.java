@@ -70,7 +70,7 @@ public final class KafkaCodes implements CodeSection {
             "MR-KAFKA-VERSION",
             Reaction.STOPS_AT_FIRST_START,
             "The Kafka brokers are too old.",
-            "Upgrade them to Kafka 2.5 or newer."),
+            "Upgrade them to Kafka 2.4 or newer."),
         new Code(
             "MR-KAFKA-CLOSED",
             Reaction.RETRIES,

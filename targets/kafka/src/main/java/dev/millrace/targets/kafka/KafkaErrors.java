@@ -72,7 +72,7 @@ final class KafkaErrors {
     if (cause(e, UnsupportedVersionException.class).isPresent()) {
       return Failure.fatal(
           "MR-KAFKA-VERSION",
-          "%s is too old: %s. Millrace needs Kafka 2.5 or newer".formatted(where, reason),
+          "%s is too old: %s. Millrace needs Kafka 2.4 or newer".formatted(where, reason),
           e);
     }
     if (cause(e, InvalidTxnTimeoutException.class).isPresent()) {
