@@ -1,5 +1,6 @@
 package dev.millrace.cli;
 
+import dev.millrace.client.RunningInstance;
 import dev.millrace.config.ClusterConfig;
 import dev.millrace.config.LogConfig;
 import dev.millrace.config.MillraceConfig;
@@ -58,7 +59,7 @@ final class ClusterRemove implements Callable<Integer> {
     Collection<Instance> all = ClusterStatus.registered(wiring, cluster);
     Instance gone =
         all.stream().filter(one -> one.id().equals(id)).findFirst().orElseThrow(() -> unknown(all));
-    if (ClusterStatus.says(gone).isPresent()) {
+    if (ClusterStatus.says(gone, RunningInstance.patient(gone.http())).isPresent()) {
       throw new CommandFailure(
           ExitCode.RUNNING,
           "MR-RUNNING",

@@ -48,7 +48,7 @@ final class ClusterStatus implements Callable<Integer> {
     rows.add(List.of("INSTANCE", "HTTP", "ADDRESS", "ELECTION", "LOG", "ROLE"));
     boolean leads = false;
     for (Instance member : registered(new Wiring(config), config.cluster().get())) {
-      Optional<JsonNode> says = says(member);
+      Optional<JsonNode> says = says(member, new RunningInstance(member.http()));
       String role = says.map(it -> it.path("role").asString("")).orElse("no answer");
       leads |= role.equals("leader");
       rows.add(
@@ -72,9 +72,7 @@ final class ClusterStatus implements Callable<Integer> {
   }
 
   /** What an instance says of itself; empty where nobody answers, or another one. */
-  static Optional<JsonNode> says(Instance member) {
-    return new RunningInstance(member.http())
-        .cluster()
-        .filter(it -> it.path("instance").asString("").equals(member.id()));
+  static Optional<JsonNode> says(Instance member, RunningInstance process) {
+    return process.cluster().filter(it -> it.path("instance").asString("").equals(member.id()));
   }
 }

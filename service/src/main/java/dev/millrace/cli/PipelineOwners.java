@@ -18,12 +18,15 @@ final class PipelineOwners {
         .owner()
         .filter(owner -> !owner.address().isEmpty())
         .filter(owner ->
-            new RunningInstance(owner.address()).id().filter(owner.instance()::equals).isPresent());
+            RunningInstance.patient(owner.address())
+                .id()
+                .filter(owner.instance()::equals)
+                .isPresent());
   }
 
   /** Whether the owner, which answers, says that the pipeline has stopped there. */
   static boolean isOver(Owner owner, String pipeline) {
-    return new RunningInstance(owner.address())
+    return RunningInstance.patient(owner.address())
         .pipelines()
         .filter(all ->
             all.values().stream()
@@ -35,7 +38,7 @@ final class PipelineOwners {
   /** Whether the owner answers, and its pipeline is one that will move on. */
   static boolean isMoving(Stored stored, String pipeline) {
     return running(stored)
-        .flatMap(owner -> new RunningInstance(owner.address()).pipelines())
+        .flatMap(owner -> RunningInstance.patient(owner.address()).pipelines())
         .filter(all ->
             all.values().stream()
                 .filter(one -> one.path("name").asString("").equals(pipeline))

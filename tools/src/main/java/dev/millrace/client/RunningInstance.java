@@ -7,6 +7,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.net.http.HttpTimeoutException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -20,23 +21,45 @@ public final class RunningInstance {
   /** How long an instance works on a request before it answers that it continues. */
   public static final Duration REQUEST_TAKES = Duration.ofSeconds(30);
 
-  private static final Duration CONNECTED_WITHIN = Duration.ofSeconds(2);
+  private static final Duration CONNECTED_WITHIN = Duration.ofSeconds(5);
   private static final Duration ANSWERED_WITHIN = Duration.ofSeconds(5);
   private static final Duration DONE_WITHIN = REQUEST_TAKES.plusSeconds(10);
 
+  /** An instance takes its port first, and answers when its HTTP server has loaded. */
+  private static final Duration STARTED_WITHIN = Duration.ofSeconds(30);
+
   private final String address;
 
+  /** Short after one timeout, so that a command waits long for a frozen process only once. */
+  private volatile Duration answerWithin;
+
   /**
+   * For overviews and repeated polls: an instance that is starting or overloaded may count as
+   * absent.
+   *
    * @param address as {@code host:port}
    */
   public RunningInstance(String address) {
+    this(address, ANSWERED_WITHIN);
+  }
+
+  private RunningInstance(String address, Duration answerWithin) {
     this.address = address;
+    this.answerWithin = answerWithin;
+  }
+
+  /**
+   * For decisions that depend on whether it runs: waits for an instance that is starting or
+   * overloaded. A closed port still shows at once.
+   */
+  public static RunningInstance patient(String address) {
+    return new RunningInstance(address, STARTED_WITHIN);
   }
 
   /** The one that this configuration starts, seen from the same machine. */
   public static RunningInstance of(HttpConfig http) {
     String host = http.host().equals(HttpConfig.ALL_INTERFACES) ? HttpConfig.LOOPBACK : http.host();
-    return new RunningInstance((host.contains(":") ? "[" + host + "]" : host) + ":" + http.port());
+    return patient((host.contains(":") ? "[" + host + "]" : host) + ":" + http.port());
   }
 
   public String address() {
@@ -71,7 +94,7 @@ public final class RunningInstance {
               .filter(http -> !http.isEmpty() && !http.equals(address))
               .findFirst();
         })
-        .map(RunningInstance::new)
+        .map(RunningInstance::patient)
         .orElse(this);
   }
 
@@ -83,7 +106,7 @@ public final class RunningInstance {
         .filter(member -> !member.path("id").asString("").equals(self))
         .map(member -> member.path("http").asString(""))
         .filter(http -> !http.isEmpty())
-        .map(RunningInstance::new)
+        .map(RunningInstance::patient)
         .toList();
   }
 
@@ -160,7 +183,7 @@ public final class RunningInstance {
     try {
       HttpRequest request =
           HttpRequest.newBuilder(URI.create("http://" + address + path))
-              .timeout(ANSWERED_WITHIN)
+              .timeout(answerWithin)
               .build();
       return send(request)
           .filter(response -> response.statusCode() == 200)
@@ -170,9 +193,12 @@ public final class RunningInstance {
     }
   }
 
-  private static Optional<HttpResponse<String>> send(HttpRequest request) {
+  private Optional<HttpResponse<String>> send(HttpRequest request) {
     try (HttpClient client = HttpClient.newBuilder().connectTimeout(CONNECTED_WITHIN).build()) {
       return Optional.of(client.send(request, HttpResponse.BodyHandlers.ofString()));
+    } catch (HttpTimeoutException e) {
+      answerWithin = ANSWERED_WITHIN;
+      return Optional.empty();
     } catch (IOException e) {
       return Optional.empty();
     } catch (InterruptedException e) {

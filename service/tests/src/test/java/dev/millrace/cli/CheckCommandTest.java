@@ -3,13 +3,14 @@ package dev.millrace.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.mongodb.client.MongoDatabase;
+import com.sun.net.httpserver.HttpServer;
 import dev.millrace.config.ConfigReader;
 import dev.millrace.config.ConfigResult;
 import dev.millrace.lab.Lab;
 import dev.millrace.lab.Ports;
 import dev.millrace.testing.NeedsServers;
 import java.io.IOException;
-import java.net.ServerSocket;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -112,9 +113,13 @@ class CheckCommandTest {
   @Test
   void reportsATakenPortUnlessThisVeryConfigurationRuns() throws IOException {
     String sink = SQLITE.formatted(folder.resolve("shop.db"));
-    try (ServerSocket other = new ServerSocket(0)) {
-      port = other.getLocalPort();
+    HttpServer other = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    other.start();
+    try {
+      port = other.getAddress().getPort();
       assertThat(check(sink, "").out()).contains("MR-HTTP-PORT", "not ready");
+    } finally {
+      other.stop(0);
     }
 
     port = Ports.free();
