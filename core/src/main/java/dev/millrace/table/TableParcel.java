@@ -1,5 +1,6 @@
 package dev.millrace.table;
 
+import dev.millrace.deadletters.RetriedDocuments;
 import dev.millrace.json.JsonBuffer;
 import dev.millrace.json.JsonMode;
 import dev.millrace.json.MalformedBsonException;
@@ -29,6 +30,7 @@ public final class TableParcel extends CountingParcel {
 
   private final Form form;
   private final JsonBuffer json;
+  private final RetriedDocuments retries;
   private final BiFunction<List<TableStep>, Checkpoint, Delivery> sending;
   private final List<TableStep> steps = new ArrayList<>();
   private TableStep.@Nullable Rows rows;
@@ -62,7 +64,17 @@ public final class TableParcel extends CountingParcel {
    */
   public TableParcel(
       Form form, JsonBuffer json, BiFunction<List<TableStep>, Checkpoint, Delivery> sending) {
+    this(form, json, new RetriedDocuments(), sending);
+  }
+
+  /** For a sink whose dead letters the engine retries. */
+  public TableParcel(
+      Form form,
+      JsonBuffer json,
+      RetriedDocuments retries,
+      BiFunction<List<TableStep>, Checkpoint, Delivery> sending) {
     super(MAX_CHANGES, MAX_BYTES);
+    this.retries = retries;
     this.form = form;
     this.json = json;
     this.sending = sending;
@@ -133,6 +145,7 @@ public final class TableParcel extends CountingParcel {
   }
 
   private long put(Change.OnDocument change, Row row) {
+    retries.arrived(change);
     String key = form.key().apply(change.id());
     if (rows != null
         && form.cells() != null
@@ -148,7 +161,7 @@ public final class TableParcel extends CountingParcel {
     RawValue document = renewed.document();
     Row row = document == null ? new Row.Gone(version) : row(renewed, version, document);
     String key = form.key().apply(renewed.id());
-    return rows().renew(renewed.namespace(), key, row);
+    return rows().renew(renewed.namespace(), key, row, retries.arrived(renewed));
   }
 
   private TableStep.Rows rows() {

@@ -21,21 +21,36 @@ public sealed interface TableStep {
    * @param renewed keys of which whatever is there goes before these are written
    * @param softDeletes whether a deleted document's row stays, so that its last state is not passed
    *     over where it came in the same parcel
+   * @param retried keys whose only change here is the automatic retry of a dead letter
    */
   record Rows(
       Map<Namespace, Map<String, Row>> byNamespace,
       Map<Namespace, Set<String>> renewed,
-      boolean softDeletes)
+      boolean softDeletes,
+      Map<Namespace, Set<String>> retried)
       implements TableStep {
+    /** Without retries. */
+    public Rows(
+        Map<Namespace, Map<String, Row>> byNamespace,
+        Map<Namespace, Set<String>> renewed,
+        boolean softDeletes) {
+      this(byNamespace, renewed, softDeletes, new HashMap<>());
+    }
+
     Rows(boolean softDeletes) {
       this(new HashMap<>(), new HashMap<>(), softDeletes);
     }
 
     /** Takes a row in that replaces whatever there is of its document, of any version. */
-    long renew(Namespace namespace, String key, Row row) {
+    long renew(Namespace namespace, String key, Row row, boolean isRetry) {
       renewed.computeIfAbsent(namespace, any -> new HashSet<>()).add(key);
       Map<String, Row> rows = byNamespace.computeIfAbsent(namespace, any -> new LinkedHashMap<>());
       Row held = rows.put(key, row);
+      if (held != null) {
+        changedAgain(namespace, key);
+      } else if (isRetry) {
+        retried.computeIfAbsent(namespace, any -> new HashSet<>()).add(key);
+      }
       return ROW_BYTES + key.length() + bytes(row) - (held == null ? 0 : bytes(held));
     }
 
@@ -51,12 +66,21 @@ public sealed interface TableStep {
         rows.put(key, row);
         return ROW_BYTES + key.length() + bytes(row);
       }
+      changedAgain(namespace, key);
       if (held.version().compareTo(row.version()) > 0) {
         return 0;
       }
       Row next = softDeletes ? marked(held, row) : row;
       rows.put(key, next);
       return bytes(next) - bytes(held);
+    }
+
+    /** The dead letter needs the version of the other change, or a sweep would remove it. */
+    private void changedAgain(Namespace namespace, String key) {
+      Set<String> keys = retried.get(namespace);
+      if (keys != null) {
+        keys.remove(key);
+      }
     }
 
     /** Whether there is a row of the document already. */

@@ -2,12 +2,15 @@ package dev.millrace.deadletters;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import dev.millrace.model.Change;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CommitPoint;
 import dev.millrace.model.CopyState;
+import dev.millrace.model.Generation;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.RawValue;
 import dev.millrace.model.Term;
 import dev.millrace.sink.Parcel;
 import dev.millrace.sink.Sink;
@@ -202,6 +205,67 @@ public abstract class DeadLetterStoreCases {
     deliver(sink, new Change.Committed(new CommitPoint(source.time(), true, "", List.of())));
     assertThat(sink.deadLetters()).isEqualTo(1);
     assertThat(box.discard(seen)).isZero();
+  }
+
+  private Change stillBad(int id) {
+    BsonValue key = new BsonInt32(id);
+    return new Change.Renewed(
+        ORDERS, RawValue.of(key), RawValue.of(doc(key, "bad")), source.time());
+  }
+
+  private static void beginRetry(Sink sink) {
+    assumeFalse(sink.rejected().isEmpty(), "this target has no automatic retries");
+  }
+
+  @Test
+  void aRejectedRetryChangesNeitherTimeNorOrder() {
+    Sink sink = sink();
+    deliver(sink, bad(ORDERS, 1), bad(ORDERS, 3), bad(ORDERS, 2));
+    DeadLetterStore box = box();
+    List<DeadLetter> listed = box.newest(10);
+
+    beginRetry(sink);
+    deliver(sink, stillBad(1), stillBad(2), stillBad(3));
+
+    assertThat(box.newest(10)).extracting(DeadLetter::id).containsExactly("2", "3", "1");
+    assertThat(box.newest(10))
+        .extracting(DeadLetter::time)
+        .isEqualTo(listed.stream().map(DeadLetter::time).toList());
+    assertThat(box.discard(listed)).isEqualTo(3);
+  }
+
+  @Test
+  void aRejectedRetryDoesNotBringBackADiscardedDeadLetter() {
+    Sink sink = sink();
+    deliver(sink, bad(ORDERS, 1));
+    DeadLetterStore box = box();
+
+    beginRetry(sink);
+    assertThat(box.discard(box.newest(1))).isEqualTo(1);
+    deliver(sink, stillBad(1));
+    assertThat(box.count(DeadLetterFilter.ALL)).isZero();
+
+    deliver(sink, stillBad(1));
+    assertThat(box.count(DeadLetterFilter.ALL)).as("after a repair by the user").isEqualTo(1);
+  }
+
+  @Test
+  void aSweepKeepsDeadLettersThatWereRetriedInTheBatchOfTheirSnapshotRows() {
+    Sink sink = sink();
+    deliver(sink, bad(ORDERS, 1), bad(ORDERS, 2));
+    Generation snapshot = source.generation();
+    deliver(sink, new Change.Reset(ORDERS, snapshot));
+
+    Parcel parcel = sink.newParcel();
+    parcel.add(source.read(ORDERS, doc(new BsonInt32(1), "bad"), snapshot));
+    beginRetry(sink);
+    parcel.add(stillBad(1));
+    parcel.add(stillBad(2));
+    parcel.add(source.read(ORDERS, doc(new BsonInt32(2), "bad"), snapshot));
+    parcel.send(source.checkpoint(TERM).with(CopyState.NEW)).await();
+    deliver(sink, new Change.Swept(ORDERS, snapshot));
+
+    assertThat(box().count(DeadLetterFilter.ALL)).isEqualTo(2);
   }
 
   @Test

@@ -172,6 +172,8 @@ class DeadLettersCommandTest {
     docs.insertMany(List.of(doc(1, "a"), doc(2, "a")));
     try (RunningProgram running = start()) {
       await().atMost(PATIENCE).ignoreExceptions().until(() -> rows(target).equals("1 a, 2 a"));
+      // Rows of a snapshot share one time, so the order of dead letters needs change events.
+      await().until(() -> running.supervisors().getFirst().copy().commit().consistent());
       sql(target, target.narrow());
       docs.updateOne(Filters.eq(1), Updates.set("v", "bad"));
       docs.insertMany(List.of(doc(4, "bad"), doc(5, "bad"), doc(6, "bad"), doc(7, "good")));

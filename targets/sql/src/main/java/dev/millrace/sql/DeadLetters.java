@@ -155,37 +155,64 @@ final class DeadLetters {
     return found;
   }
 
-  /** Keeps these, each in place of an older one of its document. */
-  void keep(Connection connection, Namespace namespace, Map<String, Row.Misfit> misfits)
+  /**
+   * Keeps these, each in place of an older one of its document.
+   *
+   * @param retried ids of automatic retries, see {@link dev.millrace.deadletters.RetriedDocuments}
+   */
+  void keep(
+      Connection connection,
+      Namespace namespace,
+      Map<String, Row.Misfit> misfits,
+      Set<String> retried)
       throws SQLException {
     try (PreparedStatement upsert =
-        connection.prepareStatement(
-            """
-            INSERT INTO %s AS held (pipeline, database_name, collection_name, id,
-              version, happened_at, code, reason, document)
-            VALUES (?, ?, ?, ?, ?, %s, ?, ?, ?)
-            ON CONFLICT (pipeline, database_name, collection_name, id) DO UPDATE SET
-              version = excluded.version, happened_at = excluded.happened_at,
-              code = excluded.code, reason = excluded.reason, document = excluded.document
-            WHERE excluded.version >= held.version
-            """
-                .formatted(table(), dialect.instant()))) {
+            connection.prepareStatement(
+                """
+                INSERT INTO %s AS held (pipeline, database_name, collection_name, id,
+                  version, happened_at, code, reason, document)
+                VALUES (?, ?, ?, ?, ?, %s, ?, ?, ?)
+                ON CONFLICT (pipeline, database_name, collection_name, id) DO UPDATE SET
+                  version = excluded.version, happened_at = excluded.happened_at,
+                  code = excluded.code, reason = excluded.reason, document = excluded.document
+                WHERE excluded.version >= held.version
+                """
+                    .formatted(table(), dialect.instant()));
+        PreparedStatement update =
+            prepare(
+                connection,
+                "UPDATE %s SET code = ?, reason = ?, document = ? WHERE %s AND id = ?")) {
       for (Map.Entry<String, Row.Misfit> entry : misfits.entrySet()) {
         Row.Misfit misfit = entry.getValue();
-        whose(upsert, namespace);
-        upsert.setString(4, entry.getKey());
-        upsert.setString(5, misfit.version());
-        upsert.setString(6, RowVersion.instant(misfit.version()));
-        upsert.setString(7, misfit.code());
-        upsert.setString(8, misfit.reason());
-        byte[] json = misfit.json();
-        upsert.setString(
-            9, json == null ? null : dialect.storable(new String(json, StandardCharsets.UTF_8)));
-        upsert.addBatch();
+        if (retried.contains(entry.getKey())) {
+          rejection(update, 1, misfit);
+          whose(update, 4, namespace);
+          update.setString(7, entry.getKey());
+          update.addBatch();
+        } else {
+          whose(upsert, namespace);
+          upsert.setString(4, entry.getKey());
+          upsert.setString(5, misfit.version());
+          upsert.setString(6, RowVersion.instant(misfit.version()));
+          rejection(upsert, 7, misfit);
+          upsert.addBatch();
+        }
       }
+      update.executeBatch();
       upsert.executeBatch();
     }
     load(connection);
+  }
+
+  /** Sets three parameters: code, reason and document. */
+  private void rejection(PreparedStatement statement, int first, Row.Misfit misfit)
+      throws SQLException {
+    statement.setString(first, misfit.code());
+    statement.setString(first + 1, misfit.reason());
+    byte[] json = misfit.json();
+    statement.setString(
+        first + 2,
+        json == null ? null : dialect.storable(new String(json, StandardCharsets.UTF_8)));
   }
 
   /** The tables have these documents as they are now, or they are gone. */
@@ -255,8 +282,13 @@ final class DeadLetters {
   }
 
   private void whose(PreparedStatement statement, Namespace namespace) throws SQLException {
-    statement.setString(1, pipeline);
-    statement.setString(2, dialect.storable(namespace.database()));
-    statement.setString(3, dialect.storable(namespace.collection()));
+    whose(statement, 1, namespace);
+  }
+
+  private void whose(PreparedStatement statement, int first, Namespace namespace)
+      throws SQLException {
+    statement.setString(first, pipeline);
+    statement.setString(first + 1, dialect.storable(namespace.database()));
+    statement.setString(first + 2, dialect.storable(namespace.collection()));
   }
 }

@@ -141,7 +141,8 @@ final class ParcelTransaction {
         for (Map.Entry<Namespace, Map<String, Row>> entry : rows.byNamespace().entrySet()) {
           Namespace name = entry.getKey();
           Set<String> renewed = rows.renewed().getOrDefault(name, Set.of());
-          unlessSuspended(name, () -> write(name, entry.getValue(), renewed));
+          Set<String> retried = rows.retried().getOrDefault(name, Set.of());
+          unlessSuspended(name, () -> write(name, entry.getValue(), renewed, retried));
         }
       }
       case TableStep.Create create ->
@@ -190,9 +191,10 @@ final class ParcelTransaction {
     }
   }
 
-  private void write(Namespace name, Map<String, Row> rows, Set<String> renewed)
+  private void write(
+      Namespace name, Map<String, Row> rows, Set<String> renewed, Set<String> retried)
       throws SQLException {
-    parts.rows().write(connection, parts.tables(), name, rows, renewed, care);
+    parts.rows().write(connection, parts.tables(), name, rows, renewed, retried, care);
   }
 
   private void drop(Namespace name, String version) throws SQLException {

@@ -42,6 +42,7 @@ final class RowSteps {
 
   /**
    * @param renewed ids of rows that replace whatever the table has of them
+   * @param retried those of them that are automatic retries of dead letters
    */
   void write(
       Connection connection,
@@ -49,6 +50,7 @@ final class RowSteps {
       Namespace namespace,
       Map<String, Row> rows,
       Set<String> renewed,
+      Set<String> retried,
       Care care)
       throws SQLException {
     Map<String, Row.Misfit> misfits = new LinkedHashMap<>();
@@ -67,7 +69,7 @@ final class RowSteps {
     }
     letters.end(connection, namespace, without(misfits, fitting).keySet());
     if (!misfits.isEmpty()) {
-      letters.keep(connection, namespace, misfits);
+      letters.keep(connection, namespace, misfits, retried);
       Map.Entry<String, Row.Misfit> first = misfits.entrySet().iterator().next();
       // What is sent again was reported when it was rejected first.
       LOG.atLevel(renewed.containsAll(misfits.keySet()) ? Level.DEBUG : Level.WARN)
@@ -85,7 +87,14 @@ final class RowSteps {
   /** Writes rows that a table rejected together: what it rejects alone becomes a dead letter. */
   void oneByOne(Connection connection, Catalog tables, TableStep.Rows rows) throws SQLException {
     for (Map.Entry<Namespace, Map<String, Row>> entry : rows.byNamespace().entrySet()) {
-      write(connection, tables, entry.getKey(), entry.getValue(), Set.of(), Care.EACH_TABLE);
+      write(
+          connection,
+          tables,
+          entry.getKey(),
+          entry.getValue(),
+          Set.of(),
+          Set.of(),
+          Care.EACH_TABLE);
     }
   }
 

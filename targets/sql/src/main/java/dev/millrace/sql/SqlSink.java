@@ -2,6 +2,7 @@ package dev.millrace.sql;
 
 import dev.millrace.checkpoint.CheckpointStore.Stored;
 import dev.millrace.deadletters.MisfitPolicy;
+import dev.millrace.deadletters.RetriedDocuments;
 import dev.millrace.json.JsonBuffer;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CollectionCopy;
@@ -72,6 +73,7 @@ public final class SqlSink implements Sink {
   private final StateTable state;
   private final CommitTable commits;
   private final DeadLetters letters;
+  private final RetriedDocuments retries = new RetriedDocuments();
   private final RowSteps rowSteps;
   private final SuspendedTables suspended;
   private final ExecutorService writer;
@@ -281,10 +283,12 @@ public final class SqlSink implements Sink {
   @Override
   public Map<Namespace, List<BsonValue>> rejected() {
     Set<Namespace> leftOut = suspended.reasons().keySet();
-    return await(
-        submit(() ->
-            database.read(
-                "reading dead letters from", connection -> letters.next(connection, leftOut))));
+    return retries.expect(
+        await(
+            submit(() ->
+                database.read(
+                    "reading dead letters from",
+                    connection -> letters.next(connection, leftOut)))));
   }
 
   @Override
@@ -294,7 +298,7 @@ public final class SqlSink implements Sink {
 
   @Override
   public Parcel newParcel() {
-    return new TableParcel(form, json, this::send);
+    return new TableParcel(form, json, retries, this::send);
   }
 
   private Delivery send(List<TableStep> steps, Checkpoint through) {

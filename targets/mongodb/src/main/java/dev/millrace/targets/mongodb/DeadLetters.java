@@ -7,6 +7,8 @@ import com.mongodb.client.model.IndexOptions;
 import com.mongodb.client.model.Projections;
 import com.mongodb.client.model.ReplaceOneModel;
 import com.mongodb.client.model.ReplaceOptions;
+import com.mongodb.client.model.UpdateOneModel;
+import com.mongodb.client.model.WriteModel;
 import dev.millrace.deadletters.DeadLetterId;
 import dev.millrace.json.BsonJson;
 import dev.millrace.json.JsonBuffer;
@@ -239,18 +241,24 @@ final class DeadLetters {
     if (refused.isEmpty()) {
       return;
     }
-    List<ReplaceOneModel<BsonDocument>> models = new ArrayList<>();
+    List<WriteModel<BsonDocument>> models = new ArrayList<>();
     refused.forEach((id, letter) -> {
       BsonDocument its = of(pipeline, namespace).append(ID, new BsonString(id));
+      BsonDocument rejection =
+          new BsonDocument(CODE, new BsonString(letter.code()))
+              .append(REASON, new BsonString(letter.reason()))
+              .append(DOCUMENT, text(letter.edit()));
+      if (letter.edit().isRetry()) {
+        models.add(new UpdateOneModel<>(its, new BsonDocument("$set", rejection)));
+        return;
+      }
       String version = letter.edit().version();
       BsonDocument whole =
           its.clone()
               .append(KEY, letter.edit().id())
               .append(VERSION, new BsonString(version))
-              .append(HAPPENED_AT, happenedAt(version))
-              .append(CODE, new BsonString(letter.code()))
-              .append(REASON, new BsonString(letter.reason()))
-              .append(DOCUMENT, text(letter.edit()));
+              .append(HAPPENED_AT, happenedAt(version));
+      whole.putAll(rejection);
       models.add(new ReplaceOneModel<>(its, whole, new ReplaceOptions().upsert(true)));
     });
     letters.bulkWrite(in, models);

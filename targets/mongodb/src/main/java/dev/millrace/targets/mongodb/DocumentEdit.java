@@ -15,13 +15,15 @@ import org.jspecify.annotations.Nullable;
  * @param document where the base is one
  * @param updates as the server takes them, in order
  * @param version of the document, as {@link dev.millrace.table.RowVersion} writes it
+ * @param isRetry whether its only change is the automatic retry of a dead letter
  */
 record DocumentEdit(
     BsonValue id,
     Base base,
     @Nullable RawBsonDocument document,
     List<RawBsonDocument> updates,
-    String version) {
+    String version,
+    boolean isRetry) {
   private static final long COST = 300;
 
   /** What it begins as. */
@@ -40,11 +42,11 @@ record DocumentEdit(
   }
 
   static DocumentEdit found(RawValue id, String version) {
-    return new DocumentEdit(id.toValue(), Base.FOUND, null, new ArrayList<>(), version);
+    return new DocumentEdit(id.toValue(), Base.FOUND, null, new ArrayList<>(), version, false);
   }
 
   static DocumentEdit gone(RawValue id, String version) {
-    return new DocumentEdit(id.toValue(), Base.GONE, null, new ArrayList<>(), version);
+    return new DocumentEdit(id.toValue(), Base.GONE, null, new ArrayList<>(), version, false);
   }
 
   /**
@@ -53,13 +55,22 @@ record DocumentEdit(
   static DocumentEdit whole(RawValue id, RawValue document, String version) {
     Base base = isPlain(document) ? Base.WHOLE : Base.LITERAL;
     return new DocumentEdit(
-        id.toValue(), base, new RawBsonDocument(document.copy()), new ArrayList<>(), version);
+        id.toValue(),
+        base,
+        new RawBsonDocument(document.copy()),
+        new ArrayList<>(),
+        version,
+        false);
+  }
+
+  DocumentEdit asRetry() {
+    return new DocumentEdit(id, base, document, updates, version, true);
   }
 
   /** Updates it further. */
   DocumentEdit then(List<RawBsonDocument> more, String next) {
     updates.addAll(more);
-    return new DocumentEdit(id, base, document, updates, next);
+    return new DocumentEdit(id, base, document, updates, next, false);
   }
 
   private static boolean isPlain(RawValue document) {

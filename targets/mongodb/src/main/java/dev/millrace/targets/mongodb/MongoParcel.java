@@ -1,5 +1,6 @@
 package dev.millrace.targets.mongodb;
 
+import dev.millrace.deadletters.RetriedDocuments;
 import dev.millrace.json.CanonicalKey;
 import dev.millrace.json.MalformedBsonException;
 import dev.millrace.model.Change;
@@ -24,6 +25,7 @@ final class MongoParcel extends CountingParcel {
   /** Each takes a few round trips, and a transaction has a minute. */
   private static final int MAX_COLLECTIONS = 100;
 
+  private final RetriedDocuments retries;
   private final BiFunction<List<BatchPart>, Checkpoint, Delivery> sending;
   private final List<BatchPart> parts = new ArrayList<>(List.of(new BatchPart()));
 
@@ -36,8 +38,9 @@ final class MongoParcel extends CountingParcel {
   /**
    * @param sending takes the parts, in order, and the checkpoint that becomes durable with the last
    */
-  MongoParcel(BiFunction<List<BatchPart>, Checkpoint, Delivery> sending) {
+  MongoParcel(RetriedDocuments retries, BiFunction<List<BatchPart>, Checkpoint, Delivery> sending) {
     super(MAX_CHANGES, MAX_BYTES);
+    this.retries = retries;
     this.sending = sending;
   }
 
@@ -100,10 +103,18 @@ final class MongoParcel extends CountingParcel {
         document == null
             ? DocumentEdit.gone(change.id(), version)
             : DocumentEdit.whole(change.id(), document, version);
-    return parts.getLast().edit(change.namespace(), CanonicalKey.of(change.id()), held -> edit);
+    boolean isRetry = retries.arrived(change);
+    // After another change the dead letter needs a new version, or a sweep would remove it.
+    return parts
+        .getLast()
+        .edit(
+            change.namespace(),
+            CanonicalKey.of(change.id()),
+            held -> isRetry && held == null ? edit.asRetry() : edit);
   }
 
   private long patch(Change.Patch patch) {
+    retries.arrived(patch);
     List<RawBsonDocument> updates = Updates.of(patch);
     String version = RowVersion.of(patch.event());
     return parts

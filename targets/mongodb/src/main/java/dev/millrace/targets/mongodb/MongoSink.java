@@ -3,6 +3,7 @@ package dev.millrace.targets.mongodb;
 import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.checkpoint.mongo.MongoCheckpointStore;
 import dev.millrace.deadletters.DeadLetterStore;
+import dev.millrace.deadletters.RetriedDocuments;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Namespace;
@@ -50,6 +51,7 @@ public final class MongoSink implements Sink {
   private final TargetCollections collections;
   private final WrittenCollections written;
   private final DeadLetters letters;
+  private final RetriedDocuments retries = new RetriedDocuments();
   private final SuspendedCollections suspended;
   private final CommitDocument commits;
   private final Parts parts;
@@ -198,8 +200,9 @@ public final class MongoSink implements Sink {
   /** Not those of suspended collections, which a new snapshot brings. */
   @Override
   public Map<Namespace, List<BsonValue>> rejected() {
-    return target.answering(
-        "reading dead letters from", () -> letters.next(suspended.reasons().keySet()));
+    return retries.expect(
+        target.answering(
+            "reading dead letters from", () -> letters.next(suspended.reasons().keySet())));
   }
 
   @Override
@@ -209,7 +212,7 @@ public final class MongoSink implements Sink {
 
   @Override
   public Parcel newParcel() {
-    return new MongoParcel(this::send);
+    return new MongoParcel(retries, this::send);
   }
 
   private Delivery send(List<BatchPart> parts, Checkpoint through) {
