@@ -196,7 +196,6 @@ class ChangeOverTest {
 
   private static void awaitState(ConnectServer worker, String path, String state) {
     Awaitility.await()
-        .atMost(Duration.ofMinutes(1))
         .pollInterval(Duration.ofMillis(50))
         .untilAsserted(() ->
             assertThat(worker.request("GET", path + "/status", "").body())
@@ -246,7 +245,6 @@ class ChangeOverTest {
 
     void await(int count) {
       Awaitility.await()
-          .atMost(Duration.ofMinutes(1))
           .pollInterval(Duration.ofMillis(10))
           .untilAsserted(() -> {
             poll();

@@ -43,25 +43,21 @@ class WorkerKilledTest {
     try (ConnectServer worker =
         ConnectServer.start(Lab.kafka().address(), PluginFolder.in(folder), "")) {
       create(worker);
-      await()
-          .atMost(Duration.ofMinutes(1))
-          .pollInterval(Duration.ofMillis(5))
-          .until(() -> topic.end() > 1_000);
+      await().pollInterval(Duration.ofMillis(5)).until(() -> topic.end() > 1_000);
       worker.kill();
       assertThat(topic.end()).isLessThan(2L * DOCUMENTS);
       change(500);
       worker.restart();
       change(500);
-      await().atMost(Duration.ofMinutes(2)).until(() -> topic.end() > 2L * DOCUMENTS);
+      await().until(() -> topic.end() > 2L * DOCUMENTS);
       change(1_000);
       long before = topic.end();
-      await().atMost(Duration.ofMinutes(1)).until(() -> topic.end() > before);
+      await().until(() -> topic.end() > before);
       worker.kill();
       change(1_000);
       worker.restart();
       change(10);
       await()
-          .atMost(Duration.ofMinutes(1))
           .pollInterval(Duration.ofMillis(100))
           .untilAsserted(() -> assertThat(topic.read().newest()).isEqualTo(written));
       assertThat(topic.read().wrong()).isEmpty();

@@ -20,6 +20,7 @@ import dev.millrace.source.CopySource;
 import dev.millrace.source.Source;
 import dev.millrace.source.SourceOpener;
 import dev.millrace.source.StartFrom;
+import dev.millrace.testing.Patience;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -305,7 +306,7 @@ final class Fakes {
         1_000,
         1_000,
         Duration.ofMillis(5),
-        Duration.ofSeconds(4),
+        Patience.LIMIT,
         CopyPlan.none());
   }
 

@@ -8,6 +8,7 @@ import dev.millrace.engine.Fakes.Remembering;
 import dev.millrace.engine.Fakes.Store;
 import dev.millrace.engine.Fakes.Stream;
 import dev.millrace.model.Failure;
+import dev.millrace.testing.Patience;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
@@ -93,7 +94,7 @@ class LeadershipTest {
           throw Failure.fenced("another began");
         };
     try (Supervisor supervisor = run(new Stream(200, 10))) {
-      PipelineState end = supervisor.end().get(10, TimeUnit.SECONDS);
+      PipelineState end = supervisor.end().get(Patience.SECONDS, TimeUnit.SECONDS);
       assertThat(end.detail()).startsWith("MR-CONTESTED");
       assertThat(sink.durable).isEmpty();
     }
@@ -110,7 +111,7 @@ class LeadershipTest {
         };
     Elections.Term first = elections.win();
     try (Supervisor supervisor = run(new Stream(10, 10))) {
-      PipelineState end = supervisor.end().get(10, TimeUnit.SECONDS);
+      PipelineState end = supervisor.end().get(Patience.SECONDS, TimeUnit.SECONDS);
       assertThat(end.detail()).startsWith("MR-TEST-REFUSED");
       first.lose();
       elections.win();

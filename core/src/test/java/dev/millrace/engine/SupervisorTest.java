@@ -11,6 +11,7 @@ import dev.millrace.ha.SoloLeadership;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Position;
 import dev.millrace.model.Term;
+import dev.millrace.testing.Patience;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -102,7 +103,7 @@ class SupervisorTest {
           }
         };
     try (Supervisor supervisor = run(new Stream(50, 50))) {
-      PipelineState end = supervisor.end().get(10, TimeUnit.SECONDS);
+      PipelineState end = supervisor.end().get(Patience.SECONDS, TimeUnit.SECONDS);
       assertThat(end.detail()).startsWith("MR-TEST-REFUSED");
       assertThat(sink.durable).isEqualTo(upTo(20));
       assertThat(saved()).isEqualTo(Fakes.position(20));
@@ -153,7 +154,7 @@ class SupervisorTest {
           }
         };
     try (Supervisor supervisor = run(new Stream(50, 50))) {
-      PipelineState end = supervisor.end().get(10, TimeUnit.SECONDS);
+      PipelineState end = supervisor.end().get(Patience.SECONDS, TimeUnit.SECONDS);
       assertThat(end).isInstanceOf(PipelineState.Stopped.class);
       assertThat(end.detail()).startsWith("MR-TEST-REFUSED");
       assertThat(sink.durable).isEqualTo(upTo(24));
@@ -172,7 +173,7 @@ class SupervisorTest {
           }
         };
     try (Supervisor supervisor = run(stream)) {
-      PipelineState end = supervisor.end().get(10, TimeUnit.SECONDS);
+      PipelineState end = supervisor.end().get(Patience.SECONDS, TimeUnit.SECONDS);
       assertThat(end)
           .isInstanceOfSatisfying(
               PipelineState.Stopped.class,
@@ -194,7 +195,7 @@ class SupervisorTest {
           }
         };
     try (Supervisor supervisor = run(stream)) {
-      assertThat(second.await(10, TimeUnit.SECONDS)).isTrue();
+      assertThat(second.await(Patience.SECONDS, TimeUnit.SECONDS)).isTrue();
       await().until(() -> supervisor.end().isDone() || sink.opened.get() > 1);
       assertThat(sink.opened).hasValue(1);
       assertThat(supervisor.state().detail()).startsWith("MR-FENCED");
@@ -322,7 +323,7 @@ class SupervisorTest {
           throw new IllegalStateException("a bug");
         };
     try (Supervisor supervisor = run(new Stream(5, 5))) {
-      PipelineState end = supervisor.end().get(10, TimeUnit.SECONDS);
+      PipelineState end = supervisor.end().get(Patience.SECONDS, TimeUnit.SECONDS);
       assertThat(end.detail()).startsWith("MR-INTERNAL").contains("a bug");
     }
   }

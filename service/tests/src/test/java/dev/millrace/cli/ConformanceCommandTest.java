@@ -12,7 +12,6 @@ import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import javax.xml.parsers.DocumentBuilderFactory;
@@ -20,14 +19,12 @@ import org.bson.Document;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 import org.junit.jupiter.api.io.TempDir;
 import org.w3c.dom.Element;
 
 /** On a real set of three, as a user runs it. */
 @NeedsServers
-@Timeout(180)
 class ConformanceCommandTest {
   private static final String SUITE = "RETRYABLE_WRITES_TESTS";
 
@@ -155,7 +152,7 @@ class ConformanceCommandTest {
             .redirectOutput(folder.resolve("out").toFile())
             .start();
     try {
-      await().atMost(Duration.ofSeconds(60)).until(ConformanceCommandTest::isOn);
+      await().until(ConformanceCommandTest::isOn);
       process.destroy();
       process.waitFor();
 

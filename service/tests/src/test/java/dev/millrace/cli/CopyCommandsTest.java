@@ -17,7 +17,6 @@ import dev.millrace.testing.NeedsServers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -30,7 +29,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** What is copied is changed while it runs, by command line, against real servers. */
 @NeedsServers
 class CopyCommandsTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final Pattern PAUSED = Pattern.compile("users +pending, paused");
 
   private final String database = Lab.freshName("copycli");
@@ -104,7 +102,7 @@ class CopyCommandsTest {
       awaitCopied(running, "orders");
       assertThat(execute("pause", "users").code()).isZero();
       assertThat(execute("collections", "add", "users").code()).isZero();
-      await().atMost(PATIENCE).until(() -> PAUSED.matcher(execute("status").out()).find());
+      await().until(() -> PAUSED.matcher(execute("status").out()).find());
       assertThat(execute("resume", "users").code()).isZero();
       awaitCopied(running, "orders", "users");
       awaitSame("orders", "users");
@@ -160,7 +158,6 @@ class CopyCommandsTest {
 
   private void awaitCopied(RunningProgram running, String... names) {
     await()
-        .atMost(PATIENCE)
         .until(() -> {
           CopyView copy = running.supervisors().getFirst().copy();
           return copy.commit().consistent()
@@ -173,7 +170,7 @@ class CopyCommandsTest {
   }
 
   private void awaitSame(String... names) {
-    await().atMost(PATIENCE).untilAsserted(() -> assertSame(names));
+    await().untilAsserted(() -> assertSame(names));
   }
 
   private void assertSame(String... names) throws Exception {

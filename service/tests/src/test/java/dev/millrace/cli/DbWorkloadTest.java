@@ -8,12 +8,12 @@ import dev.millrace.lab.Lab;
 import dev.millrace.lab.MongoServers;
 import dev.millrace.lab.QuickJvm;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.Patience;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -95,11 +95,9 @@ class DbWorkloadTest {
     Process process = builder.start();
     try {
       MongoCollection<BsonDocument> data = collection(database, "data");
-      await()
-          .atMost(Duration.ofMinutes(1))
-          .until(() -> !process.isAlive() || data.countDocuments() >= 5);
+      await().until(() -> !process.isAlive() || data.countDocuments() >= 5);
       process.destroy();
-      assertThat(process.waitFor(30, TimeUnit.SECONDS)).isTrue();
+      assertThat(process.waitFor(Patience.SECONDS, TimeUnit.SECONDS)).isTrue();
     } finally {
       process.destroyForcibly();
     }

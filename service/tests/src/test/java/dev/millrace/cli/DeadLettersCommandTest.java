@@ -13,6 +13,7 @@ import dev.millrace.config.MillraceConfig;
 import dev.millrace.lab.Lab;
 import dev.millrace.lab.Ports;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.Patience;
 import io.nats.client.Connection;
 import io.nats.client.Nats;
 import io.nats.client.api.StreamConfiguration;
@@ -28,7 +29,6 @@ import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -36,16 +36,13 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.bson.Document;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Misfits of a real pipeline, looked at, repaired, replayed and discarded by command line. */
 @NeedsServers
-@Timeout(180)
 class DeadLettersCommandTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
 
   private final String database = Lab.freshName("letters");
   private final MongoCollection<Document> docs =
@@ -63,7 +60,10 @@ class DeadLettersCommandTest {
 
       @Override
       String url(DeadLettersCommandTest test) {
-        return "jdbc:sqlite:" + test.folder.resolve("rows.db");
+        return "jdbc:sqlite:"
+            + test.folder.resolve("rows.db")
+            + "?busy_timeout="
+            + Patience.LIMIT.toMillis();
       }
 
       @Override
@@ -171,7 +171,7 @@ class DeadLettersCommandTest {
     assertThat(execute("list").out()).isEqualTo("no dead letters\n");
     docs.insertMany(List.of(doc(1, "a"), doc(2, "a")));
     try (RunningProgram running = start()) {
-      await().atMost(PATIENCE).ignoreExceptions().until(() -> rows(target).equals("1 a, 2 a"));
+      await().ignoreExceptions().until(() -> rows(target).equals("1 a, 2 a"));
       // Rows of a snapshot share one time, so the order of dead letters needs change events.
       await().until(() -> running.supervisors().getFirst().copy().commit().consistent());
       sql(target, target.narrow());
@@ -221,9 +221,7 @@ class DeadLettersCommandTest {
           .as(done.err())
           .matches("(\\d) replayed: \\1 accepted, 0 still rejected\n|no dead letters\n");
       assertThat(done.code()).isZero();
-      await()
-          .atMost(PATIENCE)
-          .until(() -> rows(target).equals("1 newest, 2 a, 4 bad, 5 bad, 7 good"));
+      await().until(() -> rows(target).equals("1 newest, 2 a, 4 bad, 5 bad, 7 good"));
       assertThat(execute("list").out()).isEqualTo("no dead letters\n");
       assertThat(execute("replay", "--all").out()).isEqualTo("no dead letters\n");
       assertThat(running.supervisors().getFirst().deadLetters()).isZero();
@@ -240,7 +238,7 @@ class DeadLettersCommandTest {
     docs.insertOne(doc(-1, "a"));
     try (RunningProgram running = start()) {
       awaitRunning(running);
-      await().atMost(PATIENCE).ignoreExceptions().until(() -> rows(Target.SQLITE).equals("-1 a"));
+      await().ignoreExceptions().until(() -> rows(Target.SQLITE).equals("-1 a"));
       sql(Target.SQLITE, Target.SQLITE.narrow());
       docs.insertMany(IntStream.range(0, 1_200).mapToObj(i -> doc(i, "bad")).toList());
       awaitLetters(1_200);
@@ -271,7 +269,7 @@ class DeadLettersCommandTest {
     docs.insertOne(doc(-1, "a"));
     try (RunningProgram running = start()) {
       awaitRunning(running);
-      await().atMost(PATIENCE).ignoreExceptions().until(() -> rows(Target.SQLITE).equals("-1 a"));
+      await().ignoreExceptions().until(() -> rows(Target.SQLITE).equals("-1 a"));
       sql(Target.SQLITE, Target.SQLITE.narrow());
       docs.insertMany(List.of(doc(1, "bad"), doc(2, "bad"), doc(3, "bad")));
       awaitLetters(3);
@@ -291,10 +289,7 @@ class DeadLettersCommandTest {
     try (RunningProgram running = start()) {
       awaitRunning(running);
       docs.insertOne(doc(4, "good"));
-      await()
-          .atMost(PATIENCE)
-          .ignoreExceptions()
-          .until(() -> rows(Target.SQLITE).equals("-1 a, 4 good"));
+      await().ignoreExceptions().until(() -> rows(Target.SQLITE).equals("-1 a, 4 good"));
     }
     assertThat(execute("list").out()).isEqualTo("no dead letters\n");
   }
@@ -359,15 +354,11 @@ class DeadLettersCommandTest {
   }
 
   private void awaitLetters(int count) {
-    await()
-        .atMost(PATIENCE)
-        .until(() -> execute("list", "--json", "--limit", "0").out().lines().count() == count);
+    await().until(() -> execute("list", "--json", "--limit", "0").out().lines().count() == count);
   }
 
   private void awaitRunning(RunningProgram running) {
-    await()
-        .atMost(PATIENCE)
-        .until(() -> running.supervisors().getFirst().state().name().equals("running"));
+    await().until(() -> running.supervisors().getFirst().state().name().equals("running"));
   }
 
   private String rows(Target target) throws SQLException {

@@ -10,6 +10,7 @@ import dev.millrace.engine.Supervisor;
 import dev.millrace.lab.Lab;
 import dev.millrace.lab.Ports;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.Patience;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -20,7 +21,6 @@ import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.bson.Document;
@@ -31,7 +31,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Pipelines of one process are stopped, started, added and removed while the others run on. */
 @NeedsServers
 class RestartTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
 
   private final String database = Lab.freshName("restart");
   private final int port = Ports.free();
@@ -84,18 +83,17 @@ class RestartTest {
 
   private static void awaitState(
       RunningProgram running, String name, Class<? extends PipelineState> state) {
-    await(name).atMost(PATIENCE).until(() -> state.isInstance(pipeline(running, name).state()));
+    await(name).until(() -> state.isInstance(pipeline(running, name).state()));
   }
 
   private void awaitRows(String name, int count) {
-    await(name)
-        .atMost(PATIENCE)
-        .ignoreExceptions()
-        .until(() -> sql(name, "SELECT count(*) FROM orders") == count);
+    await(name).ignoreExceptions().until(() -> sql(name, "SELECT count(*) FROM orders") == count);
   }
 
   private int sql(String name, String statement) throws SQLException {
-    try (Connection connection = DriverManager.getConnection("jdbc:sqlite:" + target(name));
+    try (Connection connection =
+            DriverManager.getConnection(
+                "jdbc:sqlite:" + target(name) + "?busy_timeout=" + Patience.LIMIT.toMillis());
         Statement run = connection.createStatement()) {
       if (!run.execute(statement)) {
         return 0;

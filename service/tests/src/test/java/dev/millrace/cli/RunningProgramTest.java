@@ -16,7 +16,6 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Map;
 import org.bson.Document;
 import org.junit.jupiter.api.BeforeEach;
@@ -54,9 +53,7 @@ class RunningProgramTest {
     try (RunningProgram running = RunningProgram.start(config())) {
       awaitRunning(running);
       docs.insertOne(new Document("n", 1));
-      await()
-          .atMost(Duration.ofSeconds(20))
-          .until(() -> page(running, "api/pipelines").contains("\"events\":2"));
+      await().until(() -> page(running, "api/pipelines").contains("\"events\":2"));
       assertThat(page(running, "health")).isEqualTo("{\"mongo\":\"UP\",\"sqlite\":\"UP\"}");
 
       Outcome refused = execute("position", "set", "--now");
@@ -76,9 +73,7 @@ class RunningProgramTest {
 
     try (RunningProgram running = RunningProgram.start(config())) {
       awaitRunning(running);
-      await()
-          .atMost(Duration.ofSeconds(20))
-          .until(() -> page(running, "api/pipelines").contains("\"events\":1"));
+      await().until(() -> page(running, "api/pipelines").contains("\"events\":1"));
     }
     assertThat(execute("status").code()).isEqualTo(ExitCode.FAILED);
   }
@@ -116,9 +111,7 @@ class RunningProgramTest {
   }
 
   private static void awaitRunning(RunningProgram running) {
-    await()
-        .atMost(Duration.ofSeconds(30))
-        .until(() -> page(running, "api/pipelines").contains("\"state\":\"running\""));
+    await().until(() -> page(running, "api/pipelines").contains("\"state\":\"running\""));
   }
 
   private static String page(RunningProgram running, String path) throws IOException {

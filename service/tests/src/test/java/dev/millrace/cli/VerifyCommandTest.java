@@ -27,7 +27,6 @@ import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -60,7 +59,6 @@ import org.bson.types.ObjectId;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -68,9 +66,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Source and sink are compared as an operator does it, while they move and while nobody runs. */
 @NeedsServers
-@Timeout(180)
 class VerifyCommandTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final int DOCUMENTS = 3_000;
   private static final String CRATEDB = "CRATEDB_URL";
 
@@ -402,7 +398,7 @@ class VerifyCommandTest {
       source.getCollection("orders").drop();
       source.getCollection("orders").insertOne(new Document("_id", DOCUMENTS));
       String all = Integer.toString(DOCUMENTS + 1);
-      await().atMost(PATIENCE).until(() -> rows(Target.SQLITE).equals(all));
+      await().until(() -> rows(Target.SQLITE).equals(all));
 
       Outcome found = verify("--repair");
 
@@ -445,7 +441,7 @@ class VerifyCommandTest {
       orders.updateMany(new Document("_id", new Document("$gte", 2_990)), Updates.set("n", -1));
       orders.deleteOne(new Document("_id", 7));
       orders.insertOne(new Document("_id", 5_000).append("n", 1).append("text", "hidden"));
-      await().atMost(PATIENCE).until(() -> rows(target).equals("25"));
+      await().until(() -> rows(target).equals("25"));
       assertSame(verify());
       execute(target, "DELETE FROM orders WHERE id = '5000'", "DELETE FROM orders WHERE id = '10'");
       execute(
@@ -462,13 +458,13 @@ class VerifyCommandTest {
     configure(target, ", filter: {$expr: {$lt: [$n, 9]}}, projection: {text: 1}");
     assertRefused(ExitCode.USAGE, 2, "MR-VERIFY-SCOPE: the configuration has changed since ");
     try (RunningProgram running = start()) {
-      await().atMost(PATIENCE).until(() -> rows(target).equals("22"));
+      await().until(() -> rows(target).equals("22"));
       awaitCopied(running);
       assertSame(verify());
       configure(target, "");
     }
     try (RunningProgram running = start()) {
-      await().atMost(PATIENCE).until(() -> rows(target).equals("" + (DOCUMENTS - 1)));
+      await().until(() -> rows(target).equals("" + (DOCUMENTS - 1)));
       awaitCopied(running);
       assertSame(verify());
     }
@@ -561,9 +557,7 @@ class VerifyCommandTest {
   }
 
   private static void awaitCopied(RunningProgram running) {
-    await()
-        .atMost(PATIENCE)
-        .until(() -> running.supervisors().getFirst().copy().commit().consistent());
+    await().until(() -> running.supervisors().getFirst().copy().commit().consistent());
   }
 
   private record Outcome(int code, BsonDocument told, String err) {}

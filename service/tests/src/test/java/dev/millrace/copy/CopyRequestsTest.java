@@ -12,6 +12,7 @@ import dev.millrace.model.Namespace;
 import dev.millrace.testing.Gate;
 import dev.millrace.testing.Hooks.Point;
 import dev.millrace.testing.Moment;
+import dev.millrace.testing.Patience;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -123,9 +124,9 @@ class CopyRequestsTest extends Scenario {
         pipe.supervisor().request(new CopyRequest.Remove(List.of("a", "b")));
     a.release();
     b.release();
-    first.get(30, TimeUnit.SECONDS);
+    first.get(Patience.SECONDS, TimeUnit.SECONDS);
     try {
-      second.get(30, TimeUnit.SECONDS);
+      second.get(Patience.SECONDS, TimeUnit.SECONDS);
     } catch (ExecutionException e) {
       // It came while the pipeline started anew: asked again, as it says.
       assertThat(e).hasMessageContaining("MR-NOT-RUNNING");
@@ -148,7 +149,7 @@ class CopyRequestsTest extends Scenario {
     pipe.start().awaitCommit(origin.time());
     CompletableFuture<Void> again = pipe.supervisor().request(new CopyRequest.Again(List.of("a")));
     origin.rename("outside", "late").delete("late", 5);
-    again.get(30, TimeUnit.SECONDS);
+    again.get(Patience.SECONDS, TimeUnit.SECONDS);
     pipe.awaitCommit(origin.time());
     assertThat(pipe.judge().documents()).isEqualTo(69);
   }
@@ -160,7 +161,7 @@ class CopyRequestsTest extends Scenario {
     Pipe pipe = pipe(target);
     pipe.start().awaitCommit(origin.time());
     assertThat(pipe.supervisor().request(new CopyRequest.Again(List.of("nothing"))))
-        .failsWithin(30, TimeUnit.SECONDS)
+        .failsWithin(Patience.SECONDS, TimeUnit.SECONDS)
         .withThrowableThat()
         .withMessageContaining("MR-COLLECTION-UNKNOWN");
     pipe.stop();

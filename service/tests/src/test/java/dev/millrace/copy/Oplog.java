@@ -37,7 +37,6 @@ public final class Oplog {
         client.getDatabase("filler").getCollection("filler", BsonDocument.class);
     byte[] bytes = new byte[200_000];
     Awaitility.await("the oplog past " + new BsonTimestamp(time))
-        .atMost(Duration.ofMinutes(1))
         .pollInterval(Duration.ofMillis(1))
         .until(() -> {
           for (int i = 0; i < 10; i++) {
@@ -79,7 +78,6 @@ public final class Oplog {
     MongoCollection<BsonDocument> filler =
         servers.client().getDatabase("filler").getCollection("filler", BsonDocument.class);
     Awaitility.await("SnapshotTooOld")
-        .atMost(Duration.ofMinutes(1))
         .pollInterval(Duration.ofMillis(20))
         .until(() -> {
           filler.insertOne(new BsonDocument());

@@ -48,6 +48,7 @@ import dev.millrace.targets.postgres.PostgresTarget;
 import dev.millrace.targets.sqlite.SqliteSink;
 import dev.millrace.targets.sqlite.SqliteTarget;
 import dev.millrace.testing.Hooks;
+import dev.millrace.testing.Patience;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumSet;
@@ -298,7 +299,7 @@ final class Pipe implements AutoCloseable {
 
   /** Asks, and waits until it is done and stored. */
   void request(CopyRequest request) throws Exception {
-    supervisor().request(request).get(30, TimeUnit.SECONDS);
+    supervisor().request(request).get(Patience.SECONDS, TimeUnit.SECONDS);
   }
 
   /** Waits for the first commit point behind all that was written until now. */
@@ -343,7 +344,6 @@ final class Pipe implements AutoCloseable {
 
   void until(String what, BooleanSupplier wanted) {
     Awaitility.await(what)
-        .atMost(Duration.ofMinutes(1))
         .pollInterval(Duration.ofMillis(10))
         .pollDelay(Duration.ZERO)
         .until(() -> {
@@ -356,7 +356,7 @@ final class Pipe implements AutoCloseable {
 
   /** Waits until it stopped by itself for good; says by which code. */
   String awaitStopped() throws Exception {
-    PipelineState last = supervisor().end().get(60, TimeUnit.SECONDS);
+    PipelineState last = supervisor().end().get(Patience.SECONDS, TimeUnit.SECONDS);
     Assertions.assertThat(last).isInstanceOf(PipelineState.Stopped.class);
     return ((PipelineState.Stopped) last).failure().code();
   }

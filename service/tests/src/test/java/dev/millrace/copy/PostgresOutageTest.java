@@ -7,6 +7,7 @@ import dev.millrace.lab.PostgresServer;
 import dev.millrace.model.Change;
 import dev.millrace.testing.Hooks.Point;
 import dev.millrace.testing.Moment;
+import dev.millrace.testing.Patience;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
@@ -68,7 +69,7 @@ class PostgresOutageTest extends Scenario {
         });
     server.pause();
     origin.insert("a", 100, "while it stands still");
-    assertThat(sent.await(1, TimeUnit.MINUTES)).isTrue();
+    assertThat(sent.await(Patience.SECONDS, TimeUnit.SECONDS)).isTrue();
     origin.update("a", 100, "behind that");
     assertThat(pipe.delivered(Change.Upsert.class, "a")).isZero();
     server.resume();

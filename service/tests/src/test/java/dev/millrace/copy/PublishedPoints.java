@@ -1,6 +1,7 @@
 package dev.millrace.copy;
 
 import dev.millrace.lab.Lab;
+import dev.millrace.testing.Patience;
 import io.nats.client.Connection;
 import io.nats.client.Nats;
 import io.nats.client.api.StreamInfo;
@@ -19,7 +20,9 @@ final class PublishedPoints {
   static long of(Pipe pipe) throws Exception {
     return switch (pipe.target) {
       case SQLITE -> {
-        try (java.sql.Connection file = DriverManager.getConnection("jdbc:sqlite:" + pipe.file())) {
+        try (java.sql.Connection file =
+            DriverManager.getConnection(
+                "jdbc:sqlite:" + pipe.file() + "?busy_timeout=" + Patience.LIMIT.toMillis())) {
           yield rows(file);
         }
       }

@@ -10,6 +10,7 @@ import dev.millrace.model.MillraceException;
 import dev.millrace.testing.Gate;
 import dev.millrace.testing.Hooks.Point;
 import dev.millrace.testing.Moment;
+import dev.millrace.testing.Patience;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.Statement;
@@ -35,7 +36,9 @@ class RenewalTest extends Scenario {
   }
 
   private static void tamper(Pipe pipe, String... statements) throws Exception {
-    try (Connection connection = DriverManager.getConnection("jdbc:sqlite:" + pipe.file());
+    try (Connection connection =
+            DriverManager.getConnection(
+                "jdbc:sqlite:" + pipe.file() + "?busy_timeout=" + Patience.LIMIT.toMillis());
         Statement statement = connection.createStatement()) {
       for (String sql : statements) {
         statement.execute(sql);
@@ -93,7 +96,7 @@ class RenewalTest extends Scenario {
       origin.update("a", 1, "meanwhile").delete("a", 2);
       pipe.awaitDelivered(Change.Delete.class, "a", 1);
     }
-    answer.get(30, TimeUnit.SECONDS);
+    answer.get(Patience.SECONDS, TimeUnit.SECONDS);
     assertThat(pipe.delivered(Change.Renewed.class, "a")).isEqualTo(2);
     pipe.judge();
   }
@@ -118,7 +121,7 @@ class RenewalTest extends Scenario {
   }
 
   private static void assertFails(String code, CompletableFuture<Void> answer) {
-    assertThatThrownBy(() -> answer.get(30, TimeUnit.SECONDS))
+    assertThatThrownBy(() -> answer.get(Patience.SECONDS, TimeUnit.SECONDS))
         .isInstanceOf(ExecutionException.class)
         .cause()
         .isInstanceOfSatisfying(

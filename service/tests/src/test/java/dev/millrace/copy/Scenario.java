@@ -12,7 +12,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -31,7 +30,6 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>Of 41 the half about bad filters: there are no filters.
  */
 @NeedsServers
-@Timeout(180)
 abstract class Scenario {
   @TempDir Path folder;
   final String database = Lab.freshName("scenario");

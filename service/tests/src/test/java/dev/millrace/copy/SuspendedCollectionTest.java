@@ -8,6 +8,7 @@ import dev.millrace.lab.Lab;
 import dev.millrace.model.Change;
 import dev.millrace.testing.Hooks.Point;
 import dev.millrace.testing.Moment;
+import dev.millrace.testing.Patience;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.Statement;
@@ -22,7 +23,9 @@ class SuspendedCollectionTest extends Scenario {
     boolean isFile = pipe.target == Pipe.Target.SQLITE;
     try (Connection connection =
             DriverManager.getConnection(
-                isFile ? "jdbc:sqlite:" + pipe.file() : Lab.postgres().url());
+                isFile
+                    ? "jdbc:sqlite:" + pipe.file() + "?busy_timeout=" + Patience.LIMIT.toMillis()
+                    : Lab.postgres().url());
         Statement statement = connection.createStatement()) {
       if (!isFile) {
         statement.execute("SET search_path = \"%s\"".formatted(database));

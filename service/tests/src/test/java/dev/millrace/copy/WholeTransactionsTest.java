@@ -7,7 +7,6 @@ import dev.millrace.model.Change;
 import dev.millrace.testing.Gate;
 import dev.millrace.testing.Hooks.Point;
 import dev.millrace.testing.Moment;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -102,7 +101,7 @@ class WholeTransactionsTest extends Scenario {
             Point.AFTER_POLL, Moment.after(half, WholeTransactionsTest::hasManyEvents))) {
       write(origin);
       rest.awaitReached();
-      await().atMost(Duration.ofMinutes(1)).until(() -> !parcels.isEmpty());
+      await().until(() -> !parcels.isEmpty());
     }
     pipe.awaitCommit(origin.time());
     pipe.judge();

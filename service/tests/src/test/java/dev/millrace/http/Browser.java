@@ -1,5 +1,6 @@
 package dev.millrace.http;
 
+import dev.millrace.testing.Patience;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -106,7 +107,7 @@ final class Browser implements AutoCloseable {
         .join();
     try {
       while (true) {
-        JsonNode answer = answers.poll(30, TimeUnit.SECONDS);
+        JsonNode answer = answers.poll(Patience.SECONDS, TimeUnit.SECONDS);
         if (answer == null) {
           throw new AssertionError(method + " was not answered");
         }

@@ -7,6 +7,7 @@ import dev.millrace.engine.CopyRequest;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Namespace;
 import dev.millrace.settings.Secret;
+import dev.millrace.testing.Patience;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -38,7 +39,7 @@ class ChangePathsTest {
 
   @BeforeEach
   void start() {
-    server = serve(Optional.of(new Secret(TOKEN)), Duration.ofSeconds(30));
+    server = serve(Optional.of(new Secret(TOKEN)), Patience.LIMIT);
   }
 
   private ControlServer serve(Optional<Secret> token, Duration patience) {
@@ -86,7 +87,7 @@ class ChangePathsTest {
     assertThat(wrong.body()).startsWith("{\"code\":\"MR-HTTP-TOKEN\"").doesNotContain(TOKEN);
     assertThat(post(path, "{}", TOKEN).statusCode()).isEqualTo(401);
 
-    restartServer(Optional.empty(), Duration.ofSeconds(30));
+    restartServer(Optional.empty(), Patience.LIMIT);
     HttpResponse<String> never = post(path, "{}", "Bearer " + TOKEN);
     assertThat(never.statusCode()).isEqualTo(403);
     assertThat(never.body())

@@ -13,13 +13,13 @@ import dev.millrace.model.Failure;
 import dev.millrace.model.Namespace;
 import dev.millrace.settings.Secret;
 import dev.millrace.table.DocumentKey;
+import dev.millrace.testing.Patience;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -57,8 +57,7 @@ class DeadLetterPathsTest {
             new Instance("me", "1.2.3", Instant.EPOCH, listener.address()),
             List.of(pipeline),
             Map.of(),
-            new ControlOptions(
-                Optional.of(new Secret(TOKEN)), new FakeReload(), Duration.ofSeconds(30)));
+            new ControlOptions(Optional.of(new Secret(TOKEN)), new FakeReload(), Patience.LIMIT));
     for (String id : List.of("1", "2", "{\"$sha256\":\"00\"}")) {
       letters.add(letter("orders", id));
     }

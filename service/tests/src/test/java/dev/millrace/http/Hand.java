@@ -21,6 +21,7 @@ import dev.millrace.source.CopySource;
 import dev.millrace.source.Source;
 import dev.millrace.source.SourceOpener;
 import dev.millrace.source.StartFrom;
+import dev.millrace.testing.Patience;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.EnumSet;
@@ -63,7 +64,7 @@ final class Hand {
             1 << 20,
             1 << 20,
             Duration.ofMillis(300),
-            Duration.ofSeconds(4),
+            Patience.LIMIT,
             CopyPlan.none());
     return new Supervisor(plan, new SoloLeadership(), new Owner("test", ""));
   }

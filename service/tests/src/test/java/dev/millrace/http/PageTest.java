@@ -22,12 +22,12 @@ import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
 import dev.millrace.settings.Secret;
 import dev.millrace.table.DocumentKey;
+import dev.millrace.testing.Patience;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -166,7 +166,7 @@ class PageTest {
             new ControlOptions(
                 Optional.of(new Secret(TOKEN)),
                 reload,
-                Duration.ofSeconds(30),
+                Patience.LIMIT,
                 Verifications.NONE,
                 Optional.of(figures())));
     browser = new Browser(folder.resolve("browser"), 1100, 900);

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.millrace.cli.ProgramInThisJvm;
 import dev.millrace.lab.QuickJvm;
+import dev.millrace.testing.Patience;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -41,7 +42,7 @@ final class Relay implements AutoCloseable {
       "trap '' INT TERM HUP; read -r word || kill -KILL \"$1\" 2>/dev/null";
 
   private static final HttpClient HTTP =
-      HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(2)).build();
+      HttpClient.newBuilder().connectTimeout(Patience.LIMIT).build();
 
   private final Path folder;
   private final String name;
@@ -254,7 +255,7 @@ final class Relay implements AutoCloseable {
 
   JsonNode get(String path) throws IOException, InterruptedException {
     HttpRequest request =
-        HttpRequest.newBuilder(URI.create(page() + path)).timeout(Duration.ofSeconds(5)).build();
+        HttpRequest.newBuilder(URI.create(page() + path)).timeout(Patience.LIMIT).build();
     String body = HTTP.send(request, HttpResponse.BodyHandlers.ofString()).body();
     return JsonMapper.shared().readTree(body);
   }
@@ -354,7 +355,6 @@ final class Relay implements AutoCloseable {
       await()
           .pollInterval(Duration.ofMillis(100))
           .pollInSameThread()
-          .atMost(PATIENCE)
           .ignoreExceptions()
           .failFast(
               "ended or stopped", () -> alive && (!isAlive() || said().contains(": stopped: ")))

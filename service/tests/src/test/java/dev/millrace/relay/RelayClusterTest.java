@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import dev.millrace.lab.Workload;
 import dev.millrace.testing.Repeats;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,7 +28,7 @@ class RelayClusterTest extends RelayFixture {
   }
 
   private static void until(Callable<Boolean> condition) {
-    await().atMost(Duration.ofMinutes(2)).until(condition);
+    await().until(condition);
   }
 
   private static Optional<Relay> leader(List<Relay> instances) {

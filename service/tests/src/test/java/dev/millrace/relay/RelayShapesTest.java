@@ -199,10 +199,7 @@ class RelayShapesTest extends RelayFixture {
     }
     relay.awaitSaved(last);
     // A move with nothing delivered is saved after ten seconds: those and some more.
-    await()
-        .during(Duration.ofSeconds(12))
-        .atMost(Duration.ofSeconds(90))
-        .until(new Unchanged(quiet));
+    await().during(Duration.ofSeconds(12)).until(new Unchanged(quiet));
   }
 
   /** Whether the oplog still ends where it did when last asked. */

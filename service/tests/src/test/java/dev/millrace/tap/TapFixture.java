@@ -19,13 +19,11 @@ import java.util.Map;
 import java.util.Optional;
 import org.bson.BsonDocument;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Timeout;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** A database of its own for each trial, and what a target makes of the messages of a run. */
 @NeedsServers
-@Timeout(120)
 abstract class TapFixture {
   static final JsonMapper MAPPER = new JsonMapper();
 

@@ -271,6 +271,6 @@ class TapSessionTest extends TapFixture {
   }
 
   private static ConditionFactory patiently(String what) {
-    return await(what).atMost(Duration.ofMinutes(1)).pollInterval(Duration.ofMillis(100));
+    return await(what).pollInterval(Duration.ofMillis(100));
   }
 }

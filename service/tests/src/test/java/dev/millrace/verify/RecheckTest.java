@@ -31,6 +31,7 @@ import dev.millrace.table.TableView;
 import dev.millrace.targets.sqlite.SqliteSink;
 import dev.millrace.targets.sqlite.SqliteTarget;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.Patience;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -118,7 +119,7 @@ class RecheckTest {
       VerificationParts parts =
           new VerificationParts(store, opener, edits -> "", tables, any -> true);
 
-      RecheckResult behind = settle(parts, copying, Duration.ofSeconds(30));
+      RecheckResult behind = settle(parts, copying, Patience.LIMIT);
       assertThat(behind.unsettled()).isEmpty();
       assertThat(behind.differing()).isEmpty();
 

@@ -82,7 +82,6 @@ class RaftLeadershipTest {
   /** One that all follow: who was just elected may lose that again, and never lead. */
   private RaftLeadership leader() {
     return await()
-        .atMost(Duration.ofMinutes(1))
         .until(() -> all.stream().filter(this::isFollowed).findFirst(), Optional::isPresent)
         .orElseThrow();
   }
@@ -94,7 +93,7 @@ class RaftLeadershipTest {
     while (true) {
       RaftLeadership leader = leader();
       CompletableFuture<Lead> lead = lead(leader);
-      await().atMost(Duration.ofMinutes(1)).until(() -> lead.isDone() || !isFollowed(leader));
+      await().until(() -> lead.isDone() || !isFollowed(leader));
       if (lead.isDone()) {
         return new Leading(leader, lead.join());
       }
@@ -181,7 +180,6 @@ class RaftLeadershipTest {
       RaftLeadership moved = join();
       // It knows where the others are. Do they? On a busy machine it may be elected more than once.
       await()
-          .atMost(Duration.ofMinutes(1))
           .until(() -> {
             boolean follows = leader() != moved;
             if (!follows) {
@@ -228,9 +226,7 @@ class RaftLeadershipTest {
     RaftLeadership newcomer = join(folder.resolve("elsewhere"), "h:new", Optional.empty());
     await()
         .until(() -> newcomer.waitingFor().contains("does not respond; this instance replaces it"));
-    await()
-        .atMost(Duration.ofSeconds(30))
-        .until(() -> view(newcomer).members().stream().noneMatch(m -> m.role() == Role.WAITING));
+    await().until(() -> view(newcomer).members().stream().noneMatch(m -> m.role() == Role.WAITING));
     await()
         .until(() ->
             view(leader).members().stream().map(Member::id).anyMatch(view(newcomer).self()::equals)

@@ -20,11 +20,9 @@ import java.util.Optional;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.bson.BsonDocument;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Timeout;
 
 /** What cases that are CrateDB's own need. */
 @NeedsCrate
-@Timeout(120)
 abstract class CrateFixture extends SinkFixture {
   protected final LiveCrate crate = new LiveCrate();
   private final List<Sink> others = new ArrayList<>();

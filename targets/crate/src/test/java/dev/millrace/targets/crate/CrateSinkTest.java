@@ -11,10 +11,8 @@ import java.util.Set;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.bson.BsonDocument;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Timeout;
 
 @NeedsCrate
-@Timeout(120)
 class CrateSinkTest extends SinkContractTest {
   private final LiveCrate crate = new LiveCrate();
 

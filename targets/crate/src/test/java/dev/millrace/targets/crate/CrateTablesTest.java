@@ -10,6 +10,7 @@ import dev.millrace.model.Failure;
 import dev.millrace.model.Generation;
 import dev.millrace.model.Namespace;
 import dev.millrace.sink.Sink;
+import dev.millrace.testing.Patience;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -276,7 +277,7 @@ class CrateTablesTest extends CrateFixture {
     assertThat(CrateCheck.run(crate.config()))
         .singleElement()
         .satisfies(finding -> assertThat(finding.message()).startsWith("CrateDB "));
-    try (CratePing ping = new CratePing(crate.config(), Duration.ofSeconds(5))) {
+    try (CratePing ping = new CratePing(crate.config(), Patience.LIMIT)) {
       crate.proxy().cut();
       assertThat(ping.answers()).isFalse();
       assertThat(CrateCheck.run(crate.config()))

@@ -25,7 +25,6 @@ import java.util.Optional;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonString;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -35,7 +34,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * change stream of the target is the witness, for documents that are written twice look the same.
  */
 @NeedsServers
-@Timeout(120)
 class FaultyParcelsTest {
   private static final Namespace ORDERS = new Namespace("shop", "orders");
   private static final Namespace ITEMS = new Namespace("shop", "items");

@@ -7,10 +7,8 @@ import dev.millrace.sink.Sink;
 import dev.millrace.testing.NeedsServers;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
-import org.junit.jupiter.api.Timeout;
 
 @NeedsServers
-@Timeout(120)
 class MongoDeadLetterStoreTest extends DeadLetterStoreCases {
   private final MongoPlace place = new MongoPlace();
 

@@ -18,11 +18,9 @@ import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonString;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Documents that a user's validator or unique index rejects. */
 @NeedsServers
-@Timeout(120)
 class MongoDeadLettersTest extends DeadLetterContractTest {
   private static final String VALIDATOR = "MR-MONGODB-VALIDATOR";
   private static final String DUPLICATE = "MR-MONGODB-DUPLICATE";

@@ -6,11 +6,9 @@ import dev.millrace.testing.CheckpointStoreContractTest;
 import dev.millrace.testing.NeedsServers;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
-import org.junit.jupiter.api.Timeout;
 
 /** What every checkpoint store keeps to, by the document that the sink writes as well. */
 @NeedsServers
-@Timeout(120)
 class MongoSinkStoreTest extends CheckpointStoreContractTest {
   private final MongoPlace place = new MongoPlace();
 

@@ -19,11 +19,9 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.bson.BsonDocument;
 import org.bson.BsonNull;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** What every sink keeps to, by collections of another MongoDB. */
 @NeedsServers
-@Timeout(120)
 class MongoSinkTest extends SinkContractTest {
   private final MongoPlace place = new MongoPlace();
 

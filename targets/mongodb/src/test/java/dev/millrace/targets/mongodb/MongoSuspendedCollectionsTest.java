@@ -24,11 +24,9 @@ import org.bson.Document;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Collections that reject every write, beside others that do not. */
 @NeedsServers
-@Timeout(120)
 class MongoSuspendedCollectionsTest extends SuspendedCollectionContractTest {
   private static MongoServers servers;
 

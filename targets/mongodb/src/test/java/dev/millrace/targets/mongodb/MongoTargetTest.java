@@ -52,13 +52,11 @@ import org.bson.BsonTimestamp;
 import org.bson.Document;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What another MongoDB is as a target beyond what every sink keeps to. */
 @NeedsServers
-@Timeout(120)
 class MongoTargetTest {
   private static final Namespace ORDERS = new Namespace("shop", "orders");
   private static final Namespace ITEMS = new Namespace("shop", "items");

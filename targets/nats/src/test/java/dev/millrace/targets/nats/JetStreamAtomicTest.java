@@ -8,6 +8,7 @@ import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Failure;
 import dev.millrace.sink.Delivery;
 import dev.millrace.sink.Parcel;
+import dev.millrace.testing.Patience;
 import io.nats.client.api.StreamConfiguration;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -143,13 +144,13 @@ class JetStreamAtomicTest extends JetStreamDeliveryCases {
     Checkpoint first = send(sink, Samples.start(FIRST), inserts(1, 3)).await();
     StreamReader reader = reader();
     Poll.until(
-        Duration.ofSeconds(20),
+        Patience.LIMIT,
         () -> reader.isMarked(6),
         () -> new IllegalStateException("the server wrote no marker"));
     Checkpoint second = send(sink, first, inserts(4, 5)).await();
     assertThat(reader.last()).isEqualTo(8);
     Poll.until(
-        Duration.ofSeconds(20),
+        Patience.LIMIT,
         () -> reader.isMarked(10),
         () -> new IllegalStateException("the server wrote no marker"));
     assertThat(sink().fence(SECOND, Optional.of(second)).map(Checkpoint::position))

@@ -14,6 +14,7 @@ import dev.millrace.model.Operation;
 import dev.millrace.settings.Secret;
 import dev.millrace.sink.Delivery;
 import dev.millrace.sink.Parcel;
+import dev.millrace.testing.Patience;
 import io.nats.client.api.DiscardPolicy;
 import io.nats.client.api.StreamConfiguration;
 import java.net.URI;
@@ -172,7 +173,7 @@ class JetStreamFastIngestTest extends JetStreamFixture {
             .duplicateWindow(Duration.ofMillis(100)));
     JetStreamSink sink = started(sink());
     Poll.until(
-        Duration.ofSeconds(20),
+        Patience.LIMIT,
         () -> !reader.knowsId(Samples.token(3)),
         () -> new IllegalStateException("the server still knows the id"));
 
@@ -242,7 +243,7 @@ class JetStreamFastIngestTest extends JetStreamFixture {
     Delivery stalled = sendBacklog(older, COPIED, changes);
     StreamReader reader = reader();
     Poll.until(
-        Duration.ofSeconds(20),
+        Patience.LIMIT,
         () -> reader.has(6),
         () -> new IllegalStateException("the messages before the large one are not stored"));
 

@@ -9,6 +9,7 @@ import dev.millrace.model.Term;
 import dev.millrace.settings.Secret;
 import dev.millrace.sink.Delivery;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.Patience;
 import io.nats.client.Connection;
 import io.nats.client.Dispatcher;
 import io.nats.client.Message;
@@ -45,7 +46,7 @@ class JetStreamLeaderTest {
     cluster = Nats.connect(server.url());
     Dispatcher answers = cluster.createDispatcher(this::answer);
     answers.subscribe("$JS.API.STREAM.INFO.shop");
-    cluster.flush(Duration.ofSeconds(5));
+    cluster.flush(Patience.LIMIT);
   }
 
   @AfterEach
@@ -88,7 +89,7 @@ class JetStreamLeaderTest {
     try (JetStreamSink sink = sink()) {
       // What is published reaches the former leader, which does not answer any more.
       cluster.subscribe("shop.>");
-      cluster.flush(Duration.ofSeconds(5));
+      cluster.flush(Patience.LIMIT);
       sink.fence(FIRST, Optional.empty());
       Delivery delivery =
           JetStreamFixture.send(sink, Samples.start(FIRST), JetStreamFixture.inserts(1, 3));

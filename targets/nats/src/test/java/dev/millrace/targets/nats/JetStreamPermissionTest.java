@@ -12,13 +12,13 @@ import dev.millrace.model.Finding;
 import dev.millrace.model.Term;
 import dev.millrace.settings.Secret;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.Patience;
 import io.nats.client.Connection;
 import io.nats.client.Message;
 import io.nats.client.Options;
 import io.nats.client.Subscription;
 import io.nats.client.api.StreamConfiguration;
 import io.nats.client.impl.Headers;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
@@ -161,14 +161,14 @@ class JetStreamPermissionTest {
       Connection other = admin.connection();
       admin.make(settings());
       Subscription all = other.subscribe(stream + ".>");
-      other.flush(Duration.ofSeconds(5));
+      other.flush(Patience.LIMIT);
       assertThat(JetStreamCheck.check(config("writer")))
           .extracting(Finding::level)
           .containsExactly(Finding.Level.OK);
       assertThat(admin.last()).isZero();
       assertThat(admin.info().getConfiguration().getAllowAtomicPublish()).isFalse();
       other.publish(stream + ".end", new byte[0]);
-      Message first = all.nextMessage(Duration.ofSeconds(5));
+      Message first = all.nextMessage(Patience.LIMIT);
       assertThat(first.getSubject()).isEqualTo(stream + ".end");
     }
   }

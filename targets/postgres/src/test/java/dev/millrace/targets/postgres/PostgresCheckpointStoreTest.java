@@ -6,10 +6,8 @@ import dev.millrace.sql.Reading;
 import dev.millrace.table.TableOptions;
 import dev.millrace.testing.CheckpointStoreContractTest;
 import dev.millrace.testing.NeedsServers;
-import org.junit.jupiter.api.Timeout;
 
 @NeedsServers
-@Timeout(120)
 class PostgresCheckpointStoreTest extends CheckpointStoreContractTest {
   private final PostgresSchema schema = new PostgresSchema();
 

@@ -27,7 +27,6 @@ import java.util.Optional;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonString;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -36,7 +35,6 @@ import org.junit.jupiter.params.provider.EnumSource;
  * afterwards is all of the parcel with its checkpoint, or nothing of either.
  */
 @NeedsServers
-@Timeout(120)
 class PostgresCutTest {
   private static final Namespace ORDERS = new Namespace("shop", "orders");
   private static final Namespace ITEMS = new Namespace("shop", "items");

@@ -3,10 +3,8 @@ package dev.millrace.targets.postgres;
 import dev.millrace.sql.FreshDatabase;
 import dev.millrace.sql.SqlDeadLetterStoreCases;
 import dev.millrace.testing.NeedsServers;
-import org.junit.jupiter.api.Timeout;
 
 @NeedsServers
-@Timeout(120)
 class PostgresDeadLetterStoreTest extends SqlDeadLetterStoreCases {
   private final PostgresSchema schema = new PostgresSchema();
 

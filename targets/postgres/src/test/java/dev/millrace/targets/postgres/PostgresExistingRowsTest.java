@@ -6,10 +6,8 @@ import dev.millrace.sql.FreshDatabase;
 import dev.millrace.table.TableOptions;
 import dev.millrace.testing.NeedsServers;
 import java.util.Optional;
-import org.junit.jupiter.api.Timeout;
 
 @NeedsServers
-@Timeout(120)
 class PostgresExistingRowsTest extends ExistingRowsCases {
   private final PostgresSchema schema = new PostgresSchema();
 

@@ -10,6 +10,7 @@ import dev.millrace.table.ColumnOptions;
 import dev.millrace.table.ColumnRules;
 import dev.millrace.table.FieldRules;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.Patience;
 import java.sql.Connection;
 import java.sql.Statement;
 import java.util.List;
@@ -18,10 +19,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.bson.BsonString;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 @NeedsServers
-@Timeout(120)
 class PostgresFieldColumnTest extends FieldColumnCases {
   private final PostgresSchema schema = new PostgresSchema();
 
@@ -59,7 +58,7 @@ class PostgresFieldColumnTest extends FieldColumnCases {
       await().until(() -> lines(waiting), found -> !found.isEmpty() && !found.equals(first));
       assertThat(delivered).isNotDone();
       reader.rollback();
-      delivered.get(60, TimeUnit.SECONDS);
+      delivered.get(Patience.SECONDS, TimeUnit.SECONDS);
     }
     assertThat(lines("SELECT id, added FROM orders ORDER BY id")).containsExactly("a|null", "b|1");
   }

@@ -17,12 +17,12 @@ import dev.millrace.sink.Sink;
 import dev.millrace.table.TableOptions;
 import dev.millrace.testing.Changes;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.Patience;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,11 +30,9 @@ import java.util.stream.Stream;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Through PgBouncer, which gives each transaction any session; where Debian's package is. */
 @NeedsServers
-@Timeout(120)
 class PostgresPoolerTest {
   private static final Path PROGRAM = Path.of("/usr/sbin/pgbouncer");
   private static final Namespace ORDERS = new Namespace("shop", "orders");
@@ -65,7 +63,7 @@ class PostgresPoolerTest {
         Stream.concat(asUser().stream(), Stream.of(PROGRAM.toString(), file.toString())).toList();
     ServerProcess pooler = ServerProcess.start(command, Map.of(), folder.resolve("output"), folder);
     try {
-      Poll.until(Duration.ofSeconds(20), () -> answers(port), IllegalStateException::new);
+      Poll.until(Patience.LIMIT, () -> answers(port), IllegalStateException::new);
       PostgresTarget config =
           new PostgresTarget(
               new Secret("postgresql://postgres@127.0.0.1:%d/postgres".formatted(port)),

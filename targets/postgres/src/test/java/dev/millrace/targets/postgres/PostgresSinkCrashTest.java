@@ -17,7 +17,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.sql.Connection;
 import java.sql.Statement;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -156,7 +155,6 @@ class PostgresSinkCrashTest {
   /** As a pipeline does it: what may pass by itself is tried again. */
   private static Checkpoint fenced(Sink sink, Term term) {
     return await()
-        .atMost(Duration.ofMinutes(1))
         .ignoreExceptionsMatching(
             e -> e instanceof MillraceException it && it.failure() instanceof Failure.Transient)
         .until(() -> sink.fence(term, Optional.empty()), Optional::isPresent)

@@ -8,10 +8,8 @@ import dev.millrace.testing.DeliveryCost;
 import dev.millrace.testing.NeedsServers;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 @NeedsServers
-@Timeout(120)
 class PostgresSinkTest extends SqlSinkCases {
   private final PostgresSchema schema = new PostgresSchema();
 

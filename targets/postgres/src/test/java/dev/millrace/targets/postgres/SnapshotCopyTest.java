@@ -23,7 +23,6 @@ import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -43,13 +42,11 @@ import org.bson.types.Decimal128;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.PGConnection;
 
 @NeedsServers
-@Timeout(120)
 class SnapshotCopyTest {
   private static final Namespace ORDERS = new Namespace("shop", "orders");
   private static final Term TERM = new Term(1);
@@ -204,7 +201,6 @@ class SnapshotCopyTest {
           .copyIn("COPY %s.orders FROM STDIN".formatted(schema.name()));
 
       Awaitility.await()
-          .atMost(Duration.ofMinutes(1))
           .ignoreException(MillraceException.class)
           .until(() -> next.fence(TERM.next(), Optional.empty()).isPresent());
     }

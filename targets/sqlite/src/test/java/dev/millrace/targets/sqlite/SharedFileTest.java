@@ -7,6 +7,7 @@ import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.sql.Database;
 import dev.millrace.sql.Queries;
+import dev.millrace.testing.Patience;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -72,7 +73,7 @@ class SharedFileTest {
             connection -> {
               Queries.execute(connection, "INSERT INTO t VALUES (1)");
               return CompletableFuture.supplyAsync(() -> hasRows(store))
-                  .orTimeout(1, TimeUnit.MINUTES)
+                  .orTimeout(Patience.SECONDS, TimeUnit.SECONDS)
                   .join();
             });
     assertThat(sawUncommitted).isFalse();

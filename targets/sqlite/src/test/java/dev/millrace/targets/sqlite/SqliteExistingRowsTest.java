@@ -6,10 +6,8 @@ import dev.millrace.sql.FreshDatabase;
 import dev.millrace.table.TableOptions;
 import java.nio.file.Path;
 import java.util.Optional;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@Timeout(120)
 class SqliteExistingRowsTest extends ExistingRowsCases {
   @TempDir Path folder;
 

@@ -3,10 +3,8 @@ package dev.millrace.targets.sqlite;
 import dev.millrace.sql.FieldColumnCases;
 import dev.millrace.sql.FreshDatabase;
 import java.nio.file.Path;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@Timeout(120)
 class SqliteFieldColumnTest extends FieldColumnCases {
   @TempDir Path folder;
 

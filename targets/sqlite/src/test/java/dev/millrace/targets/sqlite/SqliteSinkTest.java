@@ -12,6 +12,7 @@ import dev.millrace.sql.SqlSinkCases;
 import dev.millrace.table.TableName;
 import dev.millrace.table.TableOptions;
 import dev.millrace.testing.DeliveryCost;
+import dev.millrace.testing.Patience;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -26,10 +27,8 @@ import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonInt64;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@Timeout(120)
 class SqliteSinkTest extends SqlSinkCases {
   @TempDir Path folder;
 
@@ -155,7 +154,7 @@ class SqliteSinkTest extends SqlSinkCases {
       TimeUnit.MILLISECONDS.sleep(500);
       assertThat(delivered).isNotDone();
       statement.execute("ROLLBACK");
-      delivered.get(20, TimeUnit.SECONDS);
+      delivered.get(Patience.SECONDS, TimeUnit.SECONDS);
     }
     assertHolds(ORDERS, doc(1, "a"));
   }

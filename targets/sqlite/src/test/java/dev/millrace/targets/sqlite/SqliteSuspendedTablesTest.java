@@ -3,10 +3,8 @@ package dev.millrace.targets.sqlite;
 import dev.millrace.sql.FreshDatabase;
 import dev.millrace.sql.SuspendedTableCases;
 import java.nio.file.Path;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@Timeout(120)
 class SqliteSuspendedTablesTest extends SuspendedTableCases {
   @TempDir Path folder;
 

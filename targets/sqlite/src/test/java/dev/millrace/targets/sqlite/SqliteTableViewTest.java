@@ -8,10 +8,8 @@ import dev.millrace.sql.TableViewCases;
 import dev.millrace.table.TableOptions;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@Timeout(120)
 class SqliteTableViewTest extends TableViewCases {
   @TempDir Path folder;
 

@@ -3,10 +3,8 @@ package dev.millrace.targets.sqlite;
 import dev.millrace.sql.FreshDatabase;
 import dev.millrace.sql.TypedSuite;
 import java.nio.file.Path;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@Timeout(120)
 class SqliteTypedTest extends TypedSuite {
   @TempDir Path folder;
 

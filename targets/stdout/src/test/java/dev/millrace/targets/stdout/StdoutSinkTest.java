@@ -31,7 +31,6 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.bson.BsonDocument;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 class StdoutSinkTest extends SinkContractTest {
@@ -201,7 +200,6 @@ class StdoutSinkTest extends SinkContractTest {
   }
 
   @Test
-  @Timeout(60)
   void waitsForASlowReader() throws Exception {
     PipedInputStream reader = new PipedInputStream(1024);
     Sink sink = new StdoutSink(RELAXED, new PipedOutputStream(reader));
@@ -219,7 +217,6 @@ class StdoutSinkTest extends SinkContractTest {
 
   /** As several pipelines do, and a pipeline that starts again while its reader stalls. */
   @Test
-  @Timeout(60)
   void neverSplitsTheLineOfAnotherPipeline() throws Throwable {
     Sink first = started();
     Sink second = started();

@@ -1,0 +1,23 @@
+package dev.millrace.testing;
+
+import java.time.Duration;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.extension.BeforeAllCallback;
+import org.junit.jupiter.api.extension.ExtensionContext;
+
+/**
+ * How long a test waits for something that must happen. Only a failing test waits that long, so the
+ * limit suits an overloaded machine. JUnit detects this extension, which makes it the limit of
+ * every {@code await()}.
+ */
+public final class Patience implements BeforeAllCallback {
+  /** Less than the timeout of a whole test, so that a failure names the condition. */
+  public static final long SECONDS = 120;
+
+  public static final Duration LIMIT = Duration.ofSeconds(SECONDS);
+
+  @Override
+  public void beforeAll(ExtensionContext context) {
+    Awaitility.setDefaultTimeout(LIMIT);
+  }
+}
