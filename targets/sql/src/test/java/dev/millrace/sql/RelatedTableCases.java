@@ -16,6 +16,10 @@ import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableUpgrade;
 import dev.millrace.table.TableUpgrade.Part;
 import dev.millrace.testing.CopyStates;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -224,14 +228,35 @@ public abstract class RelatedTableCases extends ColumnFixture {
   }
 
   @Test
-  void changesTheTypeOfAKeyColumn() {
+  void changesTheTypeOfAKeyColumn() throws SQLException {
     open(options("orders", rules(List.of(), false, Map.of(), List.of("c", "p"))));
     deliver(order("{_id: {c: 1, p: 2}}"));
     close();
-    upgradeAll(
+    String number = typeInOrders("c");
+    assertThat(number).isNotEqualToIgnoringCase("text");
+    TableOptions asText =
         options(
-            "orders",
-            rules(List.of(), false, Map.of("_id.c", ColumnType.TEXT), List.of("c", "p"))));
+            "orders", rules(List.of(), false, Map.of("_id.c", ColumnType.TEXT), List.of("c", "p")));
+
+    upgradeAll(asText);
+
+    assertThat(typeInOrders("c")).isEqualToIgnoringCase("text");
+    assertThat(typeInOrders("p")).isEqualTo(number);
+    open(asText);
+    Generation snapshot = source.generation();
+    deliver(
+        new Change.Reset(ORDERS, snapshot),
+        source.read(ORDERS, BsonDocument.parse("{_id: {c: 1, p: 2}}"), snapshot),
+        order("{_id: {c: 'x', p: 3}}"));
+    assertThat(lines("SELECT c, p FROM orders ORDER BY p")).containsExactly("1|2", "x|3");
+  }
+
+  private String typeInOrders(String column) throws SQLException {
+    try (Connection connection = place().connect();
+        Statement statement = connection.createStatement();
+        ResultSet rows = statement.executeQuery("SELECT %s FROM orders".formatted(column))) {
+      return rows.getMetaData().getColumnTypeName(1);
+    }
   }
 
   @Test
