@@ -205,16 +205,25 @@ class SupervisorTest {
   @Test
   void continuesToDeliverWhilePositionsCannotBeSaved() {
     AtomicBoolean refuse = new AtomicBoolean();
+    AtomicBoolean refused = new AtomicBoolean();
     store.beforeSave =
         checkpoint -> {
           if (refuse.get()) {
+            refused.set(true);
             throw Fakes.passing();
           }
         };
     Stream stream = new Stream(2_000, 10);
-    stream.beforePoll = next -> refuse.set(next > 50 && next < 1_900);
+    stream.beforePoll =
+        next -> {
+          if (next == 51) {
+            refuse.set(true);
+          }
+        };
     try (Supervisor supervisor = run(stream)) {
       untilDelivered(supervisor, 2_000);
+      await().untilTrue(refused);
+      refuse.set(false);
       await().until(() -> saved().equals(Fakes.position(2_000)));
       assertThat(supervisor.metrics().restarts()).isZero();
       assertThat(supervisor.metrics().retries()).isPositive();

@@ -51,7 +51,7 @@ public final class ControlServer implements AutoCloseable {
     this.listener = listener;
     this.instance = instance;
     this.watched = watched;
-    this.health = new Health(probes);
+    this.health = new Health(probes, System::nanoTime);
     this.writes = new ChangePaths(this.watched, control);
     this.letters = new DeadLetterPaths(this.watched, control.patience());
     this.figures = new FigureHistory(this.watched, control.state());
@@ -79,7 +79,7 @@ public final class ControlServer implements AutoCloseable {
   /** Asks these servers from now on whether they answer. */
   public void probe(Map<String, Probe> probes) {
     Health before = health;
-    health = new Health(probes);
+    health = new Health(probes, System::nanoTime);
     before.close();
   }
 

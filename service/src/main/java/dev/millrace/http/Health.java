@@ -7,6 +7,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /**
  * Whether the servers in use answer. Asked when somebody wants to know, all at once, and not again
@@ -16,19 +17,21 @@ final class Health implements AutoCloseable {
   private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final Map<String, Probe> probes;
+  private final LongSupplier nanoClock;
   private final ExecutorService threads =
       Executors.newThreadPerTaskExecutor(
           Thread.ofPlatform().daemon().name("millrace-health-", 0).factory());
   private Map<String, Boolean> answers = Map.of();
   private long askedAt;
 
-  Health(Map<String, Probe> probes) {
+  Health(Map<String, Probe> probes, LongSupplier nanoClock) {
+    this.nanoClock = nanoClock;
     this.probes = new LinkedHashMap<>(probes);
   }
 
   /** Per kind of server whether it answers, in the order of the configuration. */
   synchronized Map<String, Boolean> answers() throws InterruptedException {
-    if (!answers.isEmpty() && System.nanoTime() - askedAt < FRESH_NANOS) {
+    if (!answers.isEmpty() && nanoClock.getAsLong() - askedAt < FRESH_NANOS) {
       return answers;
     }
     Map<String, Future<Boolean>> asked = new LinkedHashMap<>();
@@ -38,7 +41,7 @@ final class Health implements AutoCloseable {
       fresh.put(one.getKey(), answer(one.getValue()));
     }
     answers = fresh;
-    askedAt = System.nanoTime();
+    askedAt = nanoClock.getAsLong();
     return answers;
   }
 

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.mongodb.client.MongoCollection;
 import dev.millrace.lab.Lab;
 import dev.millrace.lab.MongoServers;
+import dev.millrace.lab.Ports;
 import dev.millrace.lab.QuickJvm;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.Patience;
@@ -60,7 +61,11 @@ class DbWorkloadTest {
     String database = Lab.freshName("db_workload");
     assertThat(
             execute(
-                Map.of("MONGODB_URL", "mongodb://127.0.0.1:1/", "MONGODB_COLLECTION", "no"),
+                Map.of(
+                    "MONGODB_URL",
+                    "mongodb://127.0.0.1:" + Ports.free() + "/",
+                    "MONGODB_COLLECTION",
+                    "no"),
                 "--mongodb-url=" + Lab.mongo().uri(),
                 "--database=" + database,
                 "--collection=yes",

@@ -2,6 +2,7 @@ package dev.millrace.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.millrace.lab.Ports;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -103,7 +104,7 @@ class MainTest {
   void invalidArgumentsAreReportedInOneLine(String line) {
     String[] args = line.isEmpty() ? new String[0] : line.split(" ");
 
-    assertThat(execute(Map.of("MONGO_URI", "mongodb://127.0.0.1:1/x"), args))
+    assertThat(execute(Map.of("MONGO_URI", "mongodb://127.0.0.1:" + Ports.free() + "/x"), args))
         .isEqualTo(ExitCode.USAGE);
 
     assertThat(text(err)).startsWith("MR-USAGE: ").hasLineCount(1);
@@ -145,7 +146,7 @@ class MainTest {
       Map<String, String> environment =
           Map.of(
               "MONGO_URI",
-              "mongodb://127.0.0.1:1/x",
+              "mongodb://127.0.0.1:" + Ports.free() + "/x",
               "HTTP_PORT",
               Integer.toString(taken.getLocalPort()));
 
@@ -158,7 +159,8 @@ class MainTest {
   @Test
   void missingServerIsReportedAsUnreachable() {
     Map<String, String> environment =
-        Map.of("MONGO_URI", "mongodb://127.0.0.1:1/x?serverSelectionTimeoutMS=200");
+        Map.of(
+            "MONGO_URI", "mongodb://127.0.0.1:" + Ports.free() + "/x?serverSelectionTimeoutMS=200");
 
     assertThat(execute(environment, "position", "show")).isEqualTo(ExitCode.UNREACHABLE);
 

@@ -54,7 +54,10 @@ class RunningProgramTest {
       awaitRunning(running);
       docs.insertOne(new Document("n", 1));
       await().until(() -> page(running, "api/pipelines").contains("\"events\":2"));
-      assertThat(page(running, "health")).isEqualTo("{\"mongo\":\"UP\",\"sqlite\":\"UP\"}");
+      await()
+          .untilAsserted(() ->
+              assertThat(page(running, "health"))
+                  .isEqualTo("{\"mongo\":\"UP\",\"sqlite\":\"UP\"}"));
 
       Outcome refused = execute("position", "set", "--now");
       assertThat(refused.code()).isEqualTo(ExitCode.RUNNING);
@@ -82,7 +85,7 @@ class RunningProgramTest {
   void positionCanBeSetByTimeAndByToken() {
     docs.insertOne(new Document("n", 1));
     assertThat(execute("position", "set", "--now").code()).isZero();
-    Outcome byTime = execute("position", "set", "--time", Long.toString(now() - 1));
+    Outcome byTime = execute("position", "set", "--time", Long.toString(clusterSeconds()));
     assertThat(byTime.err()).isEmpty();
     assertThat(byTime.code()).isZero();
     String token = byTime.out().replaceAll("(?s).*was         (\\S+) .*", "$1");
@@ -106,8 +109,11 @@ class RunningProgramTest {
                 .noneMatch(name -> name.contains(":" + port + "}")));
   }
 
-  private static long now() {
-    return System.currentTimeMillis() / 1000;
+  private static long clusterSeconds() {
+    return Lab.mongo()
+        .runOnPrimary(new Document("hello", 1))
+        .getTimestamp("operationTime")
+        .getTime();
   }
 
   private static void awaitRunning(RunningProgram running) {

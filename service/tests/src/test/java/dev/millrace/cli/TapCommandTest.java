@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.mongodb.client.MongoCollection;
 import dev.millrace.lab.Lab;
+import dev.millrace.lab.Ports;
 import dev.millrace.testing.NeedsServers;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -154,7 +155,9 @@ class TapCommandTest {
             "--config",
             file(
                 "c.json",
-                "{\"connection_string\": \"mongodb://u:hunter2@127.0.0.1:1/?serverSelectionTimeoutMS=200\"}"),
+                "{\"connection_string\": \"mongodb://u:hunter2@127.0.0.1:"
+                    + Ports.free()
+                    + "/?serverSelectionTimeoutMS=200\"}"),
             "--discover");
     assertThat(ran.code()).isEqualTo(ExitCode.UNREACHABLE);
     assertThat(ran.err())

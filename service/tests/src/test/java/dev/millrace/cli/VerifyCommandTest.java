@@ -506,7 +506,7 @@ class VerifyCommandTest {
 
   @Test
   void refusesPipelinesThatCannotBeCompared() throws Exception {
-    configure("{type: nats, url: \"nats://127.0.0.1:1\", stream: s}");
+    configure("{type: nats, url: \"nats://127.0.0.1:" + Ports.free() + "\", stream: s}");
     assertRefused(ExitCode.USAGE, 1, "MR-VERIFY-LOG: pipeline rows cannot be verified: ");
 
     configure(Target.SQLITE);
@@ -515,7 +515,7 @@ class VerifyCommandTest {
     configure(Target.POSTGRES);
     assertRefused(ExitCode.USAGE, 2, "MR-VERIFY-NOTHING: the pipeline never ran");
 
-    configure("{type: postgres, url: \"postgresql://127.0.0.1:1/x\"}");
+    configure("{type: postgres, url: \"postgresql://127.0.0.1:" + Ports.free() + "/x\"}");
     assertRefused(ExitCode.UNREACHABLE, 2, "MR-POSTGRES-AWAY: ");
   }
 
@@ -528,7 +528,11 @@ class VerifyCommandTest {
         Files.readString(file())
             .replaceFirst(
                 "mongodb://[^\"]*",
-                "mongodb://127.0.0.1:1/" + database + "?serverSelectionTimeoutMS=200"));
+                "mongodb://127.0.0.1:"
+                    + Ports.free()
+                    + "/"
+                    + database
+                    + "?serverSelectionTimeoutMS=200"));
     assertRefused(ExitCode.UNREACHABLE, 2, "MR-SOURCE-UNAVAILABLE: ");
   }
 

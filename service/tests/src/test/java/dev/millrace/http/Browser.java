@@ -1,5 +1,7 @@
 package dev.millrace.http;
 
+import static org.awaitility.Awaitility.await;
+
 import dev.millrace.testing.Patience;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -69,15 +71,19 @@ final class Browser implements AutoCloseable {
     }
     Thread.ofPlatform().daemon().start(() -> said.lines().forEach(line -> {}));
     HttpClient client = HttpClient.newHttpClient();
-    String pages =
-        client
-            .send(
-                HttpRequest.newBuilder(
-                        URI.create("http://" + URI.create(address).getAuthority() + "/json/list"))
-                    .build(),
-                HttpResponse.BodyHandlers.ofString())
-            .body();
-    String page = JsonMapper.shared().readTree(pages).get(0).get("webSocketDebuggerUrl").asString();
+    HttpRequest list =
+        HttpRequest.newBuilder(
+                URI.create("http://" + URI.create(address).getAuthority() + "/json/list"))
+            .build();
+    // The browser listens before it has opened its first page.
+    JsonNode pages =
+        await()
+            .until(
+                () ->
+                    JsonMapper.shared()
+                        .readTree(client.send(list, HttpResponse.BodyHandlers.ofString()).body()),
+                found -> !found.isEmpty());
+    String page = pages.get(0).get("webSocketDebuggerUrl").asString();
     socket = client.newWebSocketBuilder().buildAsync(URI.create(page), new Listening()).join();
     command("Page.enable", Map.of());
   }
@@ -138,7 +144,7 @@ final class Browser implements AutoCloseable {
 
   /** What a person reads on the page. */
   String text() {
-    return run("document.body.innerText").asString();
+    return run("document.body?.innerText ?? ''").asString();
   }
 
   /** Clicks the first button that is visible and has this text or label. */

@@ -22,8 +22,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -32,7 +34,6 @@ import tools.jackson.dataformat.yaml.YAMLMapper;
 
 class ControlServerTest {
   private final AtomicBoolean natsAnswers = new AtomicBoolean(true);
-  private final AtomicInteger asked = new AtomicInteger();
   private final Supervisor good = Hand.quiet("good");
   private final Supervisor bad = Hand.failing("bad");
   private final Listener listener = Listener.bind(new HttpConfig("127.0.0.1", 0));
@@ -43,12 +44,7 @@ class ControlServerTest {
   void start() {
     Map<String, Probe> probes = new LinkedHashMap<>();
     probes.put("mongo", () -> true);
-    probes.put(
-        "nats",
-        () -> {
-          asked.incrementAndGet();
-          return natsAnswers.get();
-        });
+    probes.put("nats", natsAnswers::get);
     server =
         ControlServer.start(
             listener,
@@ -86,11 +82,17 @@ class ControlServerTest {
 
   @Test
   void checksTheServersAtMostOncePerSecond() throws Exception {
-    for (int i = 0; i < 20; i++) {
-      get("health");
+    AtomicInteger asked = new AtomicInteger();
+    AtomicLong nanos = new AtomicLong();
+    try (Health health =
+        new Health(Map.of("nats", () -> asked.incrementAndGet() > 0), nanos::get)) {
+      for (int i = 0; i < 20; i++) {
+        health.answers();
+        nanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(100));
+      }
     }
 
-    assertThat(asked.get()).isLessThan(5);
+    assertThat(asked).hasValue(2);
   }
 
   @Test

@@ -6,6 +6,7 @@ import com.mongodb.MongoNamespace;
 import dev.millrace.lab.CollectionWorkload;
 import dev.millrace.lab.Comparison;
 import dev.millrace.lab.MongoServers;
+import dev.millrace.lab.Ports;
 import dev.millrace.model.Namespace;
 import dev.millrace.targets.crate.LiveCrate;
 import dev.millrace.targets.crate.NeedsCrate;
@@ -45,7 +46,7 @@ class CdcRelayTest extends RelayFixture {
   }
 
   private Relay cdcRelay(String mongo, String name) {
-    return started("cdc-relay", name, variables(mongo, "crate://127.0.0.1:1"));
+    return started("cdc-relay", name, variables(mongo, "crate://127.0.0.1:" + Ports.free()));
   }
 
   private void assertEqual(LiveCrate crate) {

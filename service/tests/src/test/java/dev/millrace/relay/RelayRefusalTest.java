@@ -9,6 +9,7 @@ import com.mongodb.client.model.changestream.ChangeStreamDocument;
 import dev.millrace.lab.Comparison;
 import dev.millrace.lab.MongoServers;
 import dev.millrace.lab.NatsServer;
+import dev.millrace.lab.Ports;
 import dev.millrace.lab.SinkImage;
 import dev.millrace.lab.Workload;
 import io.nats.client.Connection;
@@ -82,9 +83,13 @@ class RelayRefusalTest extends RelayFixture {
             "silent",
             pipeline(
                 "mongo",
-                "mongodb://root:" + SECRET + "@127.0.0.1:1/?serverSelectionTimeoutMS=300",
+                "mongodb://root:"
+                    + SECRET
+                    + "@127.0.0.1:"
+                    + Ports.free()
+                    + "/?serverSelectionTimeoutMS=300",
                 nats().url()),
-            pipeline("nats", mongo().uri(), "nats://app:" + SECRET + "@127.0.0.1:1"));
+            pipeline("nats", mongo().uri(), "nats://app:" + SECRET + "@127.0.0.1:" + Ports.free()));
     relay.start();
     relay.awaitSaid("pipeline mongo: retrying: MR-SOURCE-UNAVAILABLE");
     relay.awaitSaid("pipeline nats: retrying: MR-NATS-UNREACHABLE");

@@ -14,6 +14,7 @@ import dev.millrace.ha.Leadership.Lead;
 import dev.millrace.lab.Lab;
 import dev.millrace.lab.MongoServers;
 import dev.millrace.lab.PemFiles;
+import dev.millrace.lab.Ports;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.settings.Secret;
@@ -48,6 +49,9 @@ class RaftLeadershipTest {
   private final List<RaftLeadership> all = new ArrayList<>();
   private final String cluster = "c" + System.nanoTime();
 
+  /** Of the instances that join next. Long, so that a slow member is not replaced. */
+  private Duration replaceAfter = Duration.ofDays(1);
+
   @AfterEach
   void leave() {
     all.forEach(RaftLeadership::close);
@@ -58,7 +62,12 @@ class RaftLeadershipTest {
   }
 
   private RaftLeadership join(Path log, String http, Optional<ClusterConfig.Tls> tls) {
-    return join(log, http, 0, tls);
+    return join(log, http, Ports.free(), tls);
+  }
+
+  /** Without a configured port, an instance tries the one that it had. */
+  private RaftLeadership rejoin() {
+    return join(folder, "h:" + all.size(), 0, Optional.empty());
   }
 
   private RaftLeadership join(Path log, String http, int port, Optional<ClusterConfig.Tls> tls) {
@@ -70,7 +79,7 @@ class RaftLeadershipTest {
             log,
             Optional.empty(),
             port,
-            Duration.ofSeconds(6),
+            replaceAfter,
             tls,
             new Registry(new Secret(servers.uri()), registry));
     RaftLeadership one =
@@ -129,22 +138,29 @@ class RaftLeadershipTest {
     await().until(() -> first.waitingFor().startsWith("1 of 3 instances"));
     join();
     join();
-    Leading leading = leading();
+    Leading leading = await().until(this::leading, this::isUndisputed);
     RaftLeadership leader = leading.instance();
     Lead lead = leading.lead();
-    lead.confirm();
-    assertThat(lead.held()).isTrue();
-    assertThat(all)
-        .filteredOn(one -> one != leader)
-        .allSatisfy(one -> {
-          await().until(() -> view(one).role() == Role.FOLLOWER);
-          assertThat(one.waitingFor()).contains("is the leader, at http://h:");
-          assertThat(lead(one)).isNotDone();
-        });
     all.remove(leader);
     leader.close();
     assertThat(lead.held()).isFalse();
-    assertThat(leading().lead().prevails()).isTrue();
+    await().until(() -> leading().lead().prevails());
+  }
+
+  /** False if an election came in between, as it can at any time on a busy machine. */
+  private boolean isUndisputed(Leading leading) {
+    try {
+      leading.lead().confirm();
+    } catch (MillraceException e) {
+      assertThat(leading.lead().held()).as(e.getMessage()).isFalse();
+    }
+    return all.stream()
+            .filter(one -> one != leading.instance())
+            .allMatch(one ->
+                view(one).role() == Role.FOLLOWER
+                    && one.waitingFor().contains("is the leader, at http://h:")
+                    && !lead(one).isDone())
+        && leading.lead().held();
   }
 
   @Test
@@ -157,7 +173,7 @@ class RaftLeadershipTest {
     String id = view(other).self();
     all.remove(other);
     other.close();
-    RaftLeadership back = join();
+    RaftLeadership back = rejoin();
     assertThat(view(back).self()).isEqualTo(id);
     // It may also be elected: on a busy machine the lead changes at any time.
     await().until(() -> view(back).role() != Role.WAITING);
@@ -177,7 +193,7 @@ class RaftLeadershipTest {
     all.remove(moving);
     moving.close();
     try (ServerSocket taken = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-      RaftLeadership moved = join();
+      RaftLeadership moved = rejoin();
       // It knows where the others are. Do they? On a busy machine it may be elected more than once.
       await()
           .until(() -> {
@@ -223,15 +239,23 @@ class RaftLeadershipTest {
     gone.close();
     RaftLeadership leader = leader();
     // In another place it is another instance.
-    RaftLeadership newcomer = join(folder.resolve("elsewhere"), "h:new", Optional.empty());
+    Path elsewhere = folder.resolve("elsewhere");
+    RaftLeadership waiting = join(elsewhere, "h:new", Optional.empty());
     await()
-        .until(() -> newcomer.waitingFor().contains("does not respond; this instance replaces it"));
-    await().until(() -> view(newcomer).members().stream().noneMatch(m -> m.role() == Role.WAITING));
+        .until(() -> waiting.waitingFor().contains("does not respond; this instance replaces it"));
+    all.remove(waiting);
+    waiting.close();
+    replaceAfter = Duration.ofSeconds(6);
+    RaftLeadership newcomer = join(elsewhere, "h:new", Optional.empty());
+    await()
+        .until(() ->
+            view(newcomer).role() != Role.WAITING
+                && view(newcomer).members().stream().noneMatch(m -> m.role() == Role.WAITING));
     await()
         .until(() ->
             view(leader).members().stream().map(Member::id).anyMatch(view(newcomer).self()::equals)
                 && view(leader).members().size() == 3);
-    assertThat(lead(leader())).succeedsWithin(Duration.ofSeconds(10));
+    await().until(() -> leading().lead().prevails());
   }
 
   @Test

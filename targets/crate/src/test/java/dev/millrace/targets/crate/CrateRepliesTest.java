@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import dev.millrace.lab.Ports;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
@@ -98,7 +99,7 @@ class CrateRepliesTest {
 
   private static CrateTarget nobody() {
     return new CrateTarget(
-        List.of(URI.create("http://127.0.0.1:1/")),
+        List.of(URI.create("http://127.0.0.1:" + Ports.free() + "/")),
         Optional.empty(),
         "doc",
         TableOptions.USUAL,

@@ -2,6 +2,7 @@ package dev.millrace.targets.crate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.millrace.lab.Ports;
 import dev.millrace.model.Change;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CommitPoint;
@@ -255,7 +256,7 @@ class CrateTablesTest extends CrateFixture {
   @Test
   void usesTheRemainingNodes() {
     CrateTarget usual = crate.config();
-    URI nobody = URI.create("http://127.0.0.1:1/");
+    URI nobody = URI.create("http://127.0.0.1:" + Ports.free() + "/");
     Sink sink =
         CrateSink.open(
             new CrateTarget(

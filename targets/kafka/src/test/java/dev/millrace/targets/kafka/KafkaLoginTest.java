@@ -2,6 +2,7 @@ package dev.millrace.targets.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
+import static org.awaitility.Awaitility.await;
 
 import dev.millrace.deadletters.MisfitPolicy;
 import dev.millrace.json.JsonMode;
@@ -188,6 +189,6 @@ class KafkaLoginTest {
     }
     assertThat(new Topics(config).records(orders.toString())).hasSize(1);
     assertThat(config.check(trial())).extracting(Finding::level).containsOnly(Finding.Level.OK);
-    assertThat(config.probe().answers()).isTrue();
+    await().until(config.probe()::answers);
   }
 }

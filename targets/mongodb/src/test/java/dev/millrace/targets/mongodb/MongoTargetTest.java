@@ -35,6 +35,7 @@ import dev.millrace.testing.Changes;
 import dev.millrace.testing.CopyStates;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.Repeats;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -525,32 +526,25 @@ class MongoTargetTest {
    */
   @ParameterizedTest
   @CsvSource({"listCollections, 2", "drop, 0"})
-  void dropsNothingIfADropArrivesLate(String command, int before) {
-    MongoServers servers = Lab.mongo();
-    Sink old = open(place.config(servers.uri() + "&appName=old"));
-    old.fence(FIRST, Optional.empty());
-    deliver(old, source.insert(ORDERS, doc(1, "a")));
-    servers.failPoint(
-        "failCommand",
-        new BsonDocument("skip", new BsonInt32(before)),
-        BsonDocument.parse(
-            "{failCommands: ['%s'], appName: 'old', blockConnection: true, blockTimeMS: 1500}"
-                .formatted(command)));
-    CompletableFuture<Checkpoint> late =
-        CompletableFuture.supplyAsync(() -> deliver(old, source.drop(ORDERS)));
-    BsonDocument blocked =
-        BsonDocument.parse(
-            "{currentOp: 1, 'command.%s': {$exists: true}, appName: 'old'}".formatted(command));
-    await().until(() -> !servers.runOnPrimary(blocked).getArray("inprog").isEmpty());
+  void dropsNothingIfADropArrivesLate(String command, int before) throws IOException {
+    try (HeldCommand held = new HeldCommand(Lab.mongo().port(0), command)) {
+      Sink old = open(place.config(held.uri()));
+      old.fence(FIRST, Optional.empty());
+      deliver(old, source.insert(ORDERS, doc(1, "a")));
+      held.holdAfter(before);
+      CompletableFuture<Checkpoint> late =
+          CompletableFuture.supplyAsync(() -> deliver(old, source.drop(ORDERS)));
+      await().until(held::hasArrived);
 
-    Sink next = open(place.config());
-    fence(next);
-    Parcel parcel = next.newParcel();
-    parcel.add(source.insert(ORDERS, doc(2, "made anew")));
-    parcel.send(source.checkpoint(new Term(2))).await();
+      Sink next = open(place.config());
+      fence(next);
+      Parcel parcel = next.newParcel();
+      parcel.add(source.insert(ORDERS, doc(2, "made anew")));
+      parcel.send(source.checkpoint(new Term(2))).await();
 
-    servers.failPointOff("failCommand");
-    late.join();
+      held.release();
+      late.join();
+    }
     assertThat(documents(ORDERS)).containsExactly(doc(2, "made anew"));
   }
 }

@@ -148,11 +148,11 @@ class JetStreamAtomicTest extends JetStreamDeliveryCases {
         () -> reader.isMarked(6),
         () -> new IllegalStateException("the server wrote no marker"));
     Checkpoint second = send(sink, first, inserts(4, 5)).await();
-    assertThat(reader.last()).isEqualTo(8);
     Poll.until(
         Patience.LIMIT,
         () -> reader.isMarked(10),
         () -> new IllegalStateException("the server wrote no marker"));
+    assertThat(reader.last()).as("five messages and their markers").isEqualTo(10);
     assertThat(sink().fence(SECOND, Optional.of(second)).map(Checkpoint::position))
         .contains(second.position());
   }

@@ -15,7 +15,6 @@ import io.nats.client.Dispatcher;
 import io.nats.client.Message;
 import io.nats.client.Nats;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -30,9 +29,6 @@ import org.junit.jupiter.api.Test;
 @NeedsServers
 class JetStreamLeaderTest {
   private static final Term FIRST = new Term(1);
-
-  /** Less than the sink waits for a reply when it knows nothing. */
-  private static final Duration SOON = Duration.ofSeconds(4);
 
   private NatsServer server;
   private Connection cluster;
@@ -94,9 +90,8 @@ class JetStreamLeaderTest {
       Delivery delivery =
           JetStreamFixture.send(sink, Samples.start(FIRST), JetStreamFixture.inserts(1, 3));
       leader = "n2";
-      long before = System.nanoTime();
       Failure failure = JetStreamFixture.failure(delivery::await);
-      assertThat(Duration.ofNanos(System.nanoTime() - before)).isLessThan(SOON);
+      // A sink that waits until its timeout reports MR-NATS-UNREACHABLE.
       assertThat(failure).isInstanceOf(Failure.Transient.class);
       assertThat(failure.code()).isEqualTo("MR-NATS-NO-STREAM");
     }

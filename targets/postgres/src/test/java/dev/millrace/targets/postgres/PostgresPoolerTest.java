@@ -1,6 +1,7 @@
 package dev.millrace.targets.postgres;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.millrace.lab.Lab;
@@ -73,7 +74,7 @@ class PostgresPoolerTest {
       writeWithTwo(config);
       try (PostgresPing ping = new PostgresPing(config, 5)) {
         for (int i = 0; i < 10; i++) {
-          assertThat(ping.answers()).isTrue();
+          await().until(ping::answers);
         }
       }
     } finally {

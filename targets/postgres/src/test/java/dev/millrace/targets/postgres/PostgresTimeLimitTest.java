@@ -33,16 +33,24 @@ class PostgresTimeLimitTest {
   void writesFewerRowsAtOnceIfAStatementTakesTooLong() {
     Reading reading = new Reading(schema);
     reading.execute("CREATE TABLE orders (id TEXT PRIMARY KEY, document JSONB, version TEXT)");
+    reading.execute("CREATE SEQUENCE cancelled");
+    // Raises the error of statement_timeout. A real limit would hit any statement on a busy
+    // machine.
     reading.execute(
-        "CREATE FUNCTION slow() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN PERFORM pg_sleep(0.005); RETURN new; END $$");
+        """
+        CREATE FUNCTION slow() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
+          IF (SELECT count(*) FROM written) > 40 THEN
+            PERFORM nextval(TG_TABLE_SCHEMA || '.cancelled');
+            RAISE query_canceled;
+          END IF;
+          RETURN NULL;
+        END $$
+        """);
     reading.execute(
-        "CREATE TRIGGER slow BEFORE INSERT ON orders FOR EACH ROW EXECUTE FUNCTION slow()");
+        "CREATE TRIGGER slow AFTER INSERT ON orders REFERENCING NEW TABLE AS written FOR EACH STATEMENT EXECUTE FUNCTION slow()");
     PostgresTarget limited =
         new PostgresTarget(
-            new Secret(Lab.postgres().uri() + "?options=-c%20statement_timeout=250"),
-            Optional.empty(),
-            schema.name(),
-            TableOptions.USUAL);
+            new Secret(Lab.postgres().uri()), Optional.empty(), schema.name(), TableOptions.USUAL);
     try (Sink sink = PostgresSink.open(limited, "orders")) {
       sink.fence(TERM, Optional.empty());
       Parcel parcel = sink.newParcel();
@@ -56,5 +64,6 @@ class PostgresTimeLimitTest {
       assertThat(sink.deadLetters()).isZero();
     }
     assertThat(reading.lines("SELECT count(*) FROM orders")).containsExactly("200");
+    assertThat(reading.lines("SELECT is_called FROM cancelled")).containsExactly("t");
   }
 }
