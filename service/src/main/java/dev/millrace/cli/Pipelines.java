@@ -10,6 +10,7 @@ import dev.millrace.engine.Supervisor;
 import dev.millrace.ha.ClusterView;
 import dev.millrace.ha.Leadership;
 import dev.millrace.http.PipelineHandle;
+import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.Failure;
 import dev.millrace.wiring.Wiring;
 import java.util.ArrayList;
@@ -20,6 +21,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
@@ -30,6 +32,9 @@ import java.util.stream.Collectors;
  */
 final class Pipelines implements Reloader.Steered {
   private static final long FIRST_WRITE_SECONDS = 2;
+
+  /** Together less than the time after which a request is answered as still running. */
+  private static final int FIRST_WRITE_WAITS = 12;
 
   private final Leadership leadership;
   private final Owner owner;
@@ -115,19 +120,41 @@ final class Pipelines implements Reloader.Steered {
       supervisors.add(next);
       watched.add(shown);
     }
+    long eventsAtStart = next.metrics().events();
+    BooleanSupplier isAboutToWrite =
+        () ->
+            config.copy().isOn()
+                && next.metrics().events() == eventsAtStart
+                && mayHaveRows(next.copy());
     next.start();
     boolean leads =
         leadership.cluster().map(it -> it.role() == ClusterView.Role.LEADER).orElse(true);
     return leads
-        ? next.begun().thenCompose(state -> settled(next, state))
+        ? next.begun().thenCompose(state -> settled(next, state, isAboutToWrite, FIRST_WRITE_WAITS))
         : CompletableFuture.completedFuture(next.state());
   }
 
-  /** Some targets show only when they are written to that they cannot be. */
-  private static CompletableFuture<PipelineState> settled(Supervisor one, PipelineState state) {
-    return state instanceof PipelineState.Running
-        ? one.end().copy().completeOnTimeout(state, FIRST_WRITE_SECONDS, TimeUnit.SECONDS)
-        : CompletableFuture.completedFuture(state);
+  /**
+   * Some targets show only when they are written to that they cannot be. So this waits a moment,
+   * and longer while the first rows of a snapshot are on their way.
+   */
+  private static CompletableFuture<PipelineState> settled(
+      Supervisor one, PipelineState state, BooleanSupplier isAboutToWrite, int waits) {
+    if (waits == 0 || !(state instanceof PipelineState.Running)) {
+      return CompletableFuture.completedFuture(state);
+    }
+    return one.end()
+        .copy()
+        .completeOnTimeout(state, FIRST_WRITE_SECONDS, TimeUnit.SECONDS)
+        .thenCompose(next ->
+            settled(one, next, isAboutToWrite, isAboutToWrite.getAsBoolean() ? waits - 1 : 0));
+  }
+
+  private static boolean mayHaveRows(CopyView snapshot) {
+    return !snapshot.listed()
+        || snapshot.collections().stream()
+            .anyMatch(it ->
+                it.status() == CollectionCopy.Status.PENDING && !it.paused() && !it.suspended());
   }
 
   @Override

@@ -23,6 +23,8 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
 import java.util.Map;
+import org.bson.BsonDocument;
+import org.bson.BsonString;
 import org.bson.Document;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -131,6 +133,28 @@ class RestartTest {
       assertThat(execute("restart", "good").code()).isZero();
       assertThat(good.state()).isInstanceOf(PipelineState.Ended.class);
       assertThat(pipeline(running, "good").metrics().restarts()).isEqualTo(1);
+    }
+  }
+
+  @Test
+  void restartReportsAFirstWriteThatFailsAfterASlowRead() throws Exception {
+    configure("bad");
+    sql("bad", "CREATE TABLE orders (theirs TEXT)");
+    try (RunningProgram running = start()) {
+      awaitState(running, "bad", PipelineState.Stopped.class);
+      Lab.mongo()
+          .failPoint(
+              "failCommand",
+              new BsonString("alwaysOn"),
+              BsonDocument.parse(
+                  "{failCommands: ['find'], blockConnection: true, blockTimeMS: 2500, namespace: '%s.orders'}"
+                      .formatted(database)));
+      try {
+        Ran restarted = execute("restart", "bad");
+        assertThat(restarted.code()).as(restarted.out()).isEqualTo(ExitCode.FAILED);
+      } finally {
+        Lab.mongo().failPointOff("failCommand");
+      }
     }
   }
 
