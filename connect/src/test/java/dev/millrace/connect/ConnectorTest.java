@@ -11,11 +11,13 @@ import dev.millrace.lab.Lab;
 import dev.millrace.lab.OtherConnector;
 import dev.millrace.model.Namespace;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.Patience;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.config.ConfigValue;
 import org.apache.kafka.connect.data.Struct;
@@ -176,7 +178,8 @@ class ConnectorTest {
   /** The topics of all records but heartbeats, in their order. */
   private static List<String> awaitRecords(SimulatedWorker worker, int count) throws Exception {
     List<String> topics = new ArrayList<>();
-    for (int i = 0; i < 500 && topics.size() < count; i++) {
+    BooleanSupplier inTime = Patience.begin();
+    while (inTime.getAsBoolean() && topics.size() < count) {
       worker.poll();
       topics =
           worker.records().stream()

@@ -11,6 +11,7 @@ import dev.millrace.connect.task.TaskCollections;
 import dev.millrace.lab.Lab;
 import dev.millrace.model.Namespace;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.Patience;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -21,6 +22,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 import java.util.stream.LongStream;
@@ -96,7 +98,8 @@ class RebalanceTest {
       }
       worker.start(plan, spread(random), divided(random));
       int taken = 0;
-      for (int i = 0; i < 500 && !versions.newest().equals(written); i++) {
+      BooleanSupplier inTime = Patience.begin();
+      while (inTime.getAsBoolean() && !versions.newest().equals(written)) {
         worker.poll();
         List<SourceRecord> records = worker.records();
         for (SourceRecord record : records.subList(taken, records.size())) {

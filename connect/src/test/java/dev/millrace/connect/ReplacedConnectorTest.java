@@ -10,8 +10,10 @@ import dev.millrace.connect.mongokafka.MongoKafkaConfig;
 import dev.millrace.connect.task.TaskCollections;
 import dev.millrace.lab.Lab;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.Patience;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.bson.BsonDocument;
 import org.bson.Document;
@@ -46,7 +48,8 @@ class ReplacedConnectorTest {
   }
 
   private static void awaitKey(String key, SimulatedWorker worker) throws InterruptedException {
-    for (int i = 0; i < 1_000 && !keys(worker).contains(key); i++) {
+    BooleanSupplier inTime = Patience.begin();
+    while (inTime.getAsBoolean() && !keys(worker).contains(key)) {
       worker.poll();
     }
   }

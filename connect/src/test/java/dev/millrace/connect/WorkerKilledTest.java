@@ -50,8 +50,8 @@ class WorkerKilledTest {
       worker.restart();
       change(500);
       await().until(() -> topic.end() > 2L * DOCUMENTS);
-      change(1_000);
       long before = topic.end();
+      change(1_000);
       await().until(() -> topic.end() > before);
       worker.kill();
       change(1_000);

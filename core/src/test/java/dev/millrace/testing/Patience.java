@@ -1,6 +1,7 @@
 package dev.millrace.testing;
 
 import java.time.Duration;
+import java.util.function.BooleanSupplier;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -15,6 +16,12 @@ public final class Patience implements BeforeAllCallback {
   public static final long SECONDS = 120;
 
   public static final Duration LIMIT = Duration.ofSeconds(SECONDS);
+
+  /** For a loop that polls by itself: true until the limit has passed. */
+  public static BooleanSupplier begin() {
+    long began = System.nanoTime();
+    return () -> System.nanoTime() - began < LIMIT.toNanos();
+  }
 
   @Override
   public void beforeAll(ExtensionContext context) {
