@@ -44,7 +44,11 @@ class DbWorkloadTest {
     assertThat(execute(environment, "--documents", "200", "--rate", "0")).isZero();
 
     assertThat(text(out)).startsWith("wrote to " + database + ".data: 200 inserts, ");
-    assertThat(text(err)).isEqualTo("writing to " + database + ".data with seed 1\n");
+    // A slow run adds a line of progress every few seconds.
+    assertThat(text(err))
+        .matches(
+            "writing to %1$s\\.data with seed 1\n(%1$s\\.data  \\d+ inserts, .*/s\n)*"
+                .formatted(database));
     assertThat(data.find(BsonDocument.parse("{_id: 1}")).first()).isEqualTo(foreign);
     long before = data.countDocuments();
     assertThat(before).isGreaterThan(50);
