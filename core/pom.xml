@@ -52,28 +52,54 @@
   </dependencies>
   <build>
     <plugins>
-      <!-- Other programs use core: public classes and methods of the released version stay. src/api has these, without
-           code: `java core/src/api/Shrink.java millrace-core.jar core/src/api/millrace-core-53cccbb.jar` made it. -->
+      <!-- Other programs use core: public classes and methods of each released version stay. src/api has these, without
+           code: `java core/src/api/Shrink.java millrace-core.jar core/src/api/millrace-core-COMMIT.jar` makes such a file. -->
       <plugin>
         <groupId>com.github.siom79.japicmp</groupId>
         <artifactId>japicmp-maven-plugin</artifactId>
         <version>0.27.0</version>
         <executions>
           <execution>
-            <id>callers</id>
-            <phase>verify</phase>
-            <goals>
-              <goal>cmp</goal>
-            </goals>
-          </execution>
-          <!-- These are implemented by others too, so a new method needs a default. -->
-          <execution>
-            <id>implementers</id>
+            <id>callers-53cccbb</id>
             <phase>verify</phase>
             <goals>
               <goal>cmp</goal>
             </goals>
             <configuration>
+              <oldVersion>
+                <file>
+                  <path>${project.basedir}/src/api/millrace-core-53cccbb.jar</path>
+                </file>
+              </oldVersion>
+            </configuration>
+          </execution>
+          <execution>
+            <id>callers-b2a37788</id>
+            <phase>verify</phase>
+            <goals>
+              <goal>cmp</goal>
+            </goals>
+            <configuration>
+              <oldVersion>
+                <file>
+                  <path>${project.basedir}/src/api/millrace-core-b2a37788.jar</path>
+                </file>
+              </oldVersion>
+            </configuration>
+          </execution>
+          <!-- These are implemented by others too, so a new method needs a default. -->
+          <execution>
+            <id>implementers-53cccbb</id>
+            <phase>verify</phase>
+            <goals>
+              <goal>cmp</goal>
+            </goals>
+            <configuration>
+              <oldVersion>
+                <file>
+                  <path>${project.basedir}/src/api/millrace-core-53cccbb.jar</path>
+                </file>
+              </oldVersion>
               <parameter>
                 <includes>
                   <include>dev.millrace.checkpoint.CheckpointStore</include>
@@ -92,13 +118,54 @@
               </parameter>
             </configuration>
           </execution>
+          <execution>
+            <id>implementers-b2a37788</id>
+            <phase>verify</phase>
+            <goals>
+              <goal>cmp</goal>
+            </goals>
+            <configuration>
+              <oldVersion>
+                <file>
+                  <path>${project.basedir}/src/api/millrace-core-b2a37788.jar</path>
+                </file>
+              </oldVersion>
+              <parameter>
+                <includes>
+                  <include>dev.millrace.checkpoint.CheckpointStore</include>
+                  <include>dev.millrace.codes.CodeSection</include>
+                  <include>dev.millrace.deadletters.DeadLetterStore</include>
+                  <include>dev.millrace.embedded.BatchHandler</include>
+                  <include>dev.millrace.ha.Leadership</include>
+                  <include>dev.millrace.ha.Leadership$Lead</include>
+                  <include>dev.millrace.ha.RosterStore</include>
+                  <include>dev.millrace.model.Batch</include>
+                  <include>dev.millrace.model.Probe</include>
+                  <include>dev.millrace.sink.CountingParcel</include>
+                  <include>dev.millrace.sink.Delivery</include>
+                  <include>dev.millrace.sink.Parcel</include>
+                  <include>dev.millrace.sink.Sink</include>
+                  <include>dev.millrace.source.CopySource</include>
+                  <include>dev.millrace.source.Source</include>
+                  <include>dev.millrace.source.SourceOpener</include>
+                  <include>dev.millrace.source.SourceOpener$Connecting</include>
+                  <include>dev.millrace.source.Tables</include>
+                  <include>dev.millrace.source.Tables$Ordered</include>
+                  <include>dev.millrace.table.DeclaredTypes</include>
+                  <include>dev.millrace.table.DocumentJson</include>
+                  <include>dev.millrace.table.TableUpgrade</include>
+                  <include>dev.millrace.table.TableView</include>
+                  <include>dev.millrace.table.TableView$Shown</include>
+                  <include>dev.millrace.targets.PositionFile</include>
+                  <include>dev.millrace.targets.Target</include>
+                  <include>dev.millrace.targets.TargetType</include>
+                </includes>
+                <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
+              </parameter>
+            </configuration>
+          </execution>
         </executions>
         <configuration>
-          <oldVersion>
-            <file>
-              <path>${project.basedir}/src/api/millrace-core-53cccbb.jar</path>
-            </file>
-          </oldVersion>
           <newVersion>
             <file>
               <path>${project.build.directory}/${project.build.finalName}.jar</path>
