@@ -9,12 +9,33 @@
   <baseDirectory>${project.build.finalName}</baseDirectory>
   <files>
     <file>
-      <source>README.md</source>
+      <source>src/zip/README.md</source>
     </file>
     <file>
       <source>../LICENSE</source>
     </file>
+    <file>
+      <source>${project.build.directory}/notice/NOTICE</source>
+    </file>
   </files>
+  <fileSets>
+    <!-- The pages keep their places, so that their links work. package/build copies the same files. -->
+    <fileSet>
+      <directory>${project.basedir}/..</directory>
+      <outputDirectory>manual</outputDirectory>
+      <includes>
+        <include>*.md</include>
+        <include>docs/*</include>
+        <include>connect/README.md</include>
+        <include>connect/docs/*</include>
+        <include>targets/*/README.md</include>
+        <include>examples/*/pom.xml</include>
+        <include>examples/*/src/**</include>
+        <include>examples/src/test/java/com/**</include>
+        <include>package/monitoring/*</include>
+      </includes>
+    </fileSet>
+  </fileSets>
   <dependencySets>
     <dependencySet>
       <excludes>

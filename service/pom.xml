@@ -114,7 +114,7 @@
       <groupId>io.javalin</groupId>
       <artifactId>javalin</artifactId>
       <exclusions>
-        <!-- For web applications in WAR files. -->
+        <!-- For web applications in WAR files. It would make Jetty the default JNDI provider of the whole process. -->
         <exclusion>
           <groupId>org.eclipse.jetty.ee10</groupId>
           <artifactId>jetty-ee10-annotations</artifactId>
@@ -124,20 +124,6 @@
     <dependency>
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-registry-prometheus</artifactId>
-      <exclusions>
-        <!-- For metrics in protobuf; Millrace writes text. -->
-        <exclusion>
-          <groupId>io.prometheus</groupId>
-          <artifactId>prometheus-metrics-exposition-formats</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <!-- The text, which comes with the protobuf; of the version that Micrometer's registry needs. -->
-    <dependency>
-      <groupId>io.prometheus</groupId>
-      <artifactId>prometheus-metrics-exposition-textformats</artifactId>
-      <version>1.7.0</version>
-      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>info.picocli</groupId>
@@ -193,6 +179,56 @@
           </execution>
         </executions>
       </plugin>
+      <!-- Writes NOTICE: every library that is shipped, with its licence. -->
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>license-maven-plugin</artifactId>
+        <version>2.7.0</version>
+        <executions>
+          <execution>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>add-third-party</goal>
+            </goals>
+            <configuration>
+              <includedScopes>compile,runtime</includedScopes>
+              <excludedGroups>dev\.millrace</excludedGroups>
+              <failOnMissing>true</failOnMissing>
+              <force>true</force>
+              <fileTemplate>${project.basedir}/../package/notice.ftl</fileTemplate>
+              <outputDirectory>${project.build.directory}/notice</outputDirectory>
+              <thirdPartyFilename>NOTICE</thirdPartyFilename>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <!-- Libraries give their licence files the same names, so each library gets a folder for them. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <version>3.10.0</version>
+        <executions>
+          <execution>
+            <id>licences</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>unpack-dependencies</goal>
+            </goals>
+            <configuration>
+              <includeScope>runtime</includeScope>
+              <excludeGroupIds>dev.millrace</excludeGroupIds>
+              <includes>**/*LICENSE*,**/*NOTICE*,META-INF/DEPENDENCIES</includes>
+              <excludes>**/*.class</excludes>
+              <useSubDirectoryPerArtifact>true</useSubDirectoryPerArtifact>
+              <stripVersion>true</stripVersion>
+              <stripType>true</stripType>
+              <overWriteReleases>true</overWriteReleases>
+              <silent>true</silent>
+              <outputDirectory>${project.build.outputDirectory}/META-INF/third-party</outputDirectory>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-shade-plugin</artifactId>
@@ -209,21 +245,13 @@
               <finalName>millrace</finalName>
               <transformers>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
-                <!-- Licences and notices of all parts, put together rather than the last one's alone. -->
-                <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
-                  <resource>META-INF/LICENSE</resource>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
+                  <resource>LICENSE</resource>
+                  <file>${project.basedir}/../LICENSE</file>
                 </transformer>
-                <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
-                  <resource>META-INF/NOTICE</resource>
-                </transformer>
-                <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
-                  <resource>META-INF/LICENSE.txt</resource>
-                </transformer>
-                <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
-                  <resource>META-INF/LICENSE.md</resource>
-                </transformer>
-                <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
-                  <resource>META-INF/NOTICE.md</resource>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
+                  <resource>NOTICE</resource>
+                  <file>${project.build.directory}/notice/NOTICE</file>
                 </transformer>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
                   <mainClass>dev.millrace.start.Start</mainClass>
@@ -235,152 +263,19 @@
                   </manifestEntries>
                 </transformer>
               </transformers>
+              <!-- Libraries stay whole, because they load classes by name. ShippedJarTest checks that. -->
               <filters>
                 <filter>
                   <artifact>*:*</artifact>
                   <excludes>
+                    <!-- These describe or sign one jar, and are wrong for the merged one. -->
                     <exclude>META-INF/*.SF</exclude>
                     <exclude>META-INF/*.DSA</exclude>
                     <exclude>META-INF/*.RSA</exclude>
-                    <exclude>module-info.class</exclude>
-                    <exclude>META-INF/versions/*/module-info.class</exclude>
-                    <exclude>META-INF/MANIFEST.MF</exclude>
-                    <exclude>META-INF/versions/*/OSGI-INF/**</exclude>
-                    <exclude>META-INF/native-image/**</exclude>
-                    <exclude>META-INF/maven/**/pom.xml</exclude>
-                  </excludes>
-                </filter>
-                <!-- The Raft library brings native TLS and sockets, which the JDK has, and codecs of protocols that it does not use. -->
-                <filter>
-                  <artifact>org.apache.ratis:*</artifact>
-                  <excludes>
-                    <exclude>META-INF/native/**</exclude>
-                    <exclude>org/apache/ratis/proto/netty/**</exclude>
-                    <exclude>org/apache/ratis/test/**</exclude>
-                    <exclude>org/apache/ratis/thirdparty/com/google/common/eventbus/**</exclude>
-                    <exclude>org/apache/ratis/thirdparty/com/google/common/graph/**</exclude>
-                    <exclude>org/apache/ratis/thirdparty/com/google/common/reflect/**</exclude>
-                    <exclude>org/apache/ratis/thirdparty/com/google/protobuf/compiler/**</exclude>
-                    <exclude>org/apache/ratis/thirdparty/com/google/protobuf/util/**</exclude>
-                    <exclude>org/apache/ratis/thirdparty/com/google/thirdparty/**</exclude>
-                    <exclude>%regex[org/apache/ratis/thirdparty/io/netty/channel/(embedded|local|oio|pool|socket/oio)/.*]</exclude>
-                    <exclude>%regex[org/apache/ratis/thirdparty/io/netty/handler/(ipfilter|pcap|stream|timeout|traffic)/.*]</exclude>
-                    <exclude>%regex[org/apache/ratis/thirdparty/io/netty/handler/codec/(compression|dns|marshalling|rtsp|serialization|spdy)/.*]</exclude>
-                    <exclude>%regex[org/apache/ratis/thirdparty/io/netty/handler/codec/http/(cookie|cors|multipart|websocketx)/.*]</exclude>
-                    <exclude>org/apache/ratis/thirdparty/io/netty/resolver/dns/**</exclude>
-                  </excludes>
-                </filter>
-                <!-- Kafka's client brings what pushes its metrics, which is off, and what a broker's log of requests needs. -->
-                <filter>
-                  <artifact>org.apache.kafka:kafka-clients</artifact>
-                  <excludes>
-                    <exclude>common/message/**</exclude>
-                    <exclude>META-INF/maven/**</exclude>
-                    <exclude>org/apache/kafka/common/message/*JsonConverter*</exclude>
-                    <exclude>org/apache/kafka/shaded/**</exclude>
-                  </excludes>
-                </filter>
-                <filter>
-                  <artifact>at.yawk.lz4:lz4-java</artifact>
-                  <excludes>
-                    <exclude>META-INF/maven/**</exclude>
-                    <exclude>net/jpountz/util/linux/i386/**</exclude>
-                    <exclude>net/jpountz/util/linux/ppc64le/**</exclude>
-                    <exclude>net/jpountz/util/linux/riscv64/**</exclude>
-                    <exclude>net/jpountz/util/linux/s390x/**</exclude>
-                  </excludes>
-                </filter>
-                <!-- The NATS client uses its Ed25519 signatures alone, which refer to none of these. The classes for Java 8 serve all versions. -->
-                <filter>
-                  <artifact>org.bouncycastle:*</artifact>
-                  <excludes>
-                    <exclude>native/**</exclude>
-                    <exclude>META-INF/versions/**</exclude>
-                    <exclude>META-INF/services/java.security.Provider</exclude>
-                    <exclude>org/bouncycastle/asn1/cryptopro/**</exclude>
-                    <exclude>org/bouncycastle/asn1/sec/**</exclude>
-                    <exclude>org/bouncycastle/asn1/teletrust/**</exclude>
-                    <exclude>org/bouncycastle/crypto/agreement/**</exclude>
-                    <exclude>org/bouncycastle/crypto/ec/**</exclude>
-                    <exclude>org/bouncycastle/crypto/engines/**</exclude>
-                    <exclude>org/bouncycastle/crypto/generators/**</exclude>
-                    <exclude>org/bouncycastle/crypto/modes/**</exclude>
-                    <exclude>org/bouncycastle/crypto/util/**</exclude>
-                    <exclude>org/bouncycastle/jcajce/**</exclude>
-                    <exclude>org/bouncycastle/jce/**</exclude>
-                    <exclude>org/bouncycastle/math/ec/custom/**</exclude>
-                    <exclude>org/bouncycastle/pqc/**</exclude>
-                  </excludes>
-                </filter>
-                <!-- Metrics of libraries that Millrace does not have. -->
-                <filter>
-                  <artifact>io.micrometer:micrometer-core</artifact>
-                  <excludes>
-                    <exclude>%regex[io/micrometer/core/instrument/binder/(?!jvm/|system/)[a-z0-9]+/.*]</exclude>
-                  </excludes>
-                </filter>
-                <!-- Schemas of web.xml. -->
-                <filter>
-                  <artifact>jakarta.servlet:*</artifact>
-                  <excludes>
-                    <exclude>jakarta/servlet/resources/**</exclude>
-                  </excludes>
-                </filter>
-                <!-- The driver's messages become part of English sentences. -->
-                <filter>
-                  <artifact>org.postgresql:postgresql</artifact>
-                  <excludes>
-                    <exclude>org/postgresql/translation/**</exclude>
-                  </excludes>
-                </filter>
-                <!-- Annotations for compilers. -->
-                <filter>
-                  <artifact>org.checkerframework:*</artifact>
-                  <excludes>
-                    <exclude>org/**</exclude>
-                  </excludes>
-                </filter>
-                <!-- Java 21 does not exist for this system. -->
-                <filter>
-                  <artifact>org.xerial:sqlite-jdbc</artifact>
-                  <excludes>
-                    <exclude>org/sqlite/native/Windows/armv7/**</exclude>
-                  </excludes>
-                </filter>
-                <!-- Native code for the usual systems alone: 6 MB less. On others `compressors` falls back to zlib. SQLite has no such substitute. -->
-                <filter>
-                  <artifact>com.github.luben:zstd-jni</artifact>
-                  <excludes>
-                    <exclude>aix/**</exclude>
-                    <exclude>freebsd/**</exclude>
-                    <exclude>linux/arm/**</exclude>
-                    <exclude>linux/i386/**</exclude>
-                    <exclude>linux/loongarch64/**</exclude>
-                    <exclude>linux/mips64/**</exclude>
-                    <exclude>linux/ppc64/**</exclude>
-                    <exclude>linux/ppc64le/**</exclude>
-                    <exclude>linux/riscv64/**</exclude>
-                    <exclude>linux/s390x/**</exclude>
-                    <exclude>win/aarch64/**</exclude>
-                    <exclude>win/x86/**</exclude>
-                  </excludes>
-                </filter>
-                <filter>
-                  <artifact>org.xerial.snappy:snappy-java</artifact>
-                  <excludes>
-                    <exclude>org/xerial/snappy/native/AIX/**</exclude>
-                    <exclude>org/xerial/snappy/native/FreeBSD/**</exclude>
-                    <exclude>org/xerial/snappy/native/SunOS/**</exclude>
-                    <exclude>org/xerial/snappy/native/Linux/a*-a*/**</exclude>
-                    <exclude>org/xerial/snappy/native/Linux/arm*/**</exclude>
-                    <exclude>org/xerial/snappy/native/Linux/loongarch64/**</exclude>
-                    <exclude>org/xerial/snappy/native/Linux/ppc*/**</exclude>
-                    <exclude>org/xerial/snappy/native/Linux/riscv64/**</exclude>
-                    <exclude>org/xerial/snappy/native/Linux/s390x/**</exclude>
-                    <exclude>org/xerial/snappy/native/Linux/x86/**</exclude>
-                    <exclude>org/xerial/snappy/native/Mac/x86/**</exclude>
-                    <exclude>org/xerial/snappy/native/Windows/aarch64/**</exclude>
-                    <exclude>org/xerial/snappy/native/Windows/x86/**</exclude>
+                    <exclude>META-INF/**/MANIFEST.MF</exclude>
+                    <exclude>**/module-info.class</exclude>
+                    <!-- These would replace each other. META-INF/third-party has them all. -->
+                    <exclude>%regex[(META-INF/)?(LICENSE|NOTICE|DEPENDENCIES)[^/]*]</exclude>
                   </excludes>
                 </filter>
               </filters>

@@ -13,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
@@ -46,6 +47,8 @@ public final class Main implements Runnable {
   @CommandLine.Spec CommandLine.Model.CommandSpec spec;
 
   public static void main(String[] args) {
+    // PostgreSQL's driver translates its messages, which become parts of English sentences.
+    Locale.setDefault(Locale.ENGLISH);
     int code = execute(Console.system(), args);
     System.out.flush();
     System.exit(code);

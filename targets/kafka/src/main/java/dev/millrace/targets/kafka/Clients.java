@@ -139,7 +139,7 @@ final class Clients {
       Set<String> known, Map<String, Object> own, Function<Map<String, Object>, T> client) {
     Map<String, Object> all = new HashMap<>();
     all.put(ProducerConfig.CLIENT_ID_CONFIG, name);
-    // What it needs is not in the runnable jar.
+    // Most of these clients live for a moment. They push metrics only if the user asks for it.
     all.put(ProducerConfig.ENABLE_METRICS_PUSH_CONFIG, false);
     all.putAll(own);
     config
