@@ -1,4 +1,5 @@
 # Millrace: edit the two addresses, then check and start it. Each setting: docs/CONFIGURATION.md
+# (in the archive, or in /usr/share/doc/millrace)
 #
 # Passwords can come from the environment: "mongodb://millrace:${MONGO_PASSWORD}@…"
 pipelines:
