@@ -40,6 +40,10 @@ final class Program implements AutoCloseable {
     }
   }
 
+  boolean isAlive() {
+    return process.isAlive();
+  }
+
   int awaitExit() {
     try {
       assertThat(process.waitFor(5, TimeUnit.MINUTES)).as("the program ends").isTrue();
