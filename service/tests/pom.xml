@@ -42,6 +42,13 @@
       <scope>test</scope>
       <type>test-jar</type>
     </dependency>
+    <dependency>
+      <groupId>dev.millrace</groupId>
+      <artifactId>millrace-target-kafka</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+      <type>test-jar</type>
+    </dependency>
     <!-- For its script alone, which looks for problems of accessibility in the web page. -->
     <dependency>
       <groupId>com.deque.html.axe-core</groupId>

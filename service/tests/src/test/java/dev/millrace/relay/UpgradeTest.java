@@ -3,330 +3,193 @@ package dev.millrace.relay;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoCollection;
 import com.mongodb.client.model.Filters;
-import com.mongodb.client.model.Updates;
-import dev.millrace.cli.Console;
-import dev.millrace.cli.Main;
-import dev.millrace.lab.Comparison;
-import dev.millrace.lab.JetStreamImage;
 import dev.millrace.lab.MongoImage;
-import dev.millrace.lab.PostgresImage;
-import dev.millrace.lab.SinkImage;
-import dev.millrace.lab.SqliteImage;
+import dev.millrace.targets.kafka.CommittedRecords;
 import dev.millrace.testing.NeedsServers;
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
-import java.util.HashMap;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.StringJoiner;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.config.ConfigResource;
 import org.bson.BsonDocument;
-import org.bson.BsonTimestamp;
 import org.bson.Document;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * This version opens whatever the released one stored, continues without a new snapshot, and ends
- * with what the source has.
+ * This version opens whatever a released one stored, continues without a new snapshot, and ends
+ * with what the source has. {@code OffsetsUpgradeTest} does the same for Kafka Connect.
  */
 @NeedsServers
-@Timeout(300)
 class UpgradeTest {
-  @TempDir static Path folder;
-  private static Released released;
-  private static Relay relay;
-  private static Map<String, String> variables;
-  private static Map<String, String> before;
-  private static Map<String, String> half;
-
-  @BeforeAll
-  static void upgrade() throws Exception {
-    released = new Released("53cccbb", folder);
-    before = versions(sqlite("rows.db"), "c1");
-    half = versions(sqlite("half.db"), "large");
-    variables = released.variables();
-    change("c0", "while none runs");
-    change("c1", "while none runs");
-    relay = new Relay(folder, "upgraded", variables, "run", file("millrace.yaml"));
-    relay.run();
-    variables.put("HTTP_PORT", relay.page().replaceAll(".*:(\\d+)/", "$1"));
-    change("c0", "after the start");
-    change("c1", "after the start");
-    relay.awaitDelivered(now());
-  }
-
-  @AfterAll
-  static void stop() {
-    if (relay != null) {
-      relay.close();
+  @Nested
+  class From53cccbb extends UpgradeCases {
+    From53cccbb() {
+      super("53cccbb");
     }
-    if (released != null) {
-      released.close();
+
+    @Test
+    void aMongoDbContinues() throws Exception {
+      assertContinued("mongodb");
+      assertComplete("mongodb", () -> MongoImage.read(released.mongo.client(), "mirror", "shop"));
     }
   }
 
-  private static String file(String name) {
-    return released.file(name).toString();
-  }
-
-  private static void change(String name, String when) {
-    MongoCollection<Document> collection = collection("shop", name);
-    collection.insertOne(new Document("_id", when));
-    collection.updateOne(Filters.eq("while none runs"), Updates.set("last", when));
-    collection.insertOne(new Document("_id", when + ", deleted"));
-    collection.deleteOne(Filters.eq(when + ", deleted"));
-  }
-
-  private static MongoCollection<Document> collection(String database, String name) {
-    return released.mongo.client().getDatabase(database).getCollection(name);
-  }
-
-  private static BsonTimestamp now() {
-    try (ClientSession session = released.mongo.client().startSession()) {
-      collection("other", "marks").insertOne(session, new Document());
-      return Objects.requireNonNull(session.getOperationTime());
+  @Nested
+  class FromB2a37788 extends UpgradeCases {
+    FromB2a37788() {
+      super("b2a37788");
     }
-  }
 
-  private static String sqlite(String name) {
-    return "jdbc:sqlite:" + folder.resolve(name);
-  }
+    @Override
+    void changeWhileNoneRuns() {
+      collection("wide", "c1").insertOne(new Document("_id", "new"));
+      MongoCollection<Document> orders = collection("typed", "orders");
+      orders.updateOne(
+          Filters.eq("changed"),
+          Document.parse("{$set: {total: 30, version: 'second', items: [{sku: 'c', amount: 3}]}}"));
+      orders.deleteOne(Filters.eq("deleted"));
+      orders.insertOne(
+          Document.parse("{_id: 'new', custNo: 8, total: 'free', zip: '01067', note: 'gift'}"));
+    }
 
-  private static Map<String, String> versions(String url, String table) throws SQLException {
-    Map<String, String> versions = new HashMap<>();
-    try (Connection connection = DriverManager.getConnection(url);
-        Statement statement = connection.createStatement();
-        ResultSet row = statement.executeQuery("SELECT id, version FROM " + table)) {
-      while (row.next()) {
-        versions.put(row.getString(1), row.getString(2));
+    @Test
+    void aMongoDbContinuesWithItsDeadLetters() throws Exception {
+      assertContinued("mongodb");
+      assertThat(ask("mongodb", "deadletters", "list"))
+          .contains("shop.narrow", "MR-MONGODB-VALIDATOR", "2 dead letters");
+      released
+          .mongo
+          .client()
+          .getDatabase("mirror")
+          .runCommand(Document.parse("{collMod: 'narrow', validator: {}}"));
+      ask("mongodb", "deadletters", "replay", "--all");
+      assertComplete("mongodb", () -> MongoImage.read(released.mongo.client(), "mirror", "shop"));
+    }
+
+    @Test
+    void kafkaContinues() throws Exception {
+      assertContinued("kafka");
+      assertThat(ask("kafka", "deadletters", "list"))
+          .contains("shop.narrow", "101", "MR-KAFKA-TOO-LARGE", "1 dead letter");
+      try (Admin admin = Admin.create(Map.of("bootstrap.servers", brokers()))) {
+        ConfigResource topic = new ConfigResource(ConfigResource.Type.TOPIC, "shop");
+        AlterConfigOp noLimit =
+            new AlterConfigOp(
+                new ConfigEntry("max.message.bytes", ""), AlterConfigOp.OpType.DELETE);
+        admin.incrementalAlterConfigs(Map.of(topic, List.of(noLimit))).all().get();
       }
+      // The broker applies the setting a moment later.
+      await()
+          .atMost(Duration.ofMinutes(3))
+          .untilAsserted(() -> {
+            ask("kafka", "deadletters", "replay", "--all");
+            assertThat(ask("kafka", "deadletters", "list")).contains("no dead letters");
+          });
+      assertComplete("kafka", () -> CommittedRecords.image(brokers(), "shop"));
     }
-    return versions;
-  }
 
-  private static void execute(String url, String sql) throws SQLException {
-    try (Connection connection = DriverManager.getConnection(url);
-        Statement statement = connection.createStatement()) {
-      statement.execute(sql);
-    }
-  }
-
-  private static JsonNode pipeline(String name) throws IOException, InterruptedException {
-    return relay.pipelines().stream()
-        .filter(it -> it.path("name").asString().equals(name))
-        .findFirst()
-        .orElseThrow();
-  }
-
-  /** What a command prints that is to succeed. */
-  private static String millrace(String... words) {
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
-    ByteArrayOutputStream err = new ByteArrayOutputStream();
-    Console console =
-        new Console(
-            variables,
-            new PrintStream(out, true, StandardCharsets.UTF_8),
-            new PrintStream(err, true, StandardCharsets.UTF_8));
-    int code = Main.execute(console, words);
-    assertThat(code).as("%s: %s", List.of(words), err).isZero();
-    return out.toString(StandardCharsets.UTF_8);
-  }
-
-  private static String ask(String pipeline, String... words) {
-    return millrace(
-        Stream.concat(Stream.of(words), Stream.of("-p", pipeline, "-f", file("millrace.yaml")))
-            .toArray(String[]::new));
-  }
-
-  /** It goes on from what was stored, with what an operator had changed, and copies nothing. */
-  private static void assertContinued(String pipeline) throws Exception {
-    assertThat(relay.said())
-        .containsPattern(
-            "pipeline %s: term 2, starting from position 82[0-9A-F]+ \\(stored position\\)"
-                .formatted(pipeline));
-    JsonNode view = pipeline(pipeline);
-    JsonNode edits = view.path("copy").path("edits");
-    assertThat(edits.toString())
-        .isEqualTo("{\"added\":[\"extra\"],\"removed\":[\"left\"],\"paused\":[\"waiting\"]}");
-    // What was changed since, and rejected documents that are sent again; a new snapshot would
-    // deliver all, which are more than 150.
-    assertThat(view.path("events").asLong()).isBetween(16L, 40L);
-  }
-
-  /** Lets the paused snapshot go on, and compares everything with the source. */
-  private static void assertComplete(String pipeline, Reading reading) throws Exception {
-    ask(pipeline, "resume", "waiting");
-    await()
-        .atMost(Duration.ofMinutes(1))
-        .until(() -> pipeline(pipeline).at("/copy/commit/consistent").asBoolean());
-    Comparison found =
-        Comparison.compare(
-            released.mongo.client(),
-            "shop",
-            List.of(),
-            List.of("left", "cs_resume_tokens"),
-            reading.read());
-    assertThat(found.exactlyOnceInOrder()).as("%s", found).isTrue();
-    assertThat(found.documents()).isGreaterThan(150);
-  }
-
-  private interface Reading {
-    SinkImage read() throws Exception;
-  }
-
-  @Test
-  void aStreamContinues() throws Exception {
-    assertContinued("stream");
-    assertThat(ask("stream", "deadletters", "list"))
-        .contains("shop.narrow", "101", "MR-NATS-TOO-LARGE", "1 dead letter");
-    assertThat(ask("stream", "deadletters", "replay", "--all"))
-        .isEqualTo("1 replayed: 1 accepted, 0 still rejected\n");
-    assertComplete("stream", () -> JetStreamImage.read(released.nats.url(), "shop"));
-  }
-
-  @Test
-  void postgresContinues() throws Exception {
-    assertContinued("postgres");
-    assertThat(ask("postgres", "deadletters", "list"))
-        .contains("shop.narrow", "MR-POSTGRES-MISFIT", "2 dead letters");
-    execute(released.postgres(), "ALTER TABLE shop.narrow DROP CONSTRAINT narrow");
-    assertThat(ask("postgres", "deadletters", "replay", "--all"))
-        // Or the pipeline sent them again a moment before.
-        .matches("(2 replayed: 2|0 replayed: 0) accepted, 0 still rejected\n|no dead letters\n");
-    assertComplete("postgres", () -> PostgresImage.read(released.postgres(), "shop"));
-  }
-
-  @Test
-  void sqliteContinues() throws Exception {
-    assertContinued("sqlite");
-    assertThat(ask("sqlite", "deadletters", "list"))
-        .contains("shop.narrow", "MR-SQLITE-MISFIT", "2 dead letters");
-    execute(sqlite("rows.db"), "DROP TRIGGER narrow");
-    assertThat(ask("sqlite", "deadletters", "replay", "--all"))
-        // Or the pipeline sent them again a moment before.
-        .matches("(2 replayed: 2|0 replayed: 0) accepted, 0 still rejected\n|no dead letters\n");
-    assertComplete("sqlite", () -> SqliteImage.read(folder.resolve("rows.db")));
-    assertThat(versions(sqlite("rows.db"), "c1")).containsAllEntriesOf(before);
-  }
-
-  @Test
-  void aMongoDbContinues() throws Exception {
-    assertContinued("mongodb");
-    assertComplete("mongodb", () -> MongoImage.read(released.mongo.client(), "mirror", "shop"));
-  }
-
-  @Test
-  void aPositionInAFileIsFound() {
-    List<BsonDocument> events = Lines.of(relay.stdouts()).runs().getFirst();
-    assertThat(events)
-        .filteredOn(event -> !event.containsKey("consistent"))
-        .extracting(event -> event.getString("operationType").getValue())
-        .containsExactly(
-            "insert", "update", "insert", "delete", "insert", "update", "insert", "delete");
-  }
-
-  @Test
-  void aSnapshotGoesOnWhereItWasKilled() throws Exception {
-    await()
-        .atMost(Duration.ofMinutes(1))
-        .until(() -> pipeline("half").at("/copy/commit/consistent").asBoolean());
-    assertThat(pipeline("half").path("events").asLong()).isLessThan(50);
-    assertThat(versions(sqlite("half.db"), "large")).hasSize(50).containsAllEntriesOf(half);
-  }
-
-  /** Two of the three: as many as can elect. */
-  @Test
-  void aClusterGoesOnWithItsMembersAndItsPosition() throws Exception {
-    BsonDocument roster =
-        Objects.requireNonNull(
-            released
-                .mongo
-                .client()
-                .getDatabase("club")
-                .getCollection("cs_resume_tokens", BsonDocument.class)
-                .find(Filters.eq("_id.cluster", "club"))
-                .first());
-    collection("club", "docs").insertOne(new Document("_id", "while none runs"));
-    Map<String, String> cluster =
-        Map.of(
-            "MONGO_URI",
-            released.mongo.uri("club"),
-            "NATS_SERVER_URL",
-            released.nats.url(),
-            "NATS_STREAM_NAME",
-            "club",
-            "HTTP_PORT",
-            "0",
-            "RAFT_CLUSTER_SIZE",
-            "3",
-            "RAFT_LOG_PATH",
-            folder.resolve("raft").toString());
-    try (Relay first = new Relay(folder, "first", cluster, "run");
-        Relay second = new Relay(folder, "second", cluster, "run")) {
-      first.start();
-      second.start();
+    @Test
+    void aPositionThatRefersToAnEarlierRecordOfTheStateTopicIsRead() throws Exception {
+      assertThat(CommittedRecords.of(brokers(), "millrace.wide"))
+          .filteredOn(it -> it.key().matches("state|position"))
+          .extracting(it -> BsonDocument.parse(it.value()))
+          .filteredOn(it -> it.getNumber("term").intValue() == 1)
+          .last()
+          .as("the last state of the released version")
+          .matches(it -> it.containsKey("copyAt"));
+      assertResumed("wide");
+      assertThat(pipeline("wide").path("events").asLong()).isEqualTo(1);
       await()
           .atMost(Duration.ofMinutes(1))
-          .until(() -> Stream.of(first, second).anyMatch(it -> it.events() == 1));
-      Relay leader = first.events() == 1 ? first : second;
-      assertThat(leader.said())
-          .containsPattern(
-              "pipeline club: term 2, starting from position 82[0-9A-F]+ \\(stored position\\)");
-      Set<String> members = roster.getDocument("group").getDocument("members").keySet();
-      assertThat(leader.get("api/cluster").path("members").values())
-          .extracting(member -> member.path("id").asString())
-          .hasSameElementsAs(members);
+          .untilAsserted(() ->
+              assertThat(CommittedRecords.of(brokers(), "wide"))
+                  .extracting(ConsumerRecord::key)
+                  .hasSize(22)
+                  .doesNotHaveDuplicates()
+                  .endsWith("wide.c1/new"));
     }
-    SinkImage stream = JetStreamImage.read(released.nats.url(), "club");
-    assertThat(stream.events()).isEqualTo(3);
-    assertThat(stream.duplicates()).isZero();
-  }
 
-  @Test
-  void theTapGoesOnFromItsState() throws Exception {
-    collection("tap", "log").insertOne(new Document("_id", "new"));
-    Path config = folder.resolve("config.json");
-    Files.writeString(config, "{\"connection_string\": \"%s\"}".formatted(released.mongo.uri()));
-    Map<String, List<String>> ids =
-        millrace(
-                "tap",
-                "--config",
-                config.toString(),
-                "--catalog",
-                file("catalog.json"),
-                "--state",
-                file("state.json"))
-            .lines()
-            .map(new JsonMapper()::readTree)
-            .filter(message -> message.path("type").asString().equals("RECORD"))
-            .collect(
-                Collectors.groupingBy(
-                    message -> message.path("stream").asString(),
-                    Collectors.mapping(
-                        message -> message.at("/record/_id").asString(), Collectors.toList())));
-    assertThat(ids.get("log")).as("changes since that state").containsExactly("changed", "new");
-    assertThat(ids.get("keyed")).as("those of the last value again").containsExactly("4");
-    assertThat(ids.get("many")).hasSize(200).startsWith("1000");
+    @ParameterizedTest
+    @ValueSource(strings = {"typed_postgres", "typed_sqlite"})
+    void columnsKeepTheirNamesAndTypes(String pipeline) throws Exception {
+      assertResumed(pipeline);
+      assertThat(pipeline(pipeline).path("events").asLong()).isEqualTo(3);
+      assertThat(
+              rows(
+                  pipeline,
+                  "SELECT id, customer, total, zip, address__city, version_, note FROM orders ORDER BY id"))
+          .containsExactly(
+              "changed 7 30 75001 Paris second null",
+              "kept 7 10 75001 Paris first null",
+              "new 8 null 01067 null null gift");
+      assertThat(rows(pipeline, "SELECT id FROM orders WHERE _mismatches IS NOT NULL"))
+          .containsExactly("new");
+      assertThat(
+              rows(
+                  pipeline,
+                  "SELECT DISTINCT paid, placed, token, signature, tags FROM orders WHERE id <> 'new'"))
+          .as("both versions write each type in the same way")
+          .singleElement()
+          .asString()
+          .doesNotContain("null");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"typed_postgres", "typed_sqlite"})
+    void childTablesFollowTheirParents(String pipeline) throws SQLException {
+      assertThat(
+              rows(
+                  pipeline,
+                  "SELECT parent_id, position, sku, amount FROM orders__items ORDER BY 1, 2"))
+          .containsExactly("changed 0 c 3", "kept 0 a 1", "kept 1 b 2");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"typed_postgres", "typed_sqlite"})
+    void aHistoryKeepsItsPastAndContinues(String pipeline) throws SQLException {
+      assertThat(rows(pipeline, "SELECT id, total FROM orders_history WHERE valid_to IS NOT NULL"))
+          .containsExactlyInAnyOrder("changed 10", "changed 20", "deleted 10");
+      assertThat(rows(pipeline, "SELECT id, total FROM orders_history WHERE valid_to IS NULL"))
+          .containsExactlyInAnyOrder("changed 30", "kept 10", "new null");
+    }
+
+    private String brokers() {
+      return released.kafka.orElseThrow().address();
+    }
+
+    /** Each row as its values with spaces between them. */
+    private List<String> rows(String pipeline, String query) throws SQLException {
+      String url = pipeline.equals("typed_sqlite") ? sqlite("typed.db") : released.postgres();
+      List<String> rows = new ArrayList<>();
+      try (Connection connection = DriverManager.getConnection(url)) {
+        connection.setSchema("typed");
+        try (Statement statement = connection.createStatement();
+            ResultSet row = statement.executeQuery(query)) {
+          while (row.next()) {
+            StringJoiner values = new StringJoiner(" ");
+            for (int i = 1; i <= row.getMetaData().getColumnCount(); i++) {
+              values.add(row.getString(i));
+            }
+            rows.add(values.toString());
+          }
+        }
+      }
+      return rows;
+    }
   }
 }
