@@ -221,7 +221,9 @@ class DeadLettersCommandTest {
           .as(done.err())
           .matches("(\\d) replayed: \\1 accepted, 0 still rejected\n|no dead letters\n");
       assertThat(done.code()).isZero();
-      await().until(() -> rows(target).equals("1 newest, 2 a, 4 bad, 5 bad, 7 good"));
+      await()
+          .untilAsserted(
+              () -> assertThat(rows(target)).isEqualTo("1 newest, 2 a, 4 bad, 5 bad, 7 good"));
       assertThat(execute("list").out()).isEqualTo("no dead letters\n");
       assertThat(execute("replay", "--all").out()).isEqualTo("no dead letters\n");
       assertThat(running.supervisors().getFirst().deadLetters()).isZero();

@@ -68,9 +68,13 @@ class TapCommandTest {
 
     metadata.put("selected", true).put("replication-method", "LOG_BASED");
     String selected = file("catalog.json", catalog.toString());
+    String version =
+        Lab.mongo()
+            .runOnPrimary(BsonDocument.parse("{buildInfo: 1}"))
+            .getString("version")
+            .getValue();
     assertThat(tap("--config", config(), "--test", "--catalog", selected).err())
-        .contains("MongoDB 6.")
-        .contains(" answers and has ");
+        .contains("MongoDB " + version + " answers and has ");
     Ran first = tap("--config", config(), "--catalog", selected);
     assertThat(first.code()).as(first.err()).isZero();
     assertThat(first.out()).contains("{\"_id\": 1, \"at\": 5}");
