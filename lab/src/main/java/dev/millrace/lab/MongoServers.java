@@ -36,7 +36,7 @@ public final class MongoServers implements MongoDeployment {
   public static final String ROOT_PASSWORD = "lab-root";
 
   private static final Duration PRIMARY_DEADLINE = Duration.ofSeconds(60);
-  private static final int ELECTION_MILLIS = 1_500;
+  private static final int ELECTION_MILLIS = 4_000;
   private static final int HEARTBEAT_MILLIS = 500;
 
   /** What is started. */

@@ -48,7 +48,7 @@ public final class MongoServersBuilder {
 
   /**
    * How many nodes, 1 to 7; only a replica set may have more than one. A set of several holds its
-   * elections within about two seconds instead of ten.
+   * elections within about five seconds instead of ten; with less, a busy machine causes elections.
    */
   public MongoServersBuilder nodes(int count) {
     if (count < 1 || count > 7) {

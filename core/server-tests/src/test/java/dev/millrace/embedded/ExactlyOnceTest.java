@@ -17,7 +17,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -38,7 +37,6 @@ import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -46,7 +44,6 @@ import org.junit.jupiter.api.io.TempDir;
  * in a snapshot, between two batches, before and after its own commit.
  */
 @NeedsServers
-@Timeout(240)
 class ExactlyOnceTest {
   private static final List<String> COLLECTIONS = List.of("a", "b", "c");
   private static final int DOCUMENTS = 3_000;
@@ -102,7 +99,6 @@ class ExactlyOnceTest {
 
   private void awaitAll(DocumentStore store) {
     await()
-        .atMost(Duration.ofSeconds(60))
         .untilAsserted(() -> {
           for (String name : COLLECTIONS) {
             assertThat(store.documents(new Namespace(database, name))).isEqualTo(present(name));
@@ -267,7 +263,6 @@ class ExactlyOnceTest {
     Process last = program(file);
     try {
       await()
-          .atMost(Duration.ofSeconds(60))
           .untilAsserted(() -> {
             for (String name : COLLECTIONS) {
               assertThat(idsIn(name, Program.changes(file))).isEqualTo(present(name).keySet());

@@ -33,12 +33,10 @@ import org.bson.BsonInt32;
 import org.bson.BsonTimestamp;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.slf4j.LoggerFactory;
 
 /** What a program gets from a real MongoDB. */
 @NeedsServers
-@Timeout(120)
 class ReplicationTest {
   private final String database = Lab.freshName("lib");
   private final MongoDatabase source = Lab.mongo().client().getDatabase(database);

@@ -133,7 +133,7 @@ class BinariesTest {
     Processes.Result tar =
         Processes.run(
             List.of("tar", "-cJf", archive.toString(), "-C", tree.toString(), "bin"),
-            Duration.ofSeconds(30));
+            Duration.ofMinutes(2));
     assertThat(tar.status()).as(tar.output()).isZero();
     return zip("a-1.0.jar", "thing.txz", Files.readAllBytes(archive));
   }

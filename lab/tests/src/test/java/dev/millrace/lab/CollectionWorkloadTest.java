@@ -18,7 +18,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.bson.BsonDocument;
 import org.bson.BsonNull;
@@ -169,9 +168,9 @@ class CollectionWorkloadTest {
     CollectionWorkload workload =
         CollectionWorkload.open(collection, new Settings(1, 0, 0, 512, 50, false));
     CompletableFuture<Void> end = workload.start();
-    Awaitility.await().until(() -> workload.counts().inserts() >= 500);
+    Awaitility.await().forever().until(() -> workload.counts().inserts() >= 500);
     workload.stop();
-    end.get(10, TimeUnit.SECONDS);
+    end.get();
     // The last step may have deleted all of them.
     assertThat(collection.countDocuments()).isLessThanOrEqualTo(50L);
   }

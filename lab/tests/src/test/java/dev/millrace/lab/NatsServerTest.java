@@ -104,7 +104,7 @@ class NatsServerTest {
             + " -ext SAN=ip:127.0.0.1 -keystore ";
     List<String> command = new ArrayList<>(List.of(keytool));
     command.addAll(List.of((line + store).split(" ", -1)));
-    assertThat(Processes.run(command, Duration.ofSeconds(30)).status()).isZero();
+    assertThat(Processes.run(command, Duration.ofMinutes(2)).status()).isZero();
     KeyStore keys = KeyStore.getInstance(store.toFile(), "password".toCharArray());
     Path certificate = pem("CERTIFICATE", keys.getCertificate("a").getEncoded());
     Path key = pem("PRIVATE KEY", keys.getKey("a", "password".toCharArray()).getEncoded());

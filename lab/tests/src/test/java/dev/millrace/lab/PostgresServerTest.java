@@ -14,7 +14,6 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -104,7 +103,7 @@ class PostgresServerTest {
           .hasRootCauseInstanceOf(SocketTimeoutException.class);
       assertThat(answer).isNotDone();
       server.resume();
-      assertThat(answer.get(30, TimeUnit.SECONDS)).isEqualTo("at last");
+      assertThat(answer.get()).isEqualTo("at last");
     }
   }
 

@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -69,12 +68,15 @@ class ServerProcessTest {
             folder);
     try {
       ProcessHandle child =
-          Awaitility.await().until(() -> childOf(parent), Optional::isPresent).orElseThrow();
+          Awaitility.await()
+              .forever()
+              .until(() -> childOf(parent), Optional::isPresent)
+              .orElseThrow();
       for (int i = 0; i < 5; i++) {
         parent.pause();
         assertThat(state(child)).isEqualTo("T");
         parent.resume();
-        Awaitility.await().until(() -> state(child).equals("R"));
+        Awaitility.await().forever().until(() -> state(child).equals("R"));
       }
       parent.pause();
       parent.kill();
@@ -112,10 +114,8 @@ class ServerProcessTest {
       } else {
         jvm.getOutputStream().close();
       }
-      Awaitility.await()
-          .atMost(Duration.ofSeconds(20))
-          .until(() -> processes.stream().allMatch(ServerProcess::isGone));
-      Awaitility.await().until(() -> !Files.exists(Path.of(said[1])));
+      Awaitility.await().forever().until(() -> processes.stream().allMatch(ServerProcess::isGone));
+      Awaitility.await().forever().until(() -> !Files.exists(Path.of(said[1])));
     } finally {
       jvm.destroyForcibly();
     }

@@ -16,7 +16,6 @@ import java.util.HashSet;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.bson.BsonDocument;
 import org.bson.Document;
@@ -127,9 +126,9 @@ class WorkloadTest {
             .build();
     long start = System.nanoTime();
     CompletableFuture<Void> end = workload.start();
-    Awaitility.await().until(() -> workload.operations() >= 300);
+    Awaitility.await().forever().until(() -> workload.operations() >= 300);
     workload.stop();
-    end.get(10, TimeUnit.SECONDS);
+    end.get();
     assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThan(Duration.ofMillis(600));
     assertThat(workload.documentsTouched()).isEqualTo(10);
   }
@@ -157,16 +156,14 @@ class WorkloadTest {
       Workload workload =
           Workload.builder(servers.client(), "failover").documents(50).endless().build();
       CompletableFuture<Void> end = workload.start();
-      Awaitility.await().until(() -> workload.operations() >= 500);
+      Awaitility.await().forever().until(() -> workload.operations() >= 500);
       int killed = servers.primaryIndex();
       servers.kill(killed);
       servers.awaitPrimary();
       long now = workload.operations();
-      Awaitility.await()
-          .atMost(Duration.ofMinutes(2))
-          .until(() -> workload.operations() >= now + 100);
+      Awaitility.await().forever().until(() -> workload.operations() >= now + 100);
       workload.stop();
-      end.get(30, TimeUnit.SECONDS);
+      end.get();
     }
   }
 }

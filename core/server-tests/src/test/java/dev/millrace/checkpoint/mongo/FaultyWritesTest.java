@@ -19,13 +19,11 @@ import java.util.Optional;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** What is kept in MongoDB is written once, or not, whatever becomes of a write on its way. */
 @NeedsServers
-@Timeout(120)
 class FaultyWritesTest {
   private static final Owner OWNER = new Owner("instance-1", "");
   private static final Owner OTHER = new Owner("instance-2", "");

@@ -144,7 +144,7 @@ class MongoCheckpointStoreTest extends CheckpointStoreContractTest {
   }
 
   private CheckpointStore openImpatient() {
-    options = "&socketTimeoutMS=1000&appName=" + IMPATIENT;
+    options = "&socketTimeoutMS=4000&appName=" + IMPATIENT;
     CheckpointStore store = open();
     options = "";
     return store;
@@ -157,7 +157,7 @@ class MongoCheckpointStoreTest extends CheckpointStoreContractTest {
             "failCommand",
             BsonDocument.parse("{times: 2}"),
             BsonDocument.parse(
-                "{failCommands: ['%s'], appName: '%s', blockConnection: true, blockTimeMS: 4000}"
+                "{failCommands: ['%s'], appName: '%s', blockConnection: true, blockTimeMS: 14000}"
                     .formatted(command, IMPATIENT)));
     assertThatThrownBy(call)
         .isInstanceOfSatisfying(

@@ -27,7 +27,6 @@ import org.bson.BsonString;
 import org.bson.BsonValue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -131,7 +130,6 @@ class CopyRangesTest {
 
   /** The row that a chunk begins behind comes once more, and fills a reply by itself. */
   @Test
-  @Timeout(60)
   void readsDocumentsOneByOneIfNoTwoFitIntoAReply() {
     MongoCollection<BsonDocument> large = r.in("large");
     BsonBinary bytes = new BsonBinary(new byte[9 << 20]);

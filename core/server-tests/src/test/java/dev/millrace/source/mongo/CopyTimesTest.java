@@ -22,6 +22,7 @@ import dev.millrace.source.PreImage;
 import dev.millrace.source.Source;
 import dev.millrace.source.Subset;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.Patience;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -101,7 +102,7 @@ class CopyTimesTest {
 
   private static Outcome until(Supplier<Outcome> read, Class<? extends Outcome> wanted) {
     Outcome outcome = read.get();
-    long end = System.nanoTime() + 30_000_000_000L;
+    long end = System.nanoTime() + Patience.LIMIT.toNanos();
     while (!wanted.isInstance(outcome) && System.nanoTime() - end < 0) {
       outcome = read.get();
     }
@@ -262,7 +263,7 @@ class CopyTimesTest {
         long now = source.now();
         assertThat(ClusterTime.isAfter(written, now)).isFalse();
         long frontier = ClusterTime.NONE;
-        long end = System.nanoTime() + 30_000_000_000L;
+        long end = System.nanoTime() + Patience.LIMIT.toNanos();
         while (!ClusterTime.isAfter(frontier, now) && System.nanoTime() - end < 0) {
           var batch = stream.poll(100);
           assertThat(batch.changes().hasNext()).isFalse();
@@ -302,7 +303,7 @@ class CopyTimesTest {
     try {
       CompletableFuture<Outcome> read =
           CompletableFuture.supplyAsync(() -> copying.read(Copying.ALL, at, 10));
-      long end = System.nanoTime() + 30_000_000_000L;
+      long end = System.nanoTime() + Patience.LIMIT.toNanos();
       while (!isReading("a") && System.nanoTime() - end < 0) {
         assertThat(read).isNotDone();
       }

@@ -13,6 +13,7 @@ import dev.millrace.source.CopySource;
 import dev.millrace.source.CopySource.Entry;
 import dev.millrace.source.Source;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.Patience;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -74,7 +75,7 @@ class FrontierTest {
 
   private static void follow(Source source, List<Change.Streamed> into, int count) {
     long frontier = ClusterTime.NONE;
-    long end = System.nanoTime() + 60_000_000_000L;
+    long end = System.nanoTime() + Patience.LIMIT.toNanos();
     while (into.size() < count && System.nanoTime() - end < 0) {
       Batch batch = source.poll(1);
       for (Iterator<Change.Streamed> all = batch.changes(); all.hasNext(); ) {
