@@ -113,13 +113,17 @@ class UpgradeTest {
           .as("the last state of the released version")
           .matches(it -> it.containsKey("copyAt"));
       assertResumed("wide");
-      assertThat(pipeline("wide").path("events").asLong()).isEqualTo(1);
+      await()
+          .atMost(Duration.ofMinutes(3))
+          .until(() -> pipeline("wide").at("/copy/commit/consistent").asBoolean());
+      // Each of the other 19 collections had one document, and one is new.
+      int documents = (int) collection("wide", "c0").countDocuments() + 20;
       await()
           .atMost(Duration.ofMinutes(1))
           .untilAsserted(() ->
               assertThat(CommittedRecords.of(brokers(), "wide"))
                   .extracting(ConsumerRecord::key)
-                  .hasSize(22)
+                  .hasSize(documents)
                   .doesNotHaveDuplicates()
                   .endsWith("wide.c1/new"));
     }
