@@ -9,6 +9,7 @@ import dev.millrace.checkpoint.CheckpointStore.Stored;
 import dev.millrace.client.RunningInstance;
 import dev.millrace.config.HttpConfig;
 import dev.millrace.model.Term;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -27,7 +28,8 @@ class StartingInstanceTest {
     CountDownLatch asked = new CountDownLatch(2);
     CompletableFuture<String> answer = new CompletableFuture<>();
     ExecutorService threads = Executors.newCachedThreadPool();
-    HttpServer server = HttpServer.create(new InetSocketAddress(HttpConfig.LOOPBACK, 0), 0);
+    HttpServer server =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     server.setExecutor(threads);
     server.createContext(
         "/api/instance",
