@@ -64,7 +64,9 @@ final class MongoNode extends LocalServer {
     if (storesData) {
       line.addAll(List.of("--dbpath", data().toString()));
     }
-    return line;
+    // A debug build yields the CPU at each access to storage. Beside busy tests that makes it ten
+    // times slower, unless Linux schedules it as a group of its own, as it does for a session.
+    return Boolean.getBoolean("servers.small") ? Processes.inOwnSession(line) : line;
   }
 
   /** Whether this start, not an earlier one, logged that it listens. */

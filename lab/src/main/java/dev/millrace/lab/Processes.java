@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /** Runs short commands. */
 final class Processes {
@@ -27,6 +28,17 @@ final class Processes {
             "%s failed with exit status %d: %s".formatted(what, status, lastLine()));
       }
     }
+  }
+
+  /**
+   * The command in a session of its own, with the same process id, if this system has {@code
+   * setsid}.
+   */
+  static List<String> inOwnSession(List<String> command) {
+    Path setsid = Path.of("/usr/bin/setsid");
+    return Files.isExecutable(setsid)
+        ? Stream.concat(Stream.of(setsid.toString()), command.stream()).toList()
+        : command;
   }
 
   /**

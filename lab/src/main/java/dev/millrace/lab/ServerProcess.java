@@ -95,9 +95,17 @@ public final class ServerProcess {
   }
 
   private void watch(String scratch) throws IOException {
+    // A signal to the process group of this JVM must not take it along.
     Process watchdog =
         new ProcessBuilder(
-                "sh", "-c", WATCHDOG, "lab-watchdog", Long.toString(process.pid()), scratch)
+                Processes.inOwnSession(
+                    List.of(
+                        "sh",
+                        "-c",
+                        WATCHDOG,
+                        "lab-watchdog",
+                        Long.toString(process.pid()),
+                        scratch)))
             .redirectOutput(ProcessBuilder.Redirect.DISCARD)
             .redirectError(ProcessBuilder.Redirect.DISCARD)
             .start();
