@@ -73,8 +73,8 @@ class ChoiceOfServersTest {
         """
         printf '#!/bin/sh\\necho %s\\n' "${2#*@}" >"$GOBIN/nats-server"
         chmod +x "$GOBIN/nats-server"
-        exit\s\
         """
+            + "exit "
             + status);
   }
 
