@@ -71,7 +71,7 @@ public final class JetStreamCheck {
     }
     Predicate<String> isAllowed =
         session.isAtLeast(TRACES_SINCE)
-            ? subject -> session.mayPublish(subject, traced(), "")
+            ? subject -> session.mayPublish(subject, traced(get), "")
             : session.publishRights()::include;
     return needed.stream()
         .filter(isAllowed.negate())
@@ -80,11 +80,16 @@ public final class JetStreamCheck {
             NatsErrors.forbidden("publish", subject, config.stream() + ".>", session.where()));
   }
 
-  /** For a message that nobody gets, and no stream takes: the server only traces its way. */
-  private static Headers traced() {
+  /**
+   * For a message that nobody gets, and no stream takes: the server only traces its way.
+   *
+   * @param reportTo a subject where the report does no harm. The user must be allowed to publish to
+   *     it, or 2.15 refuses that and does not test the message
+   */
+  private static Headers traced(String reportTo) {
     return new Headers()
         .put("Nats-Trace-Only", "true")
-        .put("Nats-Trace-Dest", "_INBOX.millrace")
+        .put("Nats-Trace-Dest", reportTo)
         .put("Nats-Expected-Stream", "none");
   }
 
