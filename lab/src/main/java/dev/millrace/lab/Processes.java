@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** Runs short commands. */
-final class Processes {
+public final class Processes {
   private Processes() {}
 
   /** What a command printed, both streams together, and its exit status. */
@@ -34,7 +34,7 @@ final class Processes {
    * The command in a session of its own, with the same process id, if this system has {@code
    * setsid}.
    */
-  static List<String> inOwnSession(List<String> command) {
+  public static List<String> inOwnSession(List<String> command) {
     Path setsid = Path.of("/usr/bin/setsid");
     return Files.isExecutable(setsid)
         ? Stream.concat(Stream.of(setsid.toString()), command.stream()).toList()

@@ -10,6 +10,7 @@ import dev.millrace.lab.Lab;
 import dev.millrace.lab.Ports;
 import dev.millrace.testing.NeedsServers;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -113,7 +114,8 @@ class CheckCommandTest {
   @Test
   void reportsATakenPortUnlessThisVeryConfigurationRuns() throws IOException {
     String sink = SQLITE.formatted(folder.resolve("shop.db"));
-    HttpServer other = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    HttpServer other =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     other.start();
     try {
       port = other.getAddress().getPort();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.millrace.cli.ProgramInThisJvm;
+import dev.millrace.lab.Processes;
 import dev.millrace.lab.QuickJvm;
 import dev.millrace.testing.Patience;
 import java.io.IOException;
@@ -112,8 +113,10 @@ final class Relay implements AutoCloseable {
     command.add("dev.millrace.cli.Main");
     command.add(word);
     command.addAll(arguments);
+    // Linux shares the CPU by sessions. In that of all tests, a busy machine could starve its
+    // elections.
     ProcessBuilder builder =
-        new ProcessBuilder(command)
+        new ProcessBuilder(Processes.inOwnSession(command))
             .redirectInput(Path.of("/dev/null").toFile())
             .redirectOutput(stdout(runs).toFile())
             .redirectError(stderr(runs).toFile());
@@ -134,7 +137,9 @@ final class Relay implements AutoCloseable {
 
   private static void watch(Process watched) throws IOException {
     Process watchdog =
-        new ProcessBuilder("sh", "-c", WATCHDOG, "watchdog", Long.toString(watched.pid()))
+        new ProcessBuilder(
+                Processes.inOwnSession(
+                    List.of("sh", "-c", WATCHDOG, "watchdog", Long.toString(watched.pid()))))
             .redirectOutput(ProcessBuilder.Redirect.DISCARD)
             .redirectError(ProcessBuilder.Redirect.DISCARD)
             .start();

@@ -36,7 +36,9 @@ class RelayClusterTest extends RelayFixture {
   }
 
   private static Relay awaitLeader(List<Relay> instances) {
-    until(() -> leader(instances).isPresent());
+    await()
+        .untilAsserted(
+            () -> assertThat(leader(instances)).as("the leader of %s", instances).isPresent());
     return leader(instances).orElseGet(() -> awaitLeader(instances));
   }
 
