@@ -7,6 +7,7 @@ import com.mongodb.client.MongoDatabase;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -75,8 +76,23 @@ public record Comparison(
     Tally tally = new Tally();
     for (String name : names) {
       MongoNamespace namespace = new MongoNamespace(database, name);
-      tally.add(source, namespace, image);
+      try (MongoCursor<BsonDocument> cursor =
+          source.getCollection(name, BsonDocument.class).find().cursor()) {
+        tally.add(cursor, namespace, image);
+      }
     }
+    return of(tally, image);
+  }
+
+  /** Compares one collection with the documents that it should have. */
+  public static Comparison compare(
+      MongoNamespace namespace, List<BsonDocument> expected, SinkImage image) {
+    Tally tally = new Tally();
+    tally.add(expected.iterator(), namespace, image);
+    return of(tally, image);
+  }
+
+  private static Comparison of(Tally tally, SinkImage image) {
     return new Comparison(
         tally.documents,
         tally.missing,
@@ -132,26 +148,24 @@ public record Comparison(
     private long extra;
     private final List<String> examples = new ArrayList<>();
 
-    void add(MongoDatabase source, MongoNamespace namespace, SinkImage image) {
+    void add(Iterator<BsonDocument> cursor, MongoNamespace namespace, SinkImage image) {
       Map<String, Digest> held = image.documents(namespace);
       Set<String> found = new HashSet<>();
-      try (MongoCursor<BsonDocument> cursor =
-          source.getCollection(namespace.getCollectionName(), BsonDocument.class).find().cursor()) {
-        while (cursor.hasNext()) {
-          BsonDocument document = cursor.next();
-          String id = Normal.id(document.get("_id", BsonNull.VALUE));
-          documents++;
-          Digest digest = held.get(id);
-          if (digest == null) {
-            missing++;
-            example("missing", namespace, id);
-            continue;
-          }
-          found.add(id);
-          if (!digest.equals(image.digest(namespace, document))) {
-            stale++;
-            example("stale", namespace, id);
-          }
+
+      while (cursor.hasNext()) {
+        BsonDocument document = cursor.next();
+        String id = Normal.id(document.get("_id", BsonNull.VALUE));
+        documents++;
+        Digest digest = held.get(id);
+        if (digest == null) {
+          missing++;
+          example("missing", namespace, id);
+          continue;
+        }
+        found.add(id);
+        if (!digest.equals(image.digest(namespace, document))) {
+          stale++;
+          example("stale", namespace, id);
         }
       }
       if (found.size() < held.size()) {

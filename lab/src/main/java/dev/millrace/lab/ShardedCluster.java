@@ -103,7 +103,14 @@ public final class ShardedCluster implements MongoDeployment {
 
   private void startShard(int shard) {
     String name = shardName(shard);
-    replicaSets.put(name, replicaSet(name).arguments("--shardsvr").nodes(members).start());
+    replicaSets.put(
+        name,
+        replicaSet(name)
+            .arguments("--shardsvr")
+            // Otherwise what the balancer has moved away cannot return for 15 minutes.
+            .parameter("orphanCleanupDelaySecs", "0")
+            .nodes(members)
+            .start());
   }
 
   private void startRouter() throws IOException {

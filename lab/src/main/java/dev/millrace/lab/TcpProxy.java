@@ -9,8 +9,10 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -31,7 +33,8 @@ public final class TcpProxy implements AutoCloseable {
   }
 
   private final String host;
-  private final int targetPort;
+  private final List<Integer> targetPorts;
+  private final AtomicInteger connections = new AtomicInteger();
   private final int port;
   private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
   private final Object gate = new Object();
@@ -40,15 +43,20 @@ public final class TcpProxy implements AutoCloseable {
   private @Nullable ServerSocket listener;
   private @Nullable Thread acceptor;
 
-  private TcpProxy(String host, int targetPort) {
+  private TcpProxy(String host, List<Integer> targetPorts) {
     this.host = host;
-    this.targetPort = targetPort;
+    this.targetPorts = List.copyOf(targetPorts);
     this.port = Ports.free();
   }
 
   /** A proxy in front of that server, which need not run yet. */
   public static TcpProxy to(String host, int port) {
-    TcpProxy proxy = new TcpProxy(host, port);
+    return balancing(host, List.of(port));
+  }
+
+  /** As a load balancer does, it sends each new connection to the next of these servers. */
+  public static TcpProxy balancing(String host, List<Integer> ports) {
+    TcpProxy proxy = new TcpProxy(host, ports);
     proxy.heal();
     return proxy;
   }
@@ -148,6 +156,7 @@ public final class TcpProxy implements AutoCloseable {
     sockets.add(client);
     sockets.add(server);
     try {
+      int targetPort = targetPorts.get(connections.getAndIncrement() % targetPorts.size());
       server.connect(new InetSocketAddress(host, targetPort), CONNECT_MILLIS);
       client.setTcpNoDelay(true);
       server.setTcpNoDelay(true);
