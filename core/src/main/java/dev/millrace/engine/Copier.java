@@ -19,6 +19,8 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Copies collections beside the stream: takes in what was read, says which rows are emitted and
@@ -26,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * it between them; both belong to the delivering thread. {@link CopyRules} has the argument.
  */
 final class Copier {
+  private static final Logger LOG = LoggerFactory.getLogger(Copier.class);
   private static final long NUDGE_EVERY = TimeUnit.MILLISECONDS.toNanos(100);
 
   private final CopyRules rules;
@@ -223,6 +226,23 @@ final class Copier {
   void beforehand(Change.Streamed change) {
     if (ledger.isActive()) {
       catalog.beforehand(change);
+    }
+    if (change instanceof Change.Created created) {
+      reportWhatIsLeftOut(created);
+    }
+  }
+
+  private void reportWhatIsLeftOut(Change.Created created) {
+    Change.Created.Contents contents = created.contents();
+    if (contents == Change.Created.Contents.NOT_REPLICATED) {
+      LOG.warn(
+          "MR-SOURCE-NO-STREAM: Millrace does not replicate {}, because it is {}",
+          created.namespace(),
+          CopyCatalog.NO_STREAM);
+    } else if (contents == Change.Created.Contents.UNREPORTED && !ledger.isActive()) {
+      LOG.warn(
+          "MR-SOURCE-UNREPORTED: the target may differ from collection {}: it is a new capped collection or was moved to another shard, and MongoDB does not report the documents that it copies into such a collection. To deliver them, set `snapshot: initial`",
+          created.namespace());
     }
   }
 

@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  * what the stream tells. Every beginning of a copy, and every end before its time, is here:
  *
  * <ul>
- *   <li>created: events tell all of it from the first document on, so it counts as copied;
+ *   <li>created: events tell all of it from the first document on, so it counts as copied. If it
+ *       may have documents that no event reports, it is copied;
  *   <li>dropped, or its database: whatever was being copied is over. Made again before the copy
  *       knew of the drop: its copy begins anew, under the event's generation;
  *   <li>renamed, and all of it is in a sink that is told of renames: it moves, and counts as
@@ -40,6 +41,9 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  */
 final class CopyCatalog {
+  static final String NO_STREAM =
+      "a view or a time-series collection, and MongoDB has no change streams for these";
+
   private final CopyContext context;
   private final CopyProgress ledger;
   private final Watermarks watermarks;
@@ -297,6 +301,9 @@ final class CopyCatalog {
 
   /** Before a change of a collection is emitted: says what belongs before it. */
   void beforehand(Change.Streamed change) {
+    if (change instanceof Change.Created created && needsSnapshot(created)) {
+      commits.withdraw("collection " + change.namespace() + " needs a snapshot");
+    }
     if (change instanceof Change.Renamed renamed
         && followed.test(renamed.to())
         && !movesWhole(renamed)) {
@@ -325,7 +332,7 @@ final class CopyCatalog {
     Namespace name = change.namespace();
     Event event = change.event();
     switch (change) {
-      case Change.Created created -> created(name, event);
+      case Change.Created created -> created(created);
       case Change.Dropped dropped -> dropped(name, event);
       case Change.Renamed renamed -> {
         boolean whole = movesWhole(renamed);
@@ -349,7 +356,28 @@ final class CopyCatalog {
     }
   }
 
-  private void created(Namespace name, Event event) {
+  private boolean needsSnapshot(Change.Created created) {
+    return followed.test(created.namespace())
+        && switch (created.contents()) {
+          case UNREPORTED -> true;
+          // Before the first listing, an unknown name may be that of an old collection.
+          case EMPTY_OR_MOVED -> !ledger.isListed() && ledger.find(created.namespace()) == null;
+          case EMPTY, NOT_REPLICATED -> false;
+        };
+  }
+
+  private void created(Change.Created created) {
+    Namespace name = created.namespace();
+    if (needsSnapshot(created)) {
+      arrived(name, created.event(), false);
+    } else if (created.contents() != Change.Created.Contents.NOT_REPLICATED) {
+      createdEmpty(name, created.event());
+    } else if (followed.test(name) && ledger.find(name) == null) {
+      notCopyable(name, NO_STREAM);
+    }
+  }
+
+  private void createdEmpty(Namespace name, Event event) {
     UUID uuid = event.collectionUuid().orElse(null);
     CollectionWindows it = ledger.find(name);
     if (uuid == null || !followed.test(name)) {

@@ -173,7 +173,7 @@ final class DeliverStage implements Stage {
           return;
         }
         if (sequencer.beginsTransaction(next)) {
-          if (filling.changes() > 0 && filling.room() < WHOLE_CHANGES) {
+          if (filling.changes() > 0 && (isFull() || filling.room() < WHOLE_CHANGES)) {
             return;
           }
           transactionFrom = filling.bytes();

@@ -25,7 +25,7 @@ public final class EngineCodes implements CodeSection {
             "MR-HISTORY-LOST",
             Reaction.HISTORY,
             "The pipeline was down or behind for longer than the oplog reaches back, so"
-                + " MongoDB no longer has the changes in between.",
+                + " MongoDB no longer has the changes in between. The same holds if a shard was removed meanwhile.",
             "With `resnapshot`, nothing: tables become complete again; logs of "
                 + "changes receive the present documents. With `fail`, run `millrace position set "
                 + "--now`, `millrace restart` and `millrace snapshot`. With `snapshot: "

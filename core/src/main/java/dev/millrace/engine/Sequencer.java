@@ -25,6 +25,12 @@ import org.jspecify.annotations.Nullable;
  * more is shown until that is asked for: what a start finds must stand right there.
  */
 final class Sequencer {
+  /**
+   * Transactions over several shards can overlap without end. After so long the parcel ends all the
+   * same, or snapshots and requests would never get a turn.
+   */
+  private static final int MOST_OVERLAP_SECONDS = 4;
+
   private final EventQueue handoff;
   private final SideTasks beside;
   private final Copier copier;
@@ -54,10 +60,13 @@ final class Sequencer {
   private boolean cut;
 
   /**
-   * The time of the transaction that the newest event taken belongs to; {@link ClusterTime#NONE}
-   * where there is none.
+   * The time at which the transactions end that the newest event taken is among; {@link
+   * ClusterTime#NONE} where there is none.
    */
   private long transaction = ClusterTime.NONE;
+
+  /** The time of the first event of those transactions. */
+  private long transactionBegan;
 
   private boolean chunkIsNext;
 
@@ -175,7 +184,10 @@ final class Sequencer {
       return event;
     }
     copier.beforehand(event);
-    if (!told.contains(event.event().operation())) {
+    boolean getsNoTable =
+        event instanceof Change.Created created
+            && created.contents() == Change.Created.Contents.NOT_REPLICATED;
+    if (getsNoTable || !told.contains(event.event().operation())) {
       taken(event);
       return null;
     }
@@ -196,7 +208,13 @@ final class Sequencer {
       passed(ended.batch());
     }
     if (isInsideTransaction()) {
-      return beginBatch();
+      if (ClusterTime.seconds(watermarks.emitted()) - ClusterTime.seconds(transactionBegan)
+          < MOST_OVERLAP_SECONDS) {
+        return beginBatch();
+      }
+      transaction = ClusterTime.NONE;
+      chunkIsNext = true;
+      cut = true;
     }
     beside.turn(covered());
     if (!announcements.isEmpty()) {
@@ -286,7 +304,17 @@ final class Sequencer {
     copier.happened(event);
     renewals.happened(event);
     cut = ledger.isActive() && !(event instanceof Change.OnDocument);
-    transaction = event.event().inTransaction() ? event.event().clusterTime() : ClusterTime.NONE;
+    if (isAfterTransaction(event)) {
+      transactionBegan = event.event().clusterTime();
+      transaction = ClusterTime.NONE;
+    }
+    if (event.event().inTransaction() && run instanceof OfStream stream) {
+      transaction = ClusterTime.later(transaction, stream.batch().transactionEnd(event.event()));
+    }
+  }
+
+  private boolean isAfterTransaction(Change.Streamed event) {
+    return ClusterTime.isAfter(event.event().clusterTime(), transaction);
   }
 
   /**
@@ -297,14 +325,14 @@ final class Sequencer {
     return transaction != ClusterTime.NONE
         && !cut
         && ClusterTime.isAfter(transaction, covered)
-        && !(shown instanceof Change.Streamed next && next.event().clusterTime() != transaction);
+        && !(shown instanceof Change.Streamed next && isAfterTransaction(next));
   }
 
   /** Whether this is the first of a transaction. */
   boolean beginsTransaction(Change change) {
     return change instanceof Change.Streamed event
         && event.event().inTransaction()
-        && event.event().clusterTime() != transaction;
+        && isAfterTransaction(event);
   }
 
   private void settleTaken() {

@@ -30,6 +30,14 @@ public interface Batch {
    */
   long frontier();
 
+  /**
+   * For one of its events that is {@linkplain Event#inTransaction in a transaction}: the cluster
+   * time of that transaction's last event. It can be a later one on a sharded cluster.
+   */
+  default long transactionEnd(Event event) {
+    return event.clusterTime();
+  }
+
   /** Bytes held while this batch is. */
   long bytes();
 

@@ -1,5 +1,8 @@
 package dev.millrace.model;
 
+import org.bson.BsonDocument;
+import org.bson.BsonString;
+import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,8 +44,49 @@ public sealed interface Change {
    */
   record Delete(Event event, RawValue id) implements Streamed, OnDocument {}
 
-  /** A collection came into being, empty. */
-  record Created(Event event) implements Streamed {}
+  /** A collection has this name from here on. A target keeps what it has under that name. */
+  record Created(Event event) implements Streamed {
+    private static final String CONTENTS = "millraceContents";
+
+    /** Which documents it has, beside those that later changes bring. */
+    public enum Contents {
+      EMPTY,
+      /** None; or it existed already, and has moved to another shard with the same documents. */
+      EMPTY_OR_MOVED,
+      /** Any: only a snapshot can show them. */
+      UNREPORTED,
+      /** It is a view or a time series, whose changes MongoDB does not report. */
+      NOT_REPLICATED
+    }
+
+    /** A {@code create} in the place of an event, which may be of another kind or collection. */
+    public static Created of(Event event, Namespace namespace, Contents contents) {
+      BsonDocument raw = event.raw().toDocument();
+      raw.remove("to");
+      raw.append("operationType", new BsonString(Operation.CREATE.wireName()))
+          .append(
+              "ns",
+              new BsonDocument("db", new BsonString(namespace.database()))
+                  .append("coll", new BsonString(namespace.collection())));
+      if (contents != Contents.EMPTY) {
+        raw.append(CONTENTS, new BsonString(contents.name()));
+      }
+      return new Created(
+          new Event(
+              RawValue.of(raw),
+              Operation.CREATE,
+              namespace,
+              event.token(),
+              event.clusterTime(),
+              event.inTransaction()));
+    }
+
+    /** Decodes the event each time. */
+    public Contents contents() {
+      BsonValue name = event.raw().toDocument().get(CONTENTS);
+      return name == null ? Contents.EMPTY : Contents.valueOf(name.asString().getValue());
+    }
+  }
 
   /** A collection is gone with all that was in it. */
   record Dropped(Event event) implements Streamed {}

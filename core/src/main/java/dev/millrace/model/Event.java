@@ -16,7 +16,8 @@ import org.bson.RawBsonDocument;
  * @param namespace where; the collection's name is empty for {@link Operation#DROP_DATABASE}
  * @param token the event's resume token, a document
  * @param clusterTime the event's cluster time as the server's 64 bits: seconds, then increment
- * @param inTransaction whether it is one of a transaction's, which all have the same cluster time
+ * @param inTransaction whether it is one of a transaction's, which have the same cluster time on
+ *     each shard
  */
 public record Event(
     RawValue raw,

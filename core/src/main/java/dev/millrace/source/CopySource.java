@@ -125,7 +125,8 @@ public interface CopySource extends AutoCloseable {
 
   /**
    * @param uuid the collection must still be this one
-   * @param at the time to read at, or where not {@code exact}, at or after
+   * @param at the time to read at, or where not {@code exact}, at or after. A sharded cluster is
+   *     not read before the listing that showed the collection
    * @param rows most of them
    */
   record Chunk(Namespace namespace, UUID uuid, Span span, long at, boolean exact, int rows) {}

@@ -240,6 +240,7 @@ final class Auditor {
           op.time() <= point.time()
               && op.time() <= mongo.majority()
               && op.at().isAfter(covered)
+              && mongo.isReported(op)
               && world.isFollowed(op);
       if (lacking) {
         throw new Violation(
@@ -333,7 +334,9 @@ final class Auditor {
               && ((op.operation() == Operation.DELETE
                       && op.namespace().equals(namespace)
                       && op.key() == key)
-                  || ((op.operation() == Operation.DROP || op.operation() == Operation.RENAME)
+                  || ((op.operation() == Operation.DROP
+                          || op.operation() == Operation.RENAME
+                          || mongo.isOfFilling(op))
                       && op.isAbout(namespace)));
       if (goes) {
         return true;

@@ -33,6 +33,7 @@ final class SimMongo {
   private final TreeMap<Long, Catalog> history = new TreeMap<>();
   private final Map<Long, Doc> docs = new HashMap<>();
   private final Set<UUID> capped = new HashSet<>();
+  private final Set<Long> fillings = new HashSet<>();
   private List<Named> namings = new ArrayList<>();
   private Catalog current = Catalog.EMPTY;
   private long now = EPOCH;
@@ -105,7 +106,7 @@ final class SimMongo {
         break;
       }
     }
-    if (last == null || last.at().index() <= moment.index()) {
+    if (last == null || isOfFilling(last) || last.at().index() <= moment.index()) {
       return catalog;
     }
     catalog = at(moment.time() - 1);
@@ -216,6 +217,24 @@ final class SimMongo {
     log(new Op(at, Operation.CREATE, namespace, null, uuid, null, -1, null, null));
     namings.add(new Named(namespace, uuid, at, Moment.NEVER));
     return uuid;
+  }
+
+  /**
+   * As {@code convertToCapped}: a new collection takes the name, and no stream reports what is put
+   * into it before {@link #commit}.
+   */
+  void createFilled(Namespace namespace) {
+    endName(namespace, new Moment(now, 0));
+    create(namespace, true);
+    fillings.add(now);
+  }
+
+  boolean isOfFilling(Op op) {
+    return fillings.contains(op.time());
+  }
+
+  boolean isReported(Op op) {
+    return !isOfFilling(op) || !op.operation().isOnDocument();
   }
 
   void drop(Namespace namespace) {

@@ -160,7 +160,7 @@ final class SimSource implements Source {
       if (op.time() > mongo.majority()) {
         return -1;
       }
-      if (isFollowed(op)) {
+      if (isFollowed(op) && mongo.isReported(op)) {
         return n;
       }
     }
@@ -196,7 +196,7 @@ final class SimSource implements Source {
       if (more) {
         break;
       }
-      if (isFollowed(op)) {
+      if (isFollowed(op) && mongo.isReported(op)) {
         if (op.doc() != null && inside == null && world.chaos.splits()) {
           inside = op;
           return world.random.nextBoolean() ? fragment(found) : reopened(found);
@@ -272,7 +272,13 @@ final class SimSource implements Source {
               + " reads "
               + op
               + (missing ? ", looked up: gone" : image == op.doc() ? "" : ", looked up " + image));
-      if (!missing || world.mutant.deliversNullLookups()) {
+      if (mongo.isOfFilling(op)) {
+        changes.add(
+            Change.Created.of(
+                Events.change(op, null, false).event(),
+                op.namespace(),
+                Change.Created.Contents.UNREPORTED));
+      } else if (!missing || world.mutant.deliversNullLookups()) {
         changes.add(Events.change(op, image, mongo.transaction(op.time()).size() > 1));
       }
     }

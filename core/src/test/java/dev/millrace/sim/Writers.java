@@ -71,6 +71,10 @@ final class Writers {
 
   private void redefine() {
     Namespace namespace = any(World.NAMES);
+    if (random.nextInt(8) == 0) {
+      createFilled(namespace);
+      return;
+    }
     if (mongo.current().uuid(namespace) == null) {
       create(namespace);
       return;
@@ -96,6 +100,17 @@ final class Writers {
   private void create(Namespace namespace) {
     mongo.begin();
     mongo.create(namespace, isCapped(namespace));
+    mongo.commit();
+  }
+
+  private void createFilled(Namespace namespace) {
+    mongo.begin();
+    mongo.createFilled(namespace);
+    for (int key = 0; key < mongo.keys.count(); key++) {
+      if (random.nextBoolean()) {
+        mongo.put(namespace, key);
+      }
+    }
     mongo.commit();
   }
 

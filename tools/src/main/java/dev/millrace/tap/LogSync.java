@@ -272,10 +272,19 @@ final class LogSync implements AutoCloseable {
       }
       case Change.Dropped dropped -> gone(stream);
       case Change.Renamed renamed -> gone(stream);
-      case Change.Created created -> {}
+      case Change.Created created -> created(stream, created);
       case Change.DatabaseDropped dropped -> {}
       case Change.Patch patch ->
           throw Failure.fatal("MR-INTERNAL", "MongoDB sent a change without its document");
+    }
+  }
+
+  private void created(TapStream stream, Change.Created created) {
+    if (created.contents() == Change.Created.Contents.UNREPORTED) {
+      LOG.warn(
+          "{}: the tap reads the collection again in full, because it is a new capped collection or was moved to another shard",
+          stream.namespace());
+      copyAgain(stream);
     }
   }
 
@@ -321,9 +330,10 @@ final class LogSync implements AutoCloseable {
     for (TapStream stream : List.copyOf(followed.values())) {
       if (BY_PLACE.compare(job.state().place(stream).orElseThrow(), from) <= 0) {
         LOG.warn(
-            "{}: {}: the tap reads the collection again in full, because MongoDB's oplog no longer contains all changes since the position in the state",
+            "{}: {}: the tap reads the collection again in full, because {}",
             failure.code(),
-            stream.id());
+            stream.id(),
+            failure.message());
         copyAgain(stream);
       }
     }

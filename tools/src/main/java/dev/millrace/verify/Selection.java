@@ -44,6 +44,8 @@ record Selection(Map<Namespace, Entry.Copyable> followed, Set<Namespace> gone, i
             } else {
               followed.put(namespace, copyable);
             }
+          } else if (entry instanceof Entry.NotCopyable(String reason)) {
+            progress.say("not replicated: %s (%s)".formatted(namespace, reason));
           }
         });
     List<String> strangers = new ArrayList<>();

@@ -178,14 +178,16 @@ public final class MongoKafkaConfig {
     EventRules rules = values.parsed(PIPELINE, text -> match.rules(snapshot));
     String key = values.text(COPY_PIPELINE).isEmpty() ? OLD_COPY_PIPELINE : COPY_PIPELINE;
     BsonDocument copied = values.parsed(key, EventMatch::documents);
-    if (!snapshot || copied.isEmpty()) {
-      return rules;
+    BsonDocument both = rules.snapshot();
+    if (snapshot && !copied.isEmpty()) {
+      both = copied.clone();
+      if (!rules.snapshot().isEmpty()) {
+        both.getArray("$and").add(rules.snapshot());
+      }
     }
-    BsonDocument both = copied.clone();
-    if (!rules.snapshot().isEmpty()) {
-      both.getArray("$and").add(rules.snapshot());
-    }
-    return new EventRules(rules.events(), both, rules.keepsUpdates());
+    // A record's key has the shard key, so the delete of a document that has moved ends only its
+    // old key.
+    return new EventRules(rules.events(), both, rules.keepsUpdates(), true);
   }
 
   private static MongoKafkaFormat format(Values values, EventMatch match) {

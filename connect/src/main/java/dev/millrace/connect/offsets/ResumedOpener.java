@@ -4,6 +4,7 @@ import dev.millrace.model.Batch;
 import dev.millrace.model.Change;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CopyState;
+import dev.millrace.model.Event;
 import dev.millrace.model.Position;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.Source;
@@ -153,6 +154,11 @@ public final class ResumedOpener implements SourceOpener {
       @Override
       public long frontier() {
         return batch.frontier();
+      }
+
+      @Override
+      public long transactionEnd(Event event) {
+        return batch.transactionEnd(event);
       }
 
       @Override

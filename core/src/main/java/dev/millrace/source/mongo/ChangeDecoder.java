@@ -1,6 +1,7 @@
 package dev.millrace.source.mongo;
 
 import dev.millrace.model.Change;
+import dev.millrace.model.Change.Created.Contents;
 import dev.millrace.model.Event;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Operation;
@@ -11,9 +12,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
-import org.bson.BsonDocument;
-import org.bson.BsonNull;
-import org.bson.BsonString;
+import java.util.stream.Stream;
 import org.bson.BsonType;
 import org.jspecify.annotations.Nullable;
 
@@ -31,11 +30,18 @@ final class ChangeDecoder {
   private final Scope scope;
   private final Set<Operation> operations;
   private final FullDocument fullDocument;
-  private final DocumentFinder finder;
-  private final @Nullable UpdateLookup lookup;
+  private final @Nullable CollectionChanges collections;
+  private final @Nullable DocumentLookup lookup;
   private final @Nullable PositionCollections positions;
   private final @Nullable PrivateFieldRewriter privateFields;
   private final boolean keepsUpdates;
+
+  /**
+   * Whether the document that outlives a delete is delivered in its place. Not if no documents are
+   * wanted, or only those of events that the server has tested.
+   */
+  private final boolean deliversSurvivors;
+
   private final FragmentJoiner fragments = new FragmentJoiner();
 
   /** The scope's answers, for each of which it goes through all its patterns. */
@@ -47,37 +53,39 @@ final class ChangeDecoder {
   private Namespace lastNamespace = new Namespace("", "");
   private boolean lastInScope;
 
-  /** Without a server that could be asked for positions. */
-  ChangeDecoder(
-      Scope scope, Set<Operation> operations, FullDocument fullDocument, DocumentFinder finder) {
-    this(scope, operations, fullDocument, finder, null, null, null, false);
+  /** Without a server that could be asked. */
+  ChangeDecoder(Scope scope, Set<Operation> operations, FullDocument fullDocument) {
+    this(scope, operations, fullDocument, null, null, null, null, EventRules.NONE);
   }
 
   /**
    * @param operations those to let through
-   * @param finder fetches a document that an event should have carried and could not
-   * @param lookup has the documents of updates; null if the server adds them by itself
+   * @param collections null takes events of collections as they come
+   * @param lookup null takes events of documents as they come
    * @param positions tells which collections are none of the user's; null leaves out none
    * @param privateFields null if there are none
-   * @param keepsUpdates as in {@link EventRules}
    */
   ChangeDecoder(
       Scope scope,
       Set<Operation> operations,
       FullDocument fullDocument,
-      DocumentFinder finder,
-      @Nullable UpdateLookup lookup,
+      @Nullable CollectionChanges collections,
+      @Nullable DocumentLookup lookup,
       @Nullable PositionCollections positions,
       @Nullable PrivateFieldRewriter privateFields,
-      boolean keepsUpdates) {
+      EventRules rules) {
     this.scope = scope;
     this.operations = Set.copyOf(operations);
     this.fullDocument = fullDocument;
-    this.finder = finder;
+    this.collections = collections;
     this.lookup = lookup;
     this.positions = positions;
     this.privateFields = privateFields;
-    this.keepsUpdates = keepsUpdates;
+    this.keepsUpdates = rules.keepsUpdates();
+    this.deliversSurvivors =
+        rules.events().isEmpty()
+            && Stream.of(Operation.INSERT, Operation.UPDATE, Operation.REPLACE)
+                .anyMatch(operations::contains);
   }
 
   /** Whether an event has begun whose last fragment has not come: no position lies here. */
@@ -109,31 +117,55 @@ final class ChangeDecoder {
       f = new EventFields(whole, 0);
     }
     Operation operation = f.operation();
-    return operation == null || !operations.contains(operation) ? null : change(f, operation);
+    if (operation == null || !operation.isOnDocument()) {
+      return onCollection(f, operation);
+    }
+    Namespace namespace = operations.contains(operation) ? namespaceInScope(f) : null;
+    return namespace == null ? null : onDocument(f, operation, namespace);
   }
 
-  private Change.@Nullable Streamed change(EventFields f, Operation operation) {
-    if (operation.isOnDocument()) {
-      Namespace namespace = namespaceInScope(f);
-      return namespace == null ? null : onDocument(f, operation, namespace);
+  private Change.@Nullable Streamed onCollection(EventFields f, @Nullable Operation operation) {
+    CollectionEvent described = CollectionEvent.of(f);
+    if (collections != null) {
+      collections.note(described);
     }
-    Namespace namespace = f.namespace(f.nsAt);
+    // The pipeline must be able to warn of documents that it misses, whichever operations it
+    // delivers.
+    if (operation == null
+        || !(operations.contains(operation)
+            || (collections != null && collections.hidesDocuments(described)))) {
+      return null;
+    }
+    Namespace namespace = described.namespace();
     Event event = f.event(operation, namespace);
     return switch (operation) {
       case DROP_DATABASE ->
           scope.includesDatabase(namespace.database()) ? new Change.DatabaseDropped(event) : null;
-      case RENAME -> {
-        Namespace to = f.namespace(f.toAt);
-        yield scope.includes(namespace) || scope.includes(to)
-            ? new Change.Renamed(event, to)
-            : null;
-      }
-      case DROP -> isDropped(namespace) ? new Change.Dropped(event) : null;
+      case RENAME -> renamed(event, f.namespace(f.toAt));
+      case DROP -> isDropped(namespace) ? dropped(event, described) : null;
       default ->
           scope.includes(namespace) && (positions == null || !positions.isOneToBe(namespace))
-              ? new Change.Created(event)
+              ? Change.Created.of(
+                  event,
+                  namespace,
+                  collections == null ? Contents.EMPTY : collections.contentsAfter(described))
               : null;
     };
+  }
+
+  private Change.@Nullable Streamed renamed(Event event, Namespace to) {
+    if (!scope.includes(event.namespace()) && !scope.includes(to)) {
+      return null;
+    }
+    return CollectionChanges.isBeingConverted(event.namespace())
+        ? Change.Created.of(event, to, Contents.UNREPORTED)
+        : new Change.Renamed(event, to);
+  }
+
+  private Change.Streamed dropped(Event event, CollectionEvent drop) {
+    return collections != null && collections.survives(drop)
+        ? Change.Created.of(event, event.namespace(), Contents.UNREPORTED)
+        : new Change.Dropped(event);
   }
 
   private boolean isDropped(Namespace namespace) {
@@ -150,15 +182,17 @@ final class ChangeDecoder {
 
   private Change.@Nullable Streamed onDocument(
       EventFields f, Operation operation, Namespace namespace) {
-    boolean isWhole = operation == Operation.DELETE || (f.fullType == DOCUMENT && !f.slimmed);
-    EventFields full = withoutPrivate(isWhole ? f : completed(f, namespace), namespace);
+    EventFields full = withoutPrivate(completed(f, namespace), namespace);
     RawValue id = full.id();
+    if (full.fullType == DOCUMENT) {
+      Operation actual = operation == Operation.DELETE ? Operation.REPLACE : operation;
+      RawValue document = RawValue.document(full.bytes, full.fullAt, full.lengthAt(full.fullAt));
+      return actual == operation || deliversSurvivors
+          ? new Change.Upsert(full.event(actual, namespace), id, document)
+          : null;
+    }
     if (operation == Operation.DELETE) {
       return new Change.Delete(full.event(operation, namespace), id);
-    }
-    if (full.fullType == DOCUMENT) {
-      RawValue document = RawValue.document(full.bytes, full.fullAt, full.lengthAt(full.fullAt));
-      return new Change.Upsert(full.event(operation, namespace), id, document);
     }
     if (fullDocument == FullDocument.DELTA || keepsUpdates) {
       return new Change.Patch(full.event(operation, namespace), id);
@@ -168,8 +202,7 @@ final class ChangeDecoder {
     if (!operations.contains(Operation.DELETE)) {
       return null;
     }
-    byte[] bytes = asDelete(full);
-    return new Change.Delete(new EventFields(bytes, 0).event(Operation.DELETE, namespace), id);
+    return new Change.Delete(full.as(Operation.DELETE).event(Operation.DELETE, namespace), id);
   }
 
   /** Everything that leaves this class comes through here, pre-images and keys too. */
@@ -183,32 +216,8 @@ final class ChangeDecoder {
 
   /** The event with the document that it could not carry, as far as there still is one. */
   private EventFields completed(EventFields event, Namespace namespace) {
-    EventFields f =
-        lookup != null && event.isUpdateAlone() ? lookup.complete(event, namespace) : event;
-    boolean fetch =
-        f.fullType != DOCUMENT
-            && (f.slimmed
-                || (fullDocument == FullDocument.POST_IMAGE_WHEN_AVAILABLE && !keepsUpdates))
-            && fullDocument != FullDocument.DELTA;
-    if (!fetch && !f.slimmed) {
-      return f;
-    }
-    BsonDocument whole = f.raw.toDocument();
-    whole.remove(StreamCommands.SLIMMED);
-    if (fetch) {
-      BsonDocument found = finder.find(namespace, whole.getDocument("documentKey"));
-      whole.put("fullDocument", found == null ? BsonNull.VALUE : found);
-    }
-    return new EventFields(RawValue.of(whole).bytes(), 0);
-  }
-
-  /** The event rewritten as the delete it amounts to, at its own position. */
-  private static byte[] asDelete(EventFields f) {
-    BsonDocument event = f.raw.toDocument();
-    event.put("operationType", new BsonString(Operation.DELETE.wireName()));
-    event.remove("fullDocument");
-    event.remove("updateDescription");
-    return RawValue.of(event).copy();
+    EventFields f = lookup == null ? event : lookup.complete(event, namespace);
+    return f.slimmed ? f.without(StreamCommands.SLIMMED) : f;
   }
 
   /** Null when the event is out of scope. */
@@ -274,11 +283,5 @@ final class ChangeDecoder {
   /** Whether something was taken out of this event so that it fits. */
   static boolean isSlimmed(byte[] bytes, int offset) {
     return new EventFields(bytes, offset).slimmed;
-  }
-
-  /** Fetches one document by its key as it is now; null when it is gone. */
-  @FunctionalInterface
-  interface DocumentFinder {
-    @Nullable BsonDocument find(Namespace namespace, BsonDocument documentKey);
   }
 }

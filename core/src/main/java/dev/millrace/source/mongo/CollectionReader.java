@@ -2,13 +2,20 @@ package dev.millrace.source.mongo;
 
 import com.mongodb.MongoCommandException;
 import com.mongodb.client.MongoClient;
+import com.mongodb.client.MongoDatabase;
+import com.mongodb.client.model.Filters;
 import dev.millrace.model.Namespace;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import org.bson.BsonBinary;
 import org.bson.BsonDocument;
-import org.bson.BsonInt32;
 import org.bson.BsonString;
 import org.bson.BsonValue;
+import org.bson.conversions.Bson;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,67 +23,156 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The collection may have another name by then, so it is found by its UUID. With the old name
  * alone, as servers from 6.0.9 on look documents up, an update before a rename would seem to be of
- * a document that is gone. If no collection has the UUID, the name decides: {@code
- * reshardCollection} gives a collection a new UUID, and no event brings its documents again. A
- * collection that was dropped and created again is read too early then, but its drop and its
- * inserts follow.
+ * a document that is gone. On a sharded cluster it may have another UUID too, which later events
+ * show. If it has ended, the name decides: a collection that was dropped and created again is read
+ * too early then, but its drop and its inserts follow.
  */
 final class CollectionReader {
   private static final int COLLECTION_UUID_MISMATCH = 361;
+  private static final int IS_A_VIEW = 166;
+
+  /** Collections may come and go for ever. */
+  private static final int MOST_REMEMBERED = 20_000;
 
   private final MongoClient client;
+  private final MongoSourceOptions options;
   private final BsonDocument projection;
+  private final @Nullable CollectionFuture future;
+  private final Map<CollectionId, Boolean> clustered = new HashMap<>();
 
   /**
-   * @param projection empty for whole documents
+   * @param future null unless the source is a sharded cluster
    */
-  CollectionReader(MongoClient client, BsonDocument projection) {
+  CollectionReader(
+      MongoClient client, MongoSourceOptions options, @Nullable CollectionFuture future) {
     this.client = client;
-    this.projection = projection;
+    this.options = options;
+    this.projection = SubsetStages.fields(options.subset());
+    this.future = future;
+  }
+
+  boolean isSharded() {
+    return future != null;
   }
 
   /**
-   * Reads one reply; it holds 16 MB, and the rest is not read.
+   * Reads one reply with the followed documents of some ids; it holds 16 MB, and the rest is not
+   * read.
    *
-   * @param collection its UUID; null if only the name is known
-   * @param most how many documents there can be
+   * @param namedAt the time of an event that names the collection so
    * @param time no document is older
    */
-  RawReply find(
-      Namespace namespace, @Nullable UUID collection, BsonDocument filter, int most, long time) {
-    BsonDocument command =
-        new BsonDocument("find", new BsonString(namespace.collection()))
-            .append("filter", filter)
-            .append("projection", projection)
-            // One more, so that the server sees the end and closes the cursor.
-            .append("batchSize", new BsonInt32(most + 1))
-            .append("readConcern", CopyCommands.after("majority", time));
-    if (collection != null) {
-      command.append("collectionUUID", new BsonBinary(collection));
+  RawReply find(CollectionId collection, long namedAt, List<BsonValue> ids, long time) {
+    CollectionId current = collection;
+    CollectionId traced = collection;
+    long tracedAt = namedAt;
+    while (true) {
+      try {
+        return newest(current, ids, time);
+      } catch (MongoCommandException e) {
+        if (current.uuid() == null || !isElsewhere(e)) {
+          throw options.shown(e);
+        }
+        String database = current.namespace().database();
+        if (e.getResponse().get("actualCollection") instanceof BsonString name) {
+          current = new CollectionId(new Namespace(database, name.getValue()), current.uuid());
+          continue;
+        }
+        Optional<CollectionEvent> next =
+            future == null
+                ? Optional.empty()
+                : future.first(database, tracedAt, traced::isChangedBy);
+        traced = next.map(traced::after).orElse(new CollectionId(traced.namespace(), null));
+        tracedAt = next.map(CollectionEvent::time).orElse(tracedAt);
+        current = traced;
+      }
+    }
+  }
+
+  /** The document as it was at a time; null if the server can no longer read that. */
+  @Nullable RawReply findAsOf(CollectionId collection, BsonValue id, long time) {
+    try {
+      return read(collection, List.of(id), CopyCommands.concern(time, true));
+    } catch (MongoCommandException e) {
+      if (isElsewhere(e) || MongoFailures.isNotAtThatTime(e)) {
+        return null;
+      }
+      throw options.shown(e);
+    }
+  }
+
+  private static boolean isElsewhere(MongoCommandException e) {
+    return e.getErrorCode() == COLLECTION_UUID_MISMATCH || e.getErrorCode() == IS_A_VIEW;
+  }
+
+  /** Whether the collection is known to be unsharded, or sharded by {@code _id} alone. */
+  boolean hasUniqueIds(CollectionId collection) {
+    Namespace name = collection.namespace();
+    UUID uuid = collection.uuid();
+    if (uuid == null) {
+      return false;
     }
     try {
-      RawReply reply = RawReply.run(client.getDatabase(namespace.database()), command);
-      if (reply.cursorId != 0) {
-        client
-            .getDatabase(namespace.database())
-            .runCommand(CopyCommands.closing(namespace, reply.cursorId));
-      }
-      return reply;
-    } catch (MongoCommandException e) {
-      if (e.getErrorCode() != COLLECTION_UUID_MISMATCH) {
-        throw e;
-      }
-      BsonValue name = e.getResponse().get("actualCollection");
-      return name != null && name.isString()
-          ? find(
-              new Namespace(namespace.database(), name.asString().getValue()),
-              collection,
-              filter,
-              most,
-              time)
-          : find(namespace, null, filter, most, time);
-    } catch (IllegalStateException e) {
-      throw MongoFailures.closed("looking up documents", e);
+      BsonDocument sharding =
+          client
+              .getDatabase("config")
+              .getCollection("collections", BsonDocument.class)
+              .find(Filters.eq(name.toString()))
+              .first();
+      Bson stillThere =
+          Filters.and(
+              Filters.eq("name", name.collection()), Filters.eq("info.uuid", new BsonBinary(uuid)));
+      return (sharding == null || sharding.getDocument("key").keySet().equals(Set.of("_id")))
+          && client.getDatabase(name.database()).listCollections().filter(stillThere).first()
+              != null;
+    } catch (MongoCommandException notAllowed) {
+      MongoFailures.throwIfWorthRetrying(notAllowed);
+      return false;
     }
+  }
+
+  /** Shards are read as of one time: otherwise each could miss a document that just moves. */
+  private RawReply newest(CollectionId collection, List<BsonValue> ids, long time) {
+    if (isSharded()) {
+      try {
+        return read(collection, ids, CopyCommands.after("snapshot", time));
+      } catch (MongoCommandException e) {
+        if (!MongoFailures.isNotAtThatTime(e)) {
+          throw e;
+        }
+      }
+    }
+    return read(collection, ids, CopyCommands.after("majority", time));
+  }
+
+  private RawReply read(CollectionId collection, List<BsonValue> ids, BsonDocument concern) {
+    Namespace namespace = collection.namespace();
+    boolean oneByOne = ids.size() > 1 && isClustered(collection);
+    BsonDocument command = query(namespace, ids).command(oneByOne).append("readConcern", concern);
+    UUID uuid = collection.uuid();
+    if (uuid != null) {
+      command.append("collectionUUID", new BsonBinary(uuid));
+    }
+    MongoDatabase database = client.getDatabase(namespace.database());
+    RawReply reply = RawReply.run(database, command);
+    if (reply.cursorId != 0) {
+      database.runCommand(CopyCommands.closing(namespace, reply.cursorId));
+    }
+    if (oneByOne) {
+      // Those queries go by name. This one fails if the collection has lost the name meanwhile.
+      read(collection, ids.subList(0, 1), concern);
+    }
+    return reply;
+  }
+
+  private IdQuery query(Namespace namespace, List<BsonValue> ids) {
+    return new IdQuery(namespace, ids, options.subset().filter(), projection);
+  }
+
+  private boolean isClustered(CollectionId collection) {
+    if (clustered.size() == MOST_REMEMBERED) {
+      clustered.clear();
+    }
+    return clustered.computeIfAbsent(collection, it -> IdQuery.isClustered(client, it.namespace()));
   }
 }

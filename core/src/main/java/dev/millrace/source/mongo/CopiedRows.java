@@ -8,6 +8,7 @@ import dev.millrace.source.CopySource.Row;
 import java.nio.charset.StandardCharsets;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +24,8 @@ final class CopiedRows implements Iterable<Row> {
 
   private final UnaryOperator<RawValue> withoutPrivate;
   private final int first;
-  private final int end;
+  private final int sent;
+  private int end;
 
   /**
    * @param most how many the reply can have
@@ -41,16 +43,41 @@ final class CopiedRows implements Iterable<Row> {
       documents[found++] = at.next();
     }
     this.end = found;
-    this.first = after != null && found > 0 && isOf(after, documents[0]) ? 1 : 0;
+    this.sent = found;
+    int skipped = 0;
+    while (after != null && skipped < found && isOf(after, documents[skipped])) {
+      skipped++;
+    }
+    this.first = skipped;
+  }
+
+  /**
+   * Keeps one row of each {@code _id}, which several shards can have. The rows must be sorted.
+   *
+   * @param repeated gets the ids that came more than once
+   */
+  void leaveOutRepeats(Consumer<RawValue> repeated) {
+    String previous = null;
+    end = first;
+    for (int i = 0; i < sent; i++) {
+      RawValue id = row(documents[i]).id();
+      String key = CanonicalKey.of(id);
+      if (key.equals(previous)) {
+        repeated.accept(id);
+      } else if (i >= first) {
+        documents[end++] = documents[i];
+      }
+      previous = key;
+    }
   }
 
   private boolean isOf(BsonValue id, int document) {
     return CanonicalKey.of(row(document).id()).equals(CanonicalKey.of(id));
   }
 
-  /** With the one that is left out. */
+  /** With those that are left out. */
   int sent() {
-    return end;
+    return sent;
   }
 
   int count() {

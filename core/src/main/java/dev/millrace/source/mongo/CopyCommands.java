@@ -73,6 +73,16 @@ final class CopyCommands {
     return command.append("sort", BY_ID);
   }
 
+  /**
+   * The same read without the row that it begins behind. Unlike {@code getMore}, this needs no
+   * cursor, which only one mongos would know.
+   */
+  static BsonDocument without(BsonValue id, BsonDocument read) {
+    BsonDocument command = read.clone();
+    command.getDocument("filter").append("_id", new BsonDocument("$ne", id));
+    return command;
+  }
+
   /** What an earlier reply had no room for. */
   static BsonDocument more(Namespace namespace, long cursor, int rows) {
     return new BsonDocument("getMore", new BsonInt64(cursor))
@@ -102,18 +112,11 @@ final class CopyCommands {
         .append("maxTimeMS", new BsonInt64(maxMillis));
   }
 
-  /**
-   * Reads documents by their ids, by the collection's own collation, whose index that is: more than
-   * those may come.
-   */
-  static BsonDocument byIds(Wanted wanted, Subset subset, long maxMillis) {
-    BsonArray ids = new BsonArray();
-    wanted.ids().stream().filter(CopyCommands::canBeId).forEach(ids::add);
-    BsonDocument these = new BsonDocument("_id", new BsonDocument("$in", ids));
-    return new BsonDocument("find", new BsonString(wanted.namespace().collection()))
-        .append("filter", SubsetStages.among(subset, these))
-        .append("projection", wanted.idsAlone() ? BY_ID : SubsetStages.fields(subset))
-        .append("batchSize", new BsonInt32(ids.size() + 1))
+  /** Reads documents by their ids; with a collation, more than those may come. */
+  static BsonDocument byIds(Wanted wanted, Subset subset, boolean clustered, long maxMillis) {
+    BsonDocument projection = wanted.idsAlone() ? BY_ID : SubsetStages.fields(subset);
+    return new IdQuery(wanted.namespace(), wanted.ids(), subset.filter(), projection)
+        .command(clustered)
         .append("readConcern", concern(wanted.at(), wanted.exact()))
         .append("maxTimeMS", new BsonInt64(maxMillis));
   }
@@ -149,18 +152,6 @@ final class CopyCommands {
         .append("readConcern", new BsonDocument("level", new BsonString("majority")));
   }
 
-  /** The server refuses such as an {@code _id}, and some of them as a value to look for. */
-  private static boolean canBeId(BsonValue value) {
-    return switch (value.getBsonType()) {
-      case ARRAY, REGULAR_EXPRESSION, UNDEFINED -> false;
-      case DOCUMENT -> {
-        BsonDocument document = value.asDocument();
-        yield document.isEmpty() || !document.getFirstKey().startsWith("$");
-      }
-      default -> true;
-    };
-  }
-
   /** How many rows the server is asked for. */
   static int rows(Chunk chunk) {
     return chunk.rows() + (chunk.span().after() == null ? 0 : 1);
@@ -170,7 +161,7 @@ final class CopyCommands {
     return span.after() != null ? span.after() : span.from();
   }
 
-  private static BsonDocument concern(long time, boolean exact) {
+  static BsonDocument concern(long time, boolean exact) {
     return exact
         ? new BsonDocument("level", new BsonString("snapshot"))
             .append("atClusterTime", new BsonTimestamp(time))

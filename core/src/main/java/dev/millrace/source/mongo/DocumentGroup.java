@@ -5,10 +5,10 @@ import dev.millrace.json.CanonicalKey;
 import dev.millrace.model.RawValue;
 import dev.millrace.source.CopySource.Row;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
-import org.bson.BsonArray;
-import org.bson.BsonDocument;
 import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +19,9 @@ final class DocumentGroup {
 
   /** Null until they were read. */
   private @Nullable Map<String, RawValue> found;
+
+  /** Further documents with an {@code _id} that was found: different shards can have the same. */
+  private final Map<String, List<RawValue>> others = new HashMap<>();
 
   /** Whether an {@code _id} that was not found has no document. */
   private boolean isComplete;
@@ -35,10 +38,8 @@ final class DocumentGroup {
     return ids.size();
   }
 
-  BsonDocument filter() {
-    BsonArray all = new BsonArray(ids.size());
-    all.addAll(ids.values());
-    return new BsonDocument("_id", new BsonDocument("$in", all));
+  List<BsonValue> ids() {
+    return List.copyOf(ids.values());
   }
 
   boolean isRead() {
@@ -53,29 +54,41 @@ final class DocumentGroup {
     for (ReplyOffsets at = new ReplyOffsets(reply); at.hasNext(); count++) {
       Row row = CopiedRows.row(reply.bytes, at.next());
       String id = CanonicalKey.of(row.id());
-      found.put(id, row.document());
+      if (found.putIfAbsent(id, row.document()) != null) {
+        others.computeIfAbsent(id, any -> new ArrayList<>()).add(row.document());
+      }
       // With a collation, "a" is found by "A", too.
       isComplete &= ids.containsKey(id);
     }
     return count;
   }
 
-  /** Whether {@link #document} is what the server would find by the whole key. */
-  boolean isCertain(String id, RawValue key) {
-    if (found == null) {
-      return false;
-    }
-    RawValue document = found.get(id);
-    return document == null ? isComplete : hasShardKey(document, key);
+  /** Whether it is known if a document has this {@code _id}. */
+  boolean isCertain(String id) {
+    return found != null && (isComplete || found.containsKey(id));
   }
 
-  /** Null if it is gone. */
-  @Nullable RawValue document(String id) {
+  /** Whether several documents have it. */
+  boolean isShared(String id) {
+    return others.containsKey(id);
+  }
+
+  /**
+   * The document with this {@code _id}, whatever its shard key is by now; null if there is none.
+   *
+   * @param key of several documents, the one with this key is preferred
+   */
+  @Nullable RawValue document(String id, RawValue key) {
+    for (RawValue other : others.getOrDefault(id, List.of())) {
+      if (hasShardKey(other, key)) {
+        return other;
+      }
+    }
     return found == null ? null : found.get(id);
   }
 
-  /** Documents on different shards can have the same {@code _id}. */
-  private static boolean hasShardKey(RawValue document, RawValue key) {
+  /** Whether a document has the values of an event's {@code documentKey}. */
+  static boolean hasShardKey(RawValue document, RawValue key) {
     byte[] bytes = key.bytes();
     for (int at = key.offset() + 4; bytes[at] != 0; ) {
       int value = BsonBytes.cstringEnd(bytes, at + 1, bytes.length) + 1;

@@ -12,7 +12,9 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.UUID;
 import org.bson.BsonDocument;
+import org.bson.BsonString;
 import org.bson.BsonType;
+import org.bson.RawBsonDocument;
 import org.jspecify.annotations.Nullable;
 
 /** Where the top-level fields of one event lie; 0 where one is missing. */
@@ -131,9 +133,25 @@ final class EventFields {
     return RawValue.document(bytes, keyAt, lengthAt(keyAt));
   }
 
-  /** Whether it is an update that came without a document, not even null for one that is gone. */
-  boolean isUpdateAlone() {
-    return fullAt == 0 && keyAt != 0 && operation() == Operation.UPDATE;
+  /** Equal for the events of one transaction, on whichever shard. */
+  String transaction() {
+    BsonDocument event = new RawBsonDocument(bytes, raw.offset(), raw.length());
+    return event.getDocument("lsid").toJson() + event.get("txnNumber");
+  }
+
+  /** The event as another operation on the same key, without a document. */
+  EventFields as(Operation operation) {
+    BsonDocument event = raw.toDocument();
+    event.put("operationType", new BsonString(operation.wireName()));
+    event.remove("fullDocument");
+    event.remove("updateDescription");
+    return new EventFields(RawValue.of(event).bytes(), 0);
+  }
+
+  EventFields without(String field) {
+    BsonDocument event = raw.toDocument();
+    event.remove(field);
+    return new EventFields(RawValue.of(event).bytes(), 0);
   }
 
   /**
@@ -142,6 +160,9 @@ final class EventFields {
    * @param document null for one that is gone
    */
   EventFields with(@Nullable RawValue document) {
+    if (fullAt != 0) {
+      return without("fullDocument").with(document);
+    }
     int place = nsAt - NAMESPACE.length - 2 - raw.offset();
     int length = FULL_DOCUMENT.length + 2 + (document == null ? 0 : document.length());
     ByteBuffer event =

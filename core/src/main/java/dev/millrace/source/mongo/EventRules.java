@@ -15,11 +15,19 @@ import org.bson.BsonDocument;
  * @param keepsUpdates whether an update that comes without a document, because that was deleted
  *     before it was looked up or has no post-image, stays as it is; otherwise the document is
  *     looked up again, and the update becomes a delete if there is none
+ * @param keepsDeletes whether a delete on a sharded cluster stays as it is although its {@code _id}
+ *     lives on. That is right for records whose key includes the shard key
  */
-public record EventRules(BsonDocument events, BsonDocument snapshot, boolean keepsUpdates) {
+public record EventRules(
+    BsonDocument events, BsonDocument snapshot, boolean keepsUpdates, boolean keepsDeletes) {
   /** For targets that keep a table. */
   public static final EventRules NONE =
       new EventRules(new BsonDocument(), new BsonDocument(), false);
+
+  /** For records that are known by their {@code _id}. */
+  public EventRules(BsonDocument events, BsonDocument snapshot, boolean keepsUpdates) {
+    this(events, snapshot, keepsUpdates, false);
+  }
 
   /** Equal if the same events are delivered; empty if all are. */
   String fingerprint() {

@@ -92,6 +92,8 @@ final class IdSample {
             .withReadConcern(ReadConcern.MAJORITY)
             .aggregate(session, CopyCommands.sample(span, size, isIndexCheaper(size)))
             .allowDiskUse(true)
+            // In one reply: behind a load balancer, getMore may reach another mongos.
+            .batchSize(size + 1)
             .maxTime(MAX_SECONDS, TimeUnit.SECONDS)
             .into(new ArrayList<>());
     List<BsonValue> cuts = new ArrayList<>();

@@ -14,10 +14,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Notices that a replica set has no majority, as with a primary and an arbiter whose secondary is
  * down: the primary accepts writes, but a change stream only ever reports those of the majority, so
- * it is silent as if nothing happened. One for all streams that an opener opens; what one of them
- * found makes the next one fail at once.
+ * it is silent as if nothing happened.
  */
-final class MajorityWatch {
+final class MajorityWatch implements StreamWatch {
   private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(3);
   private static final long ASK_EVERY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -69,7 +68,8 @@ final class MajorityWatch {
   }
 
   /** A stream is opened: fails if the majority stands where it was found to stand still. */
-  void opening(MongoClient client) {
+  @Override
+  public void opening(MongoClient client) {
     BsonTimestamp before = lost;
     if (before == null) {
       return;
@@ -86,7 +86,8 @@ final class MajorityWatch {
    *
    * @param at its position
    */
-  void quiet(Position at, MongoClient client) {
+  @Override
+  public void quiet(Position at, MongoClient client) {
     long now = nanoClock.getAsLong();
     if (!at.equals(quietAt)) {
       quietAt = at;

@@ -1,5 +1,6 @@
 package dev.millrace.source.mongo;
 
+import com.mongodb.ClientSessionOptions;
 import com.mongodb.ConnectionString;
 import com.mongodb.MongoClientSettings;
 import com.mongodb.ReadPreference;
@@ -22,6 +23,12 @@ public final class MongoClients {
   private static final int SELECTION_MILLIS = 5_000;
   private static final Pattern TIMEOUT = Pattern.compile("(?i)([?&])timeoutMS=(\\d*)&?");
   private static final AtomicBoolean REPORTED = new AtomicBoolean();
+
+  /** Not causally consistent: the driver would add times to reads that they are not to have. */
+  static final ClientSessionOptions PLAIN_SESSION =
+      ClientSessionOptions.builder().causallyConsistent(false).build();
+
+  private static final Duration SILENCE = Duration.ofSeconds(30);
 
   private MongoClients() {}
 
@@ -58,7 +65,29 @@ public final class MongoClients {
    * @throws IllegalArgumentException where the URI cannot be read
    */
   public static MongoClient connect(String uri) {
-    return connect(uri, Duration.ofSeconds(30));
+    return connect(uri, SILENCE);
+  }
+
+  /**
+   * A client for cursors, for one thread. Only the mongos that opened a cursor knows it, and behind
+   * a load balancer each connection may lead to another one.
+   */
+  static MongoClient withOneConnection(String uri) {
+    return com.mongodb.client.MongoClients.create(oneConnection(uri).build());
+  }
+
+  /** As {@link #withOneConnection}, which it keeps whatever the URI says: a stream never ends. */
+  static MongoClient forStreamOfShards(String uri) {
+    return com.mongodb.client.MongoClients.create(
+        oneConnection(uri)
+            .applyToConnectionPoolSettings(pool ->
+                pool.maxConnectionIdleTime(0, TimeUnit.SECONDS)
+                    .maxConnectionLifeTime(0, TimeUnit.SECONDS))
+            .build());
+  }
+
+  private static MongoClientSettings.Builder oneConnection(String uri) {
+    return settings(uri, SILENCE).applyToConnectionPoolSettings(pool -> pool.minSize(0).maxSize(1));
   }
 
   /**
@@ -67,6 +96,10 @@ public final class MongoClients {
    * @param silence how long the server may take over one answer, where the URI does not say
    */
   static MongoClient connect(String uri, Duration silence) {
+    return com.mongodb.client.MongoClients.create(settings(uri, silence).build());
+  }
+
+  private static MongoClientSettings.Builder settings(String uri, Duration silence) {
     Integer limit = timeoutMillis(uri);
     ConnectionString connection = new ConnectionString(withoutTimeout(uri));
     reportWithoutEffect(connection);
@@ -106,6 +139,6 @@ public final class MongoClients {
       // The driver takes it for host names alone.
       settings.applyToSslSettings(tls -> tls.context(AnyCertificate.context()));
     }
-    return com.mongodb.client.MongoClients.create(settings.build());
+    return settings;
   }
 }

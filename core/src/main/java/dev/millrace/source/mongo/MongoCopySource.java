@@ -1,6 +1,5 @@
 package dev.millrace.source.mongo;
 
-import com.mongodb.ClientSessionOptions;
 import com.mongodb.MongoCommandException;
 import com.mongodb.MongoException;
 import com.mongodb.MongoExecutionTimeoutException;
@@ -8,12 +7,15 @@ import com.mongodb.ReadPreference;
 import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoDatabase;
+import com.mongodb.connection.ClusterType;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Namespace;
 import dev.millrace.source.CopySource;
+import dev.millrace.source.CopySource.Entry;
 import dev.millrace.source.Subset;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -48,12 +50,6 @@ final class MongoCopySource implements CopySource {
 
   private static final Duration CONFIRM = Duration.ofSeconds(10);
 
-  private static final Set<Integer> NOT_AT_THAT_TIME =
-      Set.of(
-          239, // SnapshotTooOld: behind the history that the server keeps
-          246, // SnapshotUnavailable: the collection came to be, or got its name, after that time
-          72); // InvalidOptions: ahead of the server's clock, as after an election
-
   private static final Set<Integer> GONE =
       Set.of(
           361, // CollectionUUIDMismatch
@@ -62,9 +58,6 @@ final class MongoCopySource implements CopySource {
 
   /** The bounds of a span are one key, as where it begins behind the greatest of all. */
   private static final int NOTHING_BETWEEN = 51175;
-
-  private static final ClientSessionOptions PLAIN =
-      ClientSessionOptions.builder().causallyConsistent(false).build();
 
   private final MongoClient client;
   private final Scope scope;
@@ -78,6 +71,14 @@ final class MongoCopySource implements CopySource {
 
   /** As the newest listing found them. */
   private volatile Set<Namespace> positions = Set.of();
+
+  /**
+   * On a sharded cluster, when each collection was first listed. At an earlier time, {@code
+   * movePrimary} or resharding may still have been filling it, and no event brings the rest.
+   */
+  private volatile Map<UUID, Long> completeSince = Map.of();
+
+  private final SharedIds sharedIds = new SharedIds();
 
   private volatile boolean closed;
 
@@ -143,7 +144,13 @@ final class MongoCopySource implements CopySource {
           BsonValue primary = primary(session);
           Listing listing = listing(session, after, copied);
           // What a primary shows may still be rolled back, until a majority has it too.
-          readingNothing(session, CopyCommands.kept(listing.time(), CONFIRM.toMillis()));
+          // That includes the documents of cloneCollectionAsCapped, whose end dataSize has waited
+          // for.
+          BsonTimestamp shown = ServerFacts.newest(client);
+          readingNothing(
+              session,
+              CopyCommands.kept(
+                  ClusterTime.later(listing.time(), shown.getValue()), CONFIRM.toMillis()));
           if (!primary.equals(primary(session))) {
             throw Failure.transientFailure(
                 "MR-SOURCE-ELECTION",
@@ -173,9 +180,12 @@ final class MongoCopySource implements CopySource {
       PositionCollections found = new PositionCollections(client, scope, true);
       Listing listing = new CollectionList(client, session, scope, found, after).look(copied);
       positions = found.all();
+      if (isSharded()) {
+        noteComplete(listing);
+      }
       return listing;
     } catch (MongoCommandException e) {
-      if (NOT_AT_THAT_TIME.contains(e.getErrorCode())) {
+      if (MongoFailures.isNotAtThatTime(e)) {
         throw Failure.transientFailure(
             "MR-SOURCE-BEHIND",
             "the primary has not yet reached a cluster time that the change stream has already reported",
@@ -183,6 +193,21 @@ final class MongoCopySource implements CopySource {
       }
       throw e;
     }
+  }
+
+  private boolean isSharded() {
+    ClusterType type = client.getClusterDescription().getType();
+    return type == ClusterType.SHARDED || type == ClusterType.LOAD_BALANCED;
+  }
+
+  private void noteComplete(Listing listing) {
+    Map<UUID, Long> since = new HashMap<>();
+    for (Entry entry : listing.collections().values()) {
+      if (entry instanceof Entry.Copyable it) {
+        since.put(it.uuid(), completeSince.getOrDefault(it.uuid(), listing.time()));
+      }
+    }
+    completeSince = since;
   }
 
   /** Which election made the primary that answers; nothing behind mongos. */
@@ -238,7 +263,8 @@ final class MongoCopySource implements CopySource {
             wanted.namespace(),
             wanted.uuid(),
             options.range().cut(wanted.span()),
-            wanted.at(),
+            ClusterTime.later(
+                wanted.at(), completeSince.getOrDefault(wanted.uuid(), ClusterTime.NONE)),
             wanted.exact(),
             wanted.rows());
     return call(
@@ -272,9 +298,12 @@ final class MongoCopySource implements CopySource {
           MongoDatabase database = client.getDatabase(namespace.database());
           RawReply reply;
           try {
+            boolean clustered = wanted.ids().size() > 1 && IdQuery.isClustered(client, namespace);
             reply =
                 RawReply.run(
-                    database, session, CopyCommands.byIds(wanted, subset, patience.toMillis()));
+                    database,
+                    session,
+                    CopyCommands.byIds(wanted, subset, clustered, patience.toMillis()));
           } catch (MongoCommandException e) {
             return refusal(namespace, wanted.at(), wanted.exact(), e);
           }
@@ -308,27 +337,24 @@ final class MongoCopySource implements CopySource {
     }
     CopiedRows rows =
         rows(chunk.namespace(), reply, CopyCommands.rows(chunk), chunk.span().after());
-    int sent = rows.sent();
-    if (rows.count() == 0 && reply.cursorId != 0) {
-      // The row that the chunk begins behind, and the next one is too large to come beside it.
-      try {
-        reply =
-            RawReply.run(
-                database,
-                session,
-                CopyCommands.more(chunk.namespace(), reply.cursorId, CopyCommands.rows(chunk)));
-      } catch (MongoCommandException e) {
-        return refusal(chunk.namespace(), chunk.at(), chunk.exact(), e);
-      }
-      rows = rows(chunk.namespace(), reply, CopyCommands.rows(chunk), null);
-      sent += rows.sent();
-    }
     if (reply.cursorId != 0) {
       database.runCommand(session, CopyCommands.closing(chunk.namespace(), reply.cursorId));
     }
+    BsonValue after = chunk.span().after();
+    if (after != null
+        && rows.count() == 0
+        && rows.sent() > 0
+        && (reply.cursorId != 0 || rows.sent() == CopyCommands.rows(chunk))
+        && !greatest) {
+      // The row that the chunk begins behind, and the next one had no room beside it.
+      return rows(session, chunk, CopyCommands.without(after, command), false);
+    }
+    if (isSharded()) {
+      rows.leaveOutRepeats(id -> sharedIds.found(chunk.namespace(), id));
+    }
     long told = reply.operationTime().getValue();
     // A cursor still open has reached the size of a reply, not the end of the span.
-    boolean ended = reply.cursorId == 0 && sent < CopyCommands.rows(chunk);
+    boolean ended = reply.cursorId == 0 && rows.sent() < CopyCommands.rows(chunk);
     return new Outcome.Rows(
         rows,
         rows.count(),
@@ -354,7 +380,7 @@ final class MongoCopySource implements CopySource {
       Namespace namespace, long at, boolean exact, MongoCommandException refused) {
     MongoCommandException e = options.shown(refused);
     int code = e.getErrorCode();
-    if (NOT_AT_THAT_TIME.contains(code)) {
+    if (MongoFailures.isNotAtThatTime(e)) {
       return new Outcome.NotAtThatTime();
     }
     if (GONE.contains(code)) {
@@ -407,7 +433,7 @@ final class MongoCopySource implements CopySource {
   }
 
   private <T> T call(String doing, Function<ClientSession, T> body) {
-    try (ClientSession session = client.startSession(PLAIN)) {
+    try (ClientSession session = client.startSession(MongoClients.PLAIN_SESSION)) {
       underWay.add(session);
       try {
         if (closed) {

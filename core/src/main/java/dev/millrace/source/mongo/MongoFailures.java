@@ -144,6 +144,18 @@ public final class MongoFailures {
   static final int HISTORY_LOST = 286;
   static final int BSON_OBJECT_TOO_LARGE = 10334;
   static final int NOT_A_REPLICA_SET = 40573;
+
+  /** mongos cannot extend a stream that was opened with {@code startAfter} to a new shard. */
+  static final int SHARD_ADDED = 50865;
+
+  private static final Set<Integer> NOT_AT_THAT_TIME =
+      Set.of(
+          239, // SnapshotTooOld: behind the history that the server keeps
+          246, // SnapshotUnavailable: the collection came to be, or got its name, after that time
+          250, // StaleChunkHistory: mongos no longer knows where the chunks were
+          272, // MigrationConflict: the database or a chunk has moved since
+          72); // InvalidOptions: ahead of the server's clock, as after an election
+
   private static final Set<Integer> BAD_TOKEN = Set.of(9, 14, 15, 260, 40647, 50811);
 
   private MongoFailures() {}
@@ -177,6 +189,19 @@ public final class MongoFailures {
           ofCode(b.getWriteErrors().getFirst().getCode(), e, doing);
       default -> ofCode(e.getCode(), e, doing);
     };
+  }
+
+  /** As {@link #of}, for an error of a change stream. */
+  static MillraceException ofStream(MongoException e, String doing) {
+    // A short oplog has the same code. The text chooses only the words, not what Millrace does.
+    return e.getCode() == HISTORY_LOST && firstLine(e).contains("removed shard")
+        ? RemovedShards.historyLost(e)
+        : of(e, doing);
+  }
+
+  /** Whether the server cannot read as of the time that was asked for. */
+  static boolean isNotAtThatTime(MongoCommandException e) {
+    return NOT_AT_THAT_TIME.contains(e.getErrorCode());
   }
 
   /** The same error, of which the server's own text is left out. */

@@ -10,6 +10,7 @@ import dev.millrace.model.Batch;
 import dev.millrace.model.Change;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.Failure;
+import dev.millrace.model.MillraceException;
 import dev.millrace.model.Position;
 import dev.millrace.source.FullDocument;
 import dev.millrace.source.Source;
@@ -46,12 +47,19 @@ final class MongoSource implements Source {
   private static final List<Integer> FIRST_BATCHES = List.of(10, 1_000, 4_000);
 
   private final MongoClient client;
+  private final MongoClient ofCursor;
   private final StreamCursors cursors;
   private final ChangeDecoder decoder;
-  private final @Nullable UpdateLookup lookup;
+  private final DocumentLookup lookup;
+
+  /** Both are null unless the source is a sharded cluster. */
+  private final @Nullable CollectionFuture future;
+
+  private final @Nullable ShardTransactions transactions;
+
   private final MongoSourceOptions options;
   private final ServerFacts facts;
-  private final MajorityWatch majority;
+  private final StreamWatch watch;
   private final String fingerprint;
   private final int batchSize;
   private final Position opened;
@@ -70,6 +78,9 @@ final class MongoSource implements Source {
 
   private Stream stream;
 
+  /** Why the stream has ended; thrown when no batch is held back any more. */
+  private @Nullable MillraceException failure;
+
   /**
    * The time of the transaction that the last event belongs to, until the stream is known to be
    * past it; {@link ClusterTime#NONE} where there is none.
@@ -78,6 +89,8 @@ final class MongoSource implements Source {
 
   /** The stream's condition; the position in it is where reading goes on. */
   private sealed interface Stream {
+    Position at();
+
     /** A cursor is open, and has answered so often. */
     record Open(long cursor, Position at, boolean slim, long answers) implements Stream {
       /** Old history shows with the first answer. */
@@ -87,7 +100,7 @@ final class MongoSource implements Source {
     }
 
     /** No cursor: the next poll opens one. */
-    record ToOpen(Position after, boolean slim) implements Stream {}
+    record ToOpen(Position at, boolean slim) implements Stream {}
   }
 
   /**
@@ -99,34 +112,35 @@ final class MongoSource implements Source {
   MongoSource(Context context, From from, @Nullable Position skipThrough) {
     this.client = context.client;
     this.facts = context.facts;
-    this.majority = context.majority;
+    this.watch = context.watch;
+    this.ofCursor = context.ofCursor;
     Scope scope = context.options.scope();
     this.options = context.options;
     this.fingerprint = context.options.fingerprint();
     this.batchSize = context.options.batchSize();
     MongoDatabase database =
-        client.getDatabase(scope.database() == null ? "admin" : scope.database());
-    this.lookup = UpdateLookup.of(client, options);
-    StreamCommands commands =
-        new StreamCommands(
-            lookup == null ? options : options.withoutLookup(), facts.splitsLargeEvents());
+        ofCursor.getDatabase(scope.database() == null ? "admin" : scope.database());
+    this.future = facts.isSharded() ? new CollectionFuture(client, options.uri()) : null;
+    this.transactions = facts.isSharded() ? new ShardTransactions() : null;
+    this.lookup = new DocumentLookup(new CollectionReader(client, options, future), options);
+    MongoSourceOptions ofServer =
+        DocumentLookup.replacesThatOfServer(client, options) ? options.withoutLookup() : options;
+    StreamCommands commands = new StreamCommands(ofServer, facts.splitsLargeEvents());
     this.decoder =
         new ChangeDecoder(
             scope,
             context.options.operations(),
             context.options.fullDocument(),
-            new CurrentDocuments(client, context.options),
+            new CollectionChanges(client, future),
             lookup,
             new PositionCollections(client, scope, context.options.subset().isAll()),
             PrivateFieldRewriter.of(context.options),
-            context.options.rules().keepsUpdates());
+            context.options.rules());
     this.cursors =
         new StreamCursors(
-            new CursorSession(client, database, context.session, facts.sessionTimeout()),
+            new CursorSession(ofCursor, database, context.session, facts.sessionTimeout()),
             commands,
-            allowsSecondCursor(options, facts, lookup)
-                ? new Backlog()
-                : StreamCursors.Planner.ONE_CURSOR);
+            allowsSecondCursor(ofServer, facts) ? new Backlog() : StreamCursors.Planner.ONE_CURSOR);
     Stream.Open open = open(from, false);
     this.stream = open;
     this.skipThrough = skipThrough != null ? skipThrough : resumedAfter;
@@ -135,15 +149,20 @@ final class MongoSource implements Source {
     this.opened = skipThrough != null ? skipThrough : open.at();
   }
 
-  /** What a stream is opened with. */
+  /**
+   * What a stream is opened with.
+   *
+   * @param ofCursor the client that the session belongs to; it may be the other one
+   */
   record Context(
       MongoClient client,
+      MongoClient ofCursor,
       ClientSession session,
       ServerFacts facts,
       MongoSourceOptions options,
-      MajorityWatch majority) {
+      StreamWatch watch) {
     Context remembering(String deployment) {
-      return new Context(client, session, facts.remembering(deployment), options, majority);
+      return new Context(client, ofCursor, session, facts.remembering(deployment), options, watch);
     }
   }
 
@@ -152,11 +171,10 @@ final class MongoSource implements Source {
    * documents of updates: a later event could get an older document than an earlier one. Not if the
    * URI leaves no connection for it, beside those of the first cursor and of lookups.
    */
-  private static boolean allowsSecondCursor(
-      MongoSourceOptions options, ServerFacts facts, @Nullable UpdateLookup lookup) {
+  private static boolean allowsSecondCursor(MongoSourceOptions options, ServerFacts facts) {
     Integer connections = new ConnectionString(options.uri()).getMaxConnectionPoolSize();
     return !facts.isSharded()
-        && (lookup != null || options.fullDocument() != FullDocument.LOOKUP)
+        && options.fullDocument() != FullDocument.LOOKUP
         && (connections == null || connections == 0 || connections > 2)
         && options.batchSize() == 0;
   }
@@ -165,10 +183,15 @@ final class MongoSource implements Source {
     RawReply reply = cursors.open(from, slim);
     resumedAfter = from instanceof From.After after ? after.position() : null;
     Position at = from instanceof From.After after ? after.position() : tokenOf(reply);
+    if (facts.isSharded()) {
+      RemovedShards.requireNoneAfter(
+          from instanceof From.Time(BsonTimestamp time) ? time.getValue() : at.clusterTime(),
+          client);
+    }
     return new Stream.Open(reply.cursorId, at, slim, 0);
   }
 
-  private static Position tokenOf(RawReply reply) {
+  static Position tokenOf(RawReply reply) {
     BsonDocument token = reply.postBatchToken();
     if (token == null) {
       throw Failure.fatal(
@@ -195,16 +218,42 @@ final class MongoSource implements Source {
 
   @Override
   public Batch poll(long waitMillis) {
+    return transactions == null ? next(waitMillis) : nextWhole(transactions, waitMillis);
+  }
+
+  private Batch nextWhole(ShardTransactions held, long waitMillis) {
+    if (failure == null && !held.isReady()) {
+      try {
+        Batch read = next(waitMillis);
+        held.add(read, stream.at().clusterTime());
+        if (!held.isReady()) {
+          return new Nothing(null, ClusterTime.NONE, read.sourceTime());
+        }
+      } catch (MillraceException e) {
+        if (e.failure() instanceof Failure.Transient) {
+          throw e;
+        }
+        // A person may skip the change that stops the pipeline, so all earlier ones come first.
+        failure = e;
+      }
+    }
+    if (failure != null && held.isEmpty()) {
+      throw failure;
+    }
+    return held.take();
+  }
+
+  private Batch next(long waitMillis) {
     try {
       return switch (stream) {
         case Stream.ToOpen closed -> {
-          stream = open(new From.After(closed.after()), closed.slim());
-          yield new Nothing(closed.after(), ClusterTime.NONE, facts.now());
+          stream = open(new From.After(closed.at()), closed.slim());
+          yield new Nothing(closed.at(), ClusterTime.NONE, facts.now());
         }
         case Stream.Open open -> read(open, waitMillis);
       };
     } catch (MongoCommandException e) {
-      throw MongoFailures.of(options.shown(e), "reading the change stream");
+      throw MongoFailures.ofStream(options.shown(e), "reading the change stream");
     } catch (MongoException e) {
       throw MongoFailures.of(e, "reading the change stream");
     } catch (IllegalStateException closed) {
@@ -235,13 +284,11 @@ final class MongoSource implements Source {
       stream = new Stream.Open(reply.cursorId, at, open.slim(), open.answers() + 1);
     }
     if (!reply.hasDocuments()) {
-      majority.quiet(at, client);
+      watch.quiet(at, client);
       return new Nothing(orSkipped(at), frontier(at, reply.cursorId != 0), reply.operationTime());
     }
-    Position through = stream instanceof Stream.ToOpen next ? next.after() : at;
-    if (lookup != null) {
-      lookup.wasRead(reply);
-    }
+    Position through = stream.at();
+    lookup.wasRead(reply);
     ReplyEvents events = new ReplyEvents(reply, orSkipped(through), decoder, skipThrough);
     if (skipThrough != null
         && !ChangeDecoder.isThrough(reply.bytes, lastOffset(reply), skipThrough)) {
@@ -267,7 +314,7 @@ final class MongoSource implements Source {
    * next one without events: it is not to wait for news.
    */
   private long patienceMillis() {
-    return insideTransaction == ClusterTime.NONE ? Long.MAX_VALUE : 1;
+    return insideTransaction == ClusterTime.NONE || facts.isSharded() ? Long.MAX_VALUE : 1;
   }
 
   private void noteTransaction(RawReply reply, Position at) {
@@ -285,16 +332,22 @@ final class MongoSource implements Source {
    * A high-water token of time t is exclusive: t itself may still come. An answer without events
    * that carries an event's token of time t says that all of t is out. (Not the answer to {@code
    * aggregate}, which is empty by request, and not one that closes the cursor; measured on 6.0.5.)
+   * Not on a sharded cluster: an event of t may wait there until the other shards have passed it.
    *
    * @param waited whether the server had nothing more to give and the cursor stays open
    */
-  private static long frontier(Position at, boolean waited) {
+  private long frontier(Position at, boolean waited) {
     long time = at.clusterTime();
-    return waited && !at.isHighWater() ? time + 1 : time;
+    return waited && !at.isHighWater() && !facts.isSharded() ? time + 1 : time;
   }
 
   private Batch afterRefusal(Stream.Open open, MongoCommandException e) {
     int code = e.getErrorCode();
+    if (code == MongoFailures.SHARD_ADDED) {
+      LOG.info("a shard was added to the cluster; opening the change stream again");
+      stream = new Stream.ToOpen(open.at(), open.slim());
+      return new Nothing(orSkipped(open.at()), ClusterTime.NONE, facts.now());
+    }
     if (code == MongoFailures.BSON_OBJECT_TOO_LARGE && !open.slim()) {
       LOG.info(
           "a change after position {} is larger than 16 MB; reading it without its pre-image and post-image",
@@ -362,13 +415,13 @@ final class MongoSource implements Source {
     }
   }
 
-  /** Closes the client too: it is this source's own. */
+  /** Closes the clients too: they are this source's own. */
   @Override
   public void close() {
-    try {
+    try (client;
+        ofCursor;
+        future) {
       cursors.close();
-    } finally {
-      client.close();
     }
   }
 
@@ -379,7 +432,7 @@ final class MongoSource implements Source {
     return fifth.compareTo(most) < 0 ? fifth : most;
   }
 
-  private record Nothing(Position through, long frontier, BsonTimestamp sourceTime)
+  private record Nothing(@Nullable Position through, long frontier, BsonTimestamp sourceTime)
       implements Batch {
     @Override
     public Iterator<Change.Streamed> changes() {

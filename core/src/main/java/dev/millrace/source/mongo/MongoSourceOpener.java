@@ -1,6 +1,5 @@
 package dev.millrace.source.mongo;
 
-import com.mongodb.ClientSessionOptions;
 import com.mongodb.MongoCommandException;
 import com.mongodb.MongoException;
 import com.mongodb.client.ClientSession;
@@ -36,6 +35,8 @@ public final class MongoSourceOpener implements SourceOpener {
 
   private final MongoSourceOptions options;
   private final MajorityWatch majority = new MajorityWatch(System::nanoTime);
+
+  private final ShardWatch shards = new ShardWatch(System::nanoTime);
 
   public MongoSourceOpener(MongoSourceOptions options) {
     this.options = options;
@@ -103,26 +104,31 @@ public final class MongoSourceOpener implements SourceOpener {
   private Source open(
       Server server, Optional<Checkpoint> checkpoint, StartFrom first, CopyState.Edits edits) {
     MongoClient client = server.client();
+    boolean sharded = server.facts().isSharded();
+    MongoClient ofCursor = client;
     ClientSession session = null;
     try {
       MongoSourceOptions edited = options.edited(edits);
-      majority.opening(client);
+      StreamWatch watch = sharded ? shards : majority;
+      watch.opening(client);
       if (edited.requiresImages()) {
         edited = edited.leavingOut(PositionCollections.withoutImages(client, edited.scope()));
       }
-      session =
-          client.startSession(ClientSessionOptions.builder().causallyConsistent(false).build());
+      if (sharded) {
+        ofCursor = MongoClients.forStreamOfShards(options.uri());
+      }
+      session = ofCursor.startSession(MongoClients.PLAIN_SESSION);
       MongoSource.Context context =
-          new MongoSource.Context(client, session, server.facts(), edited, majority);
+          new MongoSource.Context(client, ofCursor, session, server.facts(), edited, watch);
       return checkpoint.isPresent() ? resume(context, checkpoint.get()) : begin(context, first);
     } catch (MongoException e) {
-      close(client, session);
-      throw told(MongoFailures.of(e, "opening the change stream"));
+      close(client, ofCursor, session);
+      throw told(MongoFailures.ofStream(e, "opening the change stream"));
     } catch (MillraceException e) {
-      close(client, session);
+      close(client, ofCursor, session);
       throw told(e);
     } catch (RuntimeException e) {
-      close(client, session);
+      close(client, ofCursor, session);
       throw e;
     }
   }
@@ -159,8 +165,11 @@ public final class MongoSourceOpener implements SourceOpener {
     if (opened.facts().isAnotherThan(checkpoint.deployment())) {
       throw Failure.fatal(
           "MR-POSITION-FOREIGN",
-          "the resume position belongs to another MongoDB deployment (replica set %s), but the URI connects to replica set %s"
-              .formatted(checkpoint.deployment(), opened.facts().deployment()));
+          "the resume position belongs to another MongoDB deployment (%s), but the URI connects to %s %s"
+              .formatted(
+                  checkpoint.deployment(),
+                  opened.facts().isSharded() ? "sharded cluster" : "replica set",
+                  opened.facts().deployment()));
     }
     MongoSource.Context context = opened.remembering(checkpoint.deployment());
     refuseFuture(checkpoint.position().clusterTime(), context);
@@ -212,10 +221,12 @@ public final class MongoSourceOpener implements SourceOpener {
     return newest != ClusterTime.NONE && ClusterTime.seconds(time) > ClusterTime.seconds(newest);
   }
 
-  private static void close(MongoClient client, @Nullable ClientSession session) {
+  private static void close(
+      MongoClient client, MongoClient ofCursor, @Nullable ClientSession session) {
     if (session != null) {
       session.close();
     }
+    ofCursor.close();
     client.close();
   }
 }

@@ -52,7 +52,7 @@ public final class MongoTables implements Tables {
   /** Connects when first asked. */
   public MongoTables(String uri) {
     this.uri = uri;
-    this.client = MongoClients.connect(uri);
+    this.client = MongoClients.withOneConnection(uri);
   }
 
   @Override

@@ -5,6 +5,7 @@ import com.mongodb.MongoClientSettings;
 import com.mongodb.MongoCommandException;
 import com.mongodb.MongoException;
 import com.mongodb.client.MongoClient;
+import com.mongodb.client.model.Filters;
 import com.mongodb.connection.ClusterConnectionMode;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CopyState;
@@ -22,6 +23,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeSet;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
@@ -66,9 +68,13 @@ public final class Preflight {
         findings.add(Finding.warning("MR-SOURCE-ATLAS-SHARED", ATLAS_LIMITS));
       }
       connection(facts);
+      if (facts.isSharded()) {
+        shards(client, facts);
+      }
       new Privileges(client, options.scope(), checkpoint, isAtlasFreeOrFlex).check(findings);
       database(client);
       collections(client);
+      notReplicated(client);
       oplog(client, facts);
       stream();
     } catch (MillraceException e) {
@@ -95,12 +101,21 @@ public final class Preflight {
     }
   }
 
+  private void shards(MongoClient client, ServerFacts facts) {
+    findings.add(
+        Finding.ok(
+            "while a shard or the config server is idle, a change can take 10 s or more, because mongos waits for each of them: to shorten that, start every mongod with --setParameter periodicNoopIntervalSecs=1"));
+    if (facts.deployment().isEmpty() || !RemovedShards.areVisible(client)) {
+      findings.add(Finding.warning("MR-SOURCE-CLUSTER-UNKNOWN", RemovedShards.UNKNOWN));
+    }
+  }
+
   static Finding ofSingleServer(ServerFacts facts) {
     return Finding.warning(
         "MR-SOURCE-DIRECT",
         facts.isSharded()
             ? "Millrace cannot continue while this mongos is down, because the URI connects to it"
-                + " only: name several mongos in the URI and remove directConnection=true"
+                + " only: name several mongos in the URI and remove directConnection=true, unless this is the address of a load balancer"
             : "Millrace cannot continue when another member becomes primary, because the URI"
                 + " connects to one server only: add replicaSet=%s to the URI and remove"
                     .formatted(facts.setName())
@@ -185,6 +200,36 @@ public final class Preflight {
         images(name, info);
       }
     });
+  }
+
+  /** Views and time series that a pattern includes; to name one is an error. */
+  private void notReplicated(MongoClient client) {
+    Scope scope = options.scope();
+    List<String> names = new ArrayList<>();
+    try {
+      for (String database : databases(client).stream().filter(scope::includesDatabase).toList()) {
+        client
+            .getDatabase(database)
+            .listCollectionNames()
+            .authorizedCollections(true)
+            .filter(Filters.ne("type", "collection"))
+            .map(name -> new Namespace(database, name))
+            .into(new TreeSet<>())
+            .stream()
+            .filter(name -> scope.includes(name) && !scope.named().contains(name))
+            .forEach(name -> names.add(name.toString()));
+      }
+    } catch (MongoCommandException notAllowed) {
+      // Missing privileges have findings of their own.
+      MongoFailures.throwIfWorthRetrying(notAllowed);
+    }
+    if (!names.isEmpty()) {
+      findings.add(
+          Finding.warning(
+              "MR-SOURCE-NO-STREAM",
+              "Millrace does not replicate views and time-series collections, because MongoDB has no change streams for them: "
+                  + String.join(", ", names)));
+    }
   }
 
   private List<String> databases(MongoClient client) {

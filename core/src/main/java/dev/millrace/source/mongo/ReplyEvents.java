@@ -62,7 +62,9 @@ record ReplyEvents(
     } catch (MillraceException e) {
       throw e;
     } catch (MongoException e) {
-      throw MongoFailures.of(e, "fetching a document");
+      throw MongoFailures.ofStream(e, "fetching a document");
+    } catch (IllegalStateException e) {
+      throw MongoFailures.closed("fetching a document", e);
     } catch (RuntimeException e) {
       throw Failure.fatal(
           "MR-SOURCE-EVENT", "Millrace cannot decode a change event: " + e.getMessage(), e);

@@ -82,6 +82,7 @@ public record Scope(
     if (own.contains(namespace)
         || SYSTEM_DATABASES.contains(namespace.database())
         || namespace.collection().startsWith("system.")
+        || CollectionChanges.isBeingConverted(namespace)
         || (database != null && !database.equals(namespace.database()))) {
       return false;
     }

@@ -52,7 +52,7 @@ final class SecondCursor {
     cursor = session.run(commands.open(from, false)).cursorId;
     // Less than the first cursor reads meanwhile, which is open already and sends in parts.
     int most = Math.ceilDiv(share.events() * 3, 4);
-    RawReply events = session.run(commands.getMore(cursor, most, 1));
+    RawReply events = session.run(StreamCommands.getMore(cursor, most, 1));
     cursor = events.cursorId;
     return events;
   }

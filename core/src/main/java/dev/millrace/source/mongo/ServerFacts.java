@@ -10,6 +10,7 @@ import java.time.Duration;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
+import org.bson.BsonObjectId;
 import org.bson.BsonString;
 import org.bson.BsonTimestamp;
 import org.bson.BsonValue;
@@ -21,7 +22,8 @@ import org.bson.types.ObjectId;
  * @param version as {@code major.minor.patch}
  * @param standalone whether it is of no replica set, and so keeps neither times nor changes
  * @param setName the replica set's name; empty behind mongos
- * @param deployment the replica set's id; its name where the id may not be read
+ * @param deployment the id of the replica set or sharded cluster; {@code setName} if it may not be
+ *     read
  * @param sessionTimeout after which the server forgets a session nobody uses
  * @param now the newest cluster time it knew
  */
@@ -74,7 +76,7 @@ public record ServerFacts(
           version,
           setName.isEmpty() && !hello.containsKey("msg"),
           setName,
-          deployment(client, setName),
+          hello.containsKey("msg") ? clusterId(client) : deployment(client, setName),
           Duration.ofMinutes(
               minutes != null && minutes.isNumber() ? minutes.asNumber().longValue() : 30),
           hello.getTimestamp("operationTime", new BsonTimestamp(0)));
@@ -117,7 +119,10 @@ public record ServerFacts(
 
   /** Whether the server proves that it is not the deployment that was stored so. */
   boolean isAnotherThan(String stored) {
-    return areDifferent(stored, deployment) || areDifferent(stored, setName);
+    boolean isNameOfSet = !stored.isEmpty() && !ObjectId.isValid(stored);
+    return (isNameOfSet && isSharded())
+        || areDifferent(stored, deployment)
+        || areDifferent(stored, setName);
   }
 
   /** With the id that is stored, if the user may no longer read it: it says more than a name. */
@@ -126,6 +131,19 @@ public record ServerFacts(
     return betterKnown
         ? new ServerFacts(version, standalone, setName, stored, sessionTimeout, now)
         : this;
+  }
+
+  private static String clusterId(MongoClient client) {
+    try {
+      BsonDocument version =
+          client.getDatabase("config").getCollection("version", BsonDocument.class).find().first();
+      return version != null && version.get("clusterId") instanceof BsonObjectId id
+          ? id.getValue().toHexString()
+          : "";
+    } catch (MongoCommandException notAllowed) {
+      MongoFailures.throwIfWorthRetrying(notAllowed);
+      return "";
+    }
   }
 
   private static String deployment(MongoClient client, String setName) {

@@ -33,6 +33,26 @@ public final class SourceCodes implements CodeSection {
                 + " then.",
             "Start the secondaries that are down: `rs.status()`."),
         new Code(
+            "MR-SOURCE-SHARD-SILENT",
+            Reaction.RETRIES,
+            "A shard or the config server does not answer. Until it does, MongoDB reports no changes of any shard.",
+            "Check each of them with `rs.status()`."),
+        new Code(
+            "MR-SOURCE-SAME-ID",
+            Reaction.CONTINUES,
+            "Documents on different shards have the same `_id`. The target keeps one of them.",
+            "Find them with `$group` by `_id`, and give each an `_id` of its own."),
+        new Code(
+            "MR-SOURCE-UNREPORTED",
+            Reaction.CONTINUES,
+            "MongoDB may have filled a collection without reporting the documents, and the pipeline takes no snapshots.",
+            "After `convertToCapped` or `cloneCollectionAsCapped`, set `snapshot: initial`. After `movePrimary`, or if the collection was created empty, nothing."),
+        new Code(
+            "MR-SOURCE-CLUSTER-UNKNOWN",
+            Reaction.CONTINUES,
+            "The user may not read the database `config` of a sharded cluster. Millrace would accept the resume position of another cluster, and before MongoDB 8.0 miss the changes of a removed shard.",
+            "Grant the role `clusterMonitor`, or `read` on the database `config`."),
+        new Code(
             "MR-SOURCE-ELECTION",
             Reaction.RETRIES,
             "The primary changed while Millrace listed the collections.",

@@ -34,7 +34,7 @@ final class StreamCommands {
 
   /** Told whatever was asked for: a pipeline has to know of them. */
   private static final Set<Operation> ALWAYS =
-      EnumSet.of(Operation.DROP, Operation.RENAME, Operation.DROP_DATABASE);
+      EnumSet.of(Operation.CREATE, Operation.DROP, Operation.RENAME, Operation.DROP_DATABASE);
 
   private static final List<Operation> ON_DOCUMENTS =
       Stream.of(Operation.values()).filter(Operation::isOnDocument).toList();
@@ -90,6 +90,10 @@ final class StreamCommands {
     if (split) {
       pipeline.add(new BsonDocument("$changeStreamSplitLargeEvent", new BsonDocument()));
     }
+    return aggregate(pipeline);
+  }
+
+  static BsonDocument aggregate(BsonArray pipeline) {
     return new BsonDocument("aggregate", new BsonInt32(1))
         .append("pipeline", pipeline)
         .append("cursor", new BsonDocument("batchSize", new BsonInt32(0)))
@@ -116,6 +120,7 @@ final class StreamCommands {
     }
     BsonArray kinds = wireNames(operations);
     kinds.add(new BsonString("invalidate"));
+    kinds.add(new BsonString(CollectionEvent.RESHARD));
     BsonDocument match = new BsonDocument("operationType", new BsonDocument("$in", kinds));
     match.putAll(names);
     return match;
@@ -146,7 +151,7 @@ final class StreamCommands {
    * @param batchSize at most so many events; 0 lets the server fill 16 MB
    * @param waitMillis at least 1: the server takes 0 for its own second
    */
-  BsonDocument getMore(long cursor, int batchSize, long waitMillis) {
+  static BsonDocument getMore(long cursor, int batchSize, long waitMillis) {
     BsonDocument command =
         new BsonDocument("getMore", new BsonInt64(cursor))
             .append("collection", new BsonString("$cmd.aggregate"));

@@ -73,7 +73,7 @@ final class StreamCursors implements AutoCloseable {
       SecondCursor ahead = second;
       reply =
           ahead == null
-              ? session.run(commands.getMore(cursor, batchSize, waitMillis))
+              ? session.run(StreamCommands.getMore(cursor, batchSize, waitMillis))
               : stepTowards(ahead, cursor, waitMillis);
     }
     bytesToReadAlone -= reply.bytes.length;
@@ -83,7 +83,7 @@ final class StreamCursors implements AutoCloseable {
 
   private RawReply stepTowards(SecondCursor ahead, long cursor, long waitMillis) {
     Approach approach = ahead.approach();
-    RawReply reply = session.run(commands.getMore(cursor, approach.step(), waitMillis));
+    RawReply reply = session.run(StreamCommands.getMore(cursor, approach.step(), waitMillis));
     if (!reply.hasDocuments() || reply.cursorId == 0) {
       discardSecond();
       return reply;

@@ -33,7 +33,11 @@ class DocumentGroupTest {
   }
 
   private boolean isCertain(String key) {
-    return group.isCertain(id(key), RawValue.of(doc(key)));
+    return group.isCertain(id(key));
+  }
+
+  private RawValue document(String key) {
+    return group.document(id(key), RawValue.of(doc(key)));
   }
 
   @Test
@@ -42,9 +46,9 @@ class DocumentGroupTest {
     assertThat(isCertain("{_id: 1}")).isFalse();
     read("0", "{_id: {$numberLong: '1'}, n: 1}");
     assertThat(isCertain("{_id: 1}")).isTrue();
-    assertThat(group.document("1")).isNotNull();
+    assertThat(document("{_id: 1}")).isNotNull();
     assertThat(isCertain("{_id: 2}")).isTrue();
-    assertThat(group.document("2")).isNull();
+    assertThat(document("{_id: 2}")).isNull();
   }
 
   @Test
@@ -65,9 +69,13 @@ class DocumentGroupTest {
   @Test
   void tellsDocumentsOfDifferentShardsApart() {
     add("1", "2");
-    read("0", "{_id: 1, k: {n: 5}, m: 'x'}, {_id: 2, k: 3}");
-    assertThat(isCertain("{'k.n': {$numberLong: '5'}, m: 'x', _id: 1}")).isTrue();
-    assertThat(isCertain("{'k.n': 6, m: 'x', _id: 1}")).isFalse();
-    assertThat(isCertain("{'k.n': 3, _id: 2}")).isFalse();
+    read("0", "{_id: 1, k: {n: 5}, m: 'x'}, {_id: 1, k: {n: 6}, m: 'x'}, {_id: 2, k: 3}");
+    assertThat(document("{'k.n': {$numberLong: '5'}, m: 'x', _id: 1}").toDocument())
+        .containsEntry("k", doc("{n: 5}"));
+    assertThat(document("{'k.n': 6, m: 'x', _id: 1}").toDocument())
+        .containsEntry("k", doc("{n: 6}"));
+    assertThat(group.isShared("1")).isTrue();
+    assertThat(document("{'k.n': 3, _id: 2}")).as("its shard key has changed").isNotNull();
+    assertThat(group.isShared("2")).isFalse();
   }
 }

@@ -27,8 +27,7 @@ class ReplyEventsTest {
       new ChangeDecoder(
           new Scope("shop", List.of(), Set.of()),
           EnumSet.allOf(Operation.class),
-          FullDocument.LOOKUP,
-          (namespace, id) -> null);
+          FullDocument.LOOKUP);
 
   private static String insert(int n) {
     return """

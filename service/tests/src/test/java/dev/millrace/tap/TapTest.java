@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.mongodb.MongoNamespace;
+import com.mongodb.client.MongoDatabase;
 import com.mongodb.client.model.RenameCollectionOptions;
 import com.mongodb.client.model.Updates;
 import dev.millrace.lab.Lab;
@@ -374,6 +375,22 @@ class TapTest extends TapFixture {
     insertMany("a", 12, 13);
     target.take(run(second.state(), a), "a");
     assertThat(target.rows()).containsOnlyKeys("10", "11", "12");
+  }
+
+  @Test
+  void readsACollectionInFullThatWasFilledWithoutEvents() {
+    insertMany("a", 0, 3);
+    insertMany("b", 10, 12);
+    TapStream a = stream("a", LOG_BASED);
+    TargetTable target = new TargetTable();
+    Told first = run(null, a);
+    target.take(first, "a");
+    MongoDatabase source = Lab.mongo().client().getDatabase(database);
+    source.getCollection("a").drop();
+    source.runCommand(
+        BsonDocument.parse("{cloneCollectionAsCapped: 'b', toCollection: 'a', size: 100000}"));
+    target.take(run(first.state(), a), "a");
+    assertThat(target.rows()).containsOnlyKeys("10", "11");
   }
 
   @Test

@@ -208,6 +208,7 @@ class MongoSourceTest {
     return new MongoSource(
         new MongoSource.Context(
             client,
+            client,
             client.startSession(ClientSessionOptions.builder().causallyConsistent(false).build()),
             old,
             r.options(),
@@ -219,7 +220,7 @@ class MongoSourceTest {
   @Test
   void deliversTheDocumentOfAnUpdateThatExceeds16Megabytes() {
     // The server tests the documents, so it adds them to the events by itself.
-    r.subset("{$expr: true}", "{}");
+    r.rules(new EventRules(doc("{$expr: true}"), doc("{}"), false));
     r.in("a").insertOne(doc("{_id: 1}"));
     r.in("a").insertOne(doc("{_id: 2}"));
     try (Source source = withoutSplitting()) {
@@ -243,7 +244,7 @@ class MongoSourceTest {
 
   @Test
   void leavesOutAPreImageOnlyIfItDoesNotFit() {
-    r.before(PreImage.WHEN_AVAILABLE).subset("{$expr: true}", "{}");
+    r.before(PreImage.WHEN_AVAILABLE).rules(new EventRules(doc("{$expr: true}"), doc("{}"), false));
     r.db().runCommand(doc("{create: 'a', changeStreamPreAndPostImages: {enabled: true}}"));
     byte[] large = new byte[9_000_000];
     Arrays.fill(large, (byte) 'y');
@@ -439,8 +440,7 @@ class MongoSourceTest {
         new ChangeDecoder(
             new Scope("d", List.of(), java.util.Set.of()),
             java.util.EnumSet.allOf(Operation.class),
-            FullDocument.LOOKUP,
-            (namespace, key) -> null);
+            FullDocument.LOOKUP);
     String head = "8269200000000000012B022C0100296E5A10040000000000000000000000000000000046";
     byte[] one =
         dev.millrace.model.RawValue.of(

@@ -47,7 +47,7 @@ class UpdateLookupTest {
       StreamCommands commands = new StreamCommands(r.options(), false);
       long cursor = RawReply.run(database, session, commands.open(from, false)).cursorId;
       while (events.size() < count) {
-        RawReply reply = RawReply.run(database, session, commands.getMore(cursor, 0, 1_000));
+        RawReply reply = RawReply.run(database, session, StreamCommands.getMore(cursor, 0, 1_000));
         for (ReplyOffsets at = new ReplyOffsets(reply); at.hasNext(); ) {
           events.add(hex(new EventFields(reply.bytes, at.next()).raw));
         }
