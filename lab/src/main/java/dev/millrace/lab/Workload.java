@@ -39,6 +39,9 @@ public final class Workload implements Runnable {
   // Behind the length of the document, the type and the name "_id" with its end.
   private static final int ID_OFFSET = 4 + 1 + 4;
 
+  /** How many of 100 steps on a sharded cluster begin with a move. */
+  private static final int MOVES_PERCENT = 25;
+
   private final WorkloadBuilder options;
   private final Random random;
   private final DocumentMaker maker;
@@ -169,6 +172,9 @@ public final class Workload implements Runnable {
   }
 
   private void step() {
+    if (options.cluster != null && random.nextInt(100) < MOVES_PERCENT) {
+      move(options.cluster, targets.get(random.nextInt(targets.size())));
+    }
     List<Planned> plan = new ArrayList<>();
     boolean transaction = random.nextInt(100) < options.transactionPercent;
     if (transaction) {
@@ -181,6 +187,20 @@ public final class Workload implements Runnable {
     execute(plan, transaction);
     operations.addAndGet(plan.size());
     touched.set(made());
+  }
+
+  /** Gives a document another shard key, or now and then moves a chunk. */
+  private void move(ShardedCluster cluster, Target target) {
+    if (random.nextInt(10) == 0) {
+      Zones.moveSome(cluster, target.collection.getNamespace(), random);
+    } else if (!target.living.isEmpty()) {
+      BsonValue id = any(target.living);
+      BsonDocument filter = target.filter(id);
+      target.zones.assign(id, random);
+      BsonDocument update = new BsonDocument("$set", target.zones.addTo(new BsonDocument(), id));
+      execute(List.of(new Planned(target, id, new UpdateOneModel<>(filter, update))), true);
+      operations.incrementAndGet();
+    }
   }
 
   private int largestBatch() {

@@ -66,7 +66,10 @@ public final class WorkloadBuilder {
     return this;
   }
 
-  /** Spreads each collection over all shards of this cluster, which the client connects to. */
+  /**
+   * Spreads each collection over all shards of this cluster, which the client connects to. The
+   * workload then also changes shard keys and moves chunks.
+   */
   public WorkloadBuilder shardedOn(ShardedCluster shards) {
     cluster = shards;
     return this;

@@ -1,5 +1,6 @@
 package dev.millrace.lab;
 
+import com.mongodb.MongoCommandException;
 import com.mongodb.MongoNamespace;
 import java.util.HashMap;
 import java.util.Map;
@@ -8,6 +9,7 @@ import java.util.stream.IntStream;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonValue;
+import org.bson.Document;
 
 /**
  * The shard key of a {@link Workload} on a sharded cluster: each document has a number in the field
@@ -16,6 +18,7 @@ import org.bson.BsonValue;
 final class Zones {
   static final String FIELD = "zone";
   static final int COUNT = 1_000;
+  private static final int MOVED_AT_ONCE = 20;
 
   private final Map<BsonValue, Integer> byId = new HashMap<>();
 
@@ -24,6 +27,23 @@ final class Zones {
     int shards = cluster.shardCount();
     cluster.shardCollection(
         collection, FIELD, IntStream.range(1, shards).mapToObj(i -> i * COUNT / shards).toList());
+  }
+
+  /** Makes a chunk of a few zones, and moves it to any shard. */
+  static void moveSome(ShardedCluster cluster, MongoNamespace collection, Random random) {
+    int first = random.nextInt(COUNT);
+    int shard = random.nextInt(cluster.shardCount());
+    try {
+      for (int bound : new int[] {first, first + MOVED_AT_ONCE}) {
+        cluster.run(
+            new Document("split", collection.getFullName())
+                .append("middle", new Document(FIELD, bound)));
+      }
+      cluster.moveChunk(collection, new Document(FIELD, first), shard);
+    } catch (MongoCommandException e) {
+      // A chunk ends there already, or an election is under way. The documents are the same either
+      // way.
+    }
   }
 
   void assign(BsonValue id, Random random) {

@@ -121,7 +121,7 @@ final class DemoCommand implements Callable<Integer> {
       names = "--shards",
       paramLabel = "N",
       description = {
-        "Start a sharded cluster with 1 to 9 shards as the source, and spread each collection over them. Default: a replica set."
+        "Start a sharded cluster with 1 to 9 shards as the source. Each collection is spread over them, chunks move, and shard keys change. Default: a replica set."
       })
   private @Nullable Integer shards;
 
