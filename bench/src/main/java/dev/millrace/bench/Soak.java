@@ -17,7 +17,7 @@ final class Soak {
   private record Entry(String name, String what, Trial trial) {}
 
   /** What a trial is asked for; the ones left out are up to it. */
-  record Wish(long rounds, long minutes, long seed, String sink) {
+  record Wish(long rounds, long minutes, long seed, String sink, Options options) {
     long roundsOr(long usual) {
       return rounds > 0 ? rounds : usual;
     }
@@ -43,9 +43,18 @@ final class Soak {
   private static final List<Entry> TRIALS =
       List.of(
           new Entry(
+              "anything",
+              "does random things to MongoDB and Millrace, and compares the target with the source: --seed"
+                  + " (default 1) and the following ones, for --rounds (default 1) or --minutes, each"
+                  + " with --steps (default 100). A seed draws --mongodb (6.0, 7.0, 8.0, 8.3), --topology"
+                  + " (replica-set, shards) and --sink (postgres, sqlite, nats, mongodb, kafka) unless"
+                  + " you set them. After a failure it looks for fewer steps, for --shrink-seconds"
+                  + " (default 300). --jar tests another millrace.jar",
+              AnythingTrial::run),
+          new Entry(
               "kill",
-              "kills Millrace with SIGKILL, --rounds times (default 10), while it replicates to JetStream",
-              KillTrial::run),
+              "`anything`, with JetStream as the target",
+              wish -> AnythingTrial.run(wish, "nats")),
           new Entry(
               "copy-kill",
               "kills Millrace with SIGKILL, --rounds times (default 10), during snapshots of changing"
@@ -80,7 +89,19 @@ final class Soak {
   /** Returns whether all was well. */
   static boolean main(List<String> args) throws Exception {
     Options options =
-        new Options(args, Set.of("--rounds", "--minutes", "--seed", "--sink"), Set.of());
+        new Options(
+            args,
+            Set.of(
+                "--rounds",
+                "--minutes",
+                "--seed",
+                "--sink",
+                "--steps",
+                "--mongodb",
+                "--topology",
+                "--shrink-seconds",
+                "--jar"),
+            Set.of());
     String name = options.words().isEmpty() ? "" : options.words().getFirst();
     Entry entry =
         TRIALS.stream()
@@ -96,7 +117,8 @@ final class Soak {
             wish(options, "--rounds"),
             wish(options, "--minutes"),
             wish(options, "--seed"),
-            sink == null ? "" : sink);
+            sink == null ? "" : sink,
+            options);
     Outcome outcome = entry.trial().run(wish);
     BsonDocument line =
         new BsonDocument("trial", new BsonString(name))

@@ -47,7 +47,7 @@ class DemoTest {
     System.clearProperty(PipelineProcess.JVM_OPTIONS);
   }
 
-  /** For long by {@code ./bench/soak kill}. */
+  /** For long by {@code ./bench/soak anything}. */
   @ParameterizedTest
   @CsvSource({"nats, 2", "sqlite, 2", "postgres, 1", "mongodb, 1", "kafka, 1"})
   void noDocumentIsMissingAfterRepeatedKills(String sink, String kills) {

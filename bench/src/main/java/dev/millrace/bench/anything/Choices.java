@@ -1,0 +1,32 @@
+package dev.millrace.bench.anything;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a person has fixed; the seed draws whatever is null.
+ *
+ * @param mongodb a version such as {@code 7.0}
+ * @param topology {@code replica-set} or {@code shards}
+ * @param sink the type of the target
+ */
+public record Choices(@Nullable String mongodb, @Nullable String topology, @Nullable String sink) {
+  static final List<String> VERSIONS = List.of("6.0", "7.0", "8.0", "8.3");
+  static final List<String> TOPOLOGIES = List.of("replica-set", "shards");
+  static final List<String> SINKS = List.of("postgres", "sqlite", "nats", "mongodb", "kafka");
+
+  /**
+   * @throws IllegalArgumentException with the values that are possible
+   */
+  public Choices {
+    require("--topology", topology, TOPOLOGIES);
+    require("--sink", sink, SINKS);
+  }
+
+  private static void require(String option, @Nullable String value, List<String> possible) {
+    if (value != null && !possible.contains(value)) {
+      throw new IllegalArgumentException(
+          "%s: found %s; expected one of %s".formatted(option, value, String.join(", ", possible)));
+    }
+  }
+}

@@ -1,0 +1,147 @@
+package dev.millrace.bench.anything;
+
+import com.mongodb.MongoException;
+import com.mongodb.client.model.Filters;
+import dev.millrace.bench.anything.Step.Kind;
+import dev.millrace.lab.MongoServers;
+import dev.millrace.lab.Poll;
+import dev.millrace.lab.ShardedCluster;
+import java.time.Duration;
+import java.util.List;
+import org.bson.BsonDocument;
+
+/**
+ * What only a replica set or only a sharded cluster can do: elections, and moves between shards.
+ */
+final class ClusterSteps {
+  /** Shards 0 and 1 always exist; a third comes and goes. */
+  private static final int LASTING_SHARDS = 2;
+
+  private static final Duration DRAINED_WITHIN = Duration.ofMinutes(3);
+
+  static final Kind SHARD = new Kind("shard %s by k", 2, ClusterSteps::shard);
+
+  static final List<Kind> ON_REPLICA_SET =
+      List.of(
+          new Kind("cloneCollectionAsCapped %s to %s", 2, ClusterSteps::cloneAsCapped),
+          new Kind("elect another primary", 2, ClusterSteps::elect));
+
+  static final List<Kind> ON_SHARDS =
+      List.of(
+          SHARD,
+          new Kind("shard %s by hashed _id", 1, turn -> shard(turn, "{_id: 'hashed'}")),
+          new Kind("split and move a chunk of %s", 3, ClusterSteps::moveChunk),
+          admin(
+              "moveRange in %s",
+              1,
+              "{moveRange: 'DB.NAME', min: {k: 20}, max: {k: 30}, toShard: 'SHARD', waitForDelete: true}"),
+          admin("merge the chunks of %s", 1, "{mergeAllChunksOnShard: 'DB.NAME', shard: 'SHARD'}"),
+          new Kind("refine the shard key of %s", 1, ClusterSteps::refine),
+          admin(
+              "reshardCollection %s",
+              2, "{reshardCollection: 'DB.NAME', key: {k: 'hashed'}, numInitialChunks: 2}"),
+          admin("unshardCollection %s", 1, "{unshardCollection: 'DB.NAME', toShard: 'SHARD'}"),
+          admin("moveCollection %s", 1, "{moveCollection: 'DB.NAME', toShard: 'SHARD'}"),
+          admin("movePrimary", 5, "{movePrimary: 'DB', to: 'SHARD'}"),
+          admin("start the balancer", 1, "{balancerStart: 1}"),
+          new Kind(
+              "give two shards the same _id in %s, then delete one", 3, DocumentSteps::insertTwin),
+          new Kind("add a third shard, or remove it", 1, ClusterSteps::addOrRemoveShard),
+          new Kind("let a shard's primary step down", 1, ClusterSteps::elect));
+
+  private ClusterSteps() {}
+
+  private static Kind admin(String name, int weight, String json) {
+    return new Kind(name, weight, turn -> turn.admin(json.replace("SHARD", anyShard(turn))));
+  }
+
+  private static String anyShard(Turn turn) {
+    return ShardedCluster.shardName(turn.random().nextInt(LASTING_SHARDS));
+  }
+
+  private static List<String> shards(Turn turn) {
+    return turn.admin("{listShards: 1}").getArray("shards").stream()
+        .map(shard -> shard.asDocument().getString("_id").getValue())
+        .sorted()
+        .toList();
+  }
+
+  private static void cloneAsCapped(Turn turn) {
+    turn.database().getCollection(turn.other()).drop();
+    turn.run("{cloneCollectionAsCapped: 'NAME', toCollection: 'OTHER', size: 1000000}");
+  }
+
+  /** A set of one member elects that member again. */
+  private static void elect(Turn turn) {
+    MongoServers set =
+        turn.walk().mongo() instanceof ShardedCluster cluster
+            ? cluster.shard(turn.random().nextInt(LASTING_SHARDS))
+            : (MongoServers) turn.walk().mongo();
+    if (set.size() > 1) {
+      set.run((set.awaitPrimary() + 1) % set.size(), BsonDocument.parse("{replSetStepUp: 1}"));
+    } else {
+      set.runOnPrimary(BsonDocument.parse("{replSetStepDown: 1, force: true}"));
+    }
+    set.awaitHealthy();
+  }
+
+  static void shard(Turn turn) {
+    shard(turn, "{k: 1}");
+    DocumentSteps.insert(turn);
+    turn.admin("{split: 'DB.NAME', middle: {k: 50}}");
+    move(turn, 0, ShardedCluster.shardName(0));
+    move(turn, 50, ShardedCluster.shardName(1));
+  }
+
+  private static void shard(Turn turn, String key) {
+    turn.collection().createIndex(BsonDocument.parse(key));
+    turn.admin("{shardCollection: 'DB.NAME', key: " + key + "}");
+  }
+
+  private static void moveChunk(Turn turn) {
+    int key = turn.random().nextInt(100);
+    turn.admin("{split: 'DB.NAME', middle: {k: %d}}".formatted(key));
+    move(turn, key, turn.any(shards(turn)));
+  }
+
+  private static void move(Turn turn, int key, String shard) {
+    turn.admin(
+        "{moveChunk: 'DB.NAME', find: {k: %d}, to: '%s', _waitForDelete: true}"
+            .formatted(key, shard));
+  }
+
+  private static void refine(Turn turn) {
+    turn.collection().createIndex(BsonDocument.parse("{k: 1, _id: 1}"));
+    turn.admin("{refineCollectionShardKey: 'DB.NAME', key: {k: 1, _id: 1}}");
+  }
+
+  private static void addOrRemoveShard(Turn turn) {
+    List<String> shards = shards(turn);
+    if (shards.size() == LASTING_SHARDS) {
+      ((ShardedCluster) turn.walk().mongo()).addShard();
+      return;
+    }
+    // The balancer moves its chunks away.
+    turn.admin("{balancerStart: 1}");
+    String remove = "{removeShard: '%s'}".formatted(shards.getLast());
+    Poll.until(
+        DRAINED_WITHIN,
+        () -> turn.admin(remove).getString("state").getValue().equals("completed"),
+        () -> new MongoException("the shard is still draining"));
+  }
+
+  /** Collections can be renamed only between databases with the same primary shard. */
+  static void createDatabaseBeside(Turn turn, String name) {
+    if (turn.walk().mongo() instanceof ShardedCluster cluster) {
+      cluster
+          .client()
+          .getDatabase("config")
+          .getCollection("databases")
+          .find(Filters.eq(turn.database().getName()))
+          .forEach(own ->
+              turn.admin(
+                  "{enableSharding: '%s', primaryShard: '%s'}"
+                      .formatted(name, own.getString("primary"))));
+    }
+  }
+}

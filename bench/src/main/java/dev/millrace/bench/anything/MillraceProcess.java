@@ -1,0 +1,165 @@
+package dev.millrace.bench.anything;
+
+import dev.millrace.lab.Poll;
+import dev.millrace.lab.Ports;
+import dev.millrace.lab.QuickJvm;
+import dev.millrace.lab.ServerProcess;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.bson.Document;
+import org.jspecify.annotations.Nullable;
+
+/** {@code millrace run} with one pipeline, known only by its file, its log and its HTTP API. */
+final class MillraceProcess implements AutoCloseable {
+  private static final String TOKEN = "anything";
+  private static final Duration ANSWER_WITHIN = Duration.ofMinutes(1);
+
+  private final String classPath;
+  private final Path folder;
+  private final String pipeline;
+  private final int port = Ports.free();
+  private final HttpClient http = HttpClient.newHttpClient();
+  private @Nullable ServerProcess process;
+
+  MillraceProcess(String classPath, Path folder, String pipeline) {
+    this.classPath = classPath;
+    this.folder = folder;
+    this.pipeline = pipeline;
+  }
+
+  /** Writes the file for the next start or reload. */
+  void configure(Document settings) {
+    Document file =
+        new Document("http", new Document("port", port).append("token", TOKEN))
+            .append("pipelines", List.of(settings.append("name", pipeline)));
+    try {
+      // A process that is just starting must not read half of it.
+      Files.move(
+          Files.writeString(folder.resolve("next.yaml"), file.toJson()),
+          folder.resolve("millrace.yaml"),
+          StandardCopyOption.ATOMIC_MOVE);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Starts it, or ends a pause. */
+  void run() {
+    if (process != null) {
+      requireAlive();
+      process.resume();
+      return;
+    }
+    List<String> command =
+        QuickJvm.command(
+            "-Xmx256m",
+            "--enable-native-access=ALL-UNNAMED",
+            "-Djava.io.tmpdir=" + folder,
+            "-cp",
+            classPath,
+            "dev.millrace.cli.Main",
+            "run",
+            folder.resolve("millrace.yaml").toString());
+    try {
+      process = ServerProcess.start(command, Map.of(), folder.resolve("millrace.log"), folder);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  void pause() {
+    if (process != null) {
+      requireAlive();
+      process.pause();
+    }
+  }
+
+  void kill() {
+    if (process != null) {
+      process.kill();
+      process = null;
+    }
+  }
+
+  private void requireAlive() {
+    if (process != null && !process.isAlive()) {
+      throw new Violation("Millrace has ended");
+    }
+  }
+
+  /** Whether it reports that it runs, and that no snapshot is pending. */
+  boolean claimsToBeComplete() {
+    Document status =
+        send(to("").GET())
+            .map(list ->
+                Document.parse("{all: " + list + "}").getList("all", Document.class).getFirst())
+            .orElseGet(Document::new);
+    if ("stopped".equals(status.get("state"))) {
+      throw new Violation("the pipeline has stopped: " + status.get("detail"));
+    }
+    return "running".equals(status.get("state"))
+        && status.getEmbedded(List.of("copy", "commit", "consistent"), false);
+  }
+
+  /** Lets it run, and sends a request until it is accepted. */
+  void request(String what) {
+    run();
+    HttpRequest.Builder request =
+        to("/" + pipeline + "/" + what).POST(HttpRequest.BodyPublishers.ofString("{}"));
+    Poll.until(
+        Oracle.PATIENCE,
+        () -> send(request).isPresent(),
+        () -> new Violation("Millrace does not accept the request " + what));
+  }
+
+  private HttpRequest.Builder to(String path) {
+    return HttpRequest.newBuilder(
+            URI.create("http://127.0.0.1:%d/api/pipelines%s".formatted(port, path)))
+        .header("Authorization", "Bearer " + TOKEN)
+        .header("Content-Type", "application/json")
+        .timeout(ANSWER_WITHIN);
+  }
+
+  private Optional<String> send(HttpRequest.Builder request) {
+    requireAlive();
+    try {
+      HttpResponse<String> response =
+          http.send(request.build(), HttpResponse.BodyHandlers.ofString());
+      return response.statusCode() / 100 == 2 ? Optional.of(response.body()) : Optional.empty();
+    } catch (IOException stillStarting) {
+      return Optional.empty();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException("interrupted", e);
+    }
+  }
+
+  /** Of all its starts. */
+  List<String> log() {
+    try {
+      return new String(Files.readAllBytes(folder.resolve("millrace.log")), StandardCharsets.UTF_8)
+          .lines()
+          .toList();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  @Override
+  public void close() {
+    kill();
+    http.close();
+  }
+}

@@ -1,0 +1,31 @@
+package dev.millrace.bench.anything;
+
+import dev.millrace.bench.anything.Step.Kind;
+import java.util.List;
+import java.util.Locale;
+
+/** What happens to Millrace. While it is killed or paused, the other steps become a backlog. */
+final class MillraceSteps {
+  static final Kind COMPARE = new Kind("compare", 0, turn -> turn.walk().compare());
+  static final Kind KILL = new Kind("kill Millrace", 3, turn -> turn.walk().millrace().kill());
+  static final Kind PAUSE = new Kind("pause Millrace", 2, turn -> turn.walk().millrace().pause());
+
+  static final List<Kind> ALL =
+      List.of(
+          KILL,
+          PAUSE,
+          new Kind("let Millrace run", 3, turn -> turn.walk().millrace().run()),
+          new Kind("ask for a new snapshot", 2, turn -> turn.walk().millrace().request("snapshot")),
+          reload(Setup.Feature.FILTER),
+          reload(Setup.Feature.PROJECTION),
+          reload(Setup.Feature.IMAGES));
+
+  private MillraceSteps() {}
+
+  private static Kind reload(Setup.Feature feature) {
+    return new Kind(
+        "reload, to switch " + feature.name().toLowerCase(Locale.ROOT),
+        1,
+        turn -> turn.walk().reload(feature));
+  }
+}

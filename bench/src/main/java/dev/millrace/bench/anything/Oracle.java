@@ -1,0 +1,145 @@
+package dev.millrace.bench.anything;
+
+import com.mongodb.MongoNamespace;
+import com.mongodb.client.MongoClient;
+import com.mongodb.client.model.Filters;
+import dev.millrace.lab.Comparison;
+import dev.millrace.lab.SinkImage;
+import java.sql.Connection;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.regex.Pattern;
+import org.bson.BsonDocument;
+import org.bson.Document;
+
+/**
+ * The one rule: when writes stop, the target becomes equal to the source, unless Millrace has named
+ * the collection in a code.
+ */
+final class Oracle {
+  /** Gets a new document for each comparison: a target that has it has got all earlier changes. */
+  static final String MARKS = "marks";
+
+  /** For a pipeline that admits to being behind. */
+  static final Duration PATIENCE = Duration.ofMinutes(2);
+
+  /** So often in a row must it claim to be complete: its status lags a little. */
+  private static final int CLAIMS = 8;
+
+  private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
+
+  /** Problems of the source excuse nothing, because no step leaves one behind. */
+  private static final Pattern NO_EXCUSE = Pattern.compile("MR-SOURCE-");
+
+  private final MongoClient client;
+  private final String database;
+  private final Target target;
+  private final MillraceProcess millrace;
+  private final Set<String> excuses = new TreeSet<>();
+
+  Oracle(MongoClient client, String database, Target target, MillraceProcess millrace) {
+    this.client = client;
+    this.database = database;
+    this.target = target;
+    this.millrace = millrace;
+  }
+
+  /** The lines of the log that have excused a difference. */
+  Set<String> excuses() {
+    return excuses;
+  }
+
+  /**
+   * @throws Violation with what differs
+   */
+  void compare(Setup setup) {
+    client.getDatabase(database).getCollection(MARKS).insertOne(new Document());
+    long began = System.nanoTime();
+    int claims = 0;
+    while (true) {
+      LockSupport.parkNanos(PAUSE_NANOS);
+      boolean complete = millrace.claimsToBeComplete();
+      boolean isLate = System.nanoTime() - began > PATIENCE.toNanos();
+      if (!complete && !isLate) {
+        claims = 0;
+        continue;
+      }
+      Map<String, String> differences = differences(setup);
+      claims = differences.containsKey(MARKS) ? 0 : claims + 1;
+      if (differences.isEmpty() || claims == CLAIMS || isLate) {
+        judge(setup, differences, complete);
+        return;
+      }
+    }
+  }
+
+  private void judge(Setup setup, Map<String, String> differences, boolean complete) {
+    List<String> log = millrace.log();
+    if (setup.has(Setup.Feature.PRIVATE_FIELDS)
+        && log.stream().anyMatch(line -> line.contains(DocumentSteps.SECRET))) {
+      throw new Violation("the log has a private value");
+    }
+    if (!complete && differences.isEmpty()) {
+      throw new Violation("the pipeline does not reach a commit point");
+    }
+    differences.forEach((collection, what) -> {
+      Pattern named =
+          Pattern.compile("MR-.*\\b" + Pattern.quote(database + "." + collection) + "\\b");
+      excuses.add(
+          log.stream()
+              .filter(named.asPredicate().and(NO_EXCUSE.asPredicate().negate()))
+              .findFirst()
+              .orElseThrow(() -> new Violation(String.join("; ", differences.values()))));
+    });
+  }
+
+  /** By collection. */
+  private Map<String, String> differences(Setup setup) {
+    Map<String, String> differences = new TreeMap<>();
+    try {
+      SinkImage image = target.documents().call();
+      Set<String> existing =
+          client
+              .getDatabase(database)
+              .listCollectionNames()
+              .filter(Filters.eq("type", "collection"))
+              .into(new TreeSet<>());
+      Set<String> names = new TreeSet<>(existing);
+      image.namespaces().forEach(namespace -> names.add(namespace.getCollectionName()));
+      names.removeIf(name ->
+          name.startsWith("system.") || !(setup.named().isEmpty() || setup.named().contains(name)));
+      for (String name : names) {
+        List<BsonDocument> expected = new ArrayList<>();
+        if (existing.contains(name)) {
+          client
+              .getDatabase(database)
+              .getCollection(name, BsonDocument.class)
+              .find()
+              .forEach(document -> setup.expected(document).ifPresent(expected::add));
+        }
+        Comparison found = Comparison.compare(new MongoNamespace(database, name), expected, image);
+        if (!found.exactlyOnceInOrder()) {
+          differences.put(name, found.toString());
+        } else if (target.sql() != null
+            && !setup.has(Setup.Feature.NO_COLUMNS)
+            && !name.equals(MARKS)) {
+          try (Connection connection = target.sql().call()) {
+            Columns.difference(connection, setup, name, expected)
+                .ifPresent(what -> differences.put(name, what));
+          }
+        }
+      }
+    } catch (Exception e) {
+      // A table may be renamed while it is read. If this lasts, it is the result.
+      differences.put(MARKS, "cannot compare: " + e);
+    }
+    return differences;
+  }
+}

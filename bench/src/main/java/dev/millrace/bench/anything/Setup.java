@@ -1,0 +1,105 @@
+package dev.millrace.bench.anything;
+
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.random.RandomGenerator;
+import org.bson.BsonArray;
+import org.bson.BsonBoolean;
+import org.bson.BsonDocument;
+import org.bson.BsonString;
+import org.bson.Document;
+
+/** The servers and settings of one walk. */
+record Setup(String mongodb, String topology, String sink, Set<Setup.Feature> features) {
+  /** A setting that differs from the default. The last three are for SQL targets. */
+  enum Feature {
+    FILTER,
+    PROJECTION,
+    IMAGES,
+    PRIVATE_FIELDS,
+    NAMED_COLLECTIONS,
+    NO_COLUMNS,
+    CHILD_TABLES,
+    HISTORY
+  }
+
+  static Setup draw(RandomGenerator random, Choices fixed) {
+    // All are drawn, so that to fix one leaves the others as they are.
+    String mongodb =
+        Objects.requireNonNullElse(fixed.mongodb(), Step.any(Choices.VERSIONS, random));
+    String topology =
+        Objects.requireNonNullElse(fixed.topology(), Step.any(Choices.TOPOLOGIES, random));
+    String sink = Objects.requireNonNullElse(fixed.sink(), Step.any(Choices.SINKS, random));
+    Set<Feature> features = EnumSet.allOf(Feature.class);
+    features.removeIf(feature -> random.nextInt(3) > 0);
+    if (!sink.equals("postgres") && !sink.equals("sqlite")) {
+      features.removeAll(EnumSet.range(Feature.NO_COLUMNS, Feature.HISTORY));
+    } else if (features.contains(Feature.CHILD_TABLES) || features.contains(Feature.HISTORY)) {
+      features.remove(Feature.NO_COLUMNS);
+    }
+    return new Setup(mongodb, topology, sink, features);
+  }
+
+  boolean isSharded() {
+    return topology.equals("shards");
+  }
+
+  boolean has(Feature feature) {
+    return features.contains(feature);
+  }
+
+  Setup toggled(Feature feature) {
+    Set<Feature> next = EnumSet.allOf(Feature.class);
+    next.removeIf(each -> has(each) == (each == feature));
+    return new Setup(mongodb, topology, sink, next);
+  }
+
+  /** The section {@code source} of the configuration. */
+  Document source(String uri) {
+    Document source = new Document("uri", uri);
+    if (has(Feature.FILTER)) {
+      source.append("filter", Document.parse("{$expr: {$ne: ['$hidden', true]}}"));
+    }
+    if (has(Feature.PROJECTION)) {
+      source.append("projection", new Document("odd", 0));
+    }
+    if (has(Feature.IMAGES)) {
+      source
+          .append("full_document", "post_image_when_available")
+          .append("pre_images", "when_available");
+    }
+    if (has(Feature.PRIVATE_FIELDS)) {
+      source.append("private", Document.parse("{mask: ['email'], exclude: ['items.card']}"));
+    }
+    return has(Feature.NAMED_COLLECTIONS) ? source.append("collections", named()) : source;
+  }
+
+  /** The collections that are replicated; empty for all. */
+  List<String> named() {
+    return has(Feature.NAMED_COLLECTIONS) ? List.of("a", "b", Oracle.MARKS) : List.of();
+  }
+
+  /** What the target must have of a document of the source, which this changes. */
+  Optional<BsonDocument> expected(BsonDocument document) {
+    if (has(Feature.PROJECTION)) {
+      document.remove("odd");
+    }
+    if (has(Feature.PRIVATE_FIELDS)) {
+      document.replace("email", new BsonString("***"));
+      document.getArray("items", new BsonArray()).forEach(item -> item.asDocument().remove("card"));
+    }
+    return has(Feature.FILTER) && BsonBoolean.TRUE.equals(document.get("hidden"))
+        ? Optional.empty()
+        : Optional.of(document);
+  }
+
+  @Override
+  public String toString() {
+    return "--mongodb %s --topology %s --sink %s, with %s"
+        .formatted(mongodb, topology, sink, features.toString().toLowerCase(Locale.ROOT));
+  }
+}

@@ -1,0 +1,34 @@
+package dev.millrace.bench.anything;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+
+/** Looks for a shorter list that still fails, by leaving out ever smaller parts of it. */
+final class Shrinker {
+  private Shrinker() {}
+
+  /**
+   * @param attempt the part of a list up to where it failed; empty if it did not
+   * @param mayGoOn asked before each attempt
+   */
+  static <T> List<T> shrink(
+      List<T> failing, Function<List<T>, Optional<List<T>>> attempt, BooleanSupplier mayGoOn) {
+    List<T> shortest = failing;
+    int part = failing.size();
+    while (part > 1) {
+      part = Math.ceilDiv(Math.min(part, shortest.size()), 2);
+      int from = 0;
+      while (from < shortest.size() && mayGoOn.getAsBoolean()) {
+        List<T> without = new ArrayList<>(shortest);
+        without.subList(from, Math.min(from + part, without.size())).clear();
+        Optional<List<T>> shorter = attempt.apply(without);
+        shortest = shorter.orElse(shortest);
+        from += shorter.isPresent() ? 0 : part;
+      }
+    }
+    return shortest;
+  }
+}

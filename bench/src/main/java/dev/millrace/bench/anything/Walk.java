@@ -1,0 +1,142 @@
+package dev.millrace.bench.anything;
+
+import com.mongodb.MongoException;
+import com.mongodb.client.MongoDatabase;
+import dev.millrace.lab.Lab;
+import dev.millrace.lab.MongoDeployment;
+import dev.millrace.lab.ServerProcess;
+import dev.millrace.lab.ShardedCluster;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.function.BiConsumer;
+import java.util.random.RandomGenerator;
+import org.bson.Document;
+
+/** One list of steps, done to a new database with a new pipeline. */
+final class Walk implements AutoCloseable {
+  private static final int LOG_LINES = 15;
+
+  private final MongoDeployment mongo;
+  private final String name = Lab.freshName("walk");
+  private final Path folder;
+  private final Target target;
+  private final MillraceProcess millrace;
+  private final Oracle oracle;
+  private Setup setup;
+
+  /**
+   * @param steps up to the one that showed it
+   * @param log the end of Millrace's
+   */
+  record Failure(String what, List<Step> steps, List<String> log) {}
+
+  Walk(MongoDeployment mongo, Setup setup, String classPath) throws IOException {
+    this.mongo = mongo;
+    this.setup = setup;
+    this.folder = ServerProcess.scratchFolder("millrace-walk-");
+    this.target = Target.of(setup, name, folder);
+    this.millrace = new MillraceProcess(classPath, folder, name);
+    this.oracle = new Oracle(mongo.client(), name, target, millrace);
+  }
+
+  /**
+   * @param seed of the documents that exist at the start
+   * @param taken gets each step, with the error if MongoDB refused some of it
+   */
+  Optional<Failure> run(
+      long seed, List<Step> steps, BiConsumer<Step, Optional<MongoException>> taken) {
+    RandomGenerator random = new SplittableRandom(seed);
+    fill(random);
+    configure();
+    millrace.run();
+    int done = 0;
+    try {
+      // Otherwise the first steps meet the first snapshot.
+      if (random.nextInt(4) > 0) {
+        compare();
+      }
+      for (Step step : steps) {
+        done++;
+        taken.accept(step, take(step));
+      }
+      compare();
+      return Optional.empty();
+    } catch (Violation e) {
+      List<String> log = millrace.log();
+      return Optional.of(
+          new Failure(
+              String.valueOf(e.getMessage()),
+              steps.subList(0, done),
+              log.subList(Math.max(0, log.size() - LOG_LINES), log.size())));
+    }
+  }
+
+  private Optional<MongoException> take(Step step) {
+    try {
+      step.kind()
+          .action()
+          .accept(
+              new Turn(this, step.collection(), step.other(), new SplittableRandom(step.seed())));
+      return Optional.empty();
+    } catch (MongoException refused) {
+      // Such as a capped collection that is to be sharded, or a command of a newer version.
+      return Optional.of(refused);
+    }
+  }
+
+  /** Creates the database with documents in each collection; on a cluster, {@code a} is sharded. */
+  void fill(RandomGenerator random) {
+    if (mongo instanceof ShardedCluster cluster) {
+      cluster.createDatabase(name);
+      ClusterSteps.shard(new Turn(this, "a", "", random));
+    }
+    Step.COLLECTIONS.forEach(each -> DocumentSteps.insert(new Turn(this, each, "", random)));
+  }
+
+  private void configure() {
+    Document pipeline =
+        new Document("source", setup.source(mongo.uri(name))).append("sink", target.settings());
+    if (setup.sink().equals("nats")) {
+      // By default it is in the database, which a step drops.
+      pipeline.append("checkpoint", "file:" + folder.resolve("position.db"));
+    }
+    millrace.configure(pipeline);
+  }
+
+  void reload(Setup.Feature switched) {
+    setup = setup.toggled(switched);
+    configure();
+    millrace.request("reload");
+  }
+
+  void compare() {
+    millrace.run();
+    oracle.compare(setup);
+  }
+
+  Set<String> excuses() {
+    return oracle.excuses();
+  }
+
+  MongoDeployment mongo() {
+    return mongo;
+  }
+
+  MongoDatabase database() {
+    return mongo.client().getDatabase(name);
+  }
+
+  MillraceProcess millrace() {
+    return millrace;
+  }
+
+  @Override
+  public void close() throws IOException {
+    millrace.close();
+    ServerProcess.removeScratch(folder);
+  }
+}
