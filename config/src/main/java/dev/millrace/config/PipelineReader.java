@@ -97,7 +97,8 @@ final class PipelineReader {
             Words.of(FullDocument.class).in(source, "full_document").orElse(FullDocument.LOOKUP),
             preImage(source),
             start(source),
-            new PrivateFieldsReader(source.section("private"), collections, deployment).read());
+            new PrivateFieldsReader(source.section("private"), collections, deployment, database)
+                .read());
     source.finish();
     return read;
   }

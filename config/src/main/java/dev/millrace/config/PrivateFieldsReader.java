@@ -20,13 +20,16 @@ final class PrivateFieldsReader {
   private final Section section;
   private final List<String> followed;
   private final boolean deployment;
+  private final Optional<String> database;
   private final List<Field> fields = new ArrayList<>();
 
   /**
    * @param followed names and patterns of the pipeline's collections; empty for all
    * @param deployment whether names of collections begin with their database
    */
-  PrivateFieldsReader(Section section, List<String> followed, boolean deployment) {
+  PrivateFieldsReader(
+      Section section, List<String> followed, boolean deployment, Optional<String> database) {
+    this.database = database;
     this.section = section;
     this.followed = followed;
     this.deployment = deployment;
@@ -37,18 +40,29 @@ final class PrivateFieldsReader {
     Section collections = section.section("collections");
     for (String name : collections.keys()) {
       Section one = collections.section(name);
+      String bare = withoutDatabase(name);
       if (!CollectionNames.isSound(name, deployment)) {
         collections.fault(
             name,
             "an invalid name",
             deployment ? CollectionNames.IN_DEPLOYMENT : CollectionNames.IN_DATABASE);
       } else if (!followed.isEmpty()
-          && followed.stream().noneMatch(each -> NamePattern.meet(each, name))) {
+          && followed.stream()
+              .noneMatch(each -> NamePattern.meet(each, name) || NamePattern.meet(each, bare))) {
         // A wrong name would leave the fields readable.
         collections.fault(
             name, "a collection that source.collections does not contain", "one that it contains");
       }
-      read(one, name);
+      int first = fields.size();
+      read(one, bare);
+      if (!NamePattern.matches(bare, name)) {
+        // The name of a collection may itself begin with that of its database.
+        List.copyOf(fields.subList(first, fields.size())).stream()
+            .map(field -> new Field(name, field.path(), field.treatment()))
+            .filter(field -> fields.stream().noneMatch(field::overlaps))
+            .toList()
+            .forEach(fields::add);
+      }
       one.finish();
     }
     Optional<String> key =
@@ -62,6 +76,14 @@ final class PrivateFieldsReader {
     }
     section.finish();
     return new PrivateFields(fields, hashes ? key.orElse("") : "");
+  }
+
+  /** {@code shop.users} names {@code users} in a pipeline of database {@code shop}. */
+  private String withoutDatabase(String name) {
+    return database
+        .filter(it -> name.startsWith(it + "."))
+        .map(it -> name.substring(it.length() + 1))
+        .orElse(name);
   }
 
   private void read(Section at, String collections) {

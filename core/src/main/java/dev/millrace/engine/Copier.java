@@ -229,6 +229,14 @@ final class Copier {
     }
     if (change instanceof Change.Created created) {
       reportWhatIsLeftOut(created);
+    } else if (change instanceof Change.Dropped dropped && !ledger.isActive()) {
+      dropped
+          .renamedTo()
+          .ifPresent(to ->
+              LOG.warn(
+                  "MR-SOURCE-UNREPORTED: the target differs from collection {}, because {} was renamed to it and has other private fields. To deliver its documents, set `snapshot: initial`",
+                  to,
+                  dropped.namespace()));
     }
   }
 

@@ -301,6 +301,11 @@ final class CopyCatalog {
 
   /** Before a change of a collection is emitted: says what belongs before it. */
   void beforehand(Change.Streamed change) {
+    if (change instanceof Change.Dropped dropped) {
+      dropped
+          .renamedTo()
+          .ifPresent(to -> commits.withdraw("collection " + to + " needs a snapshot"));
+    }
     if (change instanceof Change.Created created && needsSnapshot(created)) {
       commits.withdraw("collection " + change.namespace() + " needs a snapshot");
     }
@@ -333,7 +338,10 @@ final class CopyCatalog {
     Event event = change.event();
     switch (change) {
       case Change.Created created -> created(created);
-      case Change.Dropped dropped -> dropped(name, event);
+      case Change.Dropped dropped -> {
+        dropped(name, event);
+        dropped.renamedTo().filter(followed).ifPresent(to -> arrived(to, event, false));
+      }
       case Change.Renamed renamed -> {
         boolean whole = movesWhole(renamed);
         if (followed.test(name)) {

@@ -10,6 +10,7 @@ import dev.millrace.source.CopySource.Outcome;
 import dev.millrace.source.CopySource.Wanted;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -162,6 +163,8 @@ final class DocumentRefreshes {
   private static boolean isAbout(Change.Streamed change, Namespace namespace) {
     return change.namespace().equals(namespace)
         || (change instanceof Change.Renamed renamed && renamed.to().equals(namespace))
+        || (change instanceof Change.Dropped dropped
+            && dropped.renamedTo().equals(Optional.of(namespace)))
         || (change instanceof Change.DatabaseDropped
             && change.namespace().database().equals(namespace.database()));
   }

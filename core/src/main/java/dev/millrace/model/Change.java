@@ -1,5 +1,6 @@
 package dev.millrace.model;
 
+import java.util.Optional;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
 import org.bson.BsonValue;
@@ -89,7 +90,18 @@ public sealed interface Change {
   }
 
   /** A collection is gone with all that was in it. */
-  record Dropped(Event event) implements Streamed {}
+  record Dropped(Event event) implements Streamed {
+    /**
+     * Its new name, if it was in fact renamed to one with other private fields. A target's rows
+     * must not go there, so that collection needs a snapshot.
+     */
+    public Optional<Namespace> renamedTo() {
+      return event.raw().toDocument().get("to") instanceof BsonDocument to
+          ? Optional.of(
+              new Namespace(to.getString("db").getValue(), to.getString("coll").getValue()))
+          : Optional.empty();
+    }
+  }
 
   /**
    * A collection has another name; one that had that name before is gone. Whatever the sink holds

@@ -92,7 +92,10 @@ final class ChangedRows {
         }
       }
       case Change.Created created -> collections.add(created.namespace());
-      case Change.Dropped dropped -> collections.add(dropped.namespace());
+      case Change.Dropped dropped -> {
+        collections.add(dropped.namespace());
+        dropped.renamedTo().ifPresent(collections::add);
+      }
       case Change.Renamed renamed -> {
         collections.add(renamed.namespace());
         collections.add(renamed.to());

@@ -15,6 +15,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.bson.BsonType;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Turns the bytes of one change event into a {@link Change}, in one pass over its top-level fields
@@ -22,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * one decoder per stream, used by one thread, events in order.
  */
 final class ChangeDecoder {
+  private static final Logger LOG = LoggerFactory.getLogger(ChangeDecoder.class);
   private static final byte DOCUMENT = (byte) BsonType.DOCUMENT.getValue();
 
   /** Collections may come and go for ever. */
@@ -141,7 +144,7 @@ final class ChangeDecoder {
     return switch (operation) {
       case DROP_DATABASE ->
           scope.includesDatabase(namespace.database()) ? new Change.DatabaseDropped(event) : null;
-      case RENAME -> renamed(event, f.namespace(f.toAt));
+      case RENAME -> renamed(f, event);
       case DROP -> isDropped(namespace) ? dropped(event, described) : null;
       default ->
           scope.includes(namespace) && (positions == null || !positions.isOneToBe(namespace))
@@ -153,13 +156,27 @@ final class ChangeDecoder {
     };
   }
 
-  private Change.@Nullable Streamed renamed(Event event, Namespace to) {
-    if (!scope.includes(event.namespace()) && !scope.includes(to)) {
+  private Change.@Nullable Streamed renamed(EventFields f, Event event) {
+    Namespace from = event.namespace();
+    Namespace to = f.namespace(f.toAt);
+    if (!scope.includes(from) && !scope.includes(to)) {
       return null;
     }
-    return CollectionChanges.isBeingConverted(event.namespace())
-        ? Change.Created.of(event, to, Contents.UNREPORTED)
-        : new Change.Renamed(event, to);
+    if (CollectionChanges.isBeingConverted(from)) {
+      return Change.Created.of(event, to, Contents.UNREPORTED);
+    }
+    if (privateFields != null && scope.includes(from) && scope.includes(to)) {
+      if (!privateFields.mayMove(from, to)) {
+        return new Change.Dropped(f.as(Operation.DROP).event(Operation.DROP, from));
+      }
+      if (!privateFields.hidesAllOf(to, from)) {
+        LOG.warn(
+            "MR-PRIVATE-RENAMED: further changes and snapshots will deliver the private fields of {} readable, because it was renamed to {}, which does not have them: add that name to `private.collections`",
+            from,
+            to);
+      }
+    }
+    return new Change.Renamed(event, to);
   }
 
   private Change.Streamed dropped(Event event, CollectionEvent drop) {

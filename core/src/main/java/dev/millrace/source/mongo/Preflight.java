@@ -75,6 +75,7 @@ public final class Preflight {
       database(client);
       collections(client);
       notReplicated(client);
+      findings.addAll(UnusedPrivateFields.find(client, options));
       oplog(client, facts);
       stream();
     } catch (MillraceException e) {

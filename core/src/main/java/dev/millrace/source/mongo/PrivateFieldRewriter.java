@@ -16,6 +16,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +37,10 @@ final class PrivateFieldRewriter {
   private static final byte[] KEY = ascii("documentKey");
   private static final byte[] DESCRIPTION = ascii("updateDescription");
   private static final byte[] UPDATED = ascii("updatedFields");
+
+  /** What {@code $out}, {@code mapReduce} and a rename between databases fill, and then rename. */
+  private static final Pattern TEMPORARY =
+      Pattern.compile("(?s)tmp\\.(agg_out|mr)\\..+|tmp\\w{5}\\.renameCollection");
 
   private final PrivateFields fields;
   private final boolean deployment;
@@ -112,11 +118,38 @@ final class PrivateFieldRewriter {
     return roots.computeIfAbsent(
         namespace,
         any -> {
-          String name = deployment ? namespace.toString() : namespace.collection();
           Node root = new Node();
-          fields.fields().stream().filter(field -> field.isIn(name)).forEach(root::add);
+          fieldsOf(namespace).forEach(root::add);
           return root;
         });
+  }
+
+  /** A temporary collection can become any other, so it has the private fields of all. */
+  private Stream<Field> fieldsOf(Namespace namespace) {
+    String name = deployment ? namespace.toString() : namespace.collection();
+    return fields.fields().stream().filter(field -> isTemporary(namespace) || field.isIn(name));
+  }
+
+  private static boolean isTemporary(Namespace namespace) {
+    return TEMPORARY.matcher(namespace.collection()).matches();
+  }
+
+  /**
+   * Whether the rows that a target has of one collection may become those of another. Rows that
+   * hide more than they must may, so that a rename alone reveals nothing; but not those of a
+   * temporary collection.
+   */
+  boolean mayMove(Namespace from, Namespace to) {
+    return hidesAllOf(from, to) && (!isTemporary(from) || hidesAllOf(to, from));
+  }
+
+  /** Whether one collection has each private field of the other, with the same treatment. */
+  boolean hidesAllOf(Namespace one, Namespace other) {
+    return fieldsOf(other)
+        .allMatch(wanted ->
+            fieldsOf(one)
+                .anyMatch(
+                    it -> it.path().equals(wanted.path()) && it.treatment() == wanted.treatment()));
   }
 
   private static boolean is(byte[] expected, byte[] bytes, int name, int value) {

@@ -46,12 +46,22 @@ public final class SourceCodes implements CodeSection {
             "MR-SOURCE-UNREPORTED",
             Reaction.CONTINUES,
             "MongoDB may have filled a collection without reporting the documents, and the pipeline takes no snapshots.",
-            "After `convertToCapped` or `cloneCollectionAsCapped`, set `snapshot: initial`. After `movePrimary`, or if the collection was created empty, nothing."),
+            "After `convertToCapped`, `cloneCollectionAsCapped` or a rename, set `snapshot: initial`. After `movePrimary`, or if the collection was created empty, nothing."),
         new Code(
             "MR-SOURCE-CLUSTER-UNKNOWN",
             Reaction.CONTINUES,
             "The user may not read the database `config` of a sharded cluster. Millrace would accept the resume position of another cluster, and before MongoDB 8.0 miss the changes of a removed shard.",
             "Grant the role `clusterMonitor`, or `read` on the database `config`."),
+        new Code(
+            "MR-PRIVATE-UNUSED",
+            Reaction.CONTINUES,
+            "A name in `private.collections` matches no collection, so it hides nothing.",
+            "Correct the name; letter case counts. If the collection is created later, nothing."),
+        new Code(
+            "MR-PRIVATE-RENAMED",
+            Reaction.CONTINUES,
+            "A collection was renamed to a name that lacks some of its private fields. Further changes and snapshots deliver them readable.",
+            "Add the new name to `private.collections`, or remove the collection from the pipeline."),
         new Code(
             "MR-SOURCE-ELECTION",
             Reaction.RETRIES,

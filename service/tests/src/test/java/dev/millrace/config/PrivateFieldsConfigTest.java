@@ -60,6 +60,19 @@ class PrivateFieldsConfigTest extends ConfigFixture {
     assertThat(source.toString()).contains("email").doesNotContain(KEY);
   }
 
+  @Test
+  void aCollectionMayBeNamedWithItsDatabase() throws IOException {
+    assertThat(
+            valid(read("private: {collections: {shop.users: {mask: [email]}}}"))
+                .pipelines()
+                .getFirst()
+                .source()
+                .privateFields()
+                .fields())
+        .extracting(Field::collections)
+        .containsExactly("users", "shop.users");
+  }
+
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
