@@ -110,6 +110,13 @@ final class Section implements Settings {
           if (parts.isEmpty()) {
             fault(key, "an empty value", expected);
           }
+          if (secret && isSplitWithinLogin(parts)) {
+            fault(
+                key,
+                "an address with a comma in its password",
+                "the comma as %2C; or a scheme before each address");
+            return;
+          }
           for (String part : parts) {
             Optional<T> value = parser.apply(part);
             value.ifPresentOrElse(
@@ -248,5 +255,18 @@ final class Section implements Settings {
 
   static String quoted(String text) {
     return '"' + (text.length() > 60 ? text.substring(0, 60) + "…" : text) + '"';
+  }
+
+  /**
+   * Whether the first part begins an address, and a later one without a scheme ends a login. It is
+   * an address of its own if it only repeats the login of the first.
+   */
+  private static boolean isSplitWithinLogin(List<String> parts) {
+    return parts.size() > 1
+        && parts.getFirst().contains("://")
+        && parts.stream()
+            .filter(part -> part.contains("@") && !part.contains("://"))
+            .anyMatch(part ->
+                !parts.getFirst().contains("://" + part.substring(0, part.lastIndexOf('@') + 1)));
   }
 }

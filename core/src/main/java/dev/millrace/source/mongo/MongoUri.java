@@ -1,6 +1,7 @@
 package dev.millrace.source.mongo;
 
 import com.mongodb.ConnectionString;
+import dev.millrace.settings.Addresses;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
@@ -20,6 +21,9 @@ public final class MongoUri {
 
   private static final Pattern HOSTS = Pattern.compile("[^/?@]+");
 
+  private static final String INVALID =
+      "an invalid connection string (special characters in user name and password must be percent-encoded)";
+
   private MongoUri() {}
 
   /**
@@ -38,6 +42,11 @@ public final class MongoUri {
 
   /** What is wrong with it, in words that hold nothing of it; empty when nothing is. */
   public static Optional<String> fault(String uri) {
+    // For the driver, # is a character like any other.
+    if ((uri.startsWith(SRV) || uri.startsWith(PLAIN))
+        && Addresses.hasUnencodedPasswordBeforeDatabase(uri.replace('#', '_'))) {
+      return Optional.of(INVALID);
+    }
     if (uri.startsWith(SRV)) {
       // The driver would ask the name server at once: that is for later, and may fail for a while.
       return uri.length() > SRV.length()
@@ -54,9 +63,7 @@ public final class MongoUri {
       new ConnectionString(uri);
       return Optional.empty();
     } catch (RuntimeException e) {
-      return Optional.of(
-          "an invalid connection string (special characters in user name and password must be"
-              + " percent-encoded)");
+      return Optional.of(INVALID);
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.millrace.targets.crate;
 
+import dev.millrace.settings.Addresses;
 import dev.millrace.settings.DatabaseLogin;
 import dev.millrace.settings.Secret;
 import java.net.URI;
@@ -32,7 +33,8 @@ record CrateUrl(URI node, Optional<DatabaseLogin> login, Optional<String> schema
       boolean sound =
           uri.getHost() != null
               && (uri.getRawPath().isEmpty() || uri.getRawPath().equals("/"))
-              && uri.getRawFragment() == null;
+              && uri.getRawFragment() == null
+              && !Addresses.hasUnencodedPassword(text);
       Optional<String> scheme = scheme(uri);
       if (!sound || scheme.isEmpty()) {
         return Optional.empty();

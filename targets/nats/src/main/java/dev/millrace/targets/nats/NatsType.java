@@ -1,6 +1,7 @@
 package dev.millrace.targets.nats;
 
 import dev.millrace.deadletters.MisfitPolicy;
+import dev.millrace.settings.Addresses;
 import dev.millrace.settings.Secret;
 import dev.millrace.settings.Setting;
 import dev.millrace.settings.Settings;
@@ -182,7 +183,10 @@ public final class NatsType implements TargetType {
   static Optional<Secret> server(String text) {
     try {
       URI uri = new URI(text.contains("://") ? text : "nats://" + text);
-      boolean sound = uri.getHost() != null && SCHEMES.contains(uri.getScheme());
+      boolean sound =
+          uri.getHost() != null
+              && SCHEMES.contains(uri.getScheme())
+              && !Addresses.hasUnencodedPassword(text);
       return sound ? Optional.of(new Secret(text)) : Optional.empty();
     } catch (URISyntaxException e) {
       return Optional.empty();

@@ -1,5 +1,6 @@
 package dev.millrace.targets.postgres;
 
+import dev.millrace.settings.Addresses;
 import dev.millrace.settings.DatabaseLogin;
 import dev.millrace.settings.Secret;
 import dev.millrace.settings.Setting;
@@ -24,7 +25,7 @@ public final class PostgresType implements TargetType {
               "url",
               "`postgresql://user:password@host:5432/database`.",
               PostgresType::url,
-              "postgresql://host:5432/database")
+              "postgresql://host:5432/database" + Addresses.ENCODING)
           .required(new Secret(""));
   private static final Setting<String> SCHEMA =
       Setting.text("schema", "created if missing.", "the name of a schema").orElse("public");
@@ -71,6 +72,7 @@ public final class PostgresType implements TargetType {
       boolean sound =
           ("postgresql".equals(uri.getScheme()) || "postgres".equals(uri.getScheme()))
               && uri.getRawAuthority() != null
+              && !Addresses.hasUnencodedPasswordBeforeDatabase(bare)
               && uri.getPath() != null
               && uri.getPath().length() > 1;
       return sound ? Optional.of(new Secret(bare)) : Optional.empty();

@@ -1,0 +1,36 @@
+package dev.millrace.settings;
+
+import java.util.regex.Pattern;
+
+/** What holds for every address that can contain a password. */
+public final class Addresses {
+  /** For the end of a sentence that says what a setting expects. */
+  public static final String ENCODING =
+      ", with special characters of a password percent-encoded (/ as %2F)";
+
+  /** Such as {@code user=ada@example.org}. No option of a shorter name has an {@code @}. */
+  private static final Pattern OPTION = Pattern.compile("[?&;][A-Za-z_]{4,}=[^&]*");
+
+  private static final Pattern AUTHORITY = Pattern.compile("^([a-z+:]+://)?[^/?#]*");
+
+  private Addresses() {}
+
+  /**
+   * Whether a password seems to contain {@code /}, {@code ?} or {@code #}. Each of them ends the
+   * host for a parser, which then takes the parts of the password for port, database or options.
+   * Those appear in messages, so such an address must be refused without showing it.
+   */
+  public static boolean hasUnencodedPassword(String address) {
+    String afterHost = AUTHORITY.matcher(address).replaceFirst("");
+    return OPTION.matcher(afterHost).replaceAll("").contains("@");
+  }
+
+  /**
+   * As {@link #hasUnencodedPassword}, for an address that must have a database after its host. The
+   * name of that database may contain {@code @}.
+   */
+  public static boolean hasUnencodedPasswordBeforeDatabase(String address) {
+    return hasUnencodedPassword(
+        address.replaceFirst("^([^/]*//[^/?#]*/\\w+)@(?=\\w+(\\?|$))", "$1"));
+  }
+}
