@@ -53,7 +53,11 @@ public final class ControlServer implements AutoCloseable {
     this.watched = watched;
     this.health = new Health(probes, System::nanoTime);
     this.writes = new ChangePaths(this.watched, control);
-    this.letters = new DeadLetterPaths(this.watched, control.patience());
+    this.letters =
+        new DeadLetterPaths(
+            this.watched,
+            control.patience(),
+            new DocumentGuard(control.token(), listener.isOnLoopback()));
     this.figures = new FigureHistory(this.watched, control.state());
     this.pages = new PagePaths(this.watched, figures, control.verifications());
     this.javalin = Javalin.create(this::configure);

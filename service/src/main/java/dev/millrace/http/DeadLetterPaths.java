@@ -34,11 +34,13 @@ final class DeadLetterPaths implements AutoCloseable {
 
   private final List<PipelineHandle> watched;
   private final Duration patience;
+  private final DocumentGuard guard;
   private final ExecutorService threads =
       Executors.newFixedThreadPool(
           THREADS, Thread.ofPlatform().daemon().name("millrace-letters-", 1).factory());
 
-  DeadLetterPaths(List<PipelineHandle> watched, Duration patience) {
+  DeadLetterPaths(List<PipelineHandle> watched, Duration patience, DocumentGuard guard) {
+    this.guard = guard;
     this.watched = watched;
     this.patience = patience;
   }
@@ -70,6 +72,10 @@ final class DeadLetterPaths implements AutoCloseable {
 
   /** One letter with its document, as far as the target keeps that. */
   private CompletableFuture<Object> document(Context context, PipelineHandle pipeline) {
+    Optional<ChangeAnswer> refusal = guard.refusal(context);
+    if (refusal.isPresent()) {
+      return CompletableFuture.completedFuture(refusal.get());
+    }
     DeadLetterFilter which =
         DeadLetterRequest.ofQuery(context, pipeline.config(), USUAL_PAGE).which();
     if (which.collections().isEmpty() || which.id().isEmpty()) {

@@ -18,6 +18,15 @@ public final class DeadLetterViews {
 
   /** One; its document is there where it was read. */
   public static Map<String, @Nullable Object> of(DeadLetter letter) {
+    Map<String, @Nullable Object> view = withoutDocument(letter);
+    if (letter.document() != null) {
+      view.put("document", letter.document());
+    }
+    return view;
+  }
+
+  /** For lists, which need no token. */
+  private static Map<String, @Nullable Object> withoutDocument(DeadLetter letter) {
     Map<String, @Nullable Object> view = new LinkedHashMap<>();
     view.put("collection", letter.namespace().toString());
     view.put("id", letter.id());
@@ -28,10 +37,7 @@ public final class DeadLetterViews {
     }
     view.put("code", letter.code());
     view.put("reason", letter.reason());
-    String document = letter.document();
-    if (document != null) {
-      view.put("document", document);
-    }
+
     return view;
   }
 
@@ -51,7 +57,7 @@ public final class DeadLetterViews {
   private static Map<String, @Nullable Object> letters(
       List<DeadLetter> letters, Optional<DeadLetterId> next) {
     Map<String, @Nullable Object> view = new LinkedHashMap<>();
-    view.put("letters", letters.stream().map(DeadLetterViews::of).toList());
+    view.put("letters", letters.stream().map(DeadLetterViews::withoutDocument).toList());
     view.put("next", next.map(DeadLetterId::toText).orElse(null));
     return view;
   }

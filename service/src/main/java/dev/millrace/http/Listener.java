@@ -73,6 +73,10 @@ public final class Listener implements AutoCloseable {
     return "http://" + host + ":" + bound.getPort() + "/";
   }
 
+  boolean isOnLoopback() {
+    return bound.getAddress().isLoopbackAddress();
+  }
+
   ServerSocketChannel channel() {
     return channel;
   }

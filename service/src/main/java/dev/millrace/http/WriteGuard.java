@@ -34,9 +34,14 @@ final class WriteGuard {
               "MR-HTTP-READ-ONLY",
               "the HTTP API is read-only, because no token is configured: set HTTP_TOKEN and restart Millrace"));
     }
+    return withoutToken(context, token.get());
+  }
+
+  /** The refusal of a request that does not have this token. */
+  static Optional<ChangeAnswer> withoutToken(Context context, Secret token) {
     String shown = Optional.ofNullable(context.header("Authorization")).orElse("");
     if (shown.regionMatches(true, 0, SCHEME, 0, SCHEME.length())
-        && same(shown.substring(SCHEME.length()).strip(), token.get())) {
+        && same(shown.substring(SCHEME.length()).strip(), token)) {
       return Optional.empty();
     }
     context.header("WWW-Authenticate", SCHEME.strip());

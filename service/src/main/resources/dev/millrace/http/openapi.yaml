@@ -189,7 +189,8 @@ paths:
   /api/pipelines/{name}/deadletters/document:
     parameters: [{$ref: "#/components/parameters/pipeline"}]
     get:
-      summary: One dead letter with its document
+      summary: One dead letter with its document; requires the token if one is configured
+      security: [{token: []}, {}]
       parameters:
         - {name: collection, in: query, schema: {type: string}, description: "required"}
         - {name: id, in: query, schema: {type: string}, description: "required"}

@@ -54,6 +54,25 @@ const confirmed = async (title, text, button) => {
   return true;
 };
 
+// The content of a document needs the token too, if the instance has one.
+const getDocument = async address => {
+  const ask = () => fetch(address, { cache: "no-store", headers: token === "" ? {} : { Authorization: "Bearer " + token } });
+  let answer = await ask();
+  if (answer.status === 401) {
+    token = "";
+    sessionStorage.removeItem("millrace-token");
+    if (await confirmed("Show the document", "The content of a document requires the token.", "Show")) {
+      try {
+        answer = await ask();
+      } finally {
+        if (answer.status === 401) token = ""; else sessionStorage.setItem("millrace-token", token);
+      }
+    }
+  }
+  if (!answer.ok) throw new Error((await answer.json()).message);
+  return answer.json();
+};
+
 const change = async (address, body, title, text, button) => {
   if (!await confirmed(title, text, button)) return;
   const news = $("#news");
@@ -269,7 +288,7 @@ class Pipeline {
         details.addEventListener("toggle", async () => {
           if (!details.open) return;
           try {
-            const told = await get(`${path(this.name)}/deadletters/document?collection=${encodeURIComponent(one.collection)}&id=${encodeURIComponent(one.id)}`);
+            const told = await getDocument(`${path(this.name)}/deadletters/document?collection=${encodeURIComponent(one.collection)}&id=${encodeURIComponent(one.id)}`);
             say(document, told.document ?? "The target did not keep the document.");
           } catch (e) {
             say(document, e.message);

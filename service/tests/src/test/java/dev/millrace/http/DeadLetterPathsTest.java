@@ -14,6 +14,9 @@ import dev.millrace.model.Namespace;
 import dev.millrace.settings.Secret;
 import dev.millrace.table.DocumentKey;
 import dev.millrace.testing.Patience;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
@@ -122,6 +125,58 @@ class DeadLetterPathsTest {
 
     @Override
     public void close() {}
+  }
+
+  @Test
+  void theContentOfADocumentNeedsTheToken() throws Exception {
+    letters.add(withDocument());
+    assertThat(get("?collection=users&id=9")).contains("too narrow").doesNotContain("XX01");
+    assertThat(document(listener, "Host: localhost")).contains(" 401 ").doesNotContain("XX01");
+    assertThat(document(listener, "Host: millrace.example\r\nAuthorization: Bearer " + TOKEN))
+        .contains("XX01");
+  }
+
+  @Test
+  void withoutATokenOnlyANameOfThisMachineGetsDocuments() throws Exception {
+    letters.add(withDocument());
+    server.close();
+    try (Listener open = Listener.bind(new HttpConfig("127.0.0.1", 0))) {
+      server =
+          ControlServer.start(
+              open,
+              new Instance("me", "1.2.3", Instant.EPOCH, open.address()),
+              List.of(pipeline),
+              Map.of(),
+              new ControlOptions(Optional.empty(), new FakeReload(), Patience.LIMIT));
+      assertThat(document(open, "Host: localhost:3000")).contains("XX01");
+      assertThat(document(open, "Host: [::1]")).contains("XX01");
+      assertThat(document(open, "Host: 127.0.0.1.example"))
+          .contains(" 403 ")
+          .doesNotContain("XX01");
+    }
+  }
+
+  private static DeadLetter withDocument() {
+    return DeadLetter.ofRow(
+        new DeadLetterId(new Namespace("shop", "users"), "9"),
+        DocumentKey.of("9", null),
+        "6B018B6B0000000900000000",
+        "MR-TEST",
+        "too narrow",
+        "{\"account\": \"XX01\"}");
+  }
+
+  /** The whole response. Java's HTTP client does not let its caller set {@code Host}. */
+  private static String document(Listener at, String headers) throws IOException {
+    try (Socket socket =
+        new Socket(InetAddress.getLoopbackAddress(), URI.create(at.url()).getPort())) {
+      String request =
+          "GET /api/pipelines/p/deadletters/document?collection=users&id=9 HTTP/1.1\r\nConnection: close\r\n"
+              + headers
+              + "\r\n\r\n";
+      socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
+      return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    }
   }
 
   @Test

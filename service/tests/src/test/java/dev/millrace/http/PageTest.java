@@ -276,11 +276,13 @@ class PageTest {
     browser.click("Dead letters: 1");
     sees("violates check constraint total_positive");
     browser.click("Document");
+    sees("requires the token");
+    browser.run("document.querySelector('#confirm input').focus()");
+    browser.type(TOKEN);
+    browser.click("Show");
     sees(EVIL);
     write("page-dead-letters.png");
     browser.click("Replay document 7 of shop.orders");
-    browser.run("document.querySelector('#confirm input').focus()");
-    browser.type(TOKEN);
     browser.click("Replay");
     await().until(() -> shop.letters.isEmpty());
     await().untilAsserted(() -> assertThat(browser.text()).doesNotContain("total_positive"));
@@ -320,6 +322,7 @@ class PageTest {
     sees("Dead letters: 1");
     browser.click("Dead letters: 1");
     sees("total_positive");
+    browser.run("token = '" + TOKEN + "'");
     browser.run("document.querySelectorAll('details').forEach(d => d.open = true)");
     sees("tenant_5");
     try (InputStream axe = PageTest.class.getResourceAsStream("/axe.min.js")) {

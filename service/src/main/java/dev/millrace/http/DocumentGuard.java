@@ -1,0 +1,34 @@
+package dev.millrace.http;
+
+import dev.millrace.settings.Secret;
+import io.javalin.http.Context;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * Decides which requests may read the content of a document.
+ *
+ * @param onLoopback whether only this machine can reach the port
+ */
+record DocumentGuard(Optional<Secret> token, boolean onLoopback) {
+  private static final int FORBIDDEN = 403;
+  private static final Pattern THIS_MACHINE =
+      Pattern.compile("(?i)(localhost|127(\\.\\d+){3}|\\[[0:]+1])(:\\d+)?");
+
+  /** Why not; empty if it may. */
+  Optional<ChangeAnswer> refusal(Context context) {
+    if (token.isPresent()) {
+      return WriteGuard.withoutToken(context, token.get());
+    }
+    // A web site can point its own name to 127.0.0.1, and so read the port through the user's
+    // browser.
+    if (onLoopback && !THIS_MACHINE.matcher(String.valueOf(context.header("Host"))).matches()) {
+      return Optional.of(
+          new ChangeAnswer(
+              FORBIDDEN,
+              "MR-HTTP-TOKEN",
+              "without a token, Millrace shows documents only at localhost or 127.0.0.1: use that address, or set HTTP_TOKEN and restart Millrace"));
+    }
+    return Optional.empty();
+  }
+}
