@@ -10,10 +10,10 @@ import dev.millrace.json.JsonMode;
 import dev.millrace.model.Batch;
 import dev.millrace.model.Change;
 import dev.millrace.model.Checkpoint;
+import dev.millrace.model.ClusterTime;
 import dev.millrace.model.Event;
 import dev.millrace.source.Source;
 import dev.millrace.wiring.Wiring;
-import java.time.Duration;
 import java.util.Iterator;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -36,7 +36,6 @@ import picocli.CommandLine.Mixin;
     },
     footer = {"", "Example:", "  ./millrace position skip millrace.yaml"})
 final class PositionSkip implements Callable<Integer> {
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
 
   private final Console console;
   @Mixin private ConfigOptions options = new ConfigOptions();
@@ -73,13 +72,18 @@ final class PositionSkip implements Callable<Integer> {
   }
 
   private static Change.Streamed next(Source source) {
-    long until = System.nanoTime() + PATIENCE.toNanos();
-    while (System.nanoTime() < until) {
+    long present = ClusterTime.NONE;
+    long reached = ClusterTime.NONE;
+    // An idle deployment moves its stream every ten seconds; only then is it certain that nothing
+    // follows.
+    while (!ClusterTime.isAfter(reached, present)) {
       Batch batch = source.poll(1_000);
       Iterator<Change.Streamed> changes = batch.changes();
       if (changes.hasNext()) {
         return changes.next();
       }
+      present = present == ClusterTime.NONE ? batch.sourceTime().getValue() : present;
+      reached = ClusterTime.later(reached, batch.frontier());
     }
     throw new CommandFailure(
         ExitCode.FAILED,
