@@ -130,6 +130,9 @@ final class ChangeDecoder {
   private Change.@Nullable Streamed onCollection(EventFields f, @Nullable Operation operation) {
     CollectionEvent described = CollectionEvent.of(f);
     if (collections != null) {
+      if (collections.isRepeated(described)) {
+        return null;
+      }
       collections.note(described);
     }
     // The pipeline must be able to warn of documents that it misses, whichever operations it

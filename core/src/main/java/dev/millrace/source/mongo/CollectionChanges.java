@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@code cloneCollectionAsCapped} reports {@code create}, and none of the documents.
  *   <li>{@code convertToCapped} does the same under a temporary name, then reports a rename.
  *   <li>{@code movePrimary} reports {@code create} for each collection that it moves, and before
- *       8.0 then the {@code drop} of the old shard's copy (SERVER-69933).
+ *       8.0 then the {@code drop} of the old shard's copy (SERVER-69933). 8.3 reports neither.
+ *   <li>On 6.0, each shard reports the rename of a sharded collection.
  * </ul>
  *
  * <p>One for each stream, used by the delivering thread, events in order.
@@ -37,6 +38,9 @@ final class CollectionChanges {
    */
   private final Map<Namespace, UUID> created = new HashMap<>();
 
+  /** The same, if that was a rename. */
+  private final Map<Namespace, UUID> renamed = new HashMap<>();
+
   /**
    * @param future null unless the source is a sharded cluster
    */
@@ -50,6 +54,12 @@ final class CollectionChanges {
     return BEING_CONVERTED.matcher(namespace.collection()).matches();
   }
 
+  /** Whether another shard has reported this rename already. */
+  boolean isRepeated(CollectionEvent event) {
+    UUID uuid = event.uuid();
+    return uuid != null && uuid.equals(renamed.get(event.renamedTo()));
+  }
+
   /** Gets every event that is not of a document, delivered or not, before it is asked about. */
   void note(CollectionEvent event) {
     UUID uuid = event.uuid();
@@ -58,10 +68,18 @@ final class CollectionChanges {
     }
     switch (event.type()) {
       case CollectionEvent.CREATE -> created.put(event.namespace(), uuid);
-      case CollectionEvent.DROP -> created.remove(event.namespace(), uuid);
+      case CollectionEvent.DROP -> {
+        created.remove(event.namespace(), uuid);
+        renamed.remove(event.namespace(), uuid);
+      }
       case CollectionEvent.RENAME, CollectionEvent.RESHARD -> {
         created.remove(event.namespace());
-        created.remove(event.renamedTo());
+        renamed.remove(event.namespace());
+        Namespace to = event.renamedTo();
+        if (to != null) {
+          created.remove(to);
+          renamed.put(to, uuid);
+        }
       }
       default -> {}
     }
@@ -95,7 +113,13 @@ final class CollectionChanges {
     if (future == null || drop.uuid() == null) {
       return false;
     }
-    if (created.containsKey(name)) {
+    // Another UUID was created with this name: the new shard's copy, or on 8.3 the old shard's.
+    UUID other = created.get(name);
+    if (other != null
+        && (new CollectionId(name, other).isListed(client)
+            || future
+                .first(name.database(), drop.time(), event -> other.equals(event.uuid()))
+                .isPresent())) {
       return true;
     }
     // The stream may have been opened after the create. If the name exists, and no later event has

@@ -1,8 +1,13 @@
 package dev.millrace.source.mongo;
 
+import com.mongodb.MongoCommandException;
+import com.mongodb.client.MongoClient;
+import com.mongodb.client.model.Filters;
 import dev.millrace.model.Namespace;
 import java.util.Objects;
 import java.util.UUID;
+import org.bson.BsonBinary;
+import org.bson.conversions.Bson;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,7 +24,9 @@ record CollectionId(Namespace namespace, @Nullable UUID uuid) {
   boolean isChangedBy(CollectionEvent event) {
     return Objects.equals(uuid, event.uuid())
         ? !event.type().equals(CollectionEvent.CREATE)
-        : event.gives(namespace);
+        // From 8.3 on, movePrimary changes the UUID without an event.
+        : event.gives(namespace)
+            || (event.renamedTo() != null && event.namespace().equals(namespace));
   }
 
   /** Where its documents are after an event that changes it; only a name if it has ended. */
@@ -36,5 +43,23 @@ record CollectionId(Namespace namespace, @Nullable UUID uuid) {
           case CollectionEvent.RESHARD -> event.description().getBinary("reshardUUID").asUuid();
           default -> null;
         });
+  }
+
+  /** Whether the name has this UUID at present. False also if the user may not find that out. */
+  boolean isListed(MongoClient client) {
+    if (uuid == null) {
+      return false;
+    }
+    Bson both =
+        Filters.and(
+            Filters.eq("name", namespace.collection()),
+            Filters.eq("info.uuid", new BsonBinary(uuid)));
+    try {
+      return client.getDatabase(namespace.database()).listCollections().filter(both).first()
+          != null;
+    } catch (MongoCommandException notAllowed) {
+      MongoFailures.throwIfWorthRetrying(notAllowed);
+      return false;
+    }
   }
 }

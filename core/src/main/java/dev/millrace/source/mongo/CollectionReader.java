@@ -15,7 +15,6 @@ import org.bson.BsonBinary;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
 import org.bson.BsonValue;
-import org.bson.conversions.Bson;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -107,24 +106,17 @@ final class CollectionReader {
 
   /** Whether the collection is known to be unsharded, or sharded by {@code _id} alone. */
   boolean hasUniqueIds(CollectionId collection) {
-    Namespace name = collection.namespace();
-    UUID uuid = collection.uuid();
-    if (uuid == null) {
-      return false;
-    }
+
     try {
       BsonDocument sharding =
           client
               .getDatabase("config")
               .getCollection("collections", BsonDocument.class)
-              .find(Filters.eq(name.toString()))
+              .find(Filters.eq(collection.namespace().toString()))
               .first();
-      Bson stillThere =
-          Filters.and(
-              Filters.eq("name", name.collection()), Filters.eq("info.uuid", new BsonBinary(uuid)));
+
       return (sharding == null || sharding.getDocument("key").keySet().equals(Set.of("_id")))
-          && client.getDatabase(name.database()).listCollections().filter(stillThere).first()
-              != null;
+          && collection.isListed(client);
     } catch (MongoCommandException notAllowed) {
       MongoFailures.throwIfWorthRetrying(notAllowed);
       return false;

@@ -194,6 +194,19 @@ class ShardedSourceTest {
     }
   }
 
+  @Test
+  void findsUpdatedDocumentsOfACollectionThatIsMovedAndThenRenamed() {
+    MongoCollection<BsonDocument> orders = database.getCollection("orders", BsonDocument.class);
+    try (Replica replica = replica(Mode.LOOKUP)) {
+      orders.insertOne(doc("{_id: 1}"));
+      orders.updateOne(doc("{_id: 1}"), Updates.set("n", 1));
+      movePrimary();
+      orders.renameCollection(new MongoNamespace(name, "old_orders"));
+      replica.catchUp();
+      replica.assertEqualToSource("old_orders", 1);
+    }
+  }
+
   private void movePrimary() {
     cluster.run(new Document("movePrimary", name).append("to", ShardedCluster.shardName(1)));
   }
