@@ -2,6 +2,7 @@ package dev.millrace.lab;
 
 import com.mongodb.ConnectionString;
 import com.mongodb.MongoClientSettings;
+import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
 import java.io.IOException;
@@ -16,6 +17,7 @@ import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonString;
+import org.bson.BsonTimestamp;
 import org.bson.BsonValue;
 import org.bson.conversions.Bson;
 import org.jspecify.annotations.Nullable;
@@ -330,6 +332,23 @@ public final class MongoServers implements MongoDeployment {
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }
+    }
+  }
+
+  /**
+   * All further writes have the same second, so their cluster times do not depend on the machine's
+   * speed.
+   */
+  public void putClusterTimeAnHourAhead() {
+    BsonDocument time = run(0, BsonDocument.parse("{ping: 1}")).getDocument("$clusterTime").clone();
+    time.put(
+        "clusterTime", new BsonTimestamp(time.getTimestamp("clusterTime").getTime() + 3_600, 1));
+    try (ClientSession session = client().startSession()) {
+      session.advanceClusterTime(time);
+      client()
+          .getDatabase("clock")
+          .getCollection("a", BsonDocument.class)
+          .insertOne(session, new BsonDocument());
     }
   }
 }

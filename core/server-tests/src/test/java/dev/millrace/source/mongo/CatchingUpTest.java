@@ -55,6 +55,8 @@ class CatchingUpTest {
             .getDocument("parsedQuery")
             .toJson();
     String neitherNoOpNorCommand = "\"$nor\": [{\"op\"";
-    assertThat(filter.substring(0, filter.indexOf("applyOps"))).contains(neitherNoOpNorCommand);
+    String writeOfDocument = "\"op\": {\"$in\": [\"d\", \"i\", \"u\"]"; // as 8.3 puts it
+    assertThat(filter.substring(0, filter.indexOf("applyOps")))
+        .containsAnyOf(neitherNoOpNorCommand, writeOfDocument);
   }
 }

@@ -37,7 +37,6 @@ import java.util.stream.IntStream;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonString;
-import org.bson.BsonTimestamp;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -61,24 +60,7 @@ class SecondCursorTest {
   @BeforeAll
   static void startServer() {
     servers = MongoServers.builder().start();
-    putClusterTimeAnHourAhead();
-  }
-
-  /**
-   * All writes then have the same second, so the estimates do not depend on the machine's speed.
-   */
-  private static void putClusterTimeAnHourAhead() {
-    BsonDocument time = servers.run(0, doc("{ping: 1}")).getDocument("$clusterTime").clone();
-    time.put(
-        "clusterTime", new BsonTimestamp(time.getTimestamp("clusterTime").getTime() + 3_600, 1));
-    try (ClientSession session = servers.client().startSession()) {
-      session.advanceClusterTime(time);
-      servers
-          .client()
-          .getDatabase("clock")
-          .getCollection("a", BsonDocument.class)
-          .insertOne(session, doc("{}"));
-    }
+    servers.putClusterTimeAnHourAhead();
   }
 
   @AfterAll
@@ -122,7 +104,10 @@ class SecondCursorTest {
         new CursorSession(
             client, client.getDatabase(r.database), client.startSession(), Duration.ofMinutes(30));
     try (StreamCursors cursors =
-        new StreamCursors(session, new StreamCommands(r.options(), false), planner)) {
+        new StreamCursors(
+            session,
+            new StreamCommands(r.options(), ServerFacts.probe(client).splitsLargeEvents()),
+            planner)) {
       long cursor = cursors.open(new From.After(start), false).cursorId;
       Position through = start;
       while (cursor != 0) {
@@ -286,7 +271,9 @@ class SecondCursorTest {
     MongoSourceOptions twoConnections = r.options(r.servers.uri() + "&maxPoolSize=2");
     assertThat(cursorsToRead(twoConnections, documents)).isEqualTo(1);
 
-    MongoSourceOptions serverLooksUp = r.subset("{text: {$exists: true}}", "{}").options();
+    MongoSourceOptions serverLooksUp =
+        r.rules(new EventRules(doc("{'fullDocument.text': {$exists: true}}"), doc("{}"), false))
+            .options();
     assertThat(cursorsToRead(serverLooksUp, documents)).isEqualTo(1);
   }
 

@@ -49,11 +49,24 @@ class UpdateLookupTest {
       while (events.size() < count) {
         RawReply reply = RawReply.run(database, session, StreamCommands.getMore(cursor, 0, 1_000));
         for (ReplyOffsets at = new ReplyOffsets(reply); at.hasNext(); ) {
-          events.add(hex(new EventFields(reply.bytes, at.next()).raw));
+          events.add(hex(inUsualOrder(new EventFields(reply.bytes, at.next()).raw)));
         }
       }
     }
     return events;
+  }
+
+  /** 8.3 has the document of an update last. Millrace's messages are the same for all versions. */
+  private static RawValue inUsualOrder(RawValue event) {
+    BsonDocument fields = event.toDocument();
+    BsonDocument ordered = new BsonDocument();
+    fields.forEach((name, value) -> {
+      if (name.equals("ns") && fields.containsKey("fullDocument")) {
+        ordered.put("fullDocument", fields.get("fullDocument"));
+      }
+      ordered.put(name, value);
+    });
+    return RawValue.of(ordered);
   }
 
   private static String hex(RawValue value) {
