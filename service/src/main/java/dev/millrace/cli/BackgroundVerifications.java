@@ -12,6 +12,8 @@ import dev.millrace.wiring.Wiring;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -73,18 +75,23 @@ final class BackgroundVerifications implements Verifications {
     }
   }
 
-  private static Status done(Findings found) {
-    Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
-    long differing = found.differing().size();
-    String result =
-        differing == 0
-            ? "Compared %,d documents at %s: no difference.".formatted(found.documents(), now)
-            : "Compared %,d documents at %s: %,d rows differ. `millrace verify --repair` repairs them."
-                .formatted(found.documents(), now, differing);
+  static Status done(Findings found) {
+    List<String> results = new ArrayList<>();
+    if (!found.differing().isEmpty()) {
+      results.add(
+          "%,d rows differ. `millrace verify --repair` repairs them"
+              .formatted(found.differing().size()));
+    }
+    results.addAll(VerifyReport.reservations(found));
     return new Status(
         "done",
-        found.isDecided() ? result : result + " Some rows could not be compared.",
-        differing);
+        "Compared %,d documents at %s: %s."
+            .formatted(
+                found.documents(),
+                Instant.now().truncatedTo(ChronoUnit.SECONDS),
+                results.isEmpty() ? "no difference" : String.join("; ", results)),
+        found.differing().size() + found.deadLetters() + found.undelivered(),
+        results.isEmpty());
   }
 
   @Override

@@ -4,7 +4,9 @@ import dev.millrace.model.ClusterTime;
 import dev.millrace.verify.Difference;
 import dev.millrace.verify.Findings;
 import java.io.PrintStream;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import tools.jackson.databind.json.JsonMapper;
@@ -46,25 +48,39 @@ final class VerifyReport {
                   row.getKey().namespace(),
                   abbreviated(row.getKey().key())));
     }
+    reservations(found).forEach(err::println);
+  }
+
+  /**
+   * Why the target is not known to equal the source, beside the rows that a repair would refresh.
+   */
+  static List<String> reservations(Findings found) {
+    List<String> lines = new ArrayList<>();
     if (found.undelivered() > 0) {
-      err.printf(
-          "%,d rows are not delivered yet, because the pipeline is not running%n",
-          found.undelivered());
+      lines.add(
+          "%,d rows are not delivered yet, because the pipeline is not running"
+              .formatted(found.undelivered()));
     }
     if (found.unsettled() > 0) {
-      err.printf(
-          "%,d rows could not be compared: they changed all the time (try a longer --wait), or their _id cannot be queried%n",
-          found.unsettled());
+      lines.add(
+          "%,d rows could not be compared: they changed all the time (try a longer --wait), or their _id cannot be queried"
+              .formatted(found.unsettled()));
     }
     if (found.deadLetters() > 0) {
-      err.printf(
-          "%,d rows differ because the target rejected their documents: see `millrace deadletters list`%n",
-          found.deadLetters());
+      lines.add(
+          "%,d rows differ because the target rejected their documents: see `millrace deadletters list`"
+              .formatted(found.deadLetters()));
+    }
+    if (found.leftOut() > 0) {
+      lines.add(
+          "%,d collections could not be compared: see `millrace status`"
+              .formatted(found.leftOut()));
     }
     if (!found.complete()) {
-      err.println(
+      lines.add(
           "too many rows differ, so the comparison stopped: take a new snapshot with `millrace snapshot`");
     }
+    return lines;
   }
 
   private static String abbreviated(String key) {

@@ -35,14 +35,21 @@ public interface Verifications {
    *
    * @param state {@code none}, {@code running}, {@code done} or {@code failed}
    * @param message for people
-   * @param differences rows that differ, once it is done
+   * @param differences rows that differ for any reason, once it is done
+   * @param equal whether everything was compared, and nothing differs
    */
-  record Status(String state, String message, long differences) {
+  record Status(String state, String message, long differences, boolean equal) {
+    /** One that does not show the target to be equal. */
+    public Status(String state, String message, long differences) {
+      this(state, message, differences, false);
+    }
+
     Map<String, Object> view() {
       Map<String, Object> view = new LinkedHashMap<>();
       view.put("state", state);
       view.put("message", message);
       view.put("differences", differences);
+      view.put("equal", equal);
       return view;
     }
   }

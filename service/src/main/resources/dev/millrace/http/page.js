@@ -263,7 +263,7 @@ class Pipeline {
 
   verification(told) {
     explain(this.verified, told.state === "none" ? "" : told.message);
-    this.verified.className = "verified " + ({ done: told.differences ? "bad" : "good", failed: "bad" }[told.state] ?? "quiet");
+    this.verified.className = "verified " + ({ done: told.equal ? "good" : told.differences ? "bad" : "warn", failed: "bad" }[told.state] ?? "quiet");
   }
 
   letters(told) {
