@@ -1,5 +1,9 @@
 package dev.millrace.config;
 
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
 /** Names of collections and patterns of such names, as configurations and requests spell them. */
 public final class CollectionNames {
   public static final String IN_DATABASE =
@@ -19,5 +23,30 @@ public final class CollectionNames {
     return !name.isBlank()
         && !name.contains("$")
         && (!deployment || (dot > 0 && dot < name.length() - 1));
+  }
+
+  /**
+   * What names can mean. In a pipeline of database {@code shop}, {@code shop.users} is {@code
+   * users}; but the name of a collection may itself begin with that of its database, so it stays
+   * too. {@code shop.*} has only that meaning: otherwise a pipeline of such collections would
+   * deliver all others.
+   *
+   * @param database empty for a pipeline of several
+   */
+  public static List<String> withAndWithoutDatabase(List<String> names, Optional<String> database) {
+    return names.stream()
+        .flatMap(name -> {
+          String bare = withoutDatabase(name, database);
+          return bare.isEmpty() || bare.startsWith("*") ? Stream.of(name) : Stream.of(bare, name);
+        })
+        .distinct()
+        .toList();
+  }
+
+  static String withoutDatabase(String name, Optional<String> database) {
+    return database
+        .filter(it -> name.startsWith(it + "."))
+        .map(it -> name.substring(it.length() + 1))
+        .orElse(name);
   }
 }

@@ -31,7 +31,7 @@ final class PrivateFieldsReader {
       Section section, List<String> followed, boolean deployment, Optional<String> database) {
     this.database = database;
     this.section = section;
-    this.followed = followed;
+    this.followed = CollectionNames.withAndWithoutDatabase(followed, database);
     this.deployment = deployment;
   }
 
@@ -40,7 +40,7 @@ final class PrivateFieldsReader {
     Section collections = section.section("collections");
     for (String name : collections.keys()) {
       Section one = collections.section(name);
-      String bare = withoutDatabase(name);
+      String bare = CollectionNames.withoutDatabase(name, database);
       if (!CollectionNames.isSound(name, deployment)) {
         collections.fault(
             name,
@@ -76,14 +76,6 @@ final class PrivateFieldsReader {
     }
     section.finish();
     return new PrivateFields(fields, hashes ? key.orElse("") : "");
-  }
-
-  /** {@code shop.users} names {@code users} in a pipeline of database {@code shop}. */
-  private String withoutDatabase(String name) {
-    return database
-        .filter(it -> name.startsWith(it + "."))
-        .map(it -> name.substring(it.length() + 1))
-        .orElse(name);
   }
 
   private void read(Section at, String collections) {

@@ -87,4 +87,9 @@ public record SourceConfig(
     String what = collections.isEmpty() ? "all collections" : String.join(", ", collections);
     return database.orElse("all databases") + ": " + what;
   }
+
+  /** The {@link #collections} as they are matched. */
+  public List<String> patterns() {
+    return CollectionNames.withAndWithoutDatabase(collections, database);
+  }
 }

@@ -105,7 +105,7 @@ final class CopyStatus {
             .findFirst();
     JsonNode edits = pipeline.path("copy").path("edits");
     if (mine.isPresent()) {
-      List<String> patterns = mine.get().source().collections();
+      List<String> patterns = mine.get().source().patterns();
       Predicate<String> inFile =
           name -> patterns.isEmpty() || NamePattern.matchesAny(patterns, name);
       told("added while running", edits.path("added"), inFile.negate(), "not in the file", lines);

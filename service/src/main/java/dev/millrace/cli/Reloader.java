@@ -241,7 +241,7 @@ final class Reloader implements Reload {
   }
 
   private static boolean follows(PipelineConfig pipeline, Namespace name) {
-    List<String> patterns = pipeline.source().collections();
+    List<String> patterns = pipeline.source().patterns();
     Optional<String> database = pipeline.source().database();
     String shown = database.isPresent() ? name.collection() : name.toString();
     return database.map(name.database()::equals).orElse(true)

@@ -1,5 +1,6 @@
 package dev.millrace.http;
 
+import dev.millrace.config.CollectionNames;
 import dev.millrace.engine.CopyRequest;
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
@@ -60,10 +61,13 @@ final class ChangePaths {
     if (body.has("add") == body.has("remove")) {
       throw RequestBody.fault("expected either add or remove");
     }
+    Optional<String> database = pipeline.config().source().database();
     CopyRequest request =
         body.has("add")
-            ? new CopyRequest.Add(body.names("add", true))
-            : new CopyRequest.Remove(body.names("remove", false));
+            ? new CopyRequest.Add(
+                CollectionNames.withAndWithoutDatabase(body.names("add", true), database))
+            : new CopyRequest.Remove(
+                CollectionNames.withAndWithoutDatabase(body.names("remove", false), database));
     if (request.names().isEmpty()) {
       throw RequestBody.fault("expected at least one collection name");
     }

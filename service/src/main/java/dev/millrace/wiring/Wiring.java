@@ -98,7 +98,7 @@ public final class Wiring {
     SourceConfig source = pipeline.source();
     return new MongoSourceOptions(
         source.uri().reveal(),
-        new Scope(source.database().orElse(null), source.collections(), config.own()),
+        new Scope(source.database().orElse(null), source.patterns(), config.own()),
         source.subset(),
         toldOf(pipeline),
         source.fullDocument(),

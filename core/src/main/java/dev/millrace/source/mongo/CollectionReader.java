@@ -37,6 +37,7 @@ final class CollectionReader {
   private final MongoSourceOptions options;
   private final BsonDocument projection;
   private final @Nullable CollectionFuture future;
+  private final @Nullable PrivateFieldRewriter privateFields;
   private final Map<CollectionId, Boolean> clustered = new HashMap<>();
 
   /**
@@ -48,6 +49,7 @@ final class CollectionReader {
     this.options = options;
     this.projection = SubsetStages.fields(options.subset());
     this.future = future;
+    this.privateFields = PrivateFieldRewriter.of(options);
   }
 
   boolean isSharded() {
@@ -66,6 +68,11 @@ final class CollectionReader {
     CollectionId traced = collection;
     long tracedAt = namedAt;
     while (true) {
+      if (privateFields != null
+          && !privateFields.hidesAllOf(collection.namespace(), current.namespace())) {
+        // What was written under the new name is private there. That name gets a snapshot.
+        current = new CollectionId(collection.namespace(), null);
+      }
       try {
         return newest(current, ids, time);
       } catch (MongoCommandException e) {

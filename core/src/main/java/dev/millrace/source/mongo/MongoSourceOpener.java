@@ -111,7 +111,8 @@ public final class MongoSourceOpener implements SourceOpener {
       MongoSourceOptions edited = options.edited(edits);
       StreamWatch watch = sharded ? shards : majority;
       watch.opening(client);
-      UnusedPrivateFields.find(client, edited)
+      new UnusedRules(client, edited)
+          .ofPrivateCollections()
           .forEach(unused -> LOG.warn("{}: {}", unused.code(), unused.message()));
       if (edited.requiresImages()) {
         edited = edited.leavingOut(PositionCollections.withoutImages(client, edited.scope()));

@@ -23,6 +23,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
@@ -54,6 +55,15 @@ public final class Preflight {
 
   /** Looks at everything; what could not be asked because of an earlier fault is left out. */
   public List<Finding> run() {
+    return run(Map.of());
+  }
+
+  /**
+   * As {@link #run()}.
+   *
+   * @param namedByTarget names and patterns of collections, by the target's setting that has them
+   */
+  public List<Finding> run(Map<String, Set<String>> namedByTarget) {
     try (MongoClient client = MongoClients.connect(options.uri())) {
       ServerFacts facts = ServerFacts.probe(client);
       findings.add(
@@ -75,7 +85,7 @@ public final class Preflight {
       database(client);
       collections(client);
       notReplicated(client);
-      findings.addAll(UnusedPrivateFields.find(client, options));
+      unusedRules(new UnusedRules(client, options), namedByTarget);
       oplog(client, facts);
       stream();
     } catch (MillraceException e) {
@@ -84,6 +94,13 @@ public final class Preflight {
       findings.add(explained(MongoFailures.of(e, "checking the source").failure()));
     }
     return List.copyOf(findings);
+  }
+
+  private void unusedRules(UnusedRules unused, Map<String, Set<String>> namedByTarget) {
+    findings.addAll(unused.ofSourcePatterns());
+    findings.addAll(unused.ofPrivateCollections());
+    findings.addAll(unused.ofPrivateFields());
+    namedByTarget.forEach((setting, names) -> findings.addAll(unused.ofTarget(setting, names)));
   }
 
   private Finding explained(Failure failure) {

@@ -4,6 +4,7 @@ import dev.millrace.model.CopyState;
 import dev.millrace.model.NamePattern;
 import dev.millrace.model.Namespace;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -109,12 +110,23 @@ public record Scope(
   List<Namespace> named() {
     List<Namespace> names = new ArrayList<>();
     for (String pattern : patterns) {
-      if (NamePattern.isPattern(pattern) || NamePattern.matchesAny(removed, pattern)) {
+      if (NamePattern.isPattern(pattern)
+          || NamePattern.matchesAny(removed, pattern)
+          || isSecondSpelling(pattern, patterns)) {
         continue;
       }
       names.add(namespace(pattern));
     }
     return names;
+  }
+
+  /**
+   * The configuration gives a name that begins with its database in both forms; messages need one.
+   */
+  boolean isSecondSpelling(String name, Collection<String> among) {
+    return database != null
+        && name.startsWith(database + ".")
+        && among.contains(name.substring(database.length() + 1));
   }
 
   /** One of its names or patterns, divided into database and collection. */

@@ -55,8 +55,8 @@ public final class SourceCodes implements CodeSection {
         new Code(
             "MR-PRIVATE-UNUSED",
             Reaction.CONTINUES,
-            "A name in `private.collections` matches no collection, so it hides nothing.",
-            "Correct the name; letter case counts. If the collection is created later, nothing."),
+            "A name in `private.collections` matches no collection, or `check` finds a private field in no document. So the rule hides nothing.",
+            "Correct the name; letter case counts. If the collection or field comes later, nothing."),
         new Code(
             "MR-PRIVATE-RENAMED",
             Reaction.CONTINUES,

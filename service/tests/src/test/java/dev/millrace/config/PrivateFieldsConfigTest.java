@@ -8,6 +8,7 @@ import dev.millrace.source.PrivateFields.Treatment;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -71,6 +72,10 @@ class PrivateFieldsConfigTest extends ConfigFixture {
                 .fields())
         .extracting(Field::collections)
         .containsExactly("users", "shop.users");
+    assertThat(
+            CollectionNames.withAndWithoutDatabase(
+                List.of("shop.users", "shop.orders_*", "shop.*"), Optional.of("shop")))
+        .containsExactly("users", "shop.users", "orders_*", "shop.orders_*", "shop.*");
   }
 
   @ParameterizedTest

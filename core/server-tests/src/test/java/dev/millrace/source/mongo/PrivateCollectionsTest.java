@@ -59,6 +59,35 @@ class PrivateCollectionsTest {
         .singleElement()
         .matches(it -> it.message().endsWith("did you mean Users?"));
     r.db().createCollection("users");
-    assertThat(UnusedPrivateFields.find(r.client(), r.options())).isEmpty();
+    assertThat(new UnusedRules(r.client(), r.options()).ofPrivateCollections()).isEmpty();
+  }
+
+  @Test
+  void checkReportsAFieldThatNoDocumentHas() {
+    r.db().createCollection("users");
+    UnusedRules unused = new UnusedRules(r.client(), r.options());
+    assertThat(unused.ofPrivateFields()).isEmpty();
+    r.in("users").insertOne(doc("{Email: 'ada@example.org'}"));
+    assertThat(unused.ofPrivateFields())
+        .singleElement()
+        .matches(it -> it.message().contains("field email"));
+    r.in("users").insertOne(doc("{email: 'ada@example.org'}"));
+    assertThat(unused.ofPrivateFields()).isEmpty();
+  }
+
+  @Test
+  void anUpdateBeforeARenameDoesNotBringWhatWasWrittenAfterIt() {
+    try (Replica replica = afterOneDocumentIn("draft")) {
+      r.in("draft").updateOne(doc("{}"), doc("{$set: {n: 1}}"));
+      r.in("draft").renameCollection(new MongoNamespace(r.database, "users"));
+      r.in("users").updateOne(doc("{}"), doc("{$set: {email: 'grace@example.org'}}"));
+      assertThat(
+              replica.catchUp().stream()
+                  .map(it -> it.event().raw().toDocument())
+                  .toList()
+                  .toString())
+          .contains("***")
+          .doesNotContain("grace@");
+    }
   }
 }

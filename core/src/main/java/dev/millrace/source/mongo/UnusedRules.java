@@ -1,0 +1,178 @@
+package dev.millrace.source.mongo;
+
+import com.mongodb.MongoCommandException;
+import com.mongodb.client.MongoClient;
+import com.mongodb.client.model.Aggregates;
+import com.mongodb.client.model.Filters;
+import com.mongodb.client.model.Sorts;
+import dev.millrace.model.Finding;
+import dev.millrace.model.NamePattern;
+import dev.millrace.model.Namespace;
+import dev.millrace.model.Nearest;
+import dev.millrace.source.PrivateFields.Field;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.function.BiPredicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.bson.conversions.Bson;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds names in the configuration that match nothing in MongoDB: a misspelt one has no effect.
+ * Reports nothing that the user may not look at.
+ */
+final class UnusedRules {
+  private static final String READABLE =
+      "fields that are meant to be private may reach the target readable, because ";
+  private static final int SAMPLED_DOCUMENTS = 1_000;
+
+  /** With more, a field is not looked for. */
+  private static final int MOST_COLLECTIONS = 200;
+
+  private final MongoClient client;
+  private final Scope scope;
+  private final List<Field> fields;
+  private @Nullable List<Namespace> existing;
+
+  UnusedRules(MongoClient client, MongoSourceOptions options) {
+    this.client = client;
+    this.scope = options.scope();
+    this.fields = options.privateFields().fields();
+  }
+
+  List<Finding> ofPrivateCollections() {
+    return ifAllowed(() ->
+        unmatched(
+                "private.collections",
+                fields.stream().map(Field::collections).toList(),
+                this::matches)
+            .map(why -> Finding.warning("MR-PRIVATE-UNUSED", READABLE + why)));
+  }
+
+  /** Patterns only; {@link Preflight} looks each name up. */
+  List<Finding> ofSourcePatterns() {
+    return ifAllowed(() ->
+        unmatched(
+                "source.collections",
+                scope.patterns().stream().filter(NamePattern::isPattern).toList(),
+                this::matches)
+            .map(why -> Finding.warning("MR-SOURCE-ABSENT", why)));
+  }
+
+  /** Targets take a name with or without its database in every pipeline. */
+  List<Finding> ofTarget(String setting, Collection<String> patterns) {
+    return ifAllowed(() ->
+        unmatched(
+                setting,
+                patterns,
+                (pattern, name) ->
+                    NamePattern.matches(pattern, name.collection())
+                        || NamePattern.matches(pattern, name.toString()))
+            .map(why -> Finding.warning("MR-SOURCE-ABSENT", why)));
+  }
+
+  List<Finding> ofPrivateFields() {
+    return ifAllowed(() ->
+        fields.stream()
+            .filter(this::isInNoDocument)
+            .map(field ->
+                Finding.warning(
+                    "MR-PRIVATE-UNUSED",
+                    READABLE
+                        + "no document in a sample has the private field %s: correct the path, unless the field is rare or new; letter case counts"
+                            .formatted(field.path())))
+            .distinct());
+  }
+
+  private static List<Finding> ifAllowed(Supplier<Stream<Finding>> findings) {
+    try {
+      return findings.get().toList();
+    } catch (MongoCommandException notAllowed) {
+      MongoFailures.throwIfWorthRetrying(notAllowed);
+      return List.of();
+    }
+  }
+
+  /** A sentence for each pattern that matches no collection. */
+  private Stream<String> unmatched(
+      String setting, Collection<String> patterns, BiPredicate<String, Namespace> matches) {
+    return new TreeSet<>(patterns)
+        .stream()
+            .filter(pattern -> !pattern.equals("*") && !scope.isSecondSpelling(pattern, patterns))
+            .filter(pattern -> existing().stream().noneMatch(name -> matches.test(pattern, name)))
+            .map(pattern ->
+                "%s in `%s` matches no collection: %s"
+                    .formatted(pattern, setting, advice(pattern)));
+  }
+
+  private String advice(String pattern) {
+    String prefix = scope.database() + ".";
+    Optional<String> meant =
+        pattern.startsWith(prefix + "*")
+            ? Optional.of(pattern.substring(prefix.length()))
+            : Nearest.to(pattern, existing().stream().map(this::spelled).toList());
+    return meant
+        .map("did you mean %s?"::formatted)
+        .orElse("correct it, unless the collection is created later");
+  }
+
+  private boolean matches(String pattern, Namespace name) {
+    return NamePattern.matches(pattern, spelled(name));
+  }
+
+  private String spelled(Namespace name) {
+    return scope.isDeployment() ? name.toString() : name.collection();
+  }
+
+  private boolean isInNoDocument(Field field) {
+    List<Namespace> places =
+        existing().stream()
+            .filter(name -> scope.includes(name) && field.isIn(spelled(name)))
+            .toList();
+    Bson hasField = Filters.exists(field.path().replaceFirst("\\.\\*$", ""));
+    return places.size() <= MOST_COLLECTIONS
+        && places.stream().noneMatch(name -> sampleHas(name, hasField))
+        && places.stream().anyMatch(name -> sampleHas(name, Filters.empty()));
+  }
+
+  /** The last documents by {@code _id} are usually the newest. No value leaves the server. */
+  private boolean sampleHas(Namespace name, Bson filter) {
+    return client
+            .getDatabase(name.database())
+            .getCollection(name.collection())
+            .aggregate(
+                List.of(
+                    Aggregates.sort(Sorts.descending("_id")),
+                    Aggregates.limit(SAMPLED_DOCUMENTS),
+                    Aggregates.match(filter),
+                    Aggregates.limit(1),
+                    Aggregates.count()))
+            .first()
+        != null;
+  }
+
+  private List<Namespace> existing() {
+    if (existing == null) {
+      String only = scope.database();
+      List<Namespace> names = new ArrayList<>();
+      for (String database :
+          only != null ? List.of(only) : client.listDatabaseNames().into(new ArrayList<>())) {
+        if (scope.includesDatabase(database)) {
+          client
+              .getDatabase(database)
+              .listCollectionNames()
+              .authorizedCollections(true)
+              .filter(Filters.eq("type", "collection"))
+              .map(name -> new Namespace(database, name))
+              .into(names);
+        }
+      }
+      existing = names;
+    }
+    return existing;
+  }
+}
