@@ -46,6 +46,9 @@ final class ClusterSteps {
           admin("start the balancer", 1, "{balancerStart: 1}"),
           new Kind(
               "give two shards the same _id in %s, then delete one", 3, DocumentSteps::insertTwin),
+          new Kind(
+              "move documents of %s to the other shard in transactions",
+              4, DocumentSteps::moveInTransactions),
           new Kind("add a third shard, or remove it", 1, ClusterSteps::addOrRemoveShard),
           new Kind("let a shard's primary step down", 1, ClusterSteps::elect));
 

@@ -14,6 +14,13 @@ import org.bson.BsonValue;
 
 /** Compares typed columns, child tables and histories with documents, by one field of each. */
 final class Columns {
+  /** Selects the states that end before they begin, or begin when their row has more than one. */
+  private static final String TWO_STATES =
+      """
+       one WHERE valid_to < valid_from OR 1 < (SELECT count(*) FROM "%s" other WHERE other.id = one.id \
+      AND other.valid_from <= one.valid_from AND (other.valid_to IS NULL OR other.valid_to > one.valid_from))\
+      """;
+
   private Columns() {}
 
   static Optional<String> difference(
@@ -31,6 +38,8 @@ final class Columns {
     List<Check> checks = new ArrayList<>(List.of(new Check(table, "", "n", documents)));
     if (setup.has(Setup.Feature.HISTORY)) {
       checks.add(new Check(table + "_history", " WHERE valid_to IS NULL", "n", documents));
+      checks.add(
+          new Check(table + "_history", TWO_STATES.formatted(table + "_history"), "id", List.of()));
     }
     if (setup.has(Setup.Feature.CHILD_TABLES)) {
       List<BsonDocument> items =
@@ -39,6 +48,12 @@ final class Columns {
               .map(BsonValue::asDocument)
               .toList();
       checks.add(new Check(table + "__items", "", "amount", items));
+      checks.add(
+          new Check(
+              table + "__items",
+              " WHERE parent_id NOT IN (SELECT id FROM \"%s\")".formatted(table),
+              "parent_id",
+              List.of()));
     }
     for (Check check : checks) {
       List<String> found =

@@ -97,7 +97,15 @@ final class DocumentSteps {
     }
   }
 
-  private static void insertMany(Turn turn) {
+  /** Inserts a document that no filter hides. */
+  static void touch(Turn turn) {
+    turn.collection()
+        .insertOne(
+            document(turn, new BsonInt64(turn.random().nextLong()))
+                .append("hidden", BsonBoolean.FALSE));
+  }
+
+  static void insertMany(Turn turn) {
     turn.collection()
         .insertMany(
             turn.random().longs(300).mapToObj(id -> document(turn, new BsonInt64(id))).toList(),
@@ -108,6 +116,23 @@ final class DocumentSteps {
     for (BsonDocument key : some(turn)) {
       if (turn.collection().deleteOne(key).getDeletedCount() == 1) {
         turn.collection().insertOne(document(turn, id(key)));
+      }
+    }
+  }
+
+  /** With an earlier write on the old shard, the insert usually comes before the delete. */
+  static void moveInTransactions(Turn turn) {
+    try (ClientSession session = turn.walk().mongo().client().startSession()) {
+      for (BsonDocument key : some(turn)) {
+        int k = key.isInt32("k") ? key.getInt32("k").getValue() : 0;
+        session.withTransaction(() -> {
+          turn.collection()
+              .replaceOne(
+                  session, key, document(turn, id(key)).append("k", key.get("k", BsonNull.VALUE)));
+          return turn.collection()
+              .replaceOne(
+                  session, key, document(turn, id(key)).append("k", new BsonInt32((k + 50) % 100)));
+        });
       }
     }
   }

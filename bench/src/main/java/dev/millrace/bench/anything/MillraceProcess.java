@@ -15,9 +15,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.bson.Document;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +28,8 @@ import org.jspecify.annotations.Nullable;
 final class MillraceProcess implements AutoCloseable {
   private static final String TOKEN = "anything";
   private static final Duration ANSWER_WITHIN = Duration.ofMinutes(1);
+
+  private static final Duration MOMENT = Duration.ofSeconds(5);
 
   private final String classPath;
   private final Path folder;
@@ -101,16 +106,61 @@ final class MillraceProcess implements AutoCloseable {
 
   /** Whether it reports that it runs, and that no snapshot is pending. */
   boolean claimsToBeComplete() {
-    Document status =
-        send(to("").GET())
-            .map(list ->
-                Document.parse("{all: " + list + "}").getList("all", Document.class).getFirst())
-            .orElseGet(Document::new);
+    Document status = status();
     if ("stopped".equals(status.get("state"))) {
       throw new Violation("the pipeline has stopped: " + status.get("detail"));
     }
+    if (status.get("dead_letters") instanceof Number count && count.longValue() > 0) {
+      // As a person would, instead of waiting for the next retry.
+      send(
+          to("/" + pipeline + "/deadletters/replay")
+              .POST(HttpRequest.BodyPublishers.ofString("{\"all\": true}")));
+    }
     return "running".equals(status.get("state"))
         && status.getEmbedded(List.of("copy", "commit", "consistent"), false);
+  }
+
+  private Document status() {
+    return get("")
+        .map(
+            list -> Document.parse("{all: " + list + "}").getList("all", Document.class).getFirst())
+        .orElseGet(Document::new);
+  }
+
+  private Optional<String> get(String path) {
+    return send(to(path).GET());
+  }
+
+  /** Its log, and what its API returns at present. */
+  List<String> outputs() {
+    List<String> outputs = new ArrayList<>(log());
+    get("").ifPresent(outputs::add);
+    Stream.of("collections", "deadletters", "verify")
+        .forEach(what -> get("/" + pipeline + "/" + what).ifPresent(outputs::add));
+    return outputs;
+  }
+
+  /** Gives it a moment to report a problem after so many lines of its log. */
+  void waitForCode(int lines) {
+    long end = System.nanoTime() + MOMENT.toNanos();
+    Poll.until(
+        Oracle.PATIENCE,
+        () ->
+            System.nanoTime() - end > 0
+                || log().stream().skip(lines).anyMatch(line -> line.contains("MR-")),
+        IllegalStateException::new);
+  }
+
+  /** The result of its own comparison. */
+  Document verify() {
+    request("verify");
+    Supplier<Document> result =
+        () -> Document.parse(get("/" + pipeline + "/verify").orElse("{state: 'running'}"));
+    Poll.until(
+        Oracle.PATIENCE,
+        () -> !"running".equals(result.get().get("state")),
+        () -> new Violation("verify does not end"));
+    return result.get();
   }
 
   /** Lets it run, and sends a request until it is accepted. */

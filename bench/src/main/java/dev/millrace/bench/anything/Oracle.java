@@ -5,7 +5,6 @@ import com.mongodb.client.MongoClient;
 import com.mongodb.client.model.Filters;
 import dev.millrace.lab.Comparison;
 import dev.millrace.lab.SinkImage;
-import java.sql.Connection;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,8 +19,8 @@ import org.bson.BsonDocument;
 import org.bson.Document;
 
 /**
- * The one rule: when writes stop, the target becomes equal to the source, unless Millrace has named
- * the collection in a code.
+ * When writes stop, the target becomes equal to the source, unless Millrace has named the
+ * collection in a code since it was last equal. And no output has a private value.
  */
 final class Oracle {
   /** Gets a new document for each comparison: a target that has it has got all earlier changes. */
@@ -43,6 +42,9 @@ final class Oracle {
   private final Target target;
   private final MillraceProcess millrace;
   private final Set<String> excuses = new TreeSet<>();
+
+  /** How many lines the log had at the last comparison without a difference. */
+  private int linesWhenEqual;
 
   Oracle(MongoClient client, String database, Target target, MillraceProcess millrace) {
     this.client = client;
@@ -82,9 +84,11 @@ final class Oracle {
 
   private void judge(Setup setup, Map<String, String> differences, boolean complete) {
     List<String> log = millrace.log();
-    if (setup.has(Setup.Feature.PRIVATE_FIELDS)
-        && log.stream().anyMatch(line -> line.contains(DocumentSteps.SECRET))) {
-      throw new Violation("the log has a private value");
+    if (differences.isEmpty()) {
+      linesWhenEqual = log.size();
+    }
+    if (setup.has(Setup.Feature.PRIVATE_FIELDS)) {
+      requireNoPrivateValue(millrace.outputs());
     }
     if (!complete && differences.isEmpty()) {
       throw new Violation("the pipeline does not reach a commit point");
@@ -94,17 +98,39 @@ final class Oracle {
           Pattern.compile("MR-.*\\b" + Pattern.quote(database + "." + collection) + "\\b");
       excuses.add(
           log.stream()
+              .skip(linesWhenEqual)
               .filter(named.asPredicate().and(NO_EXCUSE.asPredicate().negate()))
               .findFirst()
               .orElseThrow(() -> new Violation(String.join("; ", differences.values()))));
     });
   }
 
+  private static void requireNoPrivateValue(List<String> outputs) {
+    for (String output : outputs) {
+      if (output.contains(DocumentSteps.SECRET)) {
+        throw new Violation("a private value is readable: %.300s".formatted(output));
+      }
+    }
+  }
+
+  /** After a comparison: Millrace's own must come to the same result. */
+  void askVerify() {
+    if (excuses.isEmpty() && (target instanceof SqlTarget || target instanceof MongoTarget)) {
+      Document result = millrace.verify();
+      if (!"done".equals(result.get("state")) || result.getInteger("differences") > 0) {
+        throw new Violation("the target is equal, but verify reports: " + result.get("message"));
+      }
+    }
+  }
+
   /** By collection. */
   private Map<String, String> differences(Setup setup) {
     Map<String, String> differences = new TreeMap<>();
     try {
-      SinkImage image = target.documents().call();
+      SinkImage image = target.documents();
+      if (setup.has(Setup.Feature.PRIVATE_FIELDS)) {
+        requireNoPrivateValue(target.everything());
+      }
       Set<String> existing =
           client
               .getDatabase(database)
@@ -113,8 +139,7 @@ final class Oracle {
               .into(new TreeSet<>());
       Set<String> names = new TreeSet<>(existing);
       image.namespaces().forEach(namespace -> names.add(namespace.getCollectionName()));
-      names.removeIf(name ->
-          name.startsWith("system.") || !(setup.named().isEmpty() || setup.named().contains(name)));
+      names.removeIf(name -> name.startsWith("system.") || !setup.includes(name));
       for (String name : names) {
         List<BsonDocument> expected = new ArrayList<>();
         if (existing.contains(name)) {
@@ -127,15 +152,12 @@ final class Oracle {
         Comparison found = Comparison.compare(new MongoNamespace(database, name), expected, image);
         if (!found.exactlyOnceInOrder()) {
           differences.put(name, found.toString());
-        } else if (target.sql() != null
-            && !setup.has(Setup.Feature.NO_COLUMNS)
-            && !name.equals(MARKS)) {
-          try (Connection connection = target.sql().call()) {
-            Columns.difference(connection, setup, name, expected)
-                .ifPresent(what -> differences.put(name, what));
-          }
+        } else if (!name.equals(MARKS)) {
+          target.difference(setup, name, expected).ifPresent(what -> differences.put(name, what));
         }
       }
+    } catch (Violation e) {
+      throw e;
     } catch (Exception e) {
       // A table may be renamed while it is read. If this lasts, it is the result.
       differences.put(MARKS, "cannot compare: " + e);

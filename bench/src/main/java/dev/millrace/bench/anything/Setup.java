@@ -1,5 +1,6 @@
 package dev.millrace.bench.anything;
 
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
@@ -15,14 +16,19 @@ import org.bson.Document;
 
 /** The servers and settings of one walk. */
 record Setup(String mongodb, String topology, String sink, Set<Setup.Feature> features) {
-  /** A setting that differs from the default. The last three are for SQL targets. */
+  private static final List<String> NAMED = List.of("a", "b", Oracle.MARKS);
+
+  /** A setting that differs from the default. The last four are for SQL targets. */
   enum Feature {
     FILTER,
     PROJECTION,
     IMAGES,
     PRIVATE_FIELDS,
+    /** Names have their database, and each collection has its own private fields. */
+    FULL_NAMES,
     NAMED_COLLECTIONS,
     NO_COLUMNS,
+    FLATTEN,
     CHILD_TABLES,
     HISTORY
   }
@@ -35,10 +41,10 @@ record Setup(String mongodb, String topology, String sink, Set<Setup.Feature> fe
         Objects.requireNonNullElse(fixed.topology(), Step.any(Choices.TOPOLOGIES, random));
     String sink = Objects.requireNonNullElse(fixed.sink(), Step.any(Choices.SINKS, random));
     Set<Feature> features = EnumSet.allOf(Feature.class);
-    features.removeIf(feature -> random.nextInt(3) > 0);
+    features.removeIf(feature -> random.nextInt(3) > (feature == Feature.PRIVATE_FIELDS ? 1 : 0));
     if (!sink.equals("postgres") && !sink.equals("sqlite")) {
       features.removeAll(EnumSet.range(Feature.NO_COLUMNS, Feature.HISTORY));
-    } else if (features.contains(Feature.CHILD_TABLES) || features.contains(Feature.HISTORY)) {
+    } else if (!Collections.disjoint(features, EnumSet.range(Feature.FLATTEN, Feature.HISTORY))) {
       features.remove(Feature.NO_COLUMNS);
     }
     return new Setup(mongodb, topology, sink, features);
@@ -59,7 +65,8 @@ record Setup(String mongodb, String topology, String sink, Set<Setup.Feature> fe
   }
 
   /** The section {@code source} of the configuration. */
-  Document source(String uri) {
+  Document source(String uri, String database) {
+    String prefix = has(Feature.FULL_NAMES) ? database + "." : "";
     Document source = new Document("uri", uri);
     if (has(Feature.FILTER)) {
       source.append("filter", Document.parse("{$expr: {$ne: ['$hidden', true]}}"));
@@ -73,14 +80,21 @@ record Setup(String mongodb, String topology, String sink, Set<Setup.Feature> fe
           .append("pre_images", "when_available");
     }
     if (has(Feature.PRIVATE_FIELDS)) {
-      source.append("private", Document.parse("{mask: ['email'], exclude: ['items.card']}"));
+      Document fields = Document.parse("{mask: ['email'], exclude: ['items.card']}");
+      Document byName = new Document();
+      Step.COLLECTIONS.stream()
+          .filter(this::includes)
+          .forEach(name -> byName.append(prefix + name, fields));
+      source.append(
+          "private", has(Feature.FULL_NAMES) ? new Document("collections", byName) : fields);
     }
-    return has(Feature.NAMED_COLLECTIONS) ? source.append("collections", named()) : source;
+    return has(Feature.NAMED_COLLECTIONS)
+        ? source.append("collections", NAMED.stream().map(prefix::concat).toList())
+        : source;
   }
 
-  /** The collections that are replicated; empty for all. */
-  List<String> named() {
-    return has(Feature.NAMED_COLLECTIONS) ? List.of("a", "b", Oracle.MARKS) : List.of();
+  boolean includes(String collection) {
+    return !has(Feature.NAMED_COLLECTIONS) || NAMED.contains(collection);
   }
 
   /** What the target must have of a document of the source, which this changes. */

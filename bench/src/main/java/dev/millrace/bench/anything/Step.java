@@ -23,6 +23,13 @@ record Step(Step.Kind kind, String collection, String other, long seed) {
    */
   record Kind(String name, int weight, Consumer<Turn> action) {}
 
+  /** The target did not allow a step, for example on a table that does not exist yet. */
+  static final class Refused extends RuntimeException {
+    Refused(Exception cause) {
+      super(cause);
+    }
+  }
+
   /**
    * Draws short rounds that each end with a comparison. In a long one, some later drop or snapshot
    * would nearly always repair the damage before it is seen.
@@ -34,6 +41,7 @@ record Step(Step.Kind kind, String collection, String other, long seed) {
             Stream.of(
                     CollectionSteps.ALL,
                     MillraceSteps.ALL,
+                    TargetSteps.of(setup.sink()),
                     setup.isSharded() ? ClusterSteps.ON_SHARDS : ClusterSteps.ON_REPLICA_SET)
                 .flatMap(List::stream));
     List<Step> steps = new ArrayList<>();

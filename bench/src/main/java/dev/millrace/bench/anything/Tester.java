@@ -1,7 +1,6 @@
 package dev.millrace.bench.anything;
 
 import com.mongodb.MongoCommandException;
-import com.mongodb.MongoException;
 import dev.millrace.lab.Binaries;
 import dev.millrace.lab.MongoDeployment;
 import dev.millrace.lab.MongoServers;
@@ -91,7 +90,7 @@ public final class Tester {
     }
   }
 
-  private void count(Step step, Optional<MongoException> error) {
+  private void count(Step step, Optional<RuntimeException> error) {
     String kind = step.kind().name().formatted("a", "b");
     error.ifPresentOrElse(
         e ->
@@ -115,7 +114,7 @@ public final class Tester {
   }
 
   /**
-   * Kinds of steps that were drawn, but have tested nothing, because MongoDB always refused them.
+   * Kinds of steps that were drawn, but have tested nothing, because a server always refused them.
    */
   public List<String> alwaysRefused() {
     return refused.entrySet().stream()

@@ -45,10 +45,10 @@ final class Walk implements AutoCloseable {
 
   /**
    * @param seed of the documents that exist at the start
-   * @param taken gets each step, with the error if MongoDB refused some of it
+   * @param taken gets each step, with the error if a server refused some of it
    */
   Optional<Failure> run(
-      long seed, List<Step> steps, BiConsumer<Step, Optional<MongoException>> taken) {
+      long seed, List<Step> steps, BiConsumer<Step, Optional<RuntimeException>> taken) {
     RandomGenerator random = new SplittableRandom(seed);
     fill(random);
     configure();
@@ -64,6 +64,7 @@ final class Walk implements AutoCloseable {
         taken.accept(step, take(step));
       }
       compare();
+      oracle.askVerify();
       return Optional.empty();
     } catch (Violation e) {
       List<String> log = millrace.log();
@@ -75,14 +76,14 @@ final class Walk implements AutoCloseable {
     }
   }
 
-  private Optional<MongoException> take(Step step) {
+  private Optional<RuntimeException> take(Step step) {
     try {
       step.kind()
           .action()
           .accept(
               new Turn(this, step.collection(), step.other(), new SplittableRandom(step.seed())));
       return Optional.empty();
-    } catch (MongoException refused) {
+    } catch (MongoException | Step.Refused refused) {
       // Such as a capped collection that is to be sharded, or a command of a newer version.
       return Optional.of(refused);
     }
@@ -99,7 +100,8 @@ final class Walk implements AutoCloseable {
 
   private void configure() {
     Document pipeline =
-        new Document("source", setup.source(mongo.uri(name))).append("sink", target.settings());
+        new Document("source", setup.source(mongo.uri(name), name))
+            .append("sink", target.settings(setup).append("type", setup.sink()));
     if (setup.sink().equals("nats")) {
       // By default it is in the database, which a step drops.
       pipeline.append("checkpoint", "file:" + folder.resolve("position.db"));
@@ -120,6 +122,10 @@ final class Walk implements AutoCloseable {
 
   Set<String> excuses() {
     return oracle.excuses();
+  }
+
+  Target target() {
+    return target;
   }
 
   MongoDeployment mongo() {

@@ -1,0 +1,97 @@
+package dev.millrace.bench.anything;
+
+import com.mongodb.MongoNamespace;
+import dev.millrace.lab.Lab;
+import dev.millrace.lab.SinkImage;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.bson.BsonDocument;
+import org.bson.Document;
+import org.jspecify.annotations.Nullable;
+
+/** The topics of a database in Kafka, with documents as values. */
+record KafkaTarget(String database) implements Target {
+  @Override
+  public Document settings(Setup setup) {
+    return new Document("servers", Lab.kafka().address()).append("value", "document");
+  }
+
+  /** The last value of each key, as compaction leaves it. */
+  @Override
+  public SinkImage documents() {
+    Map<List<String>, @Nullable String> newest = new HashMap<>();
+    // A key that is in two partitions has no last value, so each counts.
+    records(topic -> topic.startsWith(database + "."))
+        .forEach(it ->
+            newest.put(
+                List.of(it.topic(), Integer.toString(it.partition()), it.key()), it.value()));
+    SinkImage image = new SinkImage();
+    Set<List<String>> keys = new HashSet<>();
+    newest.forEach((key, value) -> {
+      if (value != null) {
+        if (!keys.add(List.of(key.getFirst(), key.getLast()))) {
+          throw new IllegalStateException("in two partitions: " + key);
+        }
+        image.put(new MongoNamespace(key.getFirst()), BsonDocument.parse(value));
+      }
+    });
+    return image;
+  }
+
+  @Override
+  public List<String> everything() {
+    return records(Pattern.compile(database + "\\b").asPredicate()).stream()
+        .map(it -> {
+          StringBuilder text = new StringBuilder(it.topic() + " " + it.key() + " " + it.value());
+          it.headers()
+              .forEach(header -> text.append(new String(header.value(), StandardCharsets.UTF_8)));
+          return text.toString();
+        })
+        .toList();
+  }
+
+  private static List<ConsumerRecord<String, String>> records(Predicate<String> topics) {
+    Map<String, Object> config =
+        Map.of(
+            "bootstrap.servers",
+            Lab.kafka().address(),
+            "isolation.level",
+            "read_committed",
+            "allow.auto.create.topics",
+            false,
+            "fetch.max.wait.ms",
+            10);
+    List<ConsumerRecord<String, String>> records = new ArrayList<>();
+    try (var consumer =
+        new KafkaConsumer<>(config, new StringDeserializer(), new StringDeserializer())) {
+      List<TopicPartition> partitions =
+          consumer.listTopics().values().stream()
+              .flatMap(List::stream)
+              .filter(it -> topics.test(it.topic()))
+              .map(it -> new TopicPartition(it.topic(), it.partition()))
+              .toList();
+      consumer.assign(partitions);
+      consumer.seekToBeginning(partitions);
+      consumer
+          .endOffsets(partitions)
+          .forEach((partition, end) -> {
+            while (consumer.position(partition) < end) {
+              consumer.poll(Duration.ofMillis(50)).forEach(records::add);
+            }
+          });
+    }
+    return records;
+  }
+}

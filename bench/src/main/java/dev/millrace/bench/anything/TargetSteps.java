@@ -1,0 +1,118 @@
+package dev.millrace.bench.anything;
+
+import dev.millrace.bench.anything.Step.Kind;
+import java.util.List;
+import org.bson.Document;
+
+/** What administrators do to a target. */
+final class TargetSteps {
+  private TargetSteps() {}
+
+  /** Something that is done to a target of one type. */
+  @FunctionalInterface
+  private interface Act<T> {
+    void on(T target, Turn turn) throws Exception;
+  }
+
+  static List<Kind> of(String sink) {
+    return switch (sink) {
+      case "postgres" ->
+          List.of(
+              step("drop the table of %s", SqlTarget.class, sql("DROP TABLE NAME")),
+              step("drop a column of %s", SqlTarget.class, sql("ALTER TABLE NAME DROP COLUMN n")),
+              duringWrites(
+                  "reject some rows of %s",
+                  SqlTarget.class,
+                  sql(
+                      "ALTER TABLE NAME ADD CONSTRAINT even CHECK (length(document::text) % 2 = 0) NOT VALID"),
+                  sql("ALTER TABLE NAME DROP CONSTRAINT even")));
+      case "sqlite" ->
+          List.of(
+              step("drop the table of %s", SqlTarget.class, sql("DROP TABLE NAME")),
+              step("drop a column of %s", SqlTarget.class, sql("ALTER TABLE NAME DROP COLUMN n")),
+              step("delete the file", SqliteTarget.class, (target, turn) -> target.delete()),
+              duringWrites(
+                  "reject some rows of %s",
+                  SqlTarget.class,
+                  sql(
+                      "CREATE TRIGGER even BEFORE INSERT ON NAME WHEN length(NEW.document) % 2 = 1 BEGIN SELECT RAISE(ABORT, 'odd'); END"),
+                  sql("DROP TRIGGER even")));
+      case "mongodb" ->
+          List.of(
+              duringWrites(
+                  "reject some documents of %s",
+                  MongoTarget.class, validator("{n: {$mod: [2, 0]}}"), validator("{}")));
+      case "nats" ->
+          List.of(
+              duringWrites(
+                  "let the stream run full",
+                  NatsTarget.class,
+                  (target, turn) -> target.leaveRoom(turn.random().nextInt(5, 200)),
+                  (target, turn) -> target.leaveRoom(-1)));
+      default -> List.of();
+    };
+  }
+
+  private static Act<SqlTarget> sql(String statement) {
+    return (target, turn) -> target.execute(statement.replace("NAME", turn.name()));
+  }
+
+  private static Act<MongoTarget> validator(String filter) {
+    return (target, turn) ->
+        target
+            .database()
+            .runCommand(
+                new Document("collMod", turn.name()).append("validator", Document.parse(filter)));
+  }
+
+  /** A write follows, because Millrace may notice the change only then. */
+  private static <T> Kind step(String name, Class<T> type, Act<T> act) {
+    return kind(
+        name,
+        type,
+        (target, turn) -> {
+          act.on(target, turn);
+          DocumentSteps.touch(turn);
+        });
+  }
+
+  /** Trouble that ends. Millrace must get over it by itself, but for a replay of dead letters. */
+  private static <T> Kind duringWrites(String name, Class<T> type, Act<T> begin, Act<T> end) {
+    return kind(
+        name + " for a while",
+        type,
+        (target, turn) -> {
+          MillraceProcess millrace = turn.walk().millrace();
+          turn.walk().compare();
+          int lines = millrace.log().size();
+          begin.on(target, turn);
+          try {
+            if (turn.random().nextBoolean()) {
+              millrace.request("snapshot");
+            }
+            DocumentSteps.insertMany(turn);
+            millrace.waitForCode(lines);
+            if (turn.random().nextBoolean()) {
+              millrace.kill();
+            }
+          } finally {
+            end.on(target, turn);
+          }
+        });
+  }
+
+  private static <T> Kind kind(String name, Class<T> type, Act<T> act) {
+    return new Kind(
+        name,
+        3,
+        turn -> {
+          try {
+            act.on(type.cast(turn.walk().target()), turn);
+          } catch (RuntimeException e) {
+            throw e;
+          } catch (Exception e) {
+            throw new Step.Refused(e);
+          }
+        });
+  }
+}
