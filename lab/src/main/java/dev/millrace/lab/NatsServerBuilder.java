@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 public final class NatsServerBuilder {
   private @Nullable Path binary;
   private final StringBuilder settings = new StringBuilder();
-  private String jetStream = "";
+  private final StringBuilder jetStream = new StringBuilder();
   private String authorization = "";
   private String userInfo = "";
   private boolean tls;
@@ -31,7 +31,12 @@ public final class NatsServerBuilder {
 
   /** How many bytes all streams together may hold; by default most of the free disk. */
   public NatsServerBuilder maxFileStore(long bytes) {
-    jetStream = "max_file_store: " + bytes;
+    return jetStream("max_file_store: " + bytes);
+  }
+
+  /** Any other lines of the section {@code jetstream} in the server's configuration file. */
+  public NatsServerBuilder jetStream(String lines) {
+    jetStream.append(lines).append('\n');
     return this;
   }
 

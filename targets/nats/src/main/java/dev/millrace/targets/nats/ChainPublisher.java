@@ -66,6 +66,10 @@ final class ChainPublisher implements Publisher {
     int stored = 0;
     while (true) {
       for (Reply reply : session.repliesFrom(first, load.size() - stored)) {
+        if (reply.errorCode() == NatsErrors.QUEUE_FULL) {
+          oneByOne(load, stored, 0);
+          return;
+        }
         if (reply.isError()) {
           // So were all that follow.
           passServerMessages(reply);
@@ -114,11 +118,17 @@ final class ChainPublisher implements Publisher {
         end.moveTo(reply.sequence());
       }
     }
-    LOG.info(
-        "stream {}: {} of {} messages were already stored", end.stream(), duplicates, load.size());
+    if (duplicates > 0) {
+      LOG.info(
+          "stream {}: {} of {} messages were already stored",
+          end.stream(),
+          duplicates,
+          load.size());
+    }
     if (!isLastDropped) {
       end.holds(load);
-    } else if (states.isNews(load.state().checkpoint())) {
+    } else if (load.place() != MessageBatch.Place.NOWHERE
+        && states.isNews(load.state().checkpoint())) {
       // What it carried went with it, and must not.
       oneByOne(states.alone(load.state().checkpoint()), 0, 0);
     }

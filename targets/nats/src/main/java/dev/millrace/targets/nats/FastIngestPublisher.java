@@ -31,6 +31,7 @@ final class FastIngestPublisher implements Publisher {
   private final StreamEnd end;
   private final StateWriter states;
   private final AtomicPublisher atomic;
+  private final AccountStorage storage;
   private final HeaderWriter headers = new HeaderWriter();
 
   /** The id of the last message that was sent; empty if it has none. */
@@ -62,12 +63,14 @@ final class FastIngestPublisher implements Publisher {
       Subjects subjects,
       StreamEnd end,
       StateWriter states,
-      AtomicPublisher atomic) {
+      AtomicPublisher atomic,
+      AccountStorage storage) {
     this.session = session;
     this.subjects = subjects;
     this.end = end;
     this.states = states;
     this.atomic = atomic;
+    this.storage = storage;
   }
 
   /**
@@ -84,6 +87,11 @@ final class FastIngestPublisher implements Publisher {
   @Override
   public boolean identifiesRows() {
     return atomic.identifiesRows();
+  }
+
+  @Override
+  public int maxMessages() {
+    return atomic.maxMessages();
   }
 
   @Override
@@ -109,16 +117,21 @@ final class FastIngestPublisher implements Publisher {
   private Delivery sendFast(MessageBatch load) {
     long start = end.sequence();
     long opening = open();
-    Delivery first = atomic.send(load.first());
+    Delivery first = atomic.send(load.first(1));
     boolean isOpen = session.reply(opening).isFlowControl();
     first.await();
     if (!isOpen || end.sequence() != start + 1) {
       return atomic.send(load.from(1));
     }
     end.willGrowBy(load.size() - 1);
+    storage.use(load.storageBytes());
     long batch = append(load, start);
     return () -> {
       Reply last = lastReply(batch);
+      if (last.isError() && last.errorCode() != NatsErrors.FAST_BATCH_UNKNOWN) {
+        // It does not report how many messages were stored.
+        throw NatsErrors.refused(last, end.stream(), session.where());
+      }
       // It names the last message that the batch stored, if any.
       end.moveTo(Math.max(end.sequence(), last.sequence()));
       int stored = (int) (end.sequence() - start);

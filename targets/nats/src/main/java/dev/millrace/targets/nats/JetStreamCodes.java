@@ -37,6 +37,14 @@ public final class JetStreamCodes implements CodeSection {
             "The NATS server or the account has no storage left.",
             "Free or add storage."),
         new Code(
+            "MR-NATS-GAP",
+            Reaction.RETRIES,
+            "NATS ran out of storage within an atomic batch, and left out some of its messages. "
+                + "Millrace delivers them, and then the later changes of that batch again.",
+            "Free or add storage. Allow the NATS user to publish to `$JS.API.INFO`, so that "
+                + "Millrace knows the account's limit, and to `$JS.API.STREAM.MSG.DELETE.STREAM`, "
+                + "so that it can delete the duplicates."),
+        new Code(
             "MR-NATS-REFUSED",
             Reaction.RETRIES,
             "NATS rejects a message. The message has the server's reason.",
@@ -106,7 +114,7 @@ public final class JetStreamCodes implements CodeSection {
             "MR-NATS-TOO-LARGE",
             Reaction.REJECTS,
             "A message is larger than the server's `max_payload` or the stream's "
-                + "`max_msg_size`, or its subject is longer than 4 KB.",
+                + "`max_msg_size` or `max_bytes`, or its subject is longer than 4 KB.",
             "Raise the limit and run `millrace restart`, then `millrace deadletters replay`."),
         new Code(
             "MR-NATS-STATE-TOO-LARGE",
@@ -122,7 +130,8 @@ public final class JetStreamCodes implements CodeSection {
             "MR-NATS-NOT-ATOMIC",
             Reaction.REPORTS,
             "nats-server is older than 2.12.1, or the stream does not allow atomic batches: Millrace "
-                + "publishes message by message.",
-            "Upgrade for more speed, or run `nats stream edit STREAM --allow-batch`."));
+                + "publishes message by message. Or the server limits them to fewer than 1,000 messages.",
+            "Upgrade for more speed, run `nats stream edit STREAM --allow-batch`, or raise "
+                + "`jetstream.limits.batch.max_msgs`."));
   }
 }

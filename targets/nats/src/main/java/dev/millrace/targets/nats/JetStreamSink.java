@@ -23,7 +23,8 @@ import org.slf4j.LoggerFactory;
  * <p>Where the server knows atomic batches (2.12.1) a parcel is one, so that messages and state are
  * stored together or not at all: exactly once, in order. A backlog may go another way ({@link
  * FastIngestPublisher}). On older servers the messages form a chain of expected sequences; a parcel
- * may then be cut, and goes on after the last message stored.
+ * may then be cut, and goes on after the last message stored. Any server can store a part of a
+ * batch if its storage runs out ({@link PartialBatches}).
  *
  * <p>The connection is never mended. Any doubt is a failure, and whoever starts again asks the
  * stream.
@@ -40,7 +41,11 @@ public final class JetStreamSink implements Sink {
 
   /** What is there once the stream's end is known. */
   private record Writing(
-      StreamEnd end, StateWriter states, Publisher publisher, MessageMaker maker) {}
+      StreamEnd end,
+      StateWriter states,
+      Publisher publisher,
+      MessageMaker maker,
+      PartialBatches partial) {}
 
   private JetStreamSink(NatsTarget config, NatsSession session) {
     this.config = config;
@@ -73,9 +78,9 @@ public final class JetStreamSink implements Sink {
   @Override
   public Optional<Checkpoint> fence(Term term, Optional<Checkpoint> stored) {
     StreamView stream = admin.prepare(config.replicas());
-    Optional<LastMessage> tail = new LastMessageReader(admin).read(stream);
-    Optional<Checkpoint> start = lookAt(stream, tail, term, stored);
-    if (stream.allowsFastIngest() && tail.orElse(null) instanceof LastMessage.Cut cut) {
+    StreamTail tail = new LastMessageReader(admin, stream, stored).read();
+    Optional<Checkpoint> start = lookAt(stream, tail.last(), term, stored);
+    if (stream.allowsFastIngest() && tail.last().orElse(null) instanceof LastMessage.Cut cut) {
       FastIngestPublisher.abort(session, subjects, cut.term());
     }
     // Removes those that are over, which is for who writes to the stream alone.
@@ -88,14 +93,18 @@ public final class JetStreamSink implements Sink {
         session.version(),
         ready.publisher() instanceof ChainPublisher ? "chained messages" : "atomic batches",
         ready.end().sequence());
-    return start;
+    return start.map(it -> ready.partial().load(tail, it));
   }
 
   @Override
   public void rehearse(Term term, Optional<Checkpoint> stored, Iterator<? extends Change> changes) {
     Optional<StreamView> stream = admin.find();
     if (stream.isPresent()) {
-      lookAt(stream.get(), new LastMessageReader(admin).read(stream.get()), term, stored);
+      lookAt(
+          stream.get(),
+          new LastMessageReader(admin, stream.get(), stored).read().last(),
+          term,
+          stored);
       changes.forEachRemaining(newParcel()::add);
     }
   }
@@ -116,36 +125,38 @@ public final class JetStreamSink implements Sink {
   private Writing writing(StreamEnd end, StreamView stream) {
     MessageIds ids = new MessageIds();
     StateWriter states = new StateWriter(end, subjects, ids, session.where());
-    Publisher publisher = publisher(stream, end, states);
+    Publisher publisher = publisher(stream, end, states, ids);
+    PartialBatches partial = new PartialBatches(admin, subjects, end);
     MessageMaker maker =
         new MessageMaker(
             end,
             subjects,
             ids,
+            partial,
             config.json(),
             publisher.identifiesRows(),
             config.misfits() == MisfitPolicy.DEAD_LETTER,
             session.replySubjectLength());
-    return new Writing(end, states, publisher, maker);
+    return new Writing(end, states, publisher, maker, partial);
   }
 
-  private Publisher publisher(StreamView stream, StreamEnd end, StateWriter states) {
+  private Publisher publisher(
+      StreamView stream, StreamEnd end, StateWriter states, MessageIds ids) {
     ChainPublisher chain = new ChainPublisher(session, admin, end, states);
     if (!session.isAtLeast(StreamAdmin.ATOMIC_SINCE) || !stream.isAtomic()) {
       return chain;
     }
-    AtomicPublisher atomic = new AtomicPublisher(session, end, chain);
+    AccountStorage storage = AccountStorage.of(admin, stream);
+    AtomicPublisher atomic = new AtomicPublisher(session, end, chain, stream, storage, ids);
     boolean gainsByFastIngest =
         stream.allowsFastIngest() && stream.stagesBatchesOnDisk() && !stream.isWrittenByServer();
     return gainsByFastIngest && stream.keepsRecentMessages()
-        ? new FastIngestPublisher(session, subjects, end, states, atomic)
+        ? new FastIngestPublisher(session, subjects, end, states, atomic, storage)
         : atomic;
   }
 
   private long maxMessage(StreamView stream) {
-    long byServer = session.maxPayload();
-    long byStream = stream.maxMessage();
-    return byStream > 0 ? Math.min(byServer, byStream) : byServer;
+    return Math.min(session.maxPayload(), stream.maxMessage());
   }
 
   @Override
@@ -167,7 +178,8 @@ public final class JetStreamSink implements Sink {
         ready.end(),
         ready.maker(),
         subjects,
-        letters.new Notes());
+        letters.new Notes(),
+        ready.partial());
   }
 
   private Writing writing() {

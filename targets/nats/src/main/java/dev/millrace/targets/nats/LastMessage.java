@@ -3,13 +3,7 @@ package dev.millrace.targets.nats;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Position;
 import dev.millrace.model.Term;
-import java.nio.charset.StandardCharsets;
-import java.util.Base64;
-import java.util.HashMap;
-import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
 
@@ -97,25 +91,31 @@ sealed interface LastMessage {
    * @param message of the reply to {@code STREAM.MSG.GET}
    */
   static LastMessage of(BsonDocument message) {
-    long sequence = message.getNumber("seq").longValue();
-    Map<String, String> headers = headers(message.getString("hdrs", NOTHING).getValue());
-    if (isByServer(headers)) {
+    return of(StoredMessage.of(message));
+  }
+
+  static LastMessage of(StoredMessage message) {
+    long sequence = message.sequence();
+    if (isByServer(message)) {
       return new Foreign(sequence, true);
     }
-    String state = headers.get(key(MessageHeader.STATE));
-    if (state == null && headers.containsKey(key(MessageHeader.STATE_IN_BODY))) {
-      state = body(message);
+    Optional<Checkpoint> state =
+        (message.has(MessageHeader.STATE_IN_BODY)
+                ? Optional.of(message.body())
+                : message.header(MessageHeader.STATE))
+            .map(Checkpoint::ofJson);
+    // After a gap, the state claims messages that the stream does not have.
+    if (state.isPresent() && !message.endsBatchWithGap()) {
+      return new State(
+          sequence, state.get(), message.number(MessageHeader.COPY_AT).orElse(sequence));
     }
-    if (state != null) {
-      return new State(sequence, Checkpoint.ofJson(state), copyAt(headers).orElse(sequence));
-    }
-    String id = headers.getOrDefault(key(MessageHeader.ID), "");
+    String id = MessageIds.original(message.header(MessageHeader.ID).orElse(""));
     Optional<Place> place =
         Position.looksLikeToken(id)
-            ? Optional.of(EventHead.place(id, body(message)))
+            ? Optional.of(EventHead.place(id, message.body()))
             : Optional.empty();
-    Optional<Term> term = term(headers);
-    if (term.isPresent() || headers.containsKey(key(MessageHeader.BATCH_ID))) {
+    Optional<Term> term = state.map(Checkpoint::term).or(() -> term(message));
+    if (term.isPresent() || message.has(MessageHeader.BATCH_ID)) {
       return new Cut(sequence, place, term.orElse(Term.NONE), Optional.empty());
     }
     return place
@@ -131,54 +131,14 @@ sealed interface LastMessage {
    * @param message of the reply to {@code STREAM.MSG.GET}
    */
   static boolean isByServer(BsonDocument message) {
-    return isByServer(headers(message.getString("hdrs", NOTHING).getValue()));
+    return isByServer(StoredMessage.of(message));
   }
 
-  private static boolean isByServer(Map<String, String> headers) {
-    return headers.containsKey(key(MessageHeader.MARKER_REASON))
-        || headers.containsKey(key(MessageHeader.SCHEDULER));
+  private static boolean isByServer(StoredMessage message) {
+    return message.has(MessageHeader.MARKER_REASON) || message.has(MessageHeader.SCHEDULER);
   }
 
-  private static OptionalLong copyAt(Map<String, String> headers) {
-    String text = headers.getOrDefault(key(MessageHeader.COPY_AT), "");
-    try {
-      return OptionalLong.of(Long.parseLong(text));
-    } catch (NumberFormatException e) {
-      return OptionalLong.empty();
-    }
-  }
-
-  private static Optional<Term> term(Map<String, String> headers) {
-    String text = headers.getOrDefault(key(MessageHeader.TERM), "");
-    try {
-      return Optional.of(new Term(Long.parseLong(text)));
-    } catch (NumberFormatException e) {
-      return Optional.empty();
-    }
-  }
-
-  private static String key(String header) {
-    return header.toLowerCase(Locale.ROOT);
-  }
-
-  private static String body(BsonDocument message) {
-    return decoded(message.getString("data", NOTHING).getValue());
-  }
-
-  private static Map<String, String> headers(String base64) {
-    Map<String, String> headers = new HashMap<>();
-    decoded(base64)
-        .lines()
-        .forEach(line -> {
-          int colon = line.indexOf(':');
-          if (colon > 0) {
-            headers.put(key(line.substring(0, colon)), line.substring(colon + 1).strip());
-          }
-        });
-    return headers;
-  }
-
-  private static String decoded(String base64) {
-    return new String(Base64.getDecoder().decode(base64), StandardCharsets.UTF_8);
+  private static Optional<Term> term(StoredMessage message) {
+    return message.number(MessageHeader.TERM).stream().mapToObj(Term::new).findAny();
   }
 }

@@ -1,5 +1,8 @@
 package dev.millrace.targets.nats;
 
+import dev.millrace.model.Checkpoint;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -7,29 +10,39 @@ import java.util.Optional;
  * the whole state, and as far back as need be where it has not.
  */
 final class LastMessageReader {
-  /** More than any parcel has messages, and every parcel ends with a state. */
-  private static final int FARTHEST = 1_100;
+  /** Several partial batches can follow each other, but every complete one ends with a state. */
+  private static final int FARTHEST = 3 * AtomicPublisher.MAX_MESSAGES;
 
   private final StreamAdmin admin;
+  private final StreamView stream;
 
-  LastMessageReader(StreamAdmin admin) {
+  /** The stored checkpoint at the sequence of its mark; empty unless the stream has come so far. */
+  private final Optional<LastMessage.State> stored;
+
+  /**
+   * @param stored what the checkpoint store has
+   */
+  LastMessageReader(StreamAdmin admin, StreamView stream, Optional<Checkpoint> stored) {
     this.admin = admin;
+    this.stream = stream;
+    this.stored =
+        stored.flatMap(
+            it -> mark(it, stream).map(mark -> new LastMessage.State(mark.sequence(), it)));
   }
 
   /**
-   * The newest message of ours, or the very last of anybody's; empty when both are gone. A state is
-   * whole, and a cut parcel has the state before it, as far as they are still in the stream.
+   * A state is whole, and a cut parcel has the state before it, as far as they are still in the
+   * stream.
    */
-  Optional<LastMessage> read(StreamView stream) {
-    return admin
-        .tail(stream)
-        .map(tail ->
-            switch (tail) {
-              case LastMessage.State it -> completed(it);
-              case LastMessage.Cut it -> completed(it);
-              case LastMessage.Connector it -> it;
-              case LastMessage.Foreign it -> it;
-            });
+  StreamTail read() {
+    Optional<LastMessage> tail = admin.tail(stream);
+    if (tail.orElse(null) instanceof LastMessage.Cut cut) {
+      return readBackFrom(cut);
+    }
+    return new StreamTail(
+        tail.map(last -> last instanceof LastMessage.State it ? completed(it) : last),
+        List.of(),
+        ranges(tail.flatMap(LastMessage::state), List.of()));
   }
 
   /** A state of which the copy's part is gone is a place only, and no state to go on from. */
@@ -53,32 +66,72 @@ final class LastMessageReader {
         : Optional.empty();
   }
 
-  /**
-   * The state behind which the parcel was cut, and the last event of it that may be passed over.
-   * Where collections are copied that is one of a document only: what follows from a change of a
-   * collection stands in the state that got lost, so that it has to come again.
-   */
-  private LastMessage completed(LastMessage.Cut cut) {
-    Optional<LastMessage.Place> any = cut.place();
-    Optional<LastMessage.Place> ofDocument = any.filter(LastMessage.Place::isOfDocument);
-    long lowest = Math.max(1, cut.sequence() - FARTHEST);
-    for (long next = cut.sequence(); next > lowest; next -= admin.atOnce()) {
-      for (LastMessage before :
-          admin.messages(Math.max(1, next - admin.atOnce()), next).reversed()) {
-        if (before instanceof LastMessage.State it) {
-          Optional<LastMessage.State> base = whole(it);
-          boolean copies = base.isEmpty() || base.get().checkpoint().copy().active();
-          return new LastMessage.Cut(cut.sequence(), copies ? ofDocument : any, cut.term(), base);
-        }
-        if (before instanceof LastMessage.Cut it) {
-          any = any.or(it::place);
-          ofDocument = ofDocument.or(() -> it.place().filter(LastMessage.Place::isOfDocument));
-        }
-        if (before instanceof LastMessage.Foreign it && it.isByServer()) {
-          lowest = Math.max(1, lowest - 1);
+  private StreamTail readBackFrom(LastMessage.Cut cut) {
+    List<Leftover> newestFirst = new ArrayList<>();
+    long first = Math.max(1, stream.first());
+    long lowest = cut.sequence() - FARTHEST;
+    for (long next = cut.sequence() + 1; next > Math.max(first, lowest); next -= admin.atOnce()) {
+      for (StoredMessage message :
+          admin.stored(Math.max(first, next - admin.atOnce()), next).reversed()) {
+        switch (LastMessage.of(message)) {
+          case LastMessage.State it -> {
+            return tail(cut, Optional.of(it), newestFirst.reversed());
+          }
+          case LastMessage.Cut it -> newestFirst.add(Leftover.of(message, it));
+          case LastMessage.Foreign it when it.isByServer() -> lowest--;
+          default -> {}
         }
       }
     }
-    return new LastMessage.Cut(cut.sequence(), any, cut.term(), Optional.empty());
+    return tail(cut, Optional.empty(), newestFirst.reversed());
+  }
+
+  /**
+   * The state behind which the parcel was cut, and the last event of it that may be passed over:
+   * none after a gap. Where collections are copied that is one of a document only: what follows
+   * from a change of a collection stands in the state that got lost, so that it has to come again.
+   */
+  private StreamTail tail(
+      LastMessage.Cut cut, Optional<LastMessage.State> state, List<Leftover> leftovers) {
+    List<LeftoverRange> ranges = ranges(state, leftovers);
+    Optional<LastMessage.State> base =
+        state.flatMap(this::whole).or(() -> stored.filter(it -> isFollowedOnlyBy(it, leftovers)));
+    boolean copies = base.map(it -> it.checkpoint().copy().active()).orElse(state.isPresent());
+    Optional<LastMessage.Place> place =
+        leftovers.reversed().stream()
+            .filter(it -> !it.followsGap(ranges))
+            .flatMap(it -> it.event().stream())
+            .filter(it -> it.isOfDocument() || !copies)
+            .findFirst();
+    return new StreamTail(
+        Optional.of(new LastMessage.Cut(cut.sequence(), place, cut.term(), base)),
+        leftovers,
+        ranges);
+  }
+
+  /** If so, no newer state can have been deleted. */
+  private static boolean isFollowedOnlyBy(LastMessage.State state, List<Leftover> leftovers) {
+    long later = leftovers.stream().filter(it -> it.sequence() > state.sequence()).count();
+    return later > 0 && later == leftovers.getLast().sequence() - state.sequence();
+  }
+
+  /** The ranges that the newest checkpoint lists, and those of the messages after it. */
+  private List<LeftoverRange> ranges(Optional<LastMessage.State> state, List<Leftover> leftovers) {
+    long ofState = state.map(LastMessage.State::sequence).orElse(0L);
+    Optional<LastMessage.State> newest =
+        stored.filter(it -> it.sequence() >= ofState).or(() -> state);
+    List<LeftoverRange> ranges = new ArrayList<>();
+    newest
+        .flatMap(it -> mark(it.checkpoint(), stream))
+        .ifPresent(it -> ranges.addAll(it.leftovers()));
+    ranges.addAll(
+        BatchGaps.rangesAfter(newest.map(LastMessage.State::sequence).orElse(0L), leftovers));
+    return ranges;
+  }
+
+  private static Optional<StreamMark> mark(Checkpoint checkpoint, StreamView stream) {
+    return StreamMark.of(checkpoint.mark())
+        .filter(
+            it -> it.isOfSameStream(stream.mark()) && it.sequence() <= stream.mark().sequence());
   }
 }

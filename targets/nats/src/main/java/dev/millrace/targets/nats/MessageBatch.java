@@ -1,6 +1,7 @@
 package dev.millrace.targets.nats;
 
 import dev.millrace.model.Term;
+import dev.millrace.targets.nats.OutgoingMessage.Role;
 import java.util.List;
 
 /**
@@ -30,9 +31,57 @@ record MessageBatch(List<OutgoingMessage> messages, StateText state, Place place
     return index == messages.size() - 1;
   }
 
-  /** The first message alone, without the state. */
-  MessageBatch first() {
-    return new MessageBatch(messages.subList(0, 1), state, Place.NOWHERE);
+  /** The first messages; without the state, unless these are all. */
+  MessageBatch first(int count) {
+    return count == size()
+        ? this
+        : new MessageBatch(messages.subList(0, count), state, Place.NOWHERE);
+  }
+
+  /** As many first messages as fit; it divides a transaction only if that alone is too long. */
+  MessageBatch atMost(int limit) {
+    if (size() <= limit) {
+      return this;
+    }
+    int count = limit;
+    while (count > 0 && get(count).role() == Role.CONTINUES_TRANSACTION) {
+      count--;
+    }
+    return first(count > 0 ? count : limit);
+  }
+
+  /** The first message, and those that follow it before the next {@link Role#BARRIER}. */
+  MessageBatch untilBarrier() {
+    int count = 1;
+    while (count < size() && get(count).role() != Role.BARRIER) {
+      count++;
+    }
+    return first(count);
+  }
+
+  boolean hasTransaction() {
+    return messages.stream()
+        .anyMatch(
+            it -> it.role() == Role.BEGINS_TRANSACTION || it.role() == Role.CONTINUES_TRANSACTION);
+  }
+
+  /** At least as many bytes as the server counts for it. */
+  long storageBytes() {
+    long bytes = state.json().length;
+    for (OutgoingMessage message : messages) {
+      bytes += message.bytes() + StateWriter.HEADERS_REST;
+    }
+    return bytes;
+  }
+
+  /** With an id for each message, which a chain needs. */
+  MessageBatch identified(MessageIds ids) {
+    return new MessageBatch(
+        messages.stream()
+            .map(it -> it.id().length > 0 ? it : it.withId(ids.unique("read")))
+            .toList(),
+        state,
+        place);
   }
 
   /** The messages from this one on. */

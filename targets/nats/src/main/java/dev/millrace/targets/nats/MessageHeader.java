@@ -30,5 +30,8 @@ final class MessageHeader {
   /** The number of the writer's term, on messages that may come to be last without a state. */
   static final String TERM = "Millrace-Term";
 
+  /** On the last message of an atomic batch: the sequence that the batch follows. */
+  static final String BATCH_AFTER = "Millrace-After";
+
   private MessageHeader() {}
 }

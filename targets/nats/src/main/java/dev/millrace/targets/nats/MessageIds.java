@@ -16,6 +16,7 @@ final class MessageIds {
   /** A longer key is hashed, so that ids stay short headers. */
   private static final int LONGEST_KEY = 64;
 
+  private static final String REPEATED = ".again.";
   private static final int HASH_BYTES = 16;
   private static final byte[] DATA = "_data".getBytes(StandardCharsets.US_ASCII);
 
@@ -49,6 +50,21 @@ final class MessageIds {
     int text = field + DATA.length + 2 + 4;
     int length = BsonBytes.readInt32(bson, text - 4) - 1;
     return Arrays.copyOfRange(bson, text, text + length);
+  }
+
+  /**
+   * That of an event which is published a second time. It sorts like the original among others.
+   *
+   * @param attempt another number for each further time
+   */
+  static byte[] repeated(byte[] original, long attempt) {
+    return ascii(new String(original, StandardCharsets.US_ASCII) + REPEATED + attempt);
+  }
+
+  /** The id without what {@link #repeated} added. */
+  static String original(String id) {
+    int suffix = id.indexOf(REPEATED);
+    return suffix < 0 ? id : id.substring(0, suffix);
   }
 
   /**

@@ -31,6 +31,7 @@ final class MessageMaker {
   private final StreamEnd end;
   private final Subjects subjects;
   private final MessageIds ids;
+  private final PartialBatches partial;
   private final JsonMode mode;
   private final boolean identifiesRows;
   private final boolean keepsMisfits;
@@ -46,6 +47,7 @@ final class MessageMaker {
       StreamEnd end,
       Subjects subjects,
       MessageIds ids,
+      PartialBatches partial,
       JsonMode mode,
       boolean identifiesRows,
       boolean keepsMisfits,
@@ -53,6 +55,7 @@ final class MessageMaker {
     this.end = end;
     this.subjects = subjects;
     this.ids = ids;
+    this.partial = partial;
     this.mode = mode;
     this.identifiesRows = identifiesRows;
     this.keepsMisfits = keepsMisfits;
@@ -132,7 +135,7 @@ final class MessageMaker {
   /** That of the message in whose place it stands. */
   private byte[] idOfLetter(Change.OnDocument change, String id) {
     return switch (change) {
-      case Change.Streamed it -> MessageIds.event(it.event().token());
+      case Change.Streamed it -> partial.idOf(it.event());
       case Change.Read it ->
           identifiesRows ? ids.row(it.namespace(), it.generation(), Subjects.token(id)) : NO_ID;
       default -> ids.unique("dead");
@@ -141,7 +144,7 @@ final class MessageMaker {
 
   private OutgoingMessage event(Change.Streamed change) {
     String subject = subjects.of(change);
-    byte[] id = MessageIds.event(change.event().token());
+    byte[] id = partial.idOf(change.event());
     EventJson.write(change.event(), mode, json);
     return new OutgoingMessage(subject, id, json.toByteArray());
   }
@@ -170,7 +173,7 @@ final class MessageMaker {
       throw tooLarge(
           "a message of %d bytes with headers".formatted(size),
           end.maxMessage(),
-          "Raise the server's max_payload (and the stream's max_msg_size)");
+          "Raise the server's max_payload (and the stream's max_msg_size or max_bytes)");
     }
     if (message.subject().length() > maxSubject) {
       throw tooLarge(

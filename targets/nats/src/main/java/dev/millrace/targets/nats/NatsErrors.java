@@ -13,6 +13,10 @@ final class NatsErrors {
   static final int DUPLICATE_IN_BATCH = 10201;
   static final int MAX_BYTES_REQUIRED = 10113;
   static final int MAX_STREAMS = 10027;
+  static final int QUEUE_FULL = 10167;
+  static final int BATCH_INCOMPLETE = 10176;
+  static final int BATCH_TOO_LARGE = 10199;
+  static final int FAST_BATCH_UNKNOWN = 10208;
 
   private NatsErrors() {}
 
@@ -30,11 +34,12 @@ final class NatsErrors {
               "MR-NATS-FULL",
               "stream %s at %s is full: %s".formatted(stream, where, reply.error()),
               null);
-      case 10002, 10023, 10028, 10047 ->
+      case 10002, 10023, 10028, 10047 -> noStorage(stream, where, reply.error());
+      case QUEUE_FULL, BATCH_INCOMPLETE ->
           Failure.transientFailure(
-              "MR-NATS-STORAGE",
-              "NATS at %s has no storage left for stream %s: %s"
-                  .formatted(where, stream, reply.error()),
+              "MR-NATS-REFUSED",
+              "stream %s at %s rejected a batch: %s. If this repeats, check the account's free storage, and raise `limits.batch`, `max_buffered_msgs` or `max_buffered_size` in the server's `jetstream` settings"
+                  .formatted(stream, where, reply.error()),
               null);
       default ->
           Failure.transientFailure(
@@ -42,6 +47,14 @@ final class NatsErrors {
               "stream %s at %s rejected a message: %s".formatted(stream, where, reply.error()),
               null);
     };
+  }
+
+  static MillraceException noStorage(String stream, String where, String reason) {
+    return Failure.transientFailure(
+        "MR-NATS-STORAGE",
+        "NATS at %s has no storage left for stream %s: %s. Free storage, or raise the limit of the account or the server"
+            .formatted(where, stream, reason),
+        null);
   }
 
   /** The stream does not end with the sequence, or the id, that a message expected. */

@@ -34,6 +34,7 @@ final class NatsSession implements AutoCloseable {
   private static final Duration LOOK_AFTER = Duration.ofMillis(400);
 
   private static final int NO_RESPONDERS = 503;
+  private static final int TOO_MANY_REQUESTS = 429;
   private static final String API = "$JS.API.";
 
   private final Connection connection;
@@ -365,6 +366,9 @@ final class NatsSession implements AutoCloseable {
     if (status != null && status.getCode() == NO_RESPONDERS) {
       return new Reply(number, true, new BsonDocument());
     }
+    if (status != null && status.getCode() == TOO_MANY_REQUESTS) {
+      return Reply.ofError(number, NatsErrors.QUEUE_FULL, "too many requests");
+    }
     try {
       String json = new String(message.getData(), StandardCharsets.UTF_8);
       return new Reply(number, false, BsonDocument.parse(json));
@@ -377,6 +381,15 @@ final class NatsSession implements AutoCloseable {
       String subject, @Nullable String replyTo, @Nullable Headers headers, byte[] body) {
     try {
       connection.publish(subject, replyTo, headers, body);
+    } catch (IllegalArgumentException e) {
+      if (body.length + (headers == null ? 0L : headers.serializedLength()) <= maxPayload()) {
+        throw e;
+      }
+      throw Failure.transientFailure(
+          "MR-NATS-REFUSED",
+          "NATS at %s has lowered max_payload to %d bytes; Millrace connects again"
+              .formatted(where, maxPayload()),
+          e);
     } catch (IllegalStateException e) {
       throw lost(e);
     }

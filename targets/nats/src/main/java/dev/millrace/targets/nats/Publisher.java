@@ -15,6 +15,11 @@ interface Publisher {
 
   Delivery send(MessageBatch load);
 
+  /** The most messages of a batch, as far as the server's limit is known. */
+  default int maxMessages() {
+    return AtomicPublisher.MAX_MESSAGES;
+  }
+
   /** Whether copied rows need message ids. */
   boolean identifiesRows();
 }

@@ -1,5 +1,8 @@
 package dev.millrace.targets.nats;
 
+import java.util.OptionalInt;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
@@ -15,6 +18,15 @@ import org.bson.BsonString;
 record Reply(long number, boolean isUnheard, BsonDocument body) {
   private static final BsonDocument NONE = new BsonDocument();
   private static final BsonInt32 ZERO = new BsonInt32(0);
+  private static final Pattern LIMIT = Pattern.compile(": ([1-9]\\d{0,8})\\b");
+
+  /** For an error that the client library reports only as a status. */
+  static Reply ofError(long number, int code, String description) {
+    BsonDocument error =
+        new BsonDocument("err_code", new BsonInt32(code))
+            .append("description", new BsonString(description));
+    return new Reply(number, false, new BsonDocument("error", error));
+  }
 
   boolean isError() {
     return isUnheard || body.containsKey("error");
@@ -34,6 +46,12 @@ record Reply(long number, boolean isUnheard, BsonDocument body) {
             errorCode());
   }
 
+  /** The limit that the error's text names. */
+  OptionalInt limit() {
+    Matcher limit = LIMIT.matcher(error());
+    return limit.find() ? OptionalInt.of(Integer.parseInt(limit.group(1))) : OptionalInt.empty();
+  }
+
   long sequence() {
     return body.getNumber("seq", ZERO).longValue();
   }
@@ -45,10 +63,5 @@ record Reply(long number, boolean isUnheard, BsonDocument body) {
   /** Whether it tells of the progress of a fast batch, rather than of its end. */
   boolean isFlowControl() {
     return body.containsKey("type");
-  }
-
-  /** How many messages an atomic batch stored. */
-  int batchCount() {
-    return body.getNumber("count", ZERO).intValue();
   }
 }

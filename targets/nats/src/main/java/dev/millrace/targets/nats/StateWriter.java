@@ -69,7 +69,7 @@ final class StateWriter {
     if (size > end.maxMessage()) {
       throw Failure.fatal(
           "MR-NATS-STATE-TOO-LARGE",
-          "the state of the pipeline, with %d collections, needs a message of %d bytes, but stream %s at %s accepts at most %d. Raise the server's max_payload (and the stream's max_msg_size), or give the pipeline fewer collections"
+          "the state of the pipeline, with %d collections, needs a message of %d bytes, but stream %s at %s accepts at most %d. Raise the server's max_payload (and the stream's max_msg_size or max_bytes), or give the pipeline fewer collections"
               .formatted(
                   state.checkpoint().copy().collections().size(),
                   size,

@@ -156,13 +156,10 @@ final class StreamAdmin {
     if (!session.mayCall("STREAM.CREATE." + stream)) {
       return Optional.of(mayNotCreate());
     }
-    if (!session.mayCall("INFO")) {
+    if (!mayReadAccount()) {
       return Optional.empty();
     }
-    Reply reply = session.read("INFO", "");
-    // Accounts may have limits for each number of replicas.
-    BsonDocument account =
-        reply.body().getDocument("tiers", NOTHING).getDocument("R" + replicas, reply.body());
+    BsonDocument account = account(replicas);
     BsonDocument limits = account.getDocument("limits", NOTHING);
     int streams = account.getNumber("streams", NONE).intValue();
     int most = limits.getNumber("max_streams", NONE).intValue();
@@ -172,6 +169,16 @@ final class StreamAdmin {
     return most > 0 && streams >= most
         ? Optional.of(limited("it already has %d of %d streams".formatted(streams, most)))
         : Optional.empty();
+  }
+
+  boolean mayReadAccount() {
+    return session.mayCall("INFO");
+  }
+
+  /** The account's usage and limits, which it may have for each number of replicas. */
+  BsonDocument account(int replicas) {
+    BsonDocument all = session.read("INFO", "").body();
+    return all.getDocument("tiers", NOTHING).getDocument("R" + replicas, all);
   }
 
   /** Whether the user may change the stream's settings; none is changed. */
@@ -257,15 +264,19 @@ final class StreamAdmin {
     return Math.clamp(BYTES_AT_ONCE / session.maxPayload(), 1, 16);
   }
 
+  private List<LastMessage> messages(long from, long to) {
+    return stored(from, to).stream().map(LastMessage::of).toList();
+  }
+
   /** Those of a range that are still there, in order. */
-  List<LastMessage> messages(long from, long to) {
+  List<StoredMessage> stored(long from, long to) {
     List<String> which =
         LongStream.range(from, to)
             .mapToObj(sequence -> new BsonDocument("seq", new BsonInt64(sequence)).toJson())
             .toList();
     return session.readAll("STREAM.MSG.GET." + stream, which).stream()
         .filter(reply -> found(reply, NatsErrors.NO_MESSAGE))
-        .map(reply -> LastMessage.of(reply.body().getDocument("message")))
+        .map(reply -> StoredMessage.of(reply.body().getDocument("message")))
         .toList();
   }
 
@@ -330,6 +341,17 @@ final class StreamAdmin {
       throw refused(reply);
     }
     return reply.body().getNumber("purged").longValue();
+  }
+
+  /** Removes one message for good. */
+  void delete(long sequence) {
+    BsonDocument which =
+        new BsonDocument("seq", new BsonInt64(sequence)).append("no_erase", BsonBoolean.TRUE);
+    Reply reply = session.change("STREAM.MSG.DELETE." + stream, which.toJson());
+    // The error is the same for a message that has expired and a stream that denies deletes.
+    if (reply.errorCode() != 0 && message(sequence) != null) {
+      throw refused(reply);
+    }
   }
 
   private MillraceException refused(Reply reply) {

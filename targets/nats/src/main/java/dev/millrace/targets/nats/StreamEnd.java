@@ -2,6 +2,7 @@ package dev.millrace.targets.nats;
 
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Term;
+import java.util.List;
 
 /**
  * Where the stream ends as far as we know, and so what the next message expects; and what its state
@@ -47,6 +48,10 @@ final class StreamEnd {
 
   void moveTo(long sequence) {
     mark = mark.at(sequence);
+  }
+
+  void hasLeftovers(List<LeftoverRange> ranges) {
+    mark = mark.with(ranges);
   }
 
   /** So many messages are being sent. */

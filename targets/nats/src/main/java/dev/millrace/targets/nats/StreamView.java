@@ -1,6 +1,7 @@
 package dev.millrace.targets.nats;
 
 import java.util.List;
+import java.util.stream.Stream;
 import org.bson.BsonArray;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
@@ -55,8 +56,36 @@ record StreamView(StreamMark mark, long first, BsonDocument config) {
 
   /** Whether the server holds an atomic batch in files until its commit, rather than in memory. */
   boolean stagesBatchesOnDisk() {
-    return config.getNumber("num_replicas", NONE).intValue() == 1
-        && config.getString("storage", new BsonString("")).getValue().equals("file");
+    return hasOneReplica() && isInFiles();
+  }
+
+  /**
+   * Whether an atomic batch is not atomic if the storage runs out. Without replication the server
+   * checks its limits for each message while it commits ({@code processJetStreamAtomicBatchMsg}).
+   * 2.14 leaves out those that do not fit. 2.15 stops at the first without a reply, and stores the
+   * rest like 2.14 when it is restarted.
+   */
+  boolean mayStorePartOfBatch() {
+    return hasOneReplica();
+  }
+
+  private boolean hasOneReplica() {
+    return config.getNumber("num_replicas", NONE).intValue() == 1;
+  }
+
+  boolean isInFiles() {
+    return config.getString("storage", new BsonString("")).getValue().equals("file");
+  }
+
+  /** Whether a new message can push old ones out, and so needs no further storage. */
+  boolean makesRoom() {
+    return discardsOld()
+        && Stream.of("max_bytes", "max_msgs", "max_msgs_per_subject")
+            .anyMatch(it -> limit(it) < Long.MAX_VALUE);
+  }
+
+  private boolean discardsOld() {
+    return config.getString("discard", new BsonString("old")).getValue().equals("old");
   }
 
   /** Whether a batch cannot push the state of the one before it out of the stream. */
@@ -81,9 +110,12 @@ record StreamView(StreamMark mark, long first, BsonDocument config) {
     return is("no_ack");
   }
 
-  /** The largest message in bytes, headers included; negative or 0 when the stream sets none. */
+  /**
+   * The largest message in bytes, headers included. The server acknowledges one that is larger than
+   * the whole stream, and discards it together with all others.
+   */
   long maxMessage() {
-    return config.getNumber("max_msg_size", NONE).longValue();
+    return Math.min(limit("max_msg_size"), discardsOld() ? limit("max_bytes") : Long.MAX_VALUE);
   }
 
   long duplicateWindowNanos() {

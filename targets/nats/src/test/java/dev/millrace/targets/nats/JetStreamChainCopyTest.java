@@ -29,7 +29,7 @@ class JetStreamChainCopyTest extends JetStreamCopyCases {
     CopyState next = copying(2).copy();
     Checkpoint after = put(again, found.in(SECOND).with(next), rows(1, 60));
     assertThat(after.mark()).contains("\"sequence\": 61");
-    assertThat(sink().fence(SECOND, Optional.empty())).contains(after);
+    assertThat(sink().fence(SECOND, Optional.empty()).map(Checkpoint::copy)).contains(next);
     assertThat(reader.header(61, "Nats-Msg-Id").orElseThrow()).startsWith("read.").endsWith(".60");
   }
 }

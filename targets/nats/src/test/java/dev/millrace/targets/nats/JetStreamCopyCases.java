@@ -269,7 +269,10 @@ abstract class JetStreamCopyCases extends JetStreamFixture {
     reader.manage().deleteMessage(stream, 6);
     reader.manage().deleteMessage(stream, 5);
     reader.manage().deleteMessage(stream, 4);
-    assertThat(sink().fence(SECOND, Optional.empty())).contains(one.marked(two.mark()));
+    Checkpoint afterRow = sink().fence(SECOND, Optional.empty()).orElseThrow();
+    StreamMark mark =
+        StreamMark.of(two.mark()).orElseThrow().with(List.of(new LeftoverRange(3, 3, false, 0)));
+    assertThat(afterRow).isEqualTo(one.marked(mark.toText()));
   }
 
   @Test

@@ -10,6 +10,7 @@ import dev.millrace.model.RawValue;
 import dev.millrace.model.Term;
 import dev.millrace.testing.Encoded;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import org.bson.BsonBinary;
 import org.bson.BsonDateTime;
 import org.bson.BsonDocument;
@@ -67,6 +68,24 @@ final class Samples {
             .append("fullDocument", document)
             .append("documentKey", new BsonDocument("_id", id));
     return new Change.Upsert(event(event, operation, collection), value(id), Encoded.of(document));
+  }
+
+  /** These inserts or updates as one transaction. */
+  static List<Change.Streamed> transaction(List<Change.Streamed> changes) {
+    long time = changes.getFirst().event().clusterTime();
+    return changes.stream()
+        .map(Change.Upsert.class::cast)
+        .<Change.Streamed>map(change -> {
+          Event it = change.event();
+          Event event = new Event(it.raw(), it.operation(), it.namespace(), it.token(), time, true);
+          return new Change.Upsert(event, change.id(), change.document());
+        })
+        .toList();
+  }
+
+  static Change.Streamed rename(int n) {
+    Event event = event(event(n, Operation.RENAME, "docs"), Operation.RENAME, "docs");
+    return new Change.Renamed(event, new Namespace("samp", "other"));
   }
 
   static Change.Streamed delete(int n, BsonValue id) {

@@ -2,6 +2,7 @@ package dev.millrace.targets.nats;
 
 import dev.millrace.lab.NatsServer;
 import io.nats.client.Connection;
+import io.nats.client.ErrorListener;
 import io.nats.client.JetStreamApiException;
 import io.nats.client.JetStreamManagement;
 import io.nats.client.Nats;
@@ -23,7 +24,9 @@ final class StreamReader implements AutoCloseable {
   private final String stream;
 
   StreamReader(NatsServer server, String stream) throws Exception {
-    this(Options.builder().server(server.url()).build(), stream);
+    this(
+        Options.builder().server(server.url()).errorListener(new ErrorListener() {}).build(),
+        stream);
   }
 
   StreamReader(Options options, String stream) throws Exception {
@@ -57,6 +60,21 @@ final class StreamReader implements AutoCloseable {
       messages.add(message(n));
     }
     return messages;
+  }
+
+  /** The messages of these subjects that were not deleted. */
+  List<MessageInfo> messagesOf(String subjects) throws Exception {
+    List<MessageInfo> messages = new ArrayList<>();
+    try {
+      for (long next = 1; ; next = messages.getLast().getSeq() + 1) {
+        messages.add(manage().getNextMessage(stream, next, subjects));
+      }
+    } catch (JetStreamApiException e) {
+      if (e.getApiErrorCode() != NatsErrors.NO_MESSAGE) {
+        throw e;
+      }
+      return messages;
+    }
   }
 
   MessageInfo message(long sequence) throws Exception {

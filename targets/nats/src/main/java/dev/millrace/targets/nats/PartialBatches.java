@@ -1,0 +1,207 @@
+package dev.millrace.targets.nats;
+
+import dev.millrace.model.Change;
+import dev.millrace.model.Checkpoint;
+import dev.millrace.model.CollectionCopy;
+import dev.millrace.model.Event;
+import dev.millrace.model.MillraceException;
+import dev.millrace.model.Position;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Completes the batches that the server stored only in part. The pipeline resumes before the first
+ * missing message, with the snapshot progress of the last complete batch. So it delivers some of
+ * the {@link Leftover}s again:
+ *
+ * <ul>
+ *   <li>A snapshot row is left out. The stored one was right at its place, and all later changes of
+ *       its document follow it.
+ *   <li>A drop or rename that only lacks its state is left out.
+ *   <li>An event after a gap is published again, because it must follow the missing one. Then its
+ *       first message is deleted.
+ * </ul>
+ *
+ * <p>This can take several batches and restarts, so the {@link StreamMark} lists the leftovers
+ * until the pipeline has passed them. For the sink's thread.
+ */
+final class PartialBatches {
+  /** Limits the size of the mark, and what a start reads. Rows of older ranges may repeat. */
+  private static final int MOST_RANGES = 32;
+
+  private static final Logger LOG = LoggerFactory.getLogger(PartialBatches.class);
+
+  private final StreamAdmin admin;
+  private final Subjects subjects;
+  private final StreamEnd end;
+  private final List<LeftoverRange> ranges = new ArrayList<>();
+  private final Map<String, Row> rowsBySubject = new HashMap<>();
+  private final List<Early> early = new ArrayList<>();
+  private final Map<Position, LeftoverRange> collectionEvents = new TreeMap<>();
+
+  private record Row(String generation, LeftoverRange range) {}
+
+  /** An event or a commit point after a gap. */
+  private record Early(Leftover message, LeftoverRange range) {}
+
+  PartialBatches(StreamAdmin admin, Subjects subjects, StreamEnd end) {
+    this.admin = admin;
+    this.subjects = subjects;
+    this.end = end;
+  }
+
+  /**
+   * Reads the leftovers that a pipeline meets if it starts from this checkpoint.
+   *
+   * @return the checkpoint, whose mark lists them
+   */
+  Checkpoint load(StreamTail tail, Checkpoint start) {
+    List<LeftoverRange> all = tail.ranges();
+    for (int i = 0; i < all.size(); i++) {
+      LeftoverRange range = all.get(i);
+      if (range.followsGap() || all.size() - i <= MOST_RANGES) {
+        ranges.add(range);
+        messages(range, tail).forEach(message -> note(message, range));
+      }
+      if (range.mayHaveTooEarly(start.position().clusterTime())) {
+        LOG.warn(
+            "MR-NATS-GAP: consumers of stream {} may receive the changes of messages {} to {} twice. NATS ran out of storage and left out an earlier message of their batch, so Millrace delivers them again after it",
+            end.stream(),
+            range.first(),
+            range.last());
+      }
+    }
+    return forgetPassed(start);
+  }
+
+  private List<Leftover> messages(LeftoverRange range, StreamTail tail) {
+    List<Leftover> read = tail.leftovers();
+    if (!read.isEmpty() && read.getFirst().sequence() <= range.first()) {
+      return read.stream().filter(it -> range.contains(it.sequence())).toList();
+    }
+    List<Leftover> messages = new ArrayList<>();
+    for (long next = range.first(); next <= range.last(); next += admin.atOnce()) {
+      long to = Math.min(range.last() + 1, next + admin.atOnce());
+      for (StoredMessage message : admin.stored(next, to)) {
+        if (LastMessage.of(message) instanceof LastMessage.Cut cut) {
+          messages.add(Leftover.of(message, cut));
+        }
+      }
+    }
+    return messages;
+  }
+
+  private void note(Leftover message, LeftoverRange range) {
+    message.generation().ifPresent(it -> rowsBySubject.put(message.subject(), new Row(it, range)));
+    if (range.followsGap()
+        && (message.event().isPresent() || message.subject().equals(subjects.commit()))) {
+      early.add(new Early(message, range));
+    } else {
+      message
+          .event()
+          .filter(it -> !it.isOfDocument())
+          .ifPresent(it -> collectionEvents.put(it.position(), range));
+    }
+  }
+
+  /** The message id of an event: not that of a message after a gap, or the server would drop it. */
+  byte[] idOf(Event event) {
+    byte[] id = MessageIds.event(event.token());
+    for (int i = ranges.size() - 1; i >= 0; i--) {
+      if (ranges.get(i).mayHaveTooEarly(event.clusterTime())) {
+        return MessageIds.repeated(id, ranges.get(i).last());
+      }
+    }
+    return id;
+  }
+
+  /** Whether to leave out this message, as the stream has it. Asked for each change, in order. */
+  boolean leavesOut(Change change, OutgoingMessage message) {
+    if (ranges.isEmpty()) {
+      return false;
+    }
+    if (change instanceof Change.Streamed it && !(change instanceof Change.OnDocument)) {
+      return collectionEvents.containsKey(it.event().position());
+    }
+    if (change instanceof Change.Read read) {
+      Row stored = rowsBySubject.get(message.subject());
+      return stored != null && stored.generation().equals(read.generation().id());
+    }
+    if (change instanceof Change.OnDocument it && !subjects.isDead(message.subject())) {
+      // A row after a gap may be newer than this change, so it has to follow it again.
+      rowsBySubject.computeIfPresent(
+          subjects.ofRow(it.namespace(), Subjects.key(it)),
+          (subject, row) -> row.range().followsGap() ? null : row);
+    }
+    return false;
+  }
+
+  /**
+   * A batch is in the stream.
+   *
+   * @param leftOut the subjects of the messages that it did not need
+   * @return the checkpoint, whose mark lists the leftovers that remain
+   */
+  Checkpoint settle(Checkpoint through, List<String> leftOut) {
+    if (ranges.isEmpty()) {
+      return through;
+    }
+    leftOut.forEach(rowsBySubject::remove);
+    deleteRepeated(through.position());
+    return forgetPassed(through);
+  }
+
+  private void deleteRepeated(Position through) {
+    List<Early> passed = early.stream().filter(it -> isPassed(it.message(), through)).toList();
+    early.removeIf(it -> isPassed(it.message(), through));
+    try {
+      for (Early it : passed) {
+        if (it.message().event().isEmpty() || isRepeated(it)) {
+          admin.delete(it.message().sequence());
+        }
+      }
+    } catch (MillraceException e) {
+      early.clear();
+      LOG.warn(
+          "MR-NATS-GAP: stream {} keeps some changes twice, because Millrace cannot delete their first messages: {}",
+          end.stream(),
+          e.getMessage());
+    }
+  }
+
+  private static boolean isPassed(Leftover message, Position through) {
+    return message.event().map(it -> it.position().compareTo(through) <= 0).orElse(true);
+  }
+
+  /** The position is no evidence of that: an operator may have moved it. */
+  private boolean isRepeated(Early it) {
+    return admin
+        .last(it.message().subject())
+        .filter(last -> last.getNumber("seq").longValue() > it.range().last())
+        .isPresent();
+  }
+
+  private Checkpoint forgetPassed(Checkpoint through) {
+    Set<String> pending =
+        through.copy().collections().values().stream()
+            .filter(CollectionCopy::isPending)
+            .map(it -> it.generation().id())
+            .collect(Collectors.toSet());
+    rowsBySubject.values().removeIf(row -> !pending.contains(row.generation()));
+    collectionEvents.keySet().removeIf(it -> it.compareTo(through.position()) <= 0);
+    ranges.removeIf(range ->
+        !range.mayHaveTooEarly(through.position().clusterTime())
+            && !collectionEvents.containsValue(range)
+            && early.stream().noneMatch(it -> it.range().equals(range))
+            && rowsBySubject.values().stream().noneMatch(it -> it.range().equals(range)));
+    end.hasLeftovers(ranges);
+    return through.marked(end.mark().toText());
+  }
+}

@@ -1,0 +1,74 @@
+package dev.millrace.targets.nats;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.bson.BsonDocument;
+
+/**
+ * A message that was read back from the stream.
+ *
+ * @param headers by their names in lower case
+ */
+record StoredMessage(long sequence, String subject, Map<String, String> headers, String body) {
+  /**
+   * @param message of the reply to {@code STREAM.MSG.GET}
+   */
+  static StoredMessage of(BsonDocument message) {
+    Map<String, String> headers = new HashMap<>();
+    for (String line : decoded(message, "hdrs").lines().toList()) {
+      int colon = line.indexOf(':');
+      if (colon > 0) {
+        headers.put(key(line.substring(0, colon)), line.substring(colon + 1).strip());
+      }
+    }
+    return new StoredMessage(
+        message.getNumber("seq").longValue(),
+        message.getString("subject", LastMessage.NOTHING).getValue(),
+        headers,
+        decoded(message, "data"));
+  }
+
+  Optional<String> header(String name) {
+    return Optional.ofNullable(headers.get(key(name)));
+  }
+
+  boolean has(String header) {
+    return headers.containsKey(key(header));
+  }
+
+  OptionalLong number(String header) {
+    try {
+      return header(header).stream().mapToLong(Long::parseLong).findAny();
+    } catch (NumberFormatException e) {
+      return OptionalLong.empty();
+    }
+  }
+
+  /**
+   * The sequence that its atomic batch follows, if the server stored all earlier messages of the
+   * batch. It is one less for each message that the server left out.
+   */
+  long impliedBatchStart() {
+    return sequence - number(MessageHeader.BATCH_SEQUENCE).orElse(1);
+  }
+
+  /** Whether it is the last message of an atomic batch of which the server left out others. */
+  boolean endsBatchWithGap() {
+    return has(MessageHeader.BATCH_SEQUENCE)
+        && impliedBatchStart() < number(MessageHeader.BATCH_AFTER).orElse(Long.MIN_VALUE);
+  }
+
+  private static String key(String header) {
+    return header.toLowerCase(Locale.ROOT);
+  }
+
+  private static String decoded(BsonDocument message, String field) {
+    String base64 = message.getString(field, LastMessage.NOTHING).getValue();
+    return new String(Base64.getDecoder().decode(base64), StandardCharsets.UTF_8);
+  }
+}

@@ -1,0 +1,7 @@
+package dev.millrace.targets.nats;
+
+class JetStreamChainFullStorageTest extends JetStreamFullStorageCases {
+  JetStreamChainFullStorageTest() {
+    super(NatsKind.CHAIN);
+  }
+}

@@ -1,0 +1,134 @@
+package dev.millrace.targets.nats;
+
+import static dev.millrace.targets.nats.JetStreamCopyCases.copying;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.millrace.deadletters.MisfitPolicy;
+import dev.millrace.lab.NatsServer;
+import dev.millrace.model.Change;
+import dev.millrace.model.Checkpoint;
+import dev.millrace.model.Failure;
+import dev.millrace.testing.Patience;
+import io.nats.client.api.StreamConfiguration;
+import io.nats.client.impl.Headers;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Servers, accounts and streams whose limits are lower than the defaults. */
+class JetStreamLimitsTest extends JetStreamFixture {
+  private NatsServer limited;
+
+  JetStreamLimitsTest() {
+    super(NatsKind.ATOMIC);
+  }
+
+  @Override
+  NatsServer server() {
+    return limited;
+  }
+
+  private JetStreamSink started() {
+    JetStreamSink sink =
+        keep(JetStreamSink.open(config(limited, MisfitPolicy.DEAD_LETTER), "test"));
+    sink.fence(FIRST, Optional.empty());
+    return sink;
+  }
+
+  private void assertHasChanges(int count) throws Exception {
+    assertThat(reader().ids())
+        .isEqualTo(IntStream.rangeClosed(1, count).mapToObj(Samples::token).toList());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 1", "2, 1", "30, 29"})
+  void takesTheSizeOfBatchesFromTheServer(int limit, int room) throws Exception {
+    limited =
+        keep(builder().jetStream("limits { batch { max_msgs: %d } }".formatted(limit)).start());
+    JetStreamSink sink = started();
+
+    Checkpoint stored = send(sink, copying(1), inserts(1, 70)).await();
+
+    assertHasChanges(70);
+    assertThat(sink.newParcel().room()).isEqualTo(room);
+    assertThat(sink().fence(SECOND, Optional.empty())).contains(stored);
+  }
+
+  @Test
+  void dividesATooLongBatchBetweenTransactions() throws Exception {
+    limited = keep(builder().jetStream("limits { batch { max_msgs: 5 } }").start());
+    List<Change.Streamed> changes = new ArrayList<>(Samples.transaction(inserts(1, 3)));
+    changes.addAll(Samples.transaction(inserts(4, 7)));
+
+    send(started(), copying(1), changes).await();
+
+    assertThat(reader().messages())
+        .map(it -> StreamReader.header(it, "Nats-Batch-Sequence").orElseThrow())
+        .containsExactly("1", "2", "3", "1", "2", "3", "4");
+  }
+
+  @Test
+  void deliversAllButTransactionsWhileTheServerTakesNoFurtherBatch() throws Exception {
+    limited =
+        keep(
+            builder()
+                .jetStream("limits { batch { max_inflight_total: 1, timeout: \"1h\" } }")
+                .start());
+    JetStreamSink sink = started();
+    Headers open = new Headers().put("Nats-Batch-Id", "other").put("Nats-Batch-Sequence", "1");
+    reader().connection().request(stream + ".other", open, new byte[0], Patience.LIMIT);
+
+    Checkpoint stored = send(sink, copying(1), inserts(1, 3)).await();
+    Failure failure = failure(() -> send(sink, stored, Samples.transaction(inserts(4, 6))).await());
+
+    assertThat(failure).isInstanceOf(Failure.Transient.class);
+    assertThat(failure.message()).contains("limits.batch");
+    assertHasChanges(3);
+  }
+
+  @Test
+  void deliversIfTheServerQueuesOnlyAFewMessages() throws Exception {
+    limited = keep(builder().jetStream("max_buffered_msgs: 5").start());
+
+    send(started(), copying(1), inserts(1, 500)).await();
+
+    assertHasChanges(500);
+  }
+
+  @Test
+  void takesTheLargestPayloadFromTheAccount() throws Exception {
+    String account =
+        """
+        no_auth_user: a
+        accounts { A { jetstream: enabled, limits { max_payload: 10000 }, users: [{ user: a, password: p }] } }
+        """;
+    limited = keep(builder().settings(account).start());
+
+    deliversADeadLetterAmongOthers();
+  }
+
+  @Test
+  void sendsNoMessageThatIsLargerThanTheWholeStream() throws Exception {
+    limited = kind().shared();
+    reader().make(StreamConfiguration.builder().subjects(stream + ".>").maxBytes(10_000));
+
+    deliversADeadLetterAmongOthers();
+  }
+
+  private void deliversADeadLetterAmongOthers() throws Exception {
+    JetStreamSink sink = started();
+    deliver(
+        sink,
+        copying(1),
+        Samples.insert(1),
+        Samples.insert(2, "x".repeat(20_000)),
+        Samples.insert(3));
+
+    assertHasChanges(3);
+    assertThat(sink.deadLetters()).isEqualTo(1);
+  }
+}
