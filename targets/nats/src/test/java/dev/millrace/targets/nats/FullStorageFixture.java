@@ -32,7 +32,7 @@ abstract class FullStorageFixture extends JetStreamFixture {
    * The subject of the other messages. They are in the same stream, because a starting server may
    * complete a batch before it has counted the other streams.
    */
-  private static final String BALLAST = "ballast";
+  static final String BALLAST = "ballast";
 
   private static final int LIMIT_BYTES = 5_000_000;
   private static final String ACCOUNT =
@@ -88,7 +88,11 @@ abstract class FullStorageFixture extends JetStreamFixture {
   }
 
   void freeStorage() throws Exception {
-    purge(BALLAST);
+    // An account of 2.9 stays full after the purge of a subject.
+    StreamReader reader = reader();
+    for (MessageInfo message : reader.messagesOf(BALLAST)) {
+      reader.manage().deleteMessage(stream, message.getSeq(), false);
+    }
   }
 
   void purge(String subject) throws Exception {

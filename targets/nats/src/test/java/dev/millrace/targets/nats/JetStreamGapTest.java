@@ -112,7 +112,7 @@ class JetStreamGapTest extends FullStorageFixture {
   void endsWithTheNewestStateIfTheStreamDeniesDeletes() throws Exception {
     start(Limit.HIDDEN_ACCOUNT, settings().denyDelete(true));
     storeWithGap(CHANGES);
-    freeStorage();
+    purge(BALLAST);
 
     store(remaining(CHANGES));
 
