@@ -1,8 +1,12 @@
 package dev.millrace.source.mongo;
 
+import dev.millrace.model.Namespace;
 import dev.millrace.source.Subset;
 import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.bson.BsonArray;
+import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 
 /**
@@ -17,9 +21,20 @@ import org.bson.BsonDocument;
  *     looked up again, and the update becomes a delete if there is none
  * @param keepsDeletes whether a delete on a sharded cluster stays as it is although its {@code _id}
  *     lives on. That is right for records whose key includes the shard key
+ * @param snapshotOf as {@code snapshot}, for one collection; a document must match both
  */
 public record EventRules(
-    BsonDocument events, BsonDocument snapshot, boolean keepsUpdates, boolean keepsDeletes) {
+    BsonDocument events,
+    BsonDocument snapshot,
+    boolean keepsUpdates,
+    boolean keepsDeletes,
+    Function<Namespace, BsonDocument> snapshotOf) {
+  /** The query that finds nothing. A snapshot does not read a collection that has it. */
+  public static final BsonDocument NO_DOCUMENT = new BsonDocument("$expr", BsonBoolean.FALSE);
+
+  @SuppressWarnings("UnnecessaryLambda") // One instance, so that rules can be compared.
+  private static final Function<Namespace, BsonDocument> ALL_DOCUMENTS = any -> new BsonDocument();
+
   /** For targets that keep a table. */
   public static final EventRules NONE =
       new EventRules(new BsonDocument(), new BsonDocument(), false);
@@ -29,19 +44,37 @@ public record EventRules(
     this(events, snapshot, keepsUpdates, false);
   }
 
+  /** With one query for the snapshots of all collections. */
+  public EventRules(
+      BsonDocument events, BsonDocument snapshot, boolean keepsUpdates, boolean keepsDeletes) {
+    this(events, snapshot, keepsUpdates, keepsDeletes, ALL_DOCUMENTS);
+  }
+
+  /** Whether a snapshot may leave out documents. */
+  boolean filtersSnapshots() {
+    return !snapshot.isEmpty() || !snapshotOf.equals(ALL_DOCUMENTS);
+  }
+
+  /** Whether a query has an expression, which can fail for a value. */
+  static boolean computes(BsonDocument query) {
+    return query.toJson().contains("\"$expr\"");
+  }
+
   /** Equal if the same events are delivered; empty if all are. */
   String fingerprint() {
     return new Subset(events, new BsonDocument()).fingerprint();
   }
 
   /** The documents of a subset that a snapshot delivers. */
-  Subset ofSnapshot(Subset subset) {
-    if (snapshot.isEmpty()) {
+  Subset ofSnapshot(Subset subset, Namespace collection) {
+    List<BsonDocument> queries =
+        Stream.of(snapshot, snapshotOf.apply(collection)).filter(it -> !it.isEmpty()).toList();
+    if (queries.isEmpty()) {
       return subset;
     }
     BsonDocument both = subset.filter().clone();
     // As one condition, so that none of its fields takes the place of another condition's.
-    both.append("$and", new BsonArray(List.of(snapshot)));
+    both.append("$and", new BsonArray(queries));
     return new Subset(both, subset.projection());
   }
 }

@@ -62,7 +62,6 @@ final class MongoCopySource implements CopySource {
   private final MongoClient client;
   private final Scope scope;
   private final MongoSourceOptions options;
-  private final Subset subset;
 
   /** How long a read may take. */
   private final Duration patience;
@@ -85,8 +84,8 @@ final class MongoCopySource implements CopySource {
   /** Connects when first asked. */
   MongoCopySource(MongoSourceOptions options) {
     this.options = options;
-    this.subset = options.rules().ofSnapshot(options.subset());
-    this.patience = subset.isFiltering() ? SEARCH : READ;
+    this.patience =
+        options.subset().isFiltering() || options.rules().filtersSnapshots() ? SEARCH : READ;
     this.client = MongoClients.connect(options.uri(), patience.plusSeconds(15));
     this.scope = options.scope();
   }
@@ -267,6 +266,10 @@ final class MongoCopySource implements CopySource {
                 wanted.at(), completeSince.getOrDefault(wanted.uuid(), ClusterTime.NONE)),
             wanted.exact(),
             wanted.rows());
+    if (options.rules().snapshotOf().apply(chunk.namespace()).equals(EventRules.NO_DOCUMENT)) {
+      return new Outcome.Rows(List.of(), 0, null, true, chunk.at(), 0);
+    }
+    Subset subset = options.rules().ofSnapshot(options.subset(), chunk.namespace());
     return call(
         "reading " + chunk.namespace(),
         session -> {
@@ -292,6 +295,7 @@ final class MongoCopySource implements CopySource {
   @Override
   public Outcome find(Wanted wanted) {
     Namespace namespace = wanted.namespace();
+    Subset subset = options.rules().ofSnapshot(options.subset(), namespace);
     return call(
         "looking up documents of " + namespace,
         session -> {
@@ -378,7 +382,7 @@ final class MongoCopySource implements CopySource {
 
   private Outcome refusal(
       Namespace namespace, long at, boolean exact, MongoCommandException refused) {
-    MongoCommandException e = options.shown(refused);
+    MongoCommandException e = options.shown(refused, namespace);
     int code = e.getErrorCode();
     if (MongoFailures.isNotAtThatTime(e)) {
       return new Outcome.NotAtThatTime();

@@ -139,10 +139,20 @@ public record MongoSourceOptions(
 
   /**
    * What the server says, without the text if that may quote a private value: an expression of a
-   * filter that fails for a document names what it cannot convert.
+   * filter that fails for a document names what it cannot convert. A target with rules hides fields
+   * by itself, so any value may be private.
    */
   MongoCommandException shown(MongoCommandException e) {
-    return privateFields.isNone() || !subset.isFiltering() ? e : MongoFailures.withoutText(e);
+    boolean mayQuote =
+        (!privateFields.isNone() && subset.isFiltering()) || EventRules.computes(rules.events());
+    return mayQuote ? MongoFailures.withoutText(e) : e;
+  }
+
+  /** The same, of a snapshot of this collection. */
+  MongoCommandException shown(MongoCommandException e, Namespace collection) {
+    return EventRules.computes(rules.ofSnapshot(Subset.ALL, collection).filter())
+        ? MongoFailures.withoutText(e)
+        : shown(e);
   }
 
   /** Whether the server ends the stream at an event that it has no image of. */
