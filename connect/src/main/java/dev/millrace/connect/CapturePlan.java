@@ -1,12 +1,15 @@
 package dev.millrace.connect;
 
+import dev.millrace.connect.heartbeat.Heartbeats;
+import dev.millrace.connect.heartbeat.WorkerSettings;
 import dev.millrace.connect.record.RecordFormat;
-import dev.millrace.connect.record.TextForm;
 import dev.millrace.model.Position;
 import dev.millrace.source.StartFrom;
 import dev.millrace.source.mongo.MongoSourceOptions;
+import dev.millrace.source.mongo.Scope;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /**
  * What a connector does, in whichever form it was configured: Millrace's own keys, or those of the
@@ -19,6 +22,7 @@ import java.util.Optional;
  * @param heartbeat how often, and where, a connector without changes stores its position
  * @param divideFrom the bytes of a collection from which on several tasks may share it
  * @param predecessor where the replaced connector stored its offset
+ * @param storedScope which collections a scope in the offsets stands for
  */
 public record CapturePlan(
     MongoSourceOptions source,
@@ -27,7 +31,8 @@ public record CapturePlan(
     RecordFormat format,
     Heartbeat heartbeat,
     long divideFrom,
-    Optional<Predecessor> predecessor) {
+    Optional<Predecessor> predecessor,
+    UnaryOperator<Scope> storedScope) {
 
   /** Each collection belongs to one task. */
   public CapturePlan(
@@ -37,18 +42,29 @@ public record CapturePlan(
       RecordFormat format,
       Heartbeat heartbeat,
       Optional<Predecessor> predecessor) {
-    this(source, snapshot, first, format, heartbeat, Long.MAX_VALUE, predecessor);
+    this(
+        source,
+        snapshot,
+        first,
+        format,
+        heartbeat,
+        Long.MAX_VALUE,
+        predecessor,
+        UnaryOperator.identity());
   }
 
   /**
    * @param everyMillis 0 for Millrace's own interval
-   * @param keys what the worker takes for the text of its keys
-   * @param values and of its values
    */
-  public record Heartbeat(String topic, long everyMillis, TextForm keys, TextForm values) {
-    /** For the converters of a connector. */
+  public record Heartbeat(String topic, long everyMillis, WorkerSettings worker) {
+    /** For the transforms and converters of a connector. */
     public Heartbeat(String topic, long everyMillis, Map<String, String> connector) {
-      this(topic, everyMillis, TextForm.ofKeys(connector), TextForm.ofValues(connector));
+      this(topic, everyMillis, new WorkerSettings(connector));
+    }
+
+    /** Tries the transforms, and throws what {@link Heartbeats#Heartbeats} throws. */
+    public Heartbeats records() {
+      return new Heartbeats(topic, worker);
     }
   }
 

@@ -17,6 +17,7 @@ import dev.millrace.targets.kafka.ChangeRecords;
 import dev.millrace.targets.kafka.HeaderForm;
 import dev.millrace.targets.kafka.TopicNames;
 import dev.millrace.targets.kafka.ValueForm;
+import java.net.URI;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
@@ -24,6 +25,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.Importance;
@@ -250,7 +252,8 @@ final class MillraceConfig {
             config.getString(HEARTBEAT_TOPIC), config.getLong(HEARTBEAT_INTERVAL), values),
         // A schema must grow in one place.
         isJson ? config.getLong(DIVIDE_FROM) : Long.MAX_VALUE,
-        Optional.empty());
+        Optional.empty(),
+        UnaryOperator.identity());
   }
 
   /** Those about collections concern their key. */

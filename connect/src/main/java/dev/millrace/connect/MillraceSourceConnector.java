@@ -3,14 +3,17 @@ package dev.millrace.connect;
 import dev.millrace.connect.offsets.OffsetRequest;
 import dev.millrace.model.Finding;
 import dev.millrace.model.MillraceException;
+import dev.millrace.source.mongo.MongoFailures;
 import dev.millrace.source.mongo.Preflight;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.apache.kafka.common.config.Config;
 import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.common.config.ConfigValue;
 import org.apache.kafka.connect.connector.Task;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.source.ConnectorTransactionBoundaries;
@@ -71,7 +74,17 @@ public class MillraceSourceConnector extends SourceConnector {
   public Config validate(Map<String, String> values) {
     Config checked = super.validate(values);
     if (checked.configValues().stream().allMatch(each -> each.errorMessages().isEmpty())) {
-      for (Finding finding : new Preflight(plan(values).source(), Optional.empty()).run()) {
+      CapturePlan plan = plan(values);
+      try {
+        plan.heartbeat().records();
+      } catch (ConnectException e) {
+        ConfigValue transforms = new ConfigValue("transforms");
+        transforms.addErrorMessage(e.getMessage());
+        checked =
+            new Config(
+                Stream.concat(checked.configValues().stream(), Stream.of(transforms)).toList());
+      }
+      for (Finding finding : findings(plan)) {
         if (finding.level() == Finding.Level.FAULT) {
           String key = keyOf(finding);
           checked.configValues().stream()
@@ -84,6 +97,16 @@ public class MillraceSourceConnector extends SourceConnector {
       }
     }
     return checked;
+  }
+
+  private static List<Finding> findings(CapturePlan plan) {
+    try {
+      return MongoFailures.opened(
+          "the source", () -> new Preflight(plan.source(), Optional.empty()).run());
+    } catch (MillraceException e) {
+      // Without its cause: the driver can quote the password of a mongodb+srv address.
+      return List.of(Finding.fault(e.failure()));
+    }
   }
 
   @Override

@@ -1,9 +1,12 @@
 package dev.millrace.connect;
 
+import dev.millrace.connect.heartbeat.Heartbeats;
 import dev.millrace.connect.task.TaskPipelines;
 import dev.millrace.connect.task.TaskShare;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.apache.kafka.connect.source.SourceTask;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +19,9 @@ public final class MillraceSourceTask extends SourceTask {
   private static final long POLL_MILLIS = 500;
 
   private volatile @Nullable TaskPipelines pipelines;
+
+  /** Thrown by {@link #poll}: the worker only logs what {@link #commitRecord} throws. */
+  private volatile @Nullable String problem;
 
   @Override
   public String version() {
@@ -34,6 +40,9 @@ public final class MillraceSourceTask extends SourceTask {
 
   @Override
   public @Nullable List<SourceRecord> poll() throws InterruptedException {
+    if (problem != null) {
+      throw new ConnectException(problem);
+    }
     TaskPipelines running = pipelines;
     List<SourceRecord> records = running == null ? List.of() : running.poll(POLL_MILLIS);
     if (records.isEmpty()) {
@@ -43,6 +52,11 @@ public final class MillraceSourceTask extends SourceTask {
       context.transactionContext().commitTransaction();
     }
     return records;
+  }
+
+  @Override
+  public void commitRecord(SourceRecord record, @Nullable RecordMetadata written) {
+    Heartbeats.problem(record, written).ifPresent(found -> problem = found);
   }
 
   @Override

@@ -6,9 +6,12 @@ import com.mongodb.client.MongoChangeStreamCursor;
 import com.mongodb.client.MongoCollection;
 import com.mongodb.client.model.changestream.ChangeStreamDocument;
 import dev.millrace.connect.debezium.DebeziumConfig;
+import dev.millrace.connect.debezium.DebeziumSourceConnector;
 import dev.millrace.connect.mongokafka.MongoKafkaConfig;
+import dev.millrace.connect.mongokafka.MongoKafkaSourceConnector;
 import dev.millrace.connect.task.TaskCollections;
 import dev.millrace.lab.Lab;
+import dev.millrace.model.Checkpoint;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.Patience;
 import java.util.List;
@@ -68,6 +71,60 @@ class ReplacedConnectorTest {
     assertResumes(
         MongoKafkaConfig.of(Map.of("connection.uri", Lab.mongo().uri(), "database", database)),
         Map.of("_id", token.toJson()));
+  }
+
+  /** The offsets are those of a version whose pipeline limited the snapshot too. */
+  @Test
+  void anUpgradePublishesNoCollectionThatThePipelineLeavesOut() {
+    items.insertOne(new Document("_id", 1));
+    Lab.mongo().client().getDatabase(database).getCollection("hidden").insertOne(new Document());
+    String settings =
+        "mongodb.connection.string=%s topic.prefix=a collection.include.list=%s."
+            .formatted(Lab.mongo().uri(), database);
+    try (SimulatedWorker worker = new SimulatedWorker()) {
+      worker.start(new DebeziumSourceConnector(), WorkerSteps.settings(settings + "items"));
+      worker.pollUntil(() -> keys(worker).contains("1"));
+      worker.stopTasks();
+      items.insertOne(new Document("_id", 2));
+      worker.start(
+          new DebeziumSourceConnector(),
+          WorkerSteps.settings(
+              settings
+                  + "(items|hidden) cursor.pipeline=[{$match:{'ns.coll':'items'}}] capture.scope=database capture.target="
+                  + database));
+      worker.pollUntil(() -> keys(worker).contains("2") && isSnapshotComplete(worker));
+      assertThat(keys(worker)).containsExactly("1", "2");
+      assertThat(worker.records()).noneMatch(it -> it.topic().endsWith("hidden"));
+    }
+  }
+
+  @Test
+  void aSnapshotOfMongoKafkaHasOnlyTheCollectionsOfARegularExpression() {
+    items.insertOne(new Document("_id", 1));
+    Lab.mongo().client().getDatabase(database).getCollection("hidden").insertOne(new Document());
+    try (SimulatedWorker worker = new SimulatedWorker()) {
+      worker.start(
+          new MongoKafkaSourceConnector(),
+          Map.of(
+              "connection.uri",
+              Lab.mongo().uri(),
+              "database",
+              database,
+              "startup.mode",
+              "copy_existing",
+              "heartbeat.interval.ms",
+              "10",
+              "pipeline",
+              "[{$match: {'ns.coll': {$regex: '^it'}}}]"));
+      worker.pollUntil(() -> keys(worker).contains("1") && isSnapshotComplete(worker));
+      assertThat(worker.records()).noneMatch(it -> it.topic().endsWith("hidden"));
+    }
+  }
+
+  private static boolean isSnapshotComplete(SimulatedWorker worker) {
+    return !Checkpoint.ofJson((String) worker.records().getLast().sourceOffset().get("checkpoint"))
+        .copy()
+        .isAnyPending();
   }
 
   @Test

@@ -1,17 +1,21 @@
 package dev.millrace.connect;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.millrace.connect.offsets.DividedCollections;
 import dev.millrace.connect.task.TaskCollections;
 import dev.millrace.connect.task.TaskPipelines;
 import dev.millrace.connect.task.TaskShare;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.apache.kafka.connect.storage.OffsetStorageReader;
 
@@ -23,6 +27,25 @@ final class SimulatedWorker implements OffsetStorageReader, AutoCloseable {
   private final Map<Map<String, ?>, Map<String, ?>> offsets = new HashMap<>();
   private final List<SourceRecord> records = new ArrayList<>();
   private final List<TaskPipelines> tasks = new ArrayList<>();
+
+  private UnaryOperator<SourceRecord> steps = UnaryOperator.identity();
+
+  /** Starts the only task of a connector, with its transforms and converters. */
+  void start(MillraceSourceConnector connector, Map<String, String> config) {
+    steps = new WorkerSteps(config);
+    start(() -> connector.plan(config), List.of(TaskCollections.ALL));
+  }
+
+  /** Polls until the condition holds. */
+  void pollUntil(BooleanSupplier condition) {
+    await()
+        .pollInSameThread()
+        .pollInterval(Duration.ofMillis(1))
+        .until(() -> {
+          poll();
+          return condition.getAsBoolean();
+        });
+  }
 
   /** Ends all tasks, with whatever they have not handed over, and starts others. */
   void start(Supplier<CapturePlan> plan, List<TaskCollections> collections) {
@@ -47,9 +70,12 @@ final class SimulatedWorker implements OffsetStorageReader, AutoCloseable {
   /** Takes what each task has. */
   void poll() throws InterruptedException {
     for (TaskPipelines task : tasks) {
-      List<SourceRecord> batch = task.poll(20);
-      records.addAll(batch);
-      for (SourceRecord record : batch) {
+      for (SourceRecord record : task.poll(20)) {
+        SourceRecord sent = steps.apply(record);
+        if (sent == null) {
+          continue;
+        }
+        records.add(sent);
         // A real worker compares them as text, and maps with several keys have no order.
         assertThat(record.sourcePartition()).hasSize(1);
         offsets.put(record.sourcePartition(), record.sourceOffset());
@@ -86,6 +112,10 @@ final class SimulatedWorker implements OffsetStorageReader, AutoCloseable {
 
   @Override
   public void close() {
+    stopTasks();
+  }
+
+  void stopTasks() {
     tasks.forEach(TaskPipelines::close);
     tasks.clear();
   }

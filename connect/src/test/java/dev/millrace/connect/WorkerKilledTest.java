@@ -103,13 +103,22 @@ class WorkerKilledTest {
     config.put("connector.class", "dev.millrace.connect.MillraceSourceConnector");
     config.put("tasks.max", "2");
     config.put("uri", Lab.mongo().uri(database));
-    config.put("topic", database);
+    // It would also route heartbeats among the documents.
+    config.put("transforms", "route");
+    config.put("transforms.route.type", WorkerSteps.KAFKA + "RegexRouter");
+    config.put("transforms.route.regex", ".*");
+    config.put("transforms.route.replacement", database);
     config.put("exactly.once.support", "required");
     config.put("value.converter", "org.apache.kafka.connect.converters.ByteArrayConverter");
     config.put("topic.creation.default.replication.factor", "1");
     config.put("topic.creation.default.partitions", "1");
     BsonDocument body = new BsonDocument();
     config.forEach((key, value) -> body.append(key, new BsonString(value)));
+    BsonDocument dropping =
+        body.clone().append("transforms.route.type", new BsonString(WorkerSteps.KAFKA + "Filter"));
+    assertThat(
+            worker.request("PUT", "/connectors/" + database + "/config", dropping.toJson()).body())
+        .contains("`route` does not let heartbeats pass");
     assertThat(worker.request("PUT", "/connectors/" + database + "/config", body.toJson()))
         .matches(answer -> answer.status() == 201);
   }

@@ -1,13 +1,15 @@
 package dev.millrace.connect.changeover;
 
+import dev.millrace.model.Event;
 import dev.millrace.model.NamePattern;
+import dev.millrace.model.Namespace;
 import dev.millrace.model.Operation;
 import dev.millrace.source.mongo.EventRules;
-import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
@@ -28,8 +30,6 @@ public record EventMatch(Set<Operation> operations, List<String> collections, Bs
   private static final String MATCH = "$match";
   private static final String OPERATION = "operationType";
   private static final String COLLECTION = "ns.coll";
-  private static final String DOCUMENT = "fullDocument.";
-  private static final Set<String> LOGICAL = Set.of("$and", "$or", "$nor");
 
   /**
    * Reads a pipeline, a JSON array of stages; empty for none.
@@ -48,6 +48,7 @@ public record EventMatch(Set<Operation> operations, List<String> collections, Bs
         } else if (names != null
             && condition.getKey().equals(COLLECTION)
             && collections.isEmpty()
+            && !names.isEmpty()
             && names.stream().noneMatch(NamePattern::isPattern)) {
           collections = names;
         } else {
@@ -55,25 +56,44 @@ public record EventMatch(Set<Operation> operations, List<String> collections, Bs
         }
       }
     }
-    if (!conditions.isEmpty()) {
-      // They are about documents, which events of whole collections do not have.
-      operations.removeIf(operation -> !operation.isOnDocument());
-    }
+
     return new EventMatch(
         operations,
         collections,
         conditions.isEmpty() ? new BsonDocument() : new BsonDocument("$and", conditions));
   }
 
+  /** Whether an event of a stream that MongoDB filters with {@link #events} passes. */
+  public boolean passes(Event event) {
+    return passes(event.operation(), event.namespace())
+        && (event.operation().isOnDocument()
+            || new EventQuery(events).finds(event.raw().toDocument()));
+  }
+
+  private boolean passes(Operation operation, Namespace namespace) {
+    return operations.contains(operation)
+        && (collections.isEmpty() || collections.contains(namespace.collection()));
+  }
+
+  /** {@link #events} for a stream that is not limited to {@link #collections}. */
+  public BsonDocument eventsOfCollections() {
+    BsonArray names = new BsonArray(collections.stream().map(BsonString::new).toList());
+    return names.isEmpty()
+        ? events
+        : events.clone().append(COLLECTION, new BsonDocument("$in", names));
+  }
+
   /**
-   * For the source.
+   * For each collection, the query for the documents that pass as inserts.
    *
-   * @param snapshot whether existing documents are read as well, which must meet the same
-   *     conditions
-   * @throws IllegalArgumentException if they cannot be asked of documents; says what to do
+   * @throws IllegalArgumentException if a condition cannot be asked of documents; says what to do
    */
-  public EventRules rules(boolean snapshot) {
-    return new EventRules(events, snapshot ? ofDocuments(events) : new BsonDocument(), true);
+  public Function<Namespace, BsonDocument> inserts() {
+    EventQuery query = new EventQuery(events);
+    // Fails at once, instead of in the middle of a snapshot.
+    query.ofDocuments(new Namespace("any", "any"));
+    return name ->
+        passes(Operation.INSERT, name) ? query.ofDocuments(name) : EventRules.NO_DOCUMENT;
   }
 
   /**
@@ -125,24 +145,5 @@ public record EventMatch(Set<Operation> operations, List<String> collections, Bs
     return names.stream().allMatch(BsonValue::isString)
         ? names.stream().map(name -> name.asString().getValue()).toList()
         : null;
-  }
-
-  private static BsonDocument ofDocuments(BsonDocument events) {
-    BsonDocument documents = new BsonDocument();
-    events.forEach((name, condition) -> {
-      if (LOGICAL.contains(name)) {
-        List<BsonValue> parts = new ArrayList<>();
-        condition.asArray().forEach(each -> parts.add(ofDocuments(each.asDocument())));
-        documents.put(name, new BsonArray(parts));
-      } else if (name.startsWith(DOCUMENT)) {
-        documents.put(name.substring(DOCUMENT.length()), condition);
-      } else {
-        throw new IllegalArgumentException(
-            "a snapshot cannot check the condition on \""
-                + name
-                + "\". Take no snapshot, or use conditions on fields of \"fullDocument\" alone");
-      }
-    });
-    return documents;
   }
 }

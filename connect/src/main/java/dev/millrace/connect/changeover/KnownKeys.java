@@ -9,6 +9,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.common.config.types.Password;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -117,6 +118,12 @@ public final class KnownKeys {
     return this;
   }
 
+  /** Keys that begin so, which Millrace follows. */
+  public KnownKeys prefix(String prefix) {
+    prefixes.add(prefix);
+    return this;
+  }
+
   /**
    * A key that Millrace cannot honor.
    *
@@ -126,7 +133,8 @@ public final class KnownKeys {
   public KnownKeys refused(String name, String instead, String... harmless) {
     definition.define(
         name,
-        ConfigDef.Type.STRING,
+        // The answer to a validation has the value of every other type.
+        name.endsWith("Password") ? ConfigDef.Type.PASSWORD : ConfigDef.Type.STRING,
         null,
         new Refusal(instead, List.of(harmless)),
         ConfigDef.Importance.LOW,
@@ -177,8 +185,7 @@ public final class KnownKeys {
     }
     if (why != null) {
       log.info("`{}` is ignored: {}", name, why);
-    } else if (!definition.names().contains(name)
-        && OF_WORKER.stream().noneMatch(name::startsWith)) {
+    } else if (!knows(name) && OF_WORKER.stream().noneMatch(name::startsWith)) {
       log.warn(
           "`{}` is ignored: it is a key of neither {} nor Kafka Connect. Check its spelling.",
           name,
@@ -205,6 +212,9 @@ public final class KnownKeys {
   private record Refusal(String instead, List<String> harmless) implements ConfigDef.Validator {
     @Override
     public void ensureValid(String name, Object value) {
+      if (value instanceof Password password && !password.value().isBlank()) {
+        throw new ConfigException("`%s` is not supported: %s.".formatted(name, instead));
+      }
       if (value instanceof String text
           && !text.isBlank()
           && harmless.stream().noneMatch(text.strip()::equalsIgnoreCase)) {

@@ -1,5 +1,7 @@
 package dev.millrace.connect.changeover;
 
+import com.mongodb.ConnectionString;
+import dev.millrace.source.mongo.MongoUri;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
@@ -16,6 +18,33 @@ public record Values(Map<String, Object> all) {
   /** As {@link #text}, of what is never logged. */
   public String secret(String name) {
     return all.get(name) instanceof Password password ? password.value().strip() : "";
+  }
+
+  /**
+   * A connection string.
+   *
+   * @throws ConfigException if it is not valid, without any part of it
+   */
+  public String uri(String name) {
+    String uri = secret(name);
+    MongoUri.fault(uri)
+        .ifPresent(found -> {
+          throw invalidUri(name, found);
+        });
+    return uri;
+  }
+
+  /** As {@link #uri}, read by the driver, whose own message can quote the password. */
+  public ConnectionString connection(String name) {
+    try {
+      return new ConnectionString(uri(name));
+    } catch (IllegalArgumentException e) {
+      throw invalidUri(name, "an invalid connection string");
+    }
+  }
+
+  private static ConfigException invalidUri(String name, String found) {
+    return new ConfigException("`%s` is %s: write %s".formatted(name, found, MongoUri.EXPECTED));
   }
 
   public boolean is(String name) {

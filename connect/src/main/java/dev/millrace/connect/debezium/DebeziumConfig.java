@@ -12,6 +12,7 @@ import dev.millrace.source.PreImage;
 import dev.millrace.source.PrivateFields;
 import dev.millrace.source.StartFrom;
 import dev.millrace.source.Subset;
+import dev.millrace.source.mongo.EventRules;
 import dev.millrace.source.mongo.MongoSourceOptions;
 import dev.millrace.source.mongo.Scope;
 import java.time.InstantSource;
@@ -29,6 +30,7 @@ import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.connect.header.ConnectHeaders;
 import org.apache.kafka.connect.header.Headers;
+import org.bson.BsonDocument;
 import org.bson.BsonTimestamp;
 
 /** Reads the configuration of Debezium's connector for MongoDB. */
@@ -84,13 +86,37 @@ public final class DebeziumConfig {
     boolean snapshot = Set.of("initial", "when_needed").contains(lower(values, SNAPSHOT));
     long start = values.number(START_TIME);
     EventMatch match = values.parsed(PIPELINE, EventMatch::of);
+    Scope listed = scope(values);
+    Optional<Scope> matched = matched(listed, match);
+    // The pipeline filters changes alone: a snapshot has all collections of the lists.
+    Optional<Scope> narrowed = snapshot ? Optional.empty() : matched;
+    BsonDocument events = narrowed.isPresent() ? match.events() : match.eventsOfCollections();
+    List<String> filtered = list(values, SnapshotFilters.KEY);
+    EventRules rules =
+        filtered.isEmpty()
+            ? new EventRules(events, new BsonDocument(), true)
+            : new EventRules(
+                events, new BsonDocument(), true, false, SnapshotFilters.of(filtered, config));
     return new CapturePlan(
-        source(values, match, snapshot),
+        source(values, inTarget(values, narrowed.orElse(listed)), rules),
         snapshot,
         start < 0 ? new StartFrom.Now() : new StartFrom.At(new BsonTimestamp(start)),
         new DebeziumFormat(format(values, match), InstantSource.system()),
         new CapturePlan.Heartbeat(heartbeatTopic(values), values.number(HEARTBEAT), config),
-        Optional.of(new DebeziumOffset(server)));
+        Long.MAX_VALUE,
+        Optional.of(new DebeziumOffset(server)),
+        stored -> snapshot ? widened(stored, matched, listed) : stored);
+  }
+
+  /**
+   * Earlier versions stored only the collections of the pipeline. The others must not count as new:
+   * an upgrade alone would then publish their documents.
+   */
+  private static Scope widened(Scope stored, Optional<Scope> matched, Scope listed) {
+    return stored.database() == null
+            && matched.filter(it -> it.patterns().equals(stored.patterns())).isPresent()
+        ? new Scope(null, listed.patterns(), stored.own(), stored.removed())
+        : stored;
   }
 
   private static String lower(Values values, String name) {
@@ -104,7 +130,7 @@ public final class DebeziumConfig {
         : name;
   }
 
-  private static MongoSourceOptions source(Values values, EventMatch match, boolean snapshot) {
+  private static MongoSourceOptions source(Values values, Scope scope, EventRules rules) {
     String mode = lower(values, MODE);
     FullDocument ofUpdates =
         lower(values, FULL_UPDATE).equals("post_image")
@@ -112,21 +138,21 @@ public final class DebeziumConfig {
             : FullDocument.LOOKUP;
     return new MongoSourceOptions(
         DebeziumUri.of(values),
-        scope(values, match),
+        scope,
         Subset.ALL,
         EnumSet.allOf(Operation.class),
         mode.contains("update_full") ? ofUpdates : FullDocument.DELTA,
         mode.contains("pre_image") ? PreImage.WHEN_AVAILABLE : PreImage.OFF,
         0,
         PrivateFields.NONE,
-        values.parsed(PIPELINE, text -> match.rules(snapshot)));
+        rules);
   }
 
-  private static Scope scope(Values values, EventMatch match) {
+  private static Scope scope(Values values) {
     boolean literal = lower(values, MATCH_MODE).equals("literal");
     List<String> databases = names(values, DATABASES, literal, false);
     List<String> collections = names(values, COLLECTIONS, literal, true);
-    String target = lower(values, SCOPE).equals("deployment") ? "" : values.text(TARGET);
+    String target = target(values);
     if (!target.isEmpty()) {
       String whole = target.contains(".") ? target : target + ".*";
       collections = collections.isEmpty() ? List.of(whole) : both(collections, List.of(whole));
@@ -135,13 +161,46 @@ public final class DebeziumConfig {
       List<String> whole = databases.stream().map(name -> name + ".*").toList();
       collections = collections.isEmpty() ? whole : both(collections, whole);
     }
-    if (!match.collections().isEmpty()) {
-      List<String> whole = match.collections().stream().map(name -> "*." + name).toList();
-      collections = collections.isEmpty() ? whole : both(collections, whole);
-    }
+
     Set<String> removed = new TreeSet<>(names(values, NOT_COLLECTIONS, literal, true));
     names(values, NOT_DATABASES, literal, false).forEach(name -> removed.add(name + ".*"));
     return new Scope(null, collections, Set.of(), removed);
+  }
+
+  private static String target(Values values) {
+    return lower(values, SCOPE).equals("deployment") ? "" : values.text(TARGET);
+  }
+
+  /**
+   * The same collections in a stream of the target's database, which needs privileges only there.
+   */
+  private static Scope inTarget(Values values, Scope scope) {
+    String database = target(values).split("\\.", -1)[0];
+    return database.isEmpty() || NamePattern.isPattern(database)
+        ? scope
+        : new Scope(
+            database,
+            NameList.within(database, scope.patterns()),
+            Set.of(),
+            Set.copyOf(NameList.within(database, scope.removed())));
+  }
+
+  /** Those that the pipeline names; empty if it names none, or no patterns can express them. */
+  private static Optional<Scope> matched(Scope listed, EventMatch match) {
+    List<String> names = match.collections().stream().map(name -> "*." + name).toList();
+    if (names.isEmpty()) {
+      return Optional.empty();
+    }
+    try {
+      return Optional.of(
+          new Scope(
+              null,
+              listed.patterns().isEmpty() ? names : both(listed.patterns(), names),
+              Set.of(),
+              listed.removed()));
+    } catch (ConfigException e) {
+      return Optional.empty();
+    }
   }
 
   private static List<String> names(
@@ -174,21 +233,6 @@ public final class DebeziumConfig {
   }
 
   private static DebeziumFormat.Options format(Values values, EventMatch match) {
-    List<String> skipped = new ArrayList<>(list(values, SKIPPED));
-    if (!match.operations().contains(Operation.INSERT)) {
-      skipped.add("c");
-    }
-    if (!match.operations().contains(Operation.DELETE)) {
-      skipped.add("d");
-    }
-    if (match.operations().contains(Operation.UPDATE)
-        != match.operations().contains(Operation.REPLACE)) {
-      throw new ConfigException(
-          "`%s` must have both update and replace, or neither.".formatted(PIPELINE));
-    }
-    if (!match.operations().contains(Operation.UPDATE)) {
-      skipped.add("u");
-    }
     String json = lower(values, JSON);
     JsonText documents =
         switch (json) {
@@ -208,7 +252,8 @@ public final class DebeziumConfig {
             EXCLUDED_FIELDS,
             excluded -> FieldRules.of(list(values, EXCLUDED_FIELDS), list(values, RENAMED_FIELDS))),
         values.is(TOMBSTONES),
-        skipped,
+        list(values, SKIPPED),
+        match,
         headers(values));
   }
 
@@ -313,9 +358,8 @@ public final class DebeziumConfig {
         .refused(
             "snapshot.include.collection.list",
             "remove it: the snapshot has all collections that the connector reads")
-        .refused(
-            "snapshot.collection.filter.overrides", "remove it, and filter with `" + PIPELINE + "`")
-        .ignoredPrefix("it belongs to the key before it", "snapshot.collection.filter.overrides.")
+        .text(SnapshotFilters.KEY, "", "Collections whose snapshot has a query.")
+        .prefix(SnapshotFilters.KEY + ".")
         .ignored(
             "Millrace reads snapshots in ranges, and chooses their size by itself",
             "snapshot.max.threads",

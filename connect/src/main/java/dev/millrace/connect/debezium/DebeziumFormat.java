@@ -1,5 +1,6 @@
 package dev.millrace.connect.debezium;
 
+import dev.millrace.connect.changeover.EventMatch;
 import dev.millrace.connect.changeover.Fields;
 import dev.millrace.connect.changeover.JsonText;
 import dev.millrace.connect.record.OutgoingRecord;
@@ -40,6 +41,7 @@ final class DebeziumFormat implements RecordFormat {
    * @param updates how changed fields are written
    * @param tombstones whether a delete is followed by a record without a value
    * @param skipped operations without records, among {@code c}, {@code u} and {@code d}
+   * @param match the events that have records
    * @param headers of every record
    */
   record Options(
@@ -50,6 +52,7 @@ final class DebeziumFormat implements RecordFormat {
       FieldRules fields,
       boolean tombstones,
       List<String> skipped,
+      EventMatch match,
       Headers headers) {}
 
   DebeziumFormat(Options options, InstantSource clock) {
@@ -79,7 +82,7 @@ final class DebeziumFormat implements RecordFormat {
           case DELETE -> "d";
           default -> "u";
         };
-    if (options.skipped().contains(operation)) {
+    if (options.skipped().contains(operation) || !options.match().passes(event)) {
       return;
     }
     Namespace namespace = event.namespace();

@@ -1,7 +1,7 @@
 package dev.millrace.connect.debezium;
 
-import com.mongodb.ConnectionString;
 import dev.millrace.connect.changeover.Values;
+import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
@@ -30,9 +30,9 @@ final class DebeziumUri {
   private DebeziumUri() {}
 
   static String of(Values values) {
-    String uri = values.secret(URI);
+    String uri = values.uri(URI);
     StringJoiner more = new StringJoiner("&");
-    if (!values.secret(USER).isEmpty() && new ConnectionString(uri).getCredential() == null) {
+    if (!values.secret(USER).isEmpty() && values.connection(URI).getCredential() == null) {
       int hosts = uri.indexOf(SCHEME_END) + SCHEME_END.length();
       String login = encoded(values.secret(USER)) + ":" + encoded(values.secret(PASSWORD)) + "@";
       uri = uri.substring(0, hosts) + login + uri.substring(hosts);

@@ -2,6 +2,7 @@ package dev.millrace.connect.debezium;
 
 import dev.millrace.model.NamePattern;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.regex.Pattern;
 
@@ -46,6 +47,21 @@ final class NameList {
       }
     }
     return names;
+  }
+
+  /** What patterns of the form {@code database.collection} match in one database, without it. */
+  static List<String> within(String database, Collection<String> patterns) {
+    List<String> names = new ArrayList<>();
+    for (String pattern : patterns) {
+      for (int end = 1; end <= pattern.length(); end++) {
+        String head = pattern.substring(0, end);
+        if (NamePattern.matches(head, database + ".")) {
+          // A star can go on into the name of the collection.
+          names.add(pattern.substring(head.endsWith("*") ? end - 1 : end));
+        }
+      }
+    }
+    return names.contains("*") ? List.of("*") : names.stream().distinct().toList();
   }
 
   private static void expand(String text, boolean literal, List<String> names) {

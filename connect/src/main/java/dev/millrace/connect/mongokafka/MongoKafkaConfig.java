@@ -16,9 +16,11 @@ import dev.millrace.source.Subset;
 import dev.millrace.source.mongo.EventRules;
 import dev.millrace.source.mongo.MongoSourceOptions;
 import dev.millrace.source.mongo.Scope;
+import java.net.URI;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -102,8 +104,21 @@ public final class MongoKafkaConfig {
         snapshot,
         first(values),
         format(values, match),
-        new CapturePlan.Heartbeat(values.text(HEARTBEAT_TOPIC), values.number(HEARTBEAT), config),
+        new CapturePlan.Heartbeat(
+            values.text(HEARTBEAT_TOPIC), values.number(HEARTBEAT), withConverters(values, config)),
         Optional.of(new MongoKafkaOffset(partition(values))));
+  }
+
+  /** A connector cannot see the worker's own converters. One that gets BSON must accept bytes. */
+  private static Map<String, String> withConverters(Values values, Map<String, String> config) {
+    Map<String, String> with = new HashMap<>(config);
+    Map.of(KEY_FORMAT, "key.converter", VALUE_FORMAT, "value.converter")
+        .forEach((format, converter) -> {
+          if (values.text(format).equalsIgnoreCase("bson")) {
+            with.putIfAbsent(converter, "ByteArrayConverter");
+          }
+        });
+    return with;
   }
 
   private static String startMode(Values values) {
@@ -133,7 +148,7 @@ public final class MongoKafkaConfig {
 
   private static MongoSourceOptions source(Values values, EventMatch match, boolean snapshot) {
     return new MongoSourceOptions(
-        values.secret(URI),
+        values.uri(URI),
         scope(values, match),
         Subset.ALL,
         EnumSet.allOf(Operation.class),
@@ -175,19 +190,15 @@ public final class MongoKafkaConfig {
   }
 
   private static EventRules rules(Values values, EventMatch match, boolean snapshot) {
-    EventRules rules = values.parsed(PIPELINE, text -> match.rules(snapshot));
+
     String key = values.text(COPY_PIPELINE).isEmpty() ? OLD_COPY_PIPELINE : COPY_PIPELINE;
     BsonDocument copied = values.parsed(key, EventMatch::documents);
-    BsonDocument both = rules.snapshot();
-    if (snapshot && !copied.isEmpty()) {
-      both = copied.clone();
-      if (!rules.snapshot().isEmpty()) {
-        both.getArray("$and").add(rules.snapshot());
-      }
-    }
     // A record's key has the shard key, so the delete of a document that has moved ends only its
     // old key.
-    return new EventRules(rules.events(), both, rules.keepsUpdates(), true);
+    return snapshot && !values.text(PIPELINE).isEmpty()
+        ? new EventRules(
+            match.events(), copied, true, true, values.parsed(PIPELINE, text -> match.inserts()))
+        : new EventRules(match.events(), snapshot ? copied : new BsonDocument(), true, true);
   }
 
   private static MongoKafkaFormat format(Values values, EventMatch match) {
@@ -205,7 +216,7 @@ public final class MongoKafkaConfig {
                     values.text(TOPIC_SEPARATOR),
                     values.text(TOPIC_SUFFIX),
                     map.isBlank() ? new BsonDocument() : document(map))),
-        match.operations(),
+        match,
         output(values, KEY_FORMAT, KEY_SCHEMA, false, text),
         values.text(KEY_FORMAT).equalsIgnoreCase("schema"),
         values.is(DOCUMENT_KEY),
@@ -244,7 +255,7 @@ public final class MongoKafkaConfig {
     if (!name.isEmpty()) {
       return name;
     }
-    ConnectionString uri = new ConnectionString(values.secret(URI));
+    ConnectionString uri = values.connection(URI);
     String collection = values.text(COLLECTION);
     return (uri.isSrvProtocol() ? "mongodb+srv://" : "mongodb://")
         + String.join(",", uri.getHosts())

@@ -1,5 +1,6 @@
 package dev.millrace.connect.mongokafka;
 
+import dev.millrace.connect.changeover.EventMatch;
 import dev.millrace.connect.changeover.Fields;
 import dev.millrace.connect.record.OutgoingRecord;
 import dev.millrace.connect.record.RecordFormat;
@@ -7,11 +8,9 @@ import dev.millrace.json.BsonBytes;
 import dev.millrace.model.Change;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Namespace;
-import dev.millrace.model.Operation;
 import dev.millrace.model.RawValue;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.Consumer;
 import org.apache.kafka.connect.data.SchemaAndValue;
 import org.apache.kafka.connect.errors.DataException;
@@ -25,13 +24,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * The records of MongoDB's own source connector: whole change events, or their documents alone.
  *
- * @param operations those that have records
+ * @param match the events that have records
  * @param keys what is made of the document's key, or of the whole event if {@code eventAsKey}
  * @param documentKey whether keys are those of documents, rather than resume tokens
  */
 record MongoKafkaFormat(
     TopicNames topics,
-    Set<Operation> operations,
+    EventMatch match,
     Output keys,
     boolean eventAsKey,
     boolean documentKey,
@@ -109,9 +108,7 @@ record MongoKafkaFormat(
     return switch (change) {
       case Change.Created created -> null;
       case Change.Streamed streamed ->
-          operations.contains(streamed.event().operation())
-              ? PlainEvent.of(streamed.event().raw())
-              : null;
+          match.passes(streamed.event()) ? PlainEvent.of(streamed.event().raw()) : null;
       case Change.Read read -> copied(read.namespace(), "insert", read.id(), read.document());
       case Change.Renewed renewed ->
           copied(

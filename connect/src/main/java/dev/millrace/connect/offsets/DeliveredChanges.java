@@ -88,11 +88,11 @@ public record DeliveredChanges(
     if (others != null) {
       document.append(OTHERS, new BsonString(others.data()));
     }
-    return document.toJson();
+    return PackedJson.ifLarge(document.toJson());
   }
 
   static DeliveredChanges ofJson(String json) {
-    BsonDocument document = BsonDocument.parse(json);
+    BsonDocument document = BsonDocument.parse(PackedJson.unpack(json));
     Position start = position(document.remove(START));
     Position others = position(document.remove(OTHERS));
     Map<Namespace, Position> each = new HashMap<>();

@@ -52,7 +52,7 @@ public record Pointer(String run, long since) {
         document.append("database", new BsonString(scope.database()));
       }
       Map<String, String> offset = new HashMap<>(pointer.offset());
-      offset.put(SCOPE, document.toJson());
+      offset.put(SCOPE, PackedJson.ifLarge(document.toJson()));
       return offset;
     }
   }
@@ -102,7 +102,7 @@ public record Pointer(String run, long since) {
     if (offset == null || pointer == null || pointer.equals(SNAPSHOT_AGAIN)) {
       return null;
     }
-    BsonDocument scope = BsonDocument.parse(Objects.toString(offset.get(SCOPE)));
+    BsonDocument scope = BsonDocument.parse(PackedJson.unpack(Objects.toString(offset.get(SCOPE))));
     return new OfOthers(
         pointer,
         new Scope(

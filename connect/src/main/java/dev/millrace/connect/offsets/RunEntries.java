@@ -1,21 +1,28 @@
 package dev.millrace.connect.offsets;
 
 import dev.millrace.model.Checkpoint;
+import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CopyState;
+import dev.millrace.model.Namespace;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import org.apache.kafka.connect.storage.OffsetStorageReader;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * The entries of one run. Each batch stores the position. The state of the snapshots has an entry
- * of its own where it is large, and is written when it changed. For one thread at a time.
+ * The entries of one run. Each batch stores the position. The state of the snapshots is in {@link
+ * SnapshotPages} if it is large. For one thread at a time.
  */
 public final class RunEntries {
+  private static final Logger LOG = LoggerFactory.getLogger(RunEntries.class);
+
   static final String CHECKPOINT = "checkpoint";
   static final String SNAPSHOTS = "snapshots";
   static final String DELIVERED = "delivered";
@@ -23,12 +30,20 @@ public final class RunEntries {
   /** A state of fewer characters travels with every position. */
   private static final int SMALL = 2_000;
 
-  private final String run;
-  private long revision = -1;
-  private boolean isLarge;
+  /** The state of more collections is never small. */
+  private static final int FEW = 50;
 
-  public RunEntries(String run) {
+  private final String run;
+  private final SnapshotPages pages;
+  private Map<Namespace, CollectionCopy> collections = Map.of();
+
+  /** What a position has in place of these collections; empty if it has them itself. */
+  private Map<String, String> ofPages = Map.of();
+
+  /** Begins a run, or continues a stored one. */
+  public RunEntries(String run, OffsetStorageReader offsets) {
     this.run = run;
+    this.pages = new SnapshotPages(run, offsets.offset(partition(run)));
   }
 
   static Map<String, String> partition(String run) {
@@ -53,24 +68,18 @@ public final class RunEntries {
   /** What is to be stored for a checkpoint; the position is the last one. */
   public List<Entry> of(Checkpoint checkpoint) {
     List<Entry> entries = new ArrayList<>(2);
-    if (checkpoint.copy().revision() != revision) {
-      String whole = checkpoint.toJson();
-      revision = checkpoint.copy().revision();
-      isLarge = whole.length() > SMALL;
-      if (isLarge) {
-        entries.add(new Entry(partition(run, SNAPSHOTS), Map.of(CHECKPOINT, whole)));
-      }
+    // Checkpoints share the map until it changes, so this comparison is mostly free.
+    boolean isChanged = !checkpoint.copy().collections().equals(collections);
+    collections = checkpoint.copy().collections();
+    if (isChanged) {
+      boolean isLarge = collections.size() > FEW || checkpoint.toJson().length() > SMALL;
+      ofPages = isLarge ? pages.write(checkpoint, entries::add) : Map.of();
     }
-    entries.add(
-        new Entry(
-            partition(run),
-            isLarge
-                ? Map.of(
-                    CHECKPOINT,
-                    checkpoint.with(CopyState.NONE).toJson(),
-                    SNAPSHOTS,
-                    Long.toString(revision))
-                : Map.of(CHECKPOINT, checkpoint.toJson())));
+    Map<String, String> position = new HashMap<>(ofPages);
+    position.put(
+        CHECKPOINT,
+        (ofPages.isEmpty() ? checkpoint : SnapshotPages.with(checkpoint, Map.of())).toJson());
+    entries.add(new Entry(partition(run), position));
     return entries;
   }
 
@@ -91,7 +100,9 @@ public final class RunEntries {
         runs.put(
             id,
             new Run(
-                checkpoint(position, found.get(partition(id, SNAPSHOTS))),
+                SnapshotPages.areUsedBy(position)
+                    ? paged(reader, id, position)
+                    : checkpoint(position, found.get(partition(id, SNAPSHOTS))),
                 delivered == null
                     ? DeliveredChanges.NONE
                     : DeliveredChanges.ofJson(text(delivered, DELIVERED))));
@@ -100,6 +111,22 @@ public final class RunEntries {
     return runs;
   }
 
+  private static Checkpoint paged(
+      OffsetStorageReader reader, String run, Map<String, Object> position) {
+    Checkpoint checkpoint = Checkpoint.ofJson(text(position, CHECKPOINT));
+    Optional<Map<Namespace, CollectionCopy>> found = SnapshotPages.read(reader, run, position);
+    if (found.isPresent()) {
+      return SnapshotPages.with(checkpoint, found.get());
+    }
+    LOG.warn(
+        "the task takes a new snapshot, because a worker ended before it had stored all offsets of run {}",
+        run);
+    return checkpoint.with(checkpoint.copy().lost());
+  }
+
+  /**
+   * @param snapshots a large state in one entry, as versions without pages stored it
+   */
   private static Checkpoint checkpoint(
       Map<String, Object> position, @Nullable Map<String, Object> snapshots) {
     Checkpoint checkpoint = Checkpoint.ofJson(text(position, CHECKPOINT));

@@ -7,12 +7,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.connect.storage.OffsetStorageReader;
-import org.bson.BsonArray;
-import org.bson.BsonDocument;
-import org.bson.BsonString;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,8 +36,12 @@ public final class TaskNames {
       Pointer.@Nullable OfOthers others,
       OffsetStorageReader offsets) {
     Set<Namespace> all = new TreeSet<>(names);
-    for (Namespace name : names(offsets.offset(partition(task)))) {
-      Pointer pointer = Pointer.of(offsets.offset(Pointer.partition(name)));
+    Set<Namespace> before = names(offsets.offset(partition(task)));
+    // At once: for each call, the worker reads its topic of offsets to the end.
+    Map<Map<String, String>, Map<String, Object>> pointers =
+        offsets.offsets(before.stream().map(Pointer::partition).toList());
+    for (Namespace name : before) {
+      Pointer pointer = Pointer.of(pointers.get(Pointer.partition(name)));
       boolean isOfOthers =
           others != null
               && others.scope().includes(name)
@@ -50,10 +50,7 @@ public final class TaskNames {
         all.add(name);
       }
     }
-    BsonArray texts = new BsonArray();
-    all.forEach(name -> texts.add(new BsonString(name.toString())));
-    return new Entry(
-        partition(task), Map.of(COLLECTIONS, new BsonDocument(COLLECTIONS, texts).toJson()));
+    return new Entry(partition(task), Map.of(COLLECTIONS, NamesJson.write(COLLECTIONS, all)));
   }
 
   private static Map<String, String> partition(int task) {
@@ -73,10 +70,6 @@ public final class TaskNames {
   private static Set<Namespace> names(@Nullable Map<String, Object> offset) {
     return offset == null
         ? Set.of()
-        : BsonDocument.parse(Objects.toString(offset.get(COLLECTIONS)))
-            .getArray(COLLECTIONS)
-            .stream()
-            .map(name -> Namespace.parse(name.asString().getValue()))
-            .collect(Collectors.toSet());
+        : NamesJson.read(COLLECTIONS, Objects.toString(offset.get(COLLECTIONS)));
   }
 }

@@ -121,9 +121,14 @@ public final class StructFormat implements RecordFormat {
             .put("operation", operation(change))
             .put("database", change.namespace().database())
             .put("collection", change.namespace().collection())
-            .put("key", record.key())
+            .put("key", text(record.key()))
             .put("document", document);
-    return document == null ? event.put("event", record.value()) : event;
+    return document == null ? event.put("event", text(record.value())) : event;
+  }
+
+  /** They are bytes if the connector has a converter for bytes. */
+  private static @Nullable Object text(@Nullable Object keyOrValue) {
+    return keyOrValue instanceof byte[] utf8 ? TextForm.STRING.of(utf8) : keyOrValue;
   }
 
   private static String operation(Change change) {

@@ -12,8 +12,6 @@ public enum TextForm {
   STRING,
   BYTES;
 
-  private static final String BYTES_CONVERTER = "ByteArrayConverter";
-
   /** That of a connector's keys. */
   public static TextForm ofKeys(Map<String, String> connector) {
     return takenBy(connector.getOrDefault("key.converter", ""));
@@ -24,9 +22,9 @@ public enum TextForm {
     return takenBy(connector.getOrDefault("value.converter", ""));
   }
 
-  /** Workers know converters by the name of their class, with or without its package. */
-  private static TextForm takenBy(String converter) {
-    return converter.endsWith(BYTES_CONVERTER) ? BYTES : STRING;
+  /** Workers know converters by their class, also without its package and without "Converter". */
+  public static TextForm takenBy(String converter) {
+    return converter.strip().matches(".*ByteArray(Converter)?") ? BYTES : STRING;
   }
 
   public Schema schema() {

@@ -31,6 +31,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import org.apache.kafka.connect.storage.OffsetStorageReader;
 import org.bson.BsonTimestamp;
@@ -51,6 +52,9 @@ final class OffsetPositions implements CheckpointStore, SchemaStore {
   private final OffsetStorageReader offsets;
   private final RecordQueue queue;
   private volatile @Nullable Resumption resumption;
+
+  /** The stored schemas of the collections that the task began with; empty if one has none. */
+  private final Map<String, String> schemas = new ConcurrentHashMap<>();
 
   /**
    * @param task its number
@@ -100,10 +104,10 @@ final class OffsetPositions implements CheckpointStore, SchemaStore {
   }
 
   private void load(TaskCollections collections, String text, CopySource reader) {
-    Map<String, String> ofOthers = Pointer.partition(Pointer.OTHERS);
-    Pointer.OfOthers others = Pointer.ofOthers(offsets.offset(ofOthers));
+    Pointer.OfOthers others = others();
     Set<Namespace> names = names(collections, reader, others);
     Map<Namespace, Pointer> pointers = pointers(names);
+    readSchemas(names);
     Set<String> runs = new HashSet<>();
     pointers.values().forEach(each -> runs.add(each.run()));
     if (others != null) {
@@ -123,12 +127,22 @@ final class OffsetPositions implements CheckpointStore, SchemaStore {
     begin(found, run -> entries(collections, run, found, names, others, reader.now()));
   }
 
+  private Pointer.@Nullable OfOthers others() {
+    Pointer.OfOthers stored = Pointer.ofOthers(offsets.offset(Pointer.partition(Pointer.OTHERS)));
+    return stored == null
+        ? null
+        : new Pointer.OfOthers(stored.pointer(), plan.storedScope().apply(stored.scope()));
+  }
+
   /**
    * @param first what is stored if a run begins, by its id
    */
   private void begin(Resumption found, Function<String, List<Entry>> first) {
     String run = found.run().orElseGet(() -> UUID.randomUUID().toString());
-    queue.begin(run, found.checkpoint(), found.run().isPresent() ? List.of() : first.apply(run));
+    queue.begin(
+        new RunEntries(run, offsets),
+        found.checkpoint(),
+        found.run().isPresent() ? List.of() : first.apply(run));
     resumption = found;
   }
 
@@ -169,6 +183,19 @@ final class OffsetPositions implements CheckpointStore, SchemaStore {
       }
     }
     return pointers;
+  }
+
+  /** At once: for each call, the worker reads its topic of offsets to the end. */
+  private void readSchemas(Set<Namespace> names) {
+    Map<Map<String, String>, Map<String, Object>> found =
+        offsets.offsets(names.stream().map(name -> Map.of(SCHEMA, name.toString())).toList());
+    for (Namespace name : names) {
+      schemas.put(name.toString(), fields(found.get(Map.of(SCHEMA, name.toString()))));
+    }
+  }
+
+  private static String fields(@Nullable Map<String, Object> schema) {
+    return schema == null ? "" : Objects.toString(schema.get(FIELDS));
   }
 
   /** Its snapshot had completed; whatever came to be later is in the changes after its position. */
@@ -246,8 +273,9 @@ final class OffsetPositions implements CheckpointStore, SchemaStore {
 
   @Override
   public @Nullable String read(String name) {
-    Map<String, Object> offset = offsets.offset(Map.of(SCHEMA, name));
-    return offset == null ? null : Objects.toString(offset.get(FIELDS));
+    String known = schemas.remove(name);
+    String text = known != null ? known : fields(offsets.offset(Map.of(SCHEMA, name)));
+    return text.isEmpty() ? null : text;
   }
 
   @Override

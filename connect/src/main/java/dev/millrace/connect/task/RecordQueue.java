@@ -1,6 +1,6 @@
 package dev.millrace.connect.task;
 
-import dev.millrace.connect.CapturePlan;
+import dev.millrace.connect.heartbeat.Heartbeats;
 import dev.millrace.connect.offsets.Entry;
 import dev.millrace.connect.offsets.RunEntries;
 import dev.millrace.connect.record.OutgoingRecord;
@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
 
@@ -37,13 +38,13 @@ final class RecordQueue {
    */
   private static final long MOST_BYTES = 4L << 20;
 
-  private final CapturePlan.Heartbeat heartbeat;
+  private final Heartbeats heartbeats;
   private final long heartbeatNanos;
   private final LongSupplier nanoClock;
   private final Runnable arrived;
   private final Deque<Batch> batches = new ArrayDeque<>();
 
-  /** Go before the next offset. */
+  /** Are stored before the next record of a change. */
   private final List<Entry> first = new ArrayList<>();
 
   private @Nullable RunEntries run;
@@ -68,11 +69,8 @@ final class RecordQueue {
    * @param arrived called when there may be something to {@link #poll}
    */
   RecordQueue(
-      CapturePlan.Heartbeat heartbeat,
-      long heartbeatMillis,
-      LongSupplier nanoClock,
-      Runnable arrived) {
-    this.heartbeat = heartbeat;
+      Heartbeats heartbeats, long heartbeatMillis, LongSupplier nanoClock, Runnable arrived) {
+    this.heartbeats = heartbeats;
     this.heartbeatNanos = TimeUnit.MILLISECONDS.toNanos(heartbeatMillis);
     this.nanoClock = nanoClock;
     this.arrived = arrived;
@@ -84,8 +82,8 @@ final class RecordQueue {
    *
    * @param entries are stored together with the first position
    */
-  synchronized void begin(String id, Optional<Checkpoint> checkpoint, List<Entry> entries) {
-    run = new RunEntries(id);
+  synchronized void begin(RunEntries ofRun, Optional<Checkpoint> checkpoint, List<Entry> entries) {
+    run = ofRun;
     last = checkpoint.orElse(null);
     first.addAll(entries);
   }
@@ -122,10 +120,11 @@ final class RecordQueue {
     Entry before = Objects.requireNonNull(stored);
     last = through;
     moved = false;
-    List<Entry> entries = entries(through);
+    List<Entry> entries = takeFirst();
+    entries.addAll(entries(through));
     List<SourceRecord> batch = new ArrayList<>(records.size() + entries.size() - 1);
     for (Entry entry : entries.subList(0, entries.size() - 1)) {
-      batch.add(heartbeat(entry, through));
+      batch.add(heartbeats.of(entry, through.position()));
     }
     Entry end = entries.get(entries.size() - 1);
     for (int i = 0; i < records.size(); i++) {
@@ -141,31 +140,27 @@ final class RecordQueue {
     if (run == null) {
       throw new IllegalStateException("the run has not begun");
     }
-    List<Entry> entries = new ArrayList<>(first);
-    first.clear();
-    entries.addAll(run.of(checkpoint));
+    List<Entry> entries = run.of(checkpoint);
     stored = entries.get(entries.size() - 1);
     return entries;
   }
 
-  /** One for each entry that is to be stored, the position last. */
+  private List<Entry> takeFirst() {
+    List<Entry> entries = new ArrayList<>(first);
+    first.clear();
+    return entries;
+  }
+
+  /**
+   * One for each entry that is to be stored. The worker may store only the first few, so pointers
+   * follow the position that they lead to.
+   */
   private List<SourceRecord> heartbeats() {
     Checkpoint checkpoint = Objects.requireNonNull(last);
     moved = false;
-    return entries(checkpoint).stream().map(entry -> heartbeat(entry, checkpoint)).toList();
-  }
-
-  private SourceRecord heartbeat(Entry entry, Checkpoint checkpoint) {
-    return new SourceRecord(
-        entry.partition(),
-        entry.offset(),
-        heartbeat.topic(),
-        heartbeat.keys().schema(),
-        heartbeat
-            .keys()
-            .of(String.join("/", entry.partition().values().stream().sorted().toList())),
-        heartbeat.values().schema(),
-        heartbeat.values().of(checkpoint.position().data()));
+    return Stream.concat(entries(checkpoint).stream(), takeFirst().stream())
+        .map(entry -> heartbeats.of(entry, checkpoint.position()))
+        .toList();
   }
 
   private static SourceRecord record(OutgoingRecord record, Entry entry) {
@@ -223,12 +218,14 @@ final class RecordQueue {
     if (batches.isEmpty()) {
       return heartbeats();
     }
-    List<SourceRecord> records = batches.remove().records();
-    if (!batches.isEmpty()) {
-      records = new ArrayList<>(records);
-      while (!batches.isEmpty()) {
-        records.addAll(batches.remove().records());
-      }
+    List<SourceRecord> records = new ArrayList<>();
+    while (!batches.isEmpty()) {
+      records.addAll(batches.remove().records());
+    }
+    if (heartbeats.mayDropRecords()) {
+      // Otherwise a restart would repeat the batch whose last record was dropped.
+      records.add(
+          heartbeats.of(Objects.requireNonNull(stored), Objects.requireNonNull(last).position()));
     }
     bytes = 0;
     notifyAll();

@@ -1,5 +1,6 @@
 package dev.millrace.connect.task;
 
+import dev.millrace.connect.offsets.NamesJson;
 import dev.millrace.model.Namespace;
 import dev.millrace.source.mongo.MongoSourceOptions;
 import dev.millrace.source.mongo.Scope;
@@ -8,10 +9,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
-import org.bson.BsonArray;
-import org.bson.BsonDocument;
-import org.bson.BsonString;
 
 /**
  * Which of a connector's collections a task has. The last task follows all that the others do not
@@ -38,9 +35,7 @@ public record TaskCollections(boolean followsOthers, Set<Namespace> names)
   /** Adds them to the configuration of a task. */
   public Map<String, String> in(Map<String, String> config) {
     Map<String, String> with = new HashMap<>(config);
-    BsonArray array = new BsonArray();
-    new TreeSet<>(names).forEach(name -> array.add(new BsonString(name.toString())));
-    with.put(followsOthers ? WITHOUT : ONLY, new BsonDocument(NAMES, array).toJson());
+    with.put(followsOthers ? WITHOUT : ONLY, NamesJson.write(NAMES, names));
     return with;
   }
 
@@ -50,11 +45,7 @@ public record TaskCollections(boolean followsOthers, Set<Namespace> names)
     if (names == null) {
       return ALL;
     }
-    Set<Namespace> all = new HashSet<>();
-    BsonDocument.parse(names)
-        .getArray(NAMES)
-        .forEach(name -> all.add(Namespace.parse(name.asString().getValue())));
-    return new TaskCollections(only == null, all);
+    return new TaskCollections(only == null, NamesJson.read(NAMES, names));
   }
 
   /** These, but for collections that are divided. */

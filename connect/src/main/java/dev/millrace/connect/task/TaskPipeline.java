@@ -33,6 +33,7 @@ final class TaskPipeline implements AutoCloseable {
 
   private final RecordQueue queue;
   private final Supervisor supervisor;
+  private final UnreadableCollections unreadable = new UnreadableCollections();
 
   /**
    * @param connector for logs
@@ -52,7 +53,7 @@ final class TaskPipeline implements AutoCloseable {
     long everyMillis = plan.heartbeat().everyMillis();
     queue =
         new RecordQueue(
-            plan.heartbeat(),
+            plan.heartbeat().records(),
             everyMillis == 0 ? HEARTBEAT_MILLIS : everyMillis,
             System::nanoTime,
             arrived);
@@ -93,6 +94,7 @@ final class TaskPipeline implements AutoCloseable {
    */
   List<SourceRecord> poll() {
     List<SourceRecord> records = queue.poll();
+    queue.last().ifPresent(unreadable::report);
     if (records.isEmpty()
         && supervisor.end().getNow(null) instanceof PipelineState.Stopped stopped) {
       throw new ConnectException(

@@ -8,8 +8,11 @@ import dev.millrace.lab.OtherConnector;
 import dev.millrace.model.Position;
 import dev.millrace.source.FullDocument;
 import dev.millrace.source.PreImage;
+import dev.millrace.source.mongo.Scope;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.apache.kafka.common.config.ConfigException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -97,8 +100,17 @@ class DebeziumConfigTest {
                 .scope()
                 .removed())
         .containsExactlyInAnyOrder("a.*", "b.y");
-    assertThat(plan("capture.scope", "database", "capture.target", "a").source().scope().patterns())
-        .containsExactly("a.*");
+    assertThat(
+            plan(
+                    "capture.scope",
+                    "database",
+                    "capture.target",
+                    "a",
+                    "collection.exclude.list",
+                    "a.x,b.y,.*[.]z")
+                .source()
+                .scope())
+        .isEqualTo(new Scope("a", List.of("*"), Set.of(), Set.of("x", "z", "*.z")));
   }
 
   @Test

@@ -78,6 +78,10 @@ class DebeziumRecordsTest {
         topic.delimiter=-
         """,
         "tombstones.on.delete=false\nskipped.operations=c,t\ncollection.include.list=shop.(items|all)",
+        "cursor.pipeline=[{$match: {'ns.coll': {$regex: '^(all|items|renamed)$'}}}]",
+        "cursor.pipeline=[{$match: {$or: [{operationType: 'insert'}, {operationType: 'drop'}]}}]",
+        "cursor.pipeline=[{$match: {operationType: {$in: ['insert', 'update']}}}]",
+        "capture.scope=database\ncapture.target=shop\ncursor.pipeline=[{$match: {'ns.coll': 'items'}}]",
         "database.include.list=sh.*\ncollection.exclude.list=shop\\.all,.*Odd.*",
         """
         field.exclude.list=shop.items.a,*.items.in.y.z,shop.*.objects.a
@@ -108,7 +112,14 @@ class DebeziumRecordsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"", "field.exclude.list=shop.all.in"})
+  @ValueSource(
+      strings = {
+        "",
+        "field.exclude.list=shop.all.in",
+        "cursor.pipeline=[{$match: {'fullDocument.a': 1, 'ns.coll': 'items'}}]",
+        "cursor.pipeline=[{$match: {'ns.coll': /^i/, $or: [{operationType: 'update'}]}}]",
+        "snapshot.collection.filter.overrides=shop.all\nsnapshot.collection.filter.overrides.shop.all={a: 1}"
+      })
   void ofASnapshotAreTheSame(String options) throws Exception {
     Map<String, String> config = config(options);
     config.put("snapshot.mode", "initial");

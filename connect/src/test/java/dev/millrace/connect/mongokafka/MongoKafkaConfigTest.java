@@ -130,15 +130,15 @@ class MongoKafkaConfigTest {
   }
 
   @Test
-  void refusesASnapshotWithAConditionOnEvents() {
+  void refusesASnapshotWithAnExpressionOnEvents() {
     assertThatThrownBy(() ->
             plan(
                 "startup.mode",
                 "copy_existing",
                 "pipeline",
-                "[{\"$match\": {\"updateDescription.updatedFields.a\": 1}}]"))
+                "[{\"$match\": {\"$expr\": \"$fullDocument.a\"}}]"))
         .isInstanceOf(ConfigException.class)
-        .hasMessageContaining("updateDescription.updatedFields.a");
+        .hasMessageContaining("$expr");
   }
 
   @Test

@@ -92,6 +92,8 @@ class MongoKafkaRecordsTest {
         topic.namespace.map={"shop.items": "goods", "/shop\\\\.(a|O).*": "{db}{sep_coll_sep}x"}
         """,
         "collection=items",
+        "pipeline=[{$match: {'ns.coll': {$regex: '^(all|items|renamed)$'}}}]",
+        "pipeline=[{$match: {$or: [{operationType: 'insert'}, {operationType: 'drop'}]}}]",
         """
         pipeline=[{"$match": {"operationType": {"$in": ["insert", "drop"]}}}]
         """,
@@ -121,6 +123,9 @@ class MongoKafkaRecordsTest {
       strings = {
         "",
         "publish.full.document.only=true",
+        "pipeline=[{$match: {'ns.coll': {$regex: '^(all|items|renamed)$'}}}]",
+        "pipeline=[{$match: {$or: [{operationType: 'insert'}, {operationType: 'drop'}]}}]",
+        "pipeline=[{$match: {$or: [{operationType: 'update'}, {'fullDocument.a': 1}]}}]",
         "pipeline=[{\"$match\": {\"fullDocument.a\": 1}}]"
       })
   void ofASnapshotAreTheSame(String options) throws Exception {

@@ -1,0 +1,37 @@
+package dev.millrace.connect.debezium;
+
+import dev.millrace.model.Namespace;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import org.apache.kafka.common.config.ConfigException;
+import org.bson.BsonDocument;
+import org.bson.BsonInvalidOperationException;
+import org.bson.json.JsonParseException;
+
+/** Debezium's queries for the snapshots of single collections. */
+final class SnapshotFilters {
+  static final String KEY = "snapshot.collection.filter.overrides";
+
+  private SnapshotFilters() {}
+
+  /**
+   * @param collections those that have a query
+   * @throws ConfigException if one is missing or no JSON object
+   */
+  static Function<Namespace, BsonDocument> of(
+      List<String> collections, Map<String, String> config) {
+    Map<String, BsonDocument> queries = new HashMap<>();
+    for (String name : collections) {
+      String key = KEY + "." + name;
+      try {
+        queries.put(name, BsonDocument.parse(config.getOrDefault(key, "")));
+      } catch (JsonParseException | BsonInvalidOperationException e) {
+        throw new ConfigException(
+            "`%s` has %s, so `%s` must be a query in JSON.".formatted(KEY, name, key));
+      }
+    }
+    return name -> queries.getOrDefault(name.toString(), new BsonDocument());
+  }
+}

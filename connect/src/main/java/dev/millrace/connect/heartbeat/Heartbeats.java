@@ -1,0 +1,177 @@
+package dev.millrace.connect.heartbeat;
+
+import dev.millrace.connect.heartbeat.HeartbeatRecord.Shape;
+import dev.millrace.connect.heartbeat.TransformChain.Step;
+import dev.millrace.connect.offsets.Entry;
+import dev.millrace.connect.offsets.Pointer;
+import dev.millrace.model.Position;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.connect.errors.ConnectException;
+import org.apache.kafka.connect.source.SourceRecord;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Makes heartbeats that reach their topic. A worker passes every record through the user's
+ * transforms, and stores no offset of one that they drop or fail on. So these are tried first.
+ */
+public final class Heartbeats {
+  private static final Logger LOG = LoggerFactory.getLogger(Heartbeats.class);
+
+  private static final Entry SAMPLE = new Entry(Pointer.partition(Pointer.OTHERS), Map.of());
+  private static final String SAMPLE_POSITION = "826B283D13000000022B0229296E04";
+
+  private final String topic;
+  private final ConverterInput keys;
+  private final ConverterInput values;
+  private final List<Shape> shapes;
+  private final boolean mayDropRecords;
+
+  /**
+   * @throws ConnectException if a transform lets no heartbeat pass; says what to do
+   */
+  public Heartbeats(String topic, WorkerSettings settings) {
+    this.topic = topic;
+    keys = ConverterInput.of(settings.text(WorkerSettings.KEY_CONVERTER));
+    values = ConverterInput.of(settings.text(WorkerSettings.VALUE_CONVERTER));
+    try (TransformChain chain = new TransformChain()) {
+      List<Step> steps = load(chain, settings);
+      shapes = steps == null || areHarmless(steps) ? List.of() : shapesFor(steps);
+      mayDropRecords =
+          steps == null
+              || steps.stream().anyMatch(Step::mayDrop)
+              || settings.text(WorkerSettings.TOLERANCE).equalsIgnoreCase("all");
+    }
+  }
+
+  /** Null if that fails. The worker reports wrong settings, and {@link #problem} the rest. */
+  private static @Nullable List<Step> load(TransformChain chain, WorkerSettings settings) {
+    try {
+      return chain.load(settings);
+    } catch (ReflectiveOperationException | RuntimeException | LinkageError e) {
+      // Its message could quote a password of the transform.
+      LOG.warn(
+          "cannot try the transforms on a heartbeat ({}). The task stops if they drop or reroute one",
+          e.getClass().getName());
+      return null;
+    }
+  }
+
+  /** Such transforms apply: a prefix for all topics may be what the broker's ACLs require. */
+  private boolean areHarmless(List<Step> steps) {
+    SourceRecord record = sample(List.of());
+    for (Step step : steps) {
+      record = step.apply(record);
+      if (record == null) {
+        return false;
+      }
+    }
+    // A compacted topic rejects records without a key.
+    return isOwn(record.topic(), topic)
+        && record.key() != null
+        && keys.accepts(record.keySchema())
+        && values.accepts(record.valueSchema());
+  }
+
+  private static boolean isOwn(@Nullable String routed, String topic) {
+    return routed != null && normalized(routed).contains(normalized(topic));
+  }
+
+  /** Routers that only replace separators or change the letter case keep topics apart. */
+  private static String normalized(String topic) {
+    return topic.replace('.', '_').replace('-', '_').toLowerCase(Locale.ROOT);
+  }
+
+  /**
+   * Searches from the last transform to the first. One that returns its record passes the shape on
+   * to the next; after one that makes a new record, any shape can follow.
+   */
+  private List<Shape> shapesFor(List<Step> steps) {
+    // For each shape that gets through the remaining transforms, the shapes that they rewrite.
+    Map<Shape, List<Shape>> passing = Map.of(Shape.OWN, List.of());
+    for (Step step : steps.reversed()) {
+      Map<Shape, List<Shape>> before = new EnumMap<>(Shape.class);
+      for (Shape shape : Shape.values()) {
+        if (step.apply(sample(List.of(shape))) instanceof HeartbeatRecord result) {
+          if (!result.ignoresNext()) {
+            List<Shape> all = new ArrayList<>(List.of(shape));
+            all.addAll(passing.values().iterator().next());
+            before.put(shape, all);
+          } else if (passing.containsKey(shape)) {
+            before.put(shape, passing.get(shape));
+          }
+        }
+      }
+      if (before.isEmpty()) {
+        throw refusal(step);
+      }
+      passing = before;
+    }
+    return passing.values().iterator().next();
+  }
+
+  private ConnectException refusal(Step step) {
+    return new ConnectException(
+        "MR-CONFIG: the transform `%s` does not let heartbeats pass. They carry the resume position, so a restart would lose changes. %s"
+            .formatted(
+                step.name(),
+                step.predicate() == null
+                    ? exemption(step.name(), topic)
+                    : "Change its predicate so that the transform skips the topic `%s`."
+                        .formatted(topic)));
+  }
+
+  private static String exemption(String transform, String topic) {
+    return ("To exempt them, add `heartbeat` to `predicates`, and set"
+            + " predicates.heartbeat.type=org.apache.kafka.connect.transforms.predicates.TopicNameMatches,"
+            + " predicates.heartbeat.pattern=%2$s, transforms.%1$s.predicate=heartbeat and"
+            + " transforms.%1$s.negate=true.")
+        .formatted(transform, topic);
+  }
+
+  private SourceRecord sample(List<Shape> shown) {
+    return record(SAMPLE, SAMPLE_POSITION, shown);
+  }
+
+  /** A record that stores an entry. */
+  public SourceRecord of(Entry entry, Position position) {
+    return record(entry, position.data(), shapes);
+  }
+
+  private SourceRecord record(Entry entry, String position, List<Shape> shown) {
+    String key = String.join("/", entry.partition().values().stream().sorted().toList());
+    return HeartbeatRecord.of(entry, topic, keys.holding(key), values.holding(position), shown);
+  }
+
+  /** Whether the worker may drop the record of a change, and with it that record's offset. */
+  public boolean mayDropRecords() {
+    return mayDropRecords;
+  }
+
+  /**
+   * Why the task must stop, if the worker reports that a heartbeat did not reach its topic.
+   *
+   * @param written null if the worker dropped the record
+   */
+  public static Optional<String> problem(SourceRecord record, @Nullable RecordMetadata written) {
+    if (!(record instanceof HeartbeatRecord)
+        || (written != null && isOwn(written.topic(), record.topic()))) {
+      return Optional.empty();
+    }
+    String what =
+        written == null
+            ? "the worker dropped a heartbeat. Heartbeats carry the resume position, so a restart could lose changes. Set errors.tolerance=none to see why. Set key.converter and value.converter in the connector, and allow it to write to the topic `%s`."
+                .formatted(record.topic())
+            : "a transform routed a heartbeat to the topic `%s`.".formatted(written.topic());
+    return Optional.of(
+        "MR-CONFIG: %s Each transform must let heartbeats pass. %s"
+            .formatted(what, exemption("NAME", record.topic())));
+  }
+}

@@ -1,0 +1,47 @@
+package dev.millrace.connect.heartbeat;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/**
+ * What a worker does to the records of a connector, heartbeats included.
+ *
+ * @param values the connector's settings for transforms, predicates, converters and errors
+ */
+public record WorkerSettings(Map<String, String> values) {
+  static final String KEY_CONVERTER = "key.converter";
+  static final String VALUE_CONVERTER = "value.converter";
+  static final String TOLERANCE = "errors.tolerance";
+
+  private static final List<String> PREFIXES =
+      List.of("transforms", "predicates", KEY_CONVERTER, VALUE_CONVERTER, TOLERANCE);
+
+  public WorkerSettings {
+    values = new HashMap<>(values);
+    values.keySet().removeIf(key -> PREFIXES.stream().noneMatch(key::startsWith));
+  }
+
+  /** Empty if it is not set. */
+  String text(String key) {
+    return Objects.requireNonNullElse(values.get(key), "").strip();
+  }
+
+  /** The settings that begin with a prefix, without it. */
+  Map<String, String> under(String prefix) {
+    Map<String, String> found = new HashMap<>();
+    values.forEach((key, value) -> {
+      if (key.startsWith(prefix)) {
+        found.put(key.substring(prefix.length()), value);
+      }
+    });
+    return found;
+  }
+
+  /** Without the values: transforms and converters can have passwords. */
+  @Override
+  public String toString() {
+    return values.keySet().toString();
+  }
+}

@@ -1,0 +1,31 @@
+package dev.millrace.connect.task;
+
+import dev.millrace.model.Checkpoint;
+import dev.millrace.model.CollectionCopy;
+import dev.millrace.model.Namespace;
+import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Logs snapshots that MongoDB refuses: the status of a task that runs cannot have a message. */
+final class UnreadableCollections {
+  private static final Logger LOG = LoggerFactory.getLogger(UnreadableCollections.class);
+
+  private Map<Namespace, CollectionCopy> before = Map.of();
+
+  /** Logs those that the checkpoint before did not have. */
+  void report(Checkpoint checkpoint) {
+    Map<Namespace, CollectionCopy> collections = checkpoint.copy().collections();
+    if (!collections.equals(before)) {
+      collections.forEach((name, copy) -> {
+        if (copy.status() == CollectionCopy.Status.UNREADABLE && !copy.equals(before.get(name))) {
+          LOG.warn(
+              "the snapshot of {} is incomplete, and Millrace tries it again: {}",
+              name,
+              copy.reason());
+        }
+      });
+    }
+    before = collections;
+  }
+}
