@@ -4,6 +4,7 @@ import dev.millrace.json.BsonBytes;
 import dev.millrace.json.JsonBuffer;
 import dev.millrace.json.PlainJson;
 import dev.millrace.model.Namespace;
+import dev.millrace.table.internal.FlattenedObject;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.OffsetDateTime;
@@ -31,6 +32,7 @@ public final class CellReader {
       Instant.parse("9999-12-31T23:59:59.999Z").toEpochMilli();
 
   private final ColumnRules rules;
+  private final boolean hasOptionalCells;
 
   /** The documents of each collection. */
   private final Map<Namespace, FieldNode> documents = new HashMap<>();
@@ -39,7 +41,21 @@ public final class CellReader {
   private final JsonBuffer buffer = new JsonBuffer();
 
   public CellReader(ColumnRules rules) {
+    this(rules, false);
+  }
+
+  private CellReader(ColumnRules rules, boolean hasOptionalCells) {
     this.rules = rules;
+    this.hasOptionalCells = hasOptionalCells;
+  }
+
+  /**
+   * A reader that adds the cells that only some tables have columns for: {@link
+   * FieldRules#ID_AS_TEXT}, and one with a {@link FlattenedObject} after the fields of each such
+   * object.
+   */
+  public static CellReader withOptionalCells(ColumnRules rules) {
+    return new CellReader(rules, true);
   }
 
   /** Whether each state of a document has to reach its table. */
@@ -97,10 +113,27 @@ public final class CellReader {
       if (isObject && node.isOpened) {
         fields(node, value);
       }
-      if (node.isColumn
-          && !(isObject && node.isFlattened)
-          && !(isKeyItself(type) && node.isTop(FieldRules.ID))) {
+      if (!node.isColumn) {
+        return;
+      }
+      if (isObject && node.isFlattened) {
+        if (hasOptionalCells) {
+          cells.add(new Cell(node.path, ColumnType.JSON, new FlattenedObject(bson, value, end)));
+        }
+      } else if (node.isTop(FieldRules.ID)) {
+        id(type, value, end);
+      } else {
         cells.add(cell(node.path, type, bson, value, end));
+      }
+    }
+
+    private void id(byte type, int value, int end) {
+      Cell id = cell(FieldRules.ID, type, bson, value, end);
+      if (!isKeyItself(type)) {
+        cells.add(id);
+      }
+      if (hasOptionalCells && ColumnType.TEXT.fitted(id) != null) {
+        cells.add(new Cell(FieldRules.ID_AS_TEXT, id.type(), id.value()));
       }
     }
 

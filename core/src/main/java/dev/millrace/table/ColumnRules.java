@@ -43,7 +43,7 @@ public record ColumnRules(FieldRules usual, Map<String, FieldRules> named) {
   private static final Setting<Integer> MAX_COLUMNS =
       Setting.number(
               "max_columns",
-              "fields with columns in one table. Later fields are only in `document`.",
+              "fields with columns in one table. Rarer and later fields are only in `document`.",
               1,
               MOST_COLUMNS)
           .orElse(FieldRules.USUAL_MAX_COLUMNS);

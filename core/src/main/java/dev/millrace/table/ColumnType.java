@@ -76,6 +76,11 @@ public enum ColumnType {
     return this == JSON ? json(cell.type(), value) : null;
   }
 
+  /** Whether a column of this type has room for values of another one, as in {@link #fitted}. */
+  public boolean accepts(ColumnType other) {
+    return other == this || this == JSON || (isText() && !other.isBytes());
+  }
+
   private static byte[] json(ColumnType type, Object value) {
     if (value instanceof byte[] bytes) {
       return new JsonBuffer().quoted(Base64.getEncoder().encodeToString(bytes)).toByteArray();

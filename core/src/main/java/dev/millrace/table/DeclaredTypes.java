@@ -1,9 +1,13 @@
 package dev.millrace.table;
 
 import dev.millrace.model.Namespace;
+import dev.millrace.model.RawValue;
+import java.util.List;
 import java.util.Map;
 
-/** The types that collections demand of their fields, for columns that do not exist yet. */
+/**
+ * What the source knows about the fields of its collections, for targets that give them columns.
+ */
 @FunctionalInterface
 public interface DeclaredTypes extends AutoCloseable {
   /** No collection demands any. */
@@ -11,6 +15,19 @@ public interface DeclaredTypes extends AutoCloseable {
 
   /** By the names of top-level fields; empty if nothing is known. Never throws. */
   Map<String, ColumnType> of(Namespace namespace);
+
+  /**
+   * Some random documents as the pipeline would deliver them: filtered, projected, and without
+   * private values. Empty if they cannot be read within a few seconds. Never throws.
+   */
+  default List<RawValue> sample(Namespace namespace) {
+    return List.of();
+  }
+
+  /** The paths of the collection's private fields, as the configuration has them. */
+  default List<String> privatePaths(Namespace namespace) {
+    return List.of();
+  }
 
   @Override
   default void close() {}

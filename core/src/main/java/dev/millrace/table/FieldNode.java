@@ -68,8 +68,11 @@ final class FieldNode {
             || fullPath.equals(FieldRules.ID)
             || rules.include().contains(fullPath);
     this.isChildTable = !isExcluded && rules.childTables().contains(fullPath);
+    boolean staysJson =
+        rules.types().get(fullPath) == ColumnType.JSON || !(isTop || parent.isFlattened);
     this.isFlattened =
-        depth <= rules.flatten() || (fullPath.equals(FieldRules.ID) && !rules.key().isEmpty());
+        (depth <= rules.flatten() && !staysJson)
+            || (fullPath.equals(FieldRules.ID) && !rules.key().isEmpty());
     this.isOpened = !isExcluded && (isFlattened || rules.isAnyNamedIn(fullPath));
     this.isColumn =
         !isExcluded

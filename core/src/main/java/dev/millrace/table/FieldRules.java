@@ -1,5 +1,6 @@
 package dev.millrace.table;
 
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -40,7 +41,13 @@ public record FieldRules(
       new FieldRules(
           0, false, List.of(), List.of(), Map.of(), Map.of(), List.of(), List.of(), false);
 
-  static final String ID = "_id";
+  /** The path of a document's key. */
+  public static final String ID = "_id";
+
+  /**
+   * Stands for the {@code _id} as a text column of another table has it. No field has this path.
+   */
+  public static final String ID_AS_TEXT = "\\_id";
 
   /** Between the names of an object and of its field. */
   private static final String LEVEL = "__";
@@ -94,8 +101,22 @@ public record FieldRules(
         : name.replace("\\", "\\\\").replace(".", "\\.");
   }
 
+  /**
+   * Whether the values of a field reach a column, in the collection's table or in a child table.
+   */
+  public boolean hasColumn(String path) {
+    FieldNode node = new FieldNode(this);
+    for (String name : steps(path)) {
+      if (!node.isOpened && !node.isChildTable) {
+        return false;
+      }
+      node = new FieldNode(node, name.getBytes(StandardCharsets.UTF_8), name);
+    }
+    return node.isColumn;
+  }
+
   /** Whether a rule is about this very field. */
-  boolean isNamed(String path) {
+  public boolean isNamed(String path) {
     return include.contains(path)
         || names.containsKey(path)
         || types.containsKey(path)
@@ -138,7 +159,7 @@ public record FieldRules(
   }
 
   /** The names in a path. */
-  private static List<String> steps(String path) {
+  public static List<String> steps(String path) {
     List<String> steps = new ArrayList<>();
     StringBuilder name = new StringBuilder();
     for (int i = 0; i < path.length(); i++) {
@@ -157,7 +178,7 @@ public record FieldRules(
   /**
    * The type that a field's column has.
    *
-   * @param found of the first value
+   * @param found in the documents
    */
   public ColumnType type(String path, ColumnType found) {
     return types.getOrDefault(path, found);

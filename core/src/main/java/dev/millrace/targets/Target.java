@@ -56,6 +56,11 @@ public interface Target {
     }
   }
 
+  /** As {@link #check(Trial)}, with what the source knows about fields. The caller closes that. */
+  default List<Finding> check(Trial trial, DeclaredTypes types) {
+    return check(trial);
+  }
+
   /** Warns of data that the pipeline would delete at its first start. */
   default Optional<Finding> existingRows(String pipeline) {
     return Optional.empty();

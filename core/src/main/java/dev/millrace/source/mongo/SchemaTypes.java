@@ -2,6 +2,8 @@ package dev.millrace.source.mongo;
 
 import com.mongodb.client.MongoClient;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.RawValue;
+import dev.millrace.source.PrivateFields;
 import dev.millrace.table.ColumnType;
 import dev.millrace.table.DeclaredTypes;
 import java.util.HashMap;
@@ -18,7 +20,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The types in the {@code $jsonSchema} of a collection's validator. Connects when first asked. */
+/**
+ * The types in the {@code $jsonSchema} of a collection's validator, and samples of its documents.
+ * Connects when first asked.
+ */
 public final class SchemaTypes implements DeclaredTypes {
   private static final Logger LOG = LoggerFactory.getLogger(SchemaTypes.class);
 
@@ -64,10 +69,40 @@ public final class SchemaTypes implements DeclaredTypes {
           .forEach(field -> types.remove(field.names().getFirst()));
       return types;
     } catch (RuntimeException e) {
-      // The first values choose the types then, as without a validator.
+      // The documents choose the types then, as without a validator.
       LOG.debug("reading the validator of {}", namespace, e);
       return Map.of();
     }
+  }
+
+  @Override
+  public synchronized List<RawValue> sample(Namespace namespace) {
+    try {
+      return DocumentSample.read(client(), source, namespace);
+    } catch (RuntimeException e) {
+      // Without the message: the error of a filter can quote a private value.
+      LOG.info(
+          "Millrace could not read a sample of {} ({}), and chooses columns from the documents that arrive first",
+          namespace,
+          e.getClass().getSimpleName());
+      return List.of();
+    }
+  }
+
+  @Override
+  public List<String> privatePaths(Namespace namespace) {
+    String name = source.scope().isDeployment() ? namespace.toString() : namespace.collection();
+    return source.privateFields().fields().stream()
+        .filter(field -> field.isIn(name))
+        .map(PrivateFields.Field::path)
+        .toList();
+  }
+
+  private MongoClient client() {
+    if (client == null) {
+      client = MongoClients.connect(source.uri());
+    }
+    return client;
   }
 
   private void forgetIfOld() {
@@ -81,15 +116,13 @@ public final class SchemaTypes implements DeclaredTypes {
 
   /** This collection; at most once in a period, all of its database. */
   private void list(Namespace namespace) {
-    if (client == null) {
-      client = MongoClients.connect(source.uri());
-    }
+
     String database = namespace.database();
     BsonDocument filter =
         requests.merge(database, 1, Integer::sum) == SINGLE_REQUESTS + 1
             ? new BsonDocument()
             : new BsonDocument("name", new BsonString(namespace.collection()));
-    client
+    client()
         .getDatabase(database)
         .listCollections(BsonDocument.class)
         .filter(filter)

@@ -1,18 +1,23 @@
 package dev.millrace.source.mongo;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.mongodb.client.MongoClient;
+import com.mongodb.client.MongoDatabase;
 import com.mongodb.client.model.CreateCollectionOptions;
 import com.mongodb.client.model.ValidationOptions;
 import dev.millrace.lab.Lab;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Operation;
+import dev.millrace.model.RawValue;
 import dev.millrace.source.FullDocument;
 import dev.millrace.source.PreImage;
+import dev.millrace.source.PrivateFields;
 import dev.millrace.source.Subset;
 import dev.millrace.table.ColumnType;
 import dev.millrace.testing.NeedsServers;
+import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +25,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.bson.BsonDocument;
+import org.bson.Document;
 import org.junit.jupiter.api.Test;
 
 @NeedsServers
@@ -113,6 +119,44 @@ class SchemaTypesTest {
       assertThat(types.of(new Namespace(database, "plain"))).isEmpty();
       assertThat(types.of(new Namespace(database, "missing"))).isEmpty();
       client.getDatabase(database).drop();
+    }
+  }
+
+  @Test
+  void samplesDocumentsAsThePipelineDeliversThem() {
+    Namespace orders = new Namespace(database, "orders");
+    MongoDatabase shop = Lab.mongo().client().getDatabase(database);
+    shop.getCollection("orders")
+        .insertMany(
+            List.of(Document.parse("{_id: 1, card: 4000, note: 'x'}"), Document.parse("{_id: 2}")));
+    MongoSourceOptions options =
+        new MongoSourceOptions(
+            Lab.mongo().uri(),
+            new Scope(database, List.of(), Set.of()),
+            new Subset(
+                BsonDocument.parse("{$expr: {$eq: ['$note', 'x']}}"),
+                BsonDocument.parse("{note: 0}")),
+            EnumSet.allOf(Operation.class),
+            FullDocument.LOOKUP,
+            PreImage.OFF,
+            0,
+            new PrivateFields(
+                List.of(new PrivateFields.Field("orders", "card", PrivateFields.Treatment.MASK)),
+                "k".repeat(20)));
+    try (SchemaTypes types = new SchemaTypes(options)) {
+      // A busy server can exceed the time limit of a sample.
+      List<RawValue> sample =
+          await()
+              .atMost(Duration.ofMinutes(3))
+              .until(() -> types.sample(orders), it -> !it.isEmpty());
+
+      assertThat(sample)
+          .extracting(RawValue::toValue)
+          .containsExactly(BsonDocument.parse("{_id: 1, card: '***'}"));
+      assertThat(types.privatePaths(orders)).containsExactly("card");
+      assertThat(types.privatePaths(new Namespace(database, "other"))).isEmpty();
+    } finally {
+      shop.drop();
     }
   }
 }
