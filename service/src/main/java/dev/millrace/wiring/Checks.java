@@ -28,6 +28,7 @@ import dev.millrace.source.mongo.Members;
 import dev.millrace.source.mongo.Members.Condition;
 import dev.millrace.source.mongo.Members.Member;
 import dev.millrace.source.mongo.Preflight;
+import dev.millrace.source.mongo.SchemaTypes;
 import dev.millrace.targets.PositionFile;
 import dev.millrace.targets.Target;
 import dev.millrace.targets.Trial;
@@ -174,9 +175,9 @@ public final class Checks {
   public List<Finding> sink(PipelineConfig pipeline, SourceCheck source) {
     Target target = pipeline.target();
     List<Finding> findings = new ArrayList<>();
-    try {
+    try (SchemaTypes types = new SchemaTypes(wiring.sourceOptions(pipeline))) {
       findings.addAll(
-          target.check(new Trial(pipeline.name(), source.stored(), source.documents())));
+          target.check(new Trial(pipeline.name(), source.stored(), source.documents()), types));
     } catch (MillraceException e) {
       findings.add(Finding.fault(e.failure()));
     } catch (RuntimeException | LinkageError e) {

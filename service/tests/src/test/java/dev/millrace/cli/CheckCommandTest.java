@@ -1,6 +1,7 @@
 package dev.millrace.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.mongodb.client.MongoDatabase;
 import com.sun.net.httpserver.HttpServer;
@@ -19,6 +20,7 @@ import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -96,6 +98,47 @@ class CheckCommandTest {
     assertThat(rows("SELECT nspname FROM pg_namespace WHERE nspname = '" + schema + "'")).isEmpty();
     assertThat(source.listCollectionNames().into(new ArrayList<>()))
         .containsExactlyInAnyOrder("orders", "users");
+  }
+
+  @Test
+  void showsTheColumnsThatASampleChooses() {
+    source
+        .getCollection("wells")
+        .insertMany(
+            List.of(
+                Document.parse("{_id: 1, depth: ''}"),
+                Document.parse("{_id: 2, depth: 97.8, name: 'x'}")));
+
+    for (String sink : List.of(postgres(), SQLITE.formatted(folder.resolve("shop.db")))) {
+      // A busy server can exceed the time limit of a sample.
+      await()
+          .atMost(Duration.ofMinutes(3))
+          .untilAsserted(() ->
+              assertThat(check(sink, "").out())
+                  .contains(
+                      "table wells will get columns: _id (number), depth (number), name (text)",
+                      "-MISMATCH: column depth",
+                      "ready to run"));
+    }
+  }
+
+  @Test
+  void isReadyIfOtherSettingsNeedANewSnapshot() throws IOException {
+    source.getCollection("shops").insertOne(Document.parse("{_id: 1, address: {city: 'Lyon'}}"));
+    ConfigResult read = new ConfigReader(Map.of()).file(configure(postgres(), ""));
+    RunningProgram running = RunningProgram.start(((ConfigResult.Valid) read).config());
+    try (running) {
+      await()
+          .atMost(Duration.ofMinutes(3))
+          .ignoreExceptions()
+          .until(() -> !rows("SELECT id FROM " + schema + ".shops").isEmpty());
+    }
+
+    assertThat(check(postgres().replace("}", ", flatten: 1}"), "").out())
+        .contains(
+            "table shops will get columns: address__city (text)",
+            "MR-POSTGRES-COLUMN-UNFILLED",
+            "ready to run");
   }
 
   @Test

@@ -1,10 +1,11 @@
 package dev.millrace.sql;
 
 import dev.millrace.model.Failure;
+import dev.millrace.model.Finding;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.table.Cell;
-import dev.millrace.table.ColumnType;
+import dev.millrace.table.ColumnRules;
 import dev.millrace.table.Row;
 import dev.millrace.table.TableOptions;
 import java.sql.Connection;
@@ -59,6 +60,7 @@ final class Catalog {
   private final Set<Namespace> madeAgain = new HashSet<>();
 
   private final TableNames names;
+  private final ColumnWarnings warnings;
 
   /** Empty if tables have documents alone. */
   private final Optional<TypedTables> typed;
@@ -85,12 +87,24 @@ final class Catalog {
     this.connection = connection;
     this.config = config;
     this.names = new TableNames(dialect, connection, config.name());
+    this.warnings = new ColumnWarnings(database, this::fillBySnapshot);
     this.typed =
         typed
             ? Optional.of(
                 new TypedTables(
-                    database, connection, config.columns(), config.softDeletes(), names))
+                    database, connection, config.columns(), config.softDeletes(), names, warnings))
             : Optional.empty();
+  }
+
+  /** A snapshot deletes the rows that {@code on_drop: keep} kept, so there a person decides. */
+  private void fillBySnapshot(Namespace namespace, String reason) {
+    if (!config.keepOnDrop()) {
+      incomplete.put(namespace, reason);
+    }
+  }
+
+  List<Finding> columnWarnings() {
+    return warnings.all();
   }
 
   /** How many values did not fit the columns for their fields; any thread. */
@@ -128,13 +142,18 @@ final class Catalog {
         madeAgain.add(namespace);
       }
       closeEldest();
-      TableShape shape = shape(name);
+      OptionalColumns columns = columns(name);
+      Optional<Table.Typed> fields =
+          typed.isPresent() ? Optional.of(typed.get().open(namespace, name)) : Optional.empty();
+      TableShape shape =
+          new TableShape(
+              name, columns, config.softDeletes(), fields.map(it -> it.columns().present()));
       List<RelatedRows> related =
           typed.isPresent() ? typed.get().related(namespace, shape) : List.of();
       for (RelatedRows each : related) {
         each.lacks().ifPresent(reason -> incomplete.put(namespace, reason));
       }
-      table = new Table(connection, dialect, shape, related, mismatches);
+      table = new Table(connection, dialect, shape, fields, related, mismatches);
       open.put(namespace, table);
     }
     return table;
@@ -155,9 +174,8 @@ final class Catalog {
    */
   Table table(Namespace namespace, Collection<Row> rows) throws SQLException {
     Table table = tableFor(rows, namespace);
-    Set<String> known = table.fields();
-    if (typed.isPresent() && !typed.get().isFull(namespace, known.size())) {
-      table = withColumns(table, namespace, NewColumns.fields(cells(rows), known));
+    if (typed.isPresent()) {
+      table = withColumns(table, namespace, typed.get().plan(table.columns(), cells(rows)));
     }
     table.prepare(rows);
     return table;
@@ -176,23 +194,18 @@ final class Catalog {
     return cells;
   }
 
-  private Table withColumns(Table table, Namespace namespace, Map<String, ColumnType> fields)
-      throws SQLException {
-    if (typed.isEmpty() || fields.isEmpty()) {
+  private Table withColumns(Table table, Namespace namespace, ColumnPlan plan) throws SQLException {
+    if (typed.isEmpty() || plan.isEmpty()) {
       return table;
     }
     TableShape shape = table.shape();
     String name = shape.name();
-    Map<String, ColumnType> missing = typed.get().addable(namespace, name, fields);
-    if (missing.isEmpty()) {
-      return table;
-    }
     close(namespace);
     boolean isUnused =
         shape.columns().versioned()
             && !rows(name, shape.columns()).isAny(TableRows.ALL)
             && attachments(name).isEmpty();
-    typed.get().add(namespace, name, missing, isUnused);
+    typed.get().add(table.columns(), plan, isUnused);
     return table(namespace);
   }
 
@@ -232,6 +245,10 @@ final class Catalog {
    */
   void reset(Namespace namespace, String version, RowsOneByOne oneByOne) throws SQLException {
     Table table = table(namespace);
+    if (typed.isPresent() && TextIds.areNeededIn(table.columns(), dialect, connection)) {
+      // Every row has a value for this column, so only a snapshot can fill it.
+      table = withColumns(table, namespace, TextIds.COLUMN);
+    }
     incomplete.remove(namespace);
     if (!table.isVersioned()) {
       if (foreign.remove(table.shape().name())) {
@@ -261,6 +278,9 @@ final class Catalog {
           table.shape(),
           earlier + " AND length(coalesce(version, '')) <> %d".formatted(version.length()));
       remove(table, () -> table.sweep(version), earlier, namespace, version, oneByOne);
+    }
+    if (typed.isPresent()) {
+      typed.get().swept(namespace, table.shape());
     }
   }
 
@@ -298,7 +318,7 @@ final class Catalog {
 
   private void make(Namespace namespace, String name, Collection<Row> first) throws SQLException {
     if (typed.isPresent()) {
-      typed.get().make(namespace, name, NewColumns.fields(cells(first), Set.of()));
+      typed.get().make(namespace, name, cells(first));
     } else {
       Queries.execute(
           connection,
@@ -437,20 +457,19 @@ final class Catalog {
       return;
     }
     close(from);
-    incomplete.remove(from);
+
     if (nameOf(to).isPresent() || !move(arriving.get(), from, to, version)) {
       TableShape arrived = shape(arriving.get());
       Table target = table(to);
-      Map<String, ColumnType> missing = new LinkedHashMap<>();
-      arrived
-          .fields()
-          .orElse(List.of())
-          .forEach(column -> missing.put(column.field(), column.type()));
-      missing.keySet().removeAll(target.fields());
-      target = withColumns(target, to, missing);
+      if (typed.isPresent()) {
+        Table.Typed source = typed.get().open(from, arrived.name());
+        target = withColumns(target, to, typed.get().planLike(target.columns(), source.columns()));
+        source.review().copied(source.columns(), target.columns());
+      }
       new TableRows(connection, dialect, arrived).copy(this, to, target.shape(), oneByOne);
       remove(from, version, oneByOne);
     }
+    Optional.ofNullable(incomplete.remove(from)).ifPresent(reason -> incomplete.put(to, reason));
     if (typed.isPresent()) {
       if (!typed.get().rules(from).equals(typed.get().rules(to))) {
         incomplete.put(to, "its rows come from %s, which has other columns".formatted(from));
@@ -459,6 +478,20 @@ final class Catalog {
       }
       if (typed.get().rules(to).hasRelatedTables()) {
         table(to).replaced(version);
+      }
+    }
+  }
+
+  /**
+   * Finds the columns that the settings leave without values.
+   *
+   * @param before the rules of the last start
+   * @param tables of the pipeline's collections
+   */
+  void settingsChanged(ColumnRules before, Map<Namespace, String> tables) throws SQLException {
+    for (Map.Entry<Namespace, String> entry : tables.entrySet()) {
+      if (typed.isPresent() && !vanished.contains(entry.getKey())) {
+        typed.get().settingsChanged(entry.getKey(), entry.getValue(), before.of(entry.getKey()));
       }
     }
   }

@@ -38,18 +38,16 @@ final class ChangedTypes {
   /**
    * A table with columns of other types than configured.
    *
-   * @param columns as they are to be
+   * @param columns as they are, each with its next type
    */
-  private record Changed(String table, List<FieldColumn> columns) {}
+  private record Changed(String table, Map<FieldColumn, ColumnType> columns) {}
 
   /** Of a collection's table and its child tables. */
   private List<Changed> changed(Namespace namespace, String table) throws SQLException {
     List<Changed> all = new ArrayList<>();
     add(all, namespace, table, "");
-    for (RelatedTables.Related each : new RelatedTables(dialect, connection).all()) {
-      if (each.table().equals(table) && !each.path().equals(RelatedTables.HISTORY)) {
-        add(all, namespace, each.name(), each.path() + ".");
-      }
+    for (RelatedTables.Related each : new RelatedTables(dialect, connection).children(table)) {
+      add(all, namespace, each.name(), each.path() + ".");
     }
     return all;
   }
@@ -60,12 +58,12 @@ final class ChangedTypes {
   private void add(List<Changed> all, Namespace namespace, String table, String prefix)
       throws SQLException {
     FieldRules its = rules.of(namespace);
-    List<FieldColumn> columns = new ArrayList<>();
+    Map<FieldColumn, ColumnType> columns = new LinkedHashMap<>();
     for (FieldColumn column :
         dialect.exists(connection, table) ? catalog.present(table) : List.<FieldColumn>of()) {
       ColumnType type = its.type(prefix + column.field(), column.type());
       if (type != column.type()) {
-        columns.add(new FieldColumn(column.field(), column.name(), type));
+        columns.put(column, type);
       }
     }
     if (!columns.isEmpty()) {
@@ -98,22 +96,42 @@ final class ChangedTypes {
   }
 
   private List<String> statements(Changed changed) throws SQLException {
-    String table = dialect.quoted(changed.table());
-    Map<String, String> indexes = new LinkedHashMap<>();
-    for (FieldColumn column : changed.columns()) {
-      indexes.putAll(dialect.indexes(connection, changed.table(), column.name()));
+    return dialect.retyping(connection, changed.table(), changed.columns());
+  }
+
+  private void change(Changed changed) throws SQLException {
+    List<String> own =
+        new ArrayList<>(
+            List.of(
+                TableShape.CHANGED_AT,
+                TableShape.MISMATCHES,
+                ChildTables.PARENT,
+                ChildTables.POSITION));
+    catalog.of(changed.table()).forEach(column -> own.add(column.name()));
+    // After an error, the transaction answers no query.
+    List<String> attached = dialect.attachments(connection, changed.table(), own);
+    try {
+      for (String sql : statements(changed)) {
+        Queries.execute(connection, sql);
+      }
+    } catch (SQLException e) {
+      TableError trouble = dialect.trouble(e);
+      if (trouble != TableError.TABLE && !trouble.isOfDocument()) {
+        throw e;
+      }
+      throw Failure.fatal(
+          dialect.code("COLUMNS"),
+          "columns of table %s (%s) keep their types, because the database refused the change: %s. Remove what depends on the old type or forbids NULL, run the command again, and restore that after the snapshot%s"
+              .formatted(
+                  changed.table(),
+                  ColumnWarnings.names(List.copyOf(changed.columns().keySet())),
+                  dialect.reason(e),
+                  attached.isEmpty() ? "" : ". The table has: " + String.join(", ", attached)),
+          e);
     }
-    List<String> statements = new ArrayList<>();
-    indexes.keySet().forEach(name -> statements.add("DROP INDEX " + name));
-    for (FieldColumn column : changed.columns()) {
-      statements.add(
-          "ALTER TABLE %s DROP COLUMN %s".formatted(table, dialect.quotedColumn(column.name())));
+    for (Map.Entry<FieldColumn, ColumnType> entry : changed.columns().entrySet()) {
+      catalog.retype(changed.table(), entry.getKey().field(), entry.getValue());
     }
-    statements.addAll(
-        dialect.adding(
-            changed.table(), changed.columns().stream().map(catalog::definition).toList()));
-    statements.addAll(indexes.values());
-    return statements;
   }
 
   /**
@@ -121,7 +139,8 @@ final class ChangedTypes {
    *
    * @return the number of its rows; 0 if there is nothing to change
    */
-  long apply(Part part, Checkpoint at, SuspendedTables suspended) throws SQLException {
+  long apply(Part part, Checkpoint at, SuspendedTables suspended, CommitTable commits)
+      throws SQLException {
     List<Changed> changed = changed(part.namespace(), part.table());
     if (changed.isEmpty()) {
       return 0;
@@ -133,21 +152,12 @@ final class ChangedTypes {
               .formatted(part.table()));
     }
     for (Changed each : changed) {
-      try (Statement statement = connection.createStatement()) {
-        for (String sql : statements(each)) {
-          statement.execute(sql);
-        }
-      }
-      for (FieldColumn column : each.columns()) {
-        catalog.retype(each.table(), column);
-      }
+      change(each);
     }
+    String reason = "columns of table %s have new types".formatted(part.table());
     suspended.load(connection);
-    suspended.add(
-        connection,
-        part.namespace(),
-        "columns of its table have new types",
-        at.position().clusterTime());
+    suspended.awaitSnapshot(connection, part.namespace(), reason, at);
+    commits.withdraw(connection, reason);
     return Math.max(1, part.rows());
   }
 }

@@ -1,5 +1,7 @@
 package dev.millrace.sql;
 
+import dev.millrace.model.Namespace;
+import dev.millrace.table.Cell;
 import dev.millrace.table.ColumnType;
 import dev.millrace.table.FieldRules;
 import dev.millrace.table.Item;
@@ -14,20 +16,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The elements of arrays, as rows of tables of their own. Those of a document are replaced when its
  * row is written, and deleted when the document is, also if its own row stays.
  */
 final class ChildTables implements RelatedRows {
-  private static final Logger LOG = LoggerFactory.getLogger(ChildTables.class);
-
   /** The {@code id} of the row that an element belongs to. */
   static final String PARENT = "parent_id";
 
@@ -38,20 +34,33 @@ final class ChildTables implements RelatedRows {
 
   private final Connection connection;
   private final Dialect dialect;
+  private final Namespace namespace;
   private final TableShape parent;
   private final FieldRules rules;
   private final ColumnCatalog catalog;
+  private final ColumnPlanner planner;
+  private final ColumnReview review;
   private final List<Child> children = new ArrayList<>();
   private @Nullable String lacking;
 
   /** Creates those tables that do not exist yet. */
   ChildTables(
-      Connection connection, Dialect dialect, TableShape parent, FieldRules rules, TableNames names)
+      Connection connection,
+      Dialect dialect,
+      Namespace namespace,
+      TableShape parent,
+      FieldRules rules,
+      TableNames names,
+      ColumnPlanner planner,
+      ColumnReview review)
       throws SQLException {
     this.connection = connection;
     this.dialect = dialect;
     this.parent = parent;
     this.rules = rules;
+    this.namespace = namespace;
+    this.planner = planner;
+    this.review = review;
     this.catalog = new ColumnCatalog(dialect, connection);
     for (String path : rules.childTables()) {
       children.add(new Child(path, name(path, names)));
@@ -248,10 +257,9 @@ final class ChildTables implements RelatedRows {
     private final String path;
     private final String name;
     private List<FieldColumn> columns = List.of();
-    private Set<String> fields = Set.of();
+    private TableColumns table;
     private FieldValues values = new FieldValues(dialect.columnValues(), List.of());
     private @Nullable PreparedStatement insert;
-    private boolean isFull;
 
     Child(String path, String name) throws SQLException {
       this.path = path;
@@ -260,8 +268,8 @@ final class ChildTables implements RelatedRows {
     }
 
     private void look() throws SQLException {
-      columns = catalog.present(name);
-      fields = columns.stream().map(FieldColumn::field).collect(Collectors.toSet());
+      table = review.open(namespace, name, path + ".");
+      columns = table.present();
       values = new FieldValues(dialect.columnValues(), columns);
     }
 
@@ -292,6 +300,7 @@ final class ChildTables implements RelatedRows {
         }
       }
       insert.executeBatch();
+      review.written(table, values);
     }
 
     private List<Item> items(Row row) {
@@ -301,38 +310,33 @@ final class ChildTables implements RelatedRows {
     }
 
     void addColumns(Collection<Row> rows) throws SQLException {
-      Map<String, ColumnType> found =
-          NewColumns.fields(
-              rows.stream().flatMap(row -> items(row).stream()).map(Item::cells).toList(), fields);
-      if (found.isEmpty()) {
-        return;
+      List<List<Cell>> cells =
+          rows.stream()
+              .flatMap(row -> items(row).stream())
+              .map(Item::cells)
+              .filter(it -> !it.isEmpty())
+              .toList();
+      ColumnPlan plan = planner.plan(table, cells, table.isEmpty());
+      if (!plan.isEmpty()) {
+        close();
+        review.added(table, plan, plan.fields().isEmpty() ? List.of() : extend(plan.fields()));
+        look();
       }
-      Map<String, ColumnType> missing = catalog.missing(name, found);
-      int known = catalog.of(name).size();
-      if (NewColumns.limit(missing, known, rules.maxColumns()) && !isFull) {
-        isFull = true;
-        LOG.warn(
-            "table {} gets no more columns: the elements of {} have more than {} different fields. The column `document` of table {} has all of them",
-            name,
-            path,
-            rules.maxColumns(),
-            parent.name());
-      }
-      if (missing.isEmpty()) {
-        return;
-      }
-      close();
+    }
+
+    private List<FieldColumn> extend(Map<String, ColumnType> fields) throws SQLException {
       Queries.execute(connection, dialect.waitingBriefly());
-      NewColumns naming = new NewColumns(dialect, rules, path + ".");
-      if (known == 0
+      List<FieldColumn> added =
+          new NewColumns(dialect, rules, path + ".").columns(fields, catalog.takenNames(name));
+      if (table.isEmpty()
           && !TableRows.isAny(connection, dialect.quoted(name), PARENT + " IS NOT NULL")
           && dialect.attachments(connection, name, OWN).isEmpty()) {
         Queries.execute(connection, "DROP TABLE " + dialect.quoted(name));
-        make(name, naming.columns(missing, OWN));
+        make(name, added);
       } else {
-        catalog.extend(name, naming.columns(missing, dialect.columnNames(connection, name)));
+        catalog.extend(name, added);
       }
-      look();
+      return added;
     }
 
     private void add(PreparedStatement statement, String id, Item item) throws SQLException {

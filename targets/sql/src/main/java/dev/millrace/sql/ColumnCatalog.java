@@ -8,10 +8,10 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 
 /**
  * Which column of which table holds which field: the rows of {@code millrace_columns}. They change
@@ -19,6 +19,10 @@ import java.util.Set;
  */
 final class ColumnCatalog {
   private static final String NAME = "millrace_columns";
+
+  /** The columns that the first format of the table lacks. */
+  private static final List<String> NOTES =
+      List.of("is_map BOOLEAN", "is_missing BOOLEAN", "private_paths TEXT");
 
   private final Dialect dialect;
   private final Connection connection;
@@ -42,6 +46,11 @@ final class ColumnCatalog {
           """
               .formatted(dialect.quoted(NAME)));
     }
+    if (!dialect.hasColumn(connection, NAME, "is_map")) {
+      for (String sql : dialect.adding(NAME, NOTES)) {
+        Queries.execute(connection, sql);
+      }
+    }
   }
 
   private PreparedStatement prepare(String sql) throws SQLException {
@@ -57,22 +66,94 @@ final class ColumnCatalog {
       select.setString(1, table);
       try (ResultSet row = select.executeQuery()) {
         while (row.next()) {
-          columns.add(
-              new FieldColumn(
-                  dialect.original(row.getString(1)),
-                  row.getString(2),
-                  ColumnType.of(row.getString(3))));
+          columns.add(column(row));
         }
       }
     }
     return columns;
   }
 
+  private FieldColumn column(ResultSet row) throws SQLException {
+    return new FieldColumn(
+        dialect.original(row.getString(1)), row.getString(2), ColumnType.of(row.getString(3)));
+  }
+
+  /** The columns of all tables, by table; empty before the first start. */
+  Map<String, List<FieldColumn>> all() throws SQLException {
+    Map<String, List<FieldColumn>> all = new TreeMap<>();
+    if (dialect.exists(connection, NAME)) {
+      try (PreparedStatement select =
+              prepare(
+                  "SELECT field_path, column_name, type, table_name FROM %s ORDER BY position");
+          ResultSet row = select.executeQuery()) {
+        while (row.next()) {
+          all.computeIfAbsent(row.getString(4), any -> new ArrayList<>()).add(column(row));
+        }
+      }
+    }
+    return all;
+  }
+
+  /**
+   * A column with what Millrace noted of it.
+   *
+   * @param isMap whether it holds objects whose keys get no new columns
+   * @param isMissing whether rows may have been written while the table lacked it
+   * @param privatePaths the private fields of which no row has a clear value in it
+   */
+  record Entry(FieldColumn column, boolean isMap, boolean isMissing, List<String> privatePaths) {}
+
+  /** As {@link #of}, with the notes. Only after {@link #create}. */
+  List<Entry> entries(String table) throws SQLException {
+    List<Entry> entries = new ArrayList<>();
+    try (PreparedStatement select =
+        prepare(
+            "SELECT field_path, column_name, type, is_map, is_missing, private_paths FROM %s WHERE table_name = ? ORDER BY position")) {
+      select.setString(1, table);
+      try (ResultSet row = select.executeQuery()) {
+        while (row.next()) {
+          String paths = row.getString(6);
+          entries.add(
+              new Entry(
+                  column(row),
+                  row.getBoolean(4),
+                  row.getBoolean(5),
+                  paths == null ? List.of() : dialect.original(paths).lines().toList()));
+        }
+      }
+    }
+    return entries;
+  }
+
+  void setMap(String table, String field) throws SQLException {
+    set(table, field, "is_map", true);
+  }
+
+  void setMissing(String table, String field, boolean isMissing) throws SQLException {
+    set(table, field, "is_missing", isMissing);
+  }
+
+  void setPrivatePaths(String table, String field, List<String> paths) throws SQLException {
+    set(table, field, "private_paths", dialect.storable(String.join("\n", paths)));
+  }
+
+  private void set(String table, String field, String note, Object value) throws SQLException {
+    try (PreparedStatement update =
+        prepare("UPDATE %s SET " + note + " = ? WHERE table_name = ? AND field_path = ?")) {
+      update.setObject(1, value);
+      update.setString(2, table);
+      update.setString(3, dialect.storable(field));
+      update.executeUpdate();
+    }
+  }
+
   /**
    * @param position of the first of them
    */
   void add(String table, List<FieldColumn> columns, int position) throws SQLException {
-    try (PreparedStatement insert = prepare("INSERT INTO %s VALUES (?, ?, ?, ?, ?)")) {
+    try (PreparedStatement insert =
+        prepare(
+            "INSERT INTO %s (table_name, field_path, column_name, type, position) VALUES (?, ?, ?, ?, ?)")) {
       int next = position;
       for (FieldColumn column : columns) {
         insert.setString(1, table);
@@ -87,14 +168,8 @@ final class ColumnCatalog {
   }
 
   /** The column has this type now. */
-  void retype(String table, FieldColumn column) throws SQLException {
-    try (PreparedStatement update =
-        prepare("UPDATE %s SET type = ? WHERE table_name = ? AND field_path = ?")) {
-      update.setString(1, column.type().word());
-      update.setString(2, table);
-      update.setString(3, dialect.storable(column.field()));
-      update.executeUpdate();
-    }
+  void retype(String table, String field, ColumnType type) throws SQLException {
+    set(table, field, "type", type.word());
   }
 
   void rename(String table, String name) throws SQLException {
@@ -120,12 +195,11 @@ final class ColumnCatalog {
     return of(table).stream().filter(it -> present.contains(it.name())).toList();
   }
 
-  /** Those of these fields that the table never had a column for. */
-  Map<String, ColumnType> missing(String table, Map<String, ColumnType> fields)
-      throws SQLException {
-    Map<String, ColumnType> missing = new LinkedHashMap<>(fields);
-    of(table).forEach(column -> missing.remove(column.field()));
-    return missing;
+  /** The names that a new column cannot have: also those of columns that a person may restore. */
+  List<String> takenNames(String table) throws SQLException {
+    List<String> names = new ArrayList<>(dialect.columnNames(connection, table));
+    of(table).forEach(column -> names.add(column.name()));
+    return names;
   }
 
   /** A column in the words of a table's definition. */

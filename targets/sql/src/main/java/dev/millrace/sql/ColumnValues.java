@@ -5,6 +5,7 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Types;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** How a database stores the values of fields in columns of their own. Has no state. */
@@ -22,6 +23,16 @@ public interface ColumnValues {
    * @return null where the database cannot store it
    */
   @Nullable Object stored(ColumnType type, Object value);
+
+  /**
+   * How many columns, from the first on, a row has room for. It depends on the values alone, so
+   * that {@code verify} comes to the same result.
+   *
+   * @param stored by the columns' order, as {@link #stored} returns it
+   */
+  default int columnsWithRoom(List<FieldColumn> columns, @Nullable Object[] stored) {
+    return stored.length;
+  }
 
   /** A parameter of an INSERT for such a column, which {@link #set} sets. */
   String parameter(ColumnType type);

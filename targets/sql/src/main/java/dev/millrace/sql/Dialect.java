@@ -1,5 +1,6 @@
 package dev.millrace.sql;
 
+import dev.millrace.table.ColumnType;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Collection;
@@ -109,12 +110,16 @@ public interface Dialect {
   /** The type of a column as a definition has it, with its collation. */
   String typeOf(Connection connection, String table, String column) throws SQLException;
 
+  /** The types of a table's columns by their names, as {@link ColumnValues#definition} begins. */
+  Map<String, String> columnTypes(Connection connection, String table) throws SQLException;
+
   /**
-   * The indexes that use a column, also those that a person made. They go with the column.
+   * The statements that give columns other types. They may empty the columns. They keep indexes,
+   * constraints and privileges, or fail.
    *
-   * @return the statement that creates each, by its name as statements name it
+   * @param columns as they are, each with its next type
    */
-  Map<String, String> indexes(Connection connection, String table, String column)
+  List<String> retyping(Connection connection, String table, Map<FieldColumn, ColumnType> columns)
       throws SQLException;
 
   /** How fields are stored in columns of their own. */

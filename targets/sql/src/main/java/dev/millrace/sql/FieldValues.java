@@ -3,13 +3,16 @@ package dev.millrace.sql;
 import dev.millrace.json.JsonBuffer;
 import dev.millrace.table.Cell;
 import dev.millrace.table.ColumnType;
+import dev.millrace.table.internal.FlattenedObject;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Puts the cells of documents into the columns of one table. */
@@ -20,6 +23,7 @@ public final class FieldValues {
   private final List<FieldColumn> columns;
   private final Map<String, Integer> places = new HashMap<>();
   private final FieldMemory memory = new FieldMemory(field -> places.getOrDefault(field, NOWHERE));
+  private final Set<Problem> problems = new LinkedHashSet<>();
   private long misfits;
 
   public FieldValues(ColumnValues database, List<FieldColumn> columns) {
@@ -44,6 +48,22 @@ public final class FieldValues {
   @SuppressWarnings("ArrayRecordComponent") // never compared
   public record Fitted(@Nullable Object[] stored, @Nullable String mismatches) {}
 
+  /** Why a column may not have what a query expects. */
+  sealed interface Problem {}
+
+  record OtherType(FieldColumn column, ColumnType found) implements Problem {}
+
+  record NotStorable(FieldColumn column) implements Problem {}
+
+  record TooWide() implements Problem {}
+
+  /** Those since the last call. */
+  List<Problem> takeProblems() {
+    List<Problem> taken = List.copyOf(problems);
+    problems.clear();
+    return taken;
+  }
+
   /** Without the fields that have no column. */
   public Fitted of(List<Cell> cells) {
     @Nullable Object[] stored = new Object[columns.size()];
@@ -54,16 +74,47 @@ public final class FieldValues {
       if (place == NOWHERE) {
         continue;
       }
-      ColumnType type = columns.get(place).type();
-      Object value = type.fitted(cell);
-      stored[place] = value == null ? null : database.stored(type, value);
+      FieldColumn column = columns.get(place);
+      if (cell.value() instanceof FlattenedObject object) {
+        // Beside the columns of its fields, one of another type is for values that are no objects.
+        stored[place] =
+            column.type() == ColumnType.JSON
+                ? database.stored(ColumnType.JSON, object.json())
+                : null;
+        continue;
+      }
+      stored[place] = stored(column, cell);
       if (stored[place] == null) {
-        mismatches = Objects.requireNonNullElseGet(mismatches, ArrayList::new);
-        mismatches.add(cell.field());
-        misfits++;
+        mismatches = withMismatch(mismatches, column);
+      }
+    }
+    for (int i = database.columnsWithRoom(columns, stored); i < stored.length; i++) {
+      if (stored[i] != null) {
+        stored[i] = null;
+        mismatches = withMismatch(mismatches, columns.get(i));
+        problems.add(new TooWide());
       }
     }
     return new Fitted(stored, mismatches == null ? null : array(mismatches));
+  }
+
+  private @Nullable Object stored(FieldColumn column, Cell cell) {
+    ColumnType type = column.type();
+    Object value = type.fitted(cell);
+    Object stored = value == null ? null : database.stored(type, value);
+    if (stored == null && type.accepts(cell.type())) {
+      problems.add(new NotStorable(column));
+    } else if (cell.type() != type) {
+      problems.add(new OtherType(column, cell.type()));
+    }
+    return stored;
+  }
+
+  private List<String> withMismatch(@Nullable List<String> mismatches, FieldColumn column) {
+    List<String> fields = Objects.requireNonNullElseGet(mismatches, ArrayList::new);
+    fields.add(column.field());
+    misfits++;
+    return fields;
   }
 
   private static String array(List<String> names) {

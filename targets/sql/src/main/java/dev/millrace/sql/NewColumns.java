@@ -1,21 +1,23 @@
 package dev.millrace.sql;
 
-import dev.millrace.table.Cell;
 import dev.millrace.table.ColumnType;
 import dev.millrace.table.FieldRules;
 import dev.millrace.table.RowKey;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Finds the fields that a table has no column for yet, and chooses their columns. */
+/** Gives new columns their names, and the types that the settings ask for. */
 final class NewColumns {
-  /** More than any table has room for. */
-  private static final int MOST = 2_000;
+  /** SQLite has no limit for a name, but one for a statement, which has each name three times. */
+  private static final int NAME_BYTES = 200;
+
+  /** How many characters remain of a longer name. */
+  private static final int SHORTENED = 40;
 
   private static final int HASH_DIGITS = 8;
 
@@ -39,52 +41,7 @@ final class NewColumns {
   }
 
   /**
-   * The fields of these rows that are not known, with the types of their first values. Of more than
-   * {@value #MOST}, some.
-   */
-  static Map<String, ColumnType> fields(Collection<List<Cell>> rows, Set<String> known) {
-    Map<String, ColumnType> types = new LinkedHashMap<>();
-    List<String> order = new ArrayList<>();
-    FieldMemory isKnown = new FieldMemory(field -> known.contains(field) ? 1 : 0);
-    for (List<Cell> row : rows) {
-      String before = null;
-      for (int i = 0; i < row.size(); i++) {
-        if (types.size() > MOST) {
-          break;
-        }
-        Cell cell = row.get(i);
-        if (isKnown.of(cell, i) == 0) {
-          if (types.putIfAbsent(cell.field(), cell.type()) == null) {
-            // Beside the field that it follows in its document, also where others had none.
-            order.add(before == null ? 0 : order.indexOf(before) + 1, cell.field());
-          }
-          before = cell.field();
-        }
-      }
-    }
-    Map<String, ColumnType> ordered = new LinkedHashMap<>();
-    order.forEach(field -> ordered.put(field, types.get(field)));
-    return ordered;
-  }
-
-  /**
-   * Leaves out those that a table has no room for.
-   *
-   * @param columns how many it has
-   * @param most that it may have
-   * @return whether there are any
-   */
-  static boolean limit(Map<String, ColumnType> fields, int columns, int most) {
-    int room = Math.max(0, most - columns);
-    boolean exceeds = fields.size() > room;
-    if (exceeds) {
-      fields.keySet().removeAll(List.copyOf(fields.keySet()).subList(room, fields.size()));
-    }
-    return exceeds;
-  }
-
-  /**
-   * Their columns.
+   * The columns for these fields.
    *
    * @param present the names of the columns that the table has
    */
@@ -93,7 +50,11 @@ final class NewColumns {
     taken.addAll(present);
     List<FieldColumn> columns = new ArrayList<>();
     fields.forEach((field, type) -> {
-      String name = name(field, taken);
+      String wanted =
+          field.equals(FieldRules.ID_AS_TEXT)
+              ? nameOfTextId(fields.keySet(), taken)
+              : rules.columnName(field, prefix);
+      String name = name(field, shortened(wanted), taken);
       taken.add(name);
       columns.add(new FieldColumn(field, name, rules.type(prefix + field, type)));
     });
@@ -106,8 +67,21 @@ final class NewColumns {
         || taken.stream().anyMatch(other -> dialect.isSameName(name, other));
   }
 
-  private String name(String field, Set<String> taken) {
-    String wanted = rules.columnName(field, prefix);
+  /** The column for ids of another type has the first right to the field's name. */
+  private String nameOfTextId(Set<String> fields, Set<String> taken) {
+    String name = rules.columnName(FieldRules.ID, prefix);
+    return fields.contains(FieldRules.ID) || isTaken(name, taken) ? name + "_text" : name;
+  }
+
+  private String shortened(String name) {
+    return dialect.fitting(name).getBytes(StandardCharsets.UTF_8).length <= NAME_BYTES
+        ? name
+        : name.substring(0, name.offsetByCodePoints(0, SHORTENED))
+            + "_"
+            + RowKey.sha256(name).substring(0, HASH_DIGITS);
+  }
+
+  private String name(String field, String wanted, Set<String> taken) {
     String name = dialect.fitting(wanted);
     if (isTaken(name, taken) && !wanted.isEmpty()) {
       // Such as id: easier to type than a hash.

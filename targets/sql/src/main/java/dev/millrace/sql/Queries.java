@@ -6,7 +6,9 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /** Statements that are run once, with texts as their parameters. */
 public final class Queries {
@@ -41,6 +43,19 @@ public final class Queries {
       }
     }
     return texts;
+  }
+
+  /** The second column of all rows, by the first. */
+  public static Map<String, String> pairs(Connection connection, String sql, String... parameters)
+      throws SQLException {
+    Map<String, String> pairs = new LinkedHashMap<>();
+    try (PreparedStatement select = connection.prepareStatement(sql);
+        ResultSet row = run(select, parameters)) {
+      while (row.next()) {
+        pairs.put(row.getString(1), row.getString(2));
+      }
+    }
+    return pairs;
   }
 
   private static ResultSet run(PreparedStatement select, String... parameters) throws SQLException {

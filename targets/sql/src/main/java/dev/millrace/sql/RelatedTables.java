@@ -77,6 +77,16 @@ final class RelatedTables {
     }
   }
 
+  /** The child tables of one table. */
+  List<Related> children(String table) throws SQLException {
+    try (PreparedStatement select =
+        prepare("SELECT * FROM %s WHERE table_name = ? AND field_path <> ? ORDER BY 2")) {
+      select.setString(1, table);
+      select.setString(2, HISTORY);
+      return read(select);
+    }
+  }
+
   /** One of a table's. */
   Optional<Related> of(String table, String path) throws SQLException {
     try (PreparedStatement select =

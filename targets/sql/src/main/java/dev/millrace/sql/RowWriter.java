@@ -13,8 +13,8 @@ public interface RowWriter extends AutoCloseable {
   /** Writes them in whatever order: no two rows are of one document. */
   void write(Map<String, Row> rows) throws SQLException;
 
-  /** How many values did not fit the columns for their fields. */
-  long mismatches();
+  /** What puts its values into columns, and knows which did not fit. */
+  FieldValues values();
 
   @Override
   void close() throws SQLException;

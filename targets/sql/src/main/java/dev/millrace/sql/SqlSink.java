@@ -7,6 +7,7 @@ import dev.millrace.json.JsonBuffer;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.Failure;
+import dev.millrace.model.Finding;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
@@ -19,6 +20,7 @@ import dev.millrace.sql.ParcelTransaction.Care;
 import dev.millrace.sql.ParcelTransaction.Parts;
 import dev.millrace.table.CellReader;
 import dev.millrace.table.ColumnOptions;
+import dev.millrace.table.ColumnRules;
 import dev.millrace.table.DataMark;
 import dev.millrace.table.MissingTables;
 import dev.millrace.table.TableOptions;
@@ -71,6 +73,7 @@ public final class SqlSink implements Sink {
   private final TableOptions config;
   private final Function<RawValue, String> key;
   private final StateTable state;
+  private final ColumnSettings settings;
   private final CommitTable commits;
   private final DeadLetters letters;
   private final RetriedDocuments retries = new RetriedDocuments();
@@ -99,7 +102,9 @@ public final class SqlSink implements Sink {
     this.commits = new CommitTable(database.dialect(), pipeline);
     this.letters = new DeadLetters(database.dialect(), pipeline);
     this.rowSteps = new RowSteps(database, letters, config.misfits());
-    this.suspended = new SuspendedTables(database.dialect(), pipeline);
+    this.suspended =
+        new SuspendedTables(database.dialect(), pipeline, database instanceof TrialDatabase);
+    this.settings = new ColumnSettings(database.dialect(), pipeline);
     this.state = new StateTable(database.dialect(), pipeline);
     this.writer = WrittenBeside.thread("millrace-" + pipeline + "-sql");
   }
@@ -110,7 +115,7 @@ public final class SqlSink implements Sink {
         config.softDeletes(),
         config.misfits() == MisfitPolicy.DEAD_LETTER,
         key,
-        layout.hasColumns() ? new CellReader(config.columns().rules()) : null);
+        layout.hasColumns() ? CellReader.withOptionalCells(config.columns().rules()) : null);
   }
 
   @Override
@@ -180,14 +185,35 @@ public final class SqlSink implements Sink {
     if (!vanished.isEmpty()) {
       commits.withdraw(connection, "a table no longer exists");
     }
-    if (own.isPresent() && opened.hasRelatedTables()) {
-      Map<Namespace, String> mine = opened.known();
-      mine.keySet().retainAll(own(opened, own.get()));
-      mine.keySet().removeAll(suspended.names());
-      opened.createRelatedTables(mine);
-      suspended.addIncomplete(connection, opened, own.get());
+    if (layout.hasColumns()) {
+      applySettings(connection, opened, own);
     }
     return holding.map(checkpoint -> without(vanished, checkpoint).marked(mark.text()));
+  }
+
+  /** Creates related tables, and asks for the snapshots that other settings require. */
+  private void applySettings(Connection connection, Catalog tables, Optional<Checkpoint> own)
+      throws SQLException {
+    Optional<ColumnRules> before = settings.replace(connection, config.columns().rules());
+    if (own.isEmpty() || (before.isEmpty() && !tables.hasRelatedTables())) {
+      return;
+    }
+    Map<Namespace, String> mine = tables.known();
+    mine.keySet().retainAll(own(tables, own.get()));
+    mine.keySet().removeAll(suspended.names());
+    if (before.isPresent()) {
+      tables.settingsChanged(before.get(), mine);
+    }
+    tables.createRelatedTables(mine);
+    suspended.addIncomplete(connection, tables, own.get());
+    if (own.get().copy().isMissingAny(suspended.names())) {
+      commits.withdraw(connection, "a collection is suspended");
+    }
+  }
+
+  /** The warnings about columns since the start. Not while a batch is under way. */
+  List<Finding> columnWarnings() {
+    return fenced().columnWarnings();
   }
 
   /** As the pipeline began; of one that begins, as the configuration says. */

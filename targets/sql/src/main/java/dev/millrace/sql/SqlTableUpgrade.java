@@ -8,7 +8,6 @@ import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
 import dev.millrace.model.Term;
 import dev.millrace.table.CellReader;
-import dev.millrace.table.ColumnType;
 import dev.millrace.table.Row;
 import dev.millrace.table.RowFields;
 import dev.millrace.table.RowVersion;
@@ -28,7 +27,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.bson.BsonInvalidOperationException;
@@ -56,6 +54,7 @@ public final class SqlTableUpgrade implements TableUpgrade {
   private final Database database;
   private final TableOptions config;
   private final StateTable state;
+  private final String pipeline;
   private final SuspendedTables suspended;
   private final CellReader cells;
 
@@ -71,8 +70,9 @@ public final class SqlTableUpgrade implements TableUpgrade {
     this.database = database;
     this.config = config;
     this.state = new StateTable(database.dialect(), pipeline);
-    this.suspended = new SuspendedTables(database.dialect(), pipeline);
-    this.cells = new CellReader(config.columns().rules());
+    this.suspended = new SuspendedTables(database.dialect(), pipeline, false);
+    this.pipeline = pipeline;
+    this.cells = CellReader.withOptionalCells(config.columns().rules());
   }
 
   private Dialect dialect() {
@@ -131,20 +131,20 @@ public final class SqlTableUpgrade implements TableUpgrade {
     for (Row row : sample) {
       bytes += row instanceof Row.Put put ? put.json().length : 0;
     }
-    Map<String, ColumnType> fields = NewColumns.fields(Catalog.cells(sample), Set.of());
     TypedTables typed =
         new TypedTables(
             database,
             connection,
             config.columns(),
             config.softDeletes(),
-            new TableNames(dialect(), connection, config.name()));
+            new TableNames(dialect(), connection, config.name()),
+            new ColumnWarnings(database, (collection, reason) -> {}));
     return new Part(
         namespace,
         table,
         rows,
         bytes / Math.max(1, sample.size()) * rows,
-        typed.upgrading(namespace, table, fields));
+        typed.upgrading(namespace, table, Catalog.cells(sample)));
   }
 
   /** The condition for rows that have no columns for their fields. */
@@ -163,10 +163,15 @@ public final class SqlTableUpgrade implements TableUpgrade {
           Layout layout = state.layout(connection);
           if (layout == Layout.TYPED || layout == Layout.UPGRADED) {
             return changedTypes(connection)
-                .apply(part, stored.flatMap(Stored::checkpoint).orElseThrow(), suspended);
+                .apply(
+                    part,
+                    stored.flatMap(Stored::checkpoint).orElseThrow(),
+                    suspended,
+                    new CommitTable(dialect(), pipeline));
           }
           if (layout == Layout.DOCUMENTS) {
             state.setLayout(connection, Layout.PARTLY_UPGRADED);
+            new ColumnSettings(dialect(), pipeline).replace(connection, config.columns().rules());
           }
           return write(connection, part);
         });

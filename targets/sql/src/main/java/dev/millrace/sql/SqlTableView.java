@@ -53,7 +53,7 @@ public final class SqlTableView implements TableView {
     this.config = config;
     this.key = key;
     this.pipeline = pipeline;
-    this.cells = new CellReader(config.columns().rules());
+    this.cells = CellReader.withOptionalCells(config.columns().rules());
     this.letters = new DeadLetters(database.dialect(), pipeline);
   }
 

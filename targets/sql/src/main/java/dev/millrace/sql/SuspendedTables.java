@@ -31,8 +31,12 @@ final class SuspendedTables {
   private static final Logger LOG = LoggerFactory.getLogger(SuspendedTables.class);
   private static final String NAME = "millrace_suspended";
 
+  /** Begins the reason of a table that accepts writes, but lacks values. */
+  private static final String INCOMPLETE = "a new snapshot is due: ";
+
   private final Dialect dialect;
   private final String pipeline;
+  private final boolean isTrial;
 
   /** Of the transaction that is open. */
   private Map<Namespace, Suspended> current = new TreeMap<>();
@@ -48,7 +52,12 @@ final class SuspendedTables {
    */
   private record Suspended(String reason, long behind) {}
 
-  SuspendedTables(Dialect dialect, String pipeline) {
+  /**
+   * @param isTrial whether tables that only wait for a snapshot get rows, as they would after a
+   *     start
+   */
+  SuspendedTables(Dialect dialect, String pipeline, boolean isTrial) {
+    this.isTrial = isTrial;
     this.dialect = dialect;
     this.pipeline = pipeline;
   }
@@ -87,6 +96,11 @@ final class SuspendedTables {
               new Namespace(row.getString(1), row.getString(2)),
               new Suspended(row.getString(3), RowVersion.time(row.getString(4))));
         }
+      }
+    }
+    for (Map.Entry<Namespace, Suspended> entry : Map.copyOf(current).entrySet()) {
+      if (isTrial && entry.getValue().reason().startsWith(INCOMPLETE)) {
+        remove(connection, entry.getKey());
       }
     }
   }
@@ -168,6 +182,14 @@ final class SuspendedTables {
     current.put(namespace, new Suspended(reason, at));
   }
 
+  /** Leaves out a collection whose table accepts writes, so that a new snapshot begins. */
+  void awaitSnapshot(Connection connection, Namespace namespace, String reason, Checkpoint at)
+      throws SQLException {
+    if (!isTrial) {
+      add(connection, namespace, INCOMPLETE + reason, at.position().clusterTime());
+    }
+  }
+
   /** Leaves changes of incomplete tables out until their new snapshots, which then begin. */
   void addIncomplete(Connection connection, Catalog tables, Checkpoint through)
       throws SQLException {
@@ -180,7 +202,7 @@ final class SuspendedTables {
       }
       if (through.copy().active()) {
         LOG.info("Millrace takes a new snapshot of {}: {}", name, entry.getValue());
-        add(connection, name, entry.getValue(), through.position().clusterTime());
+        awaitSnapshot(connection, name, entry.getValue(), through);
       } else {
         LOG.warn(
             "the table of {} is incomplete, because {}, and `snapshot: never` is set. To complete it, set `snapshot: initial` and run `millrace snapshot`",

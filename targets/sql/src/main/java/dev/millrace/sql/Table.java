@@ -8,9 +8,8 @@ import java.sql.SQLException;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.stream.Collectors;
 
 /** One collection's table: its rows, and what is done to all of them. */
 final class Table implements AutoCloseable {
@@ -18,9 +17,12 @@ final class Table implements AutoCloseable {
   private final Dialect dialect;
   private final TableShape shape;
   private final RowWriter rows;
-  private final Set<String> fields;
+  private final Optional<Typed> typed;
   private final List<RelatedRows> related;
   private final LongAdder mismatches;
+
+  /** What a table with columns for fields has in addition. */
+  record Typed(TableColumns columns, ColumnReview review) {}
 
   /**
    * @param related follows what is done here
@@ -30,6 +32,7 @@ final class Table implements AutoCloseable {
       Connection connection,
       Dialect dialect,
       TableShape shape,
+      Optional<Typed> typed,
       List<RelatedRows> related,
       LongAdder mismatches)
       throws SQLException {
@@ -39,10 +42,7 @@ final class Table implements AutoCloseable {
     this.dialect = dialect;
     this.shape = shape;
     this.rows = dialect.rows(connection, shape);
-    this.fields =
-        shape.fields().orElse(List.of()).stream()
-            .map(FieldColumn::field)
-            .collect(Collectors.toUnmodifiableSet());
+    this.typed = typed;
   }
 
   /** As it was when it was looked at. */
@@ -50,9 +50,9 @@ final class Table implements AutoCloseable {
     return shape;
   }
 
-  /** The fields that have columns. */
-  Set<String> fields() {
-    return fields;
+  /** Only of a table with columns for fields. */
+  TableColumns columns() {
+    return typed.orElseThrow().columns();
   }
 
   boolean isVersioned() {
@@ -70,9 +70,13 @@ final class Table implements AutoCloseable {
     for (RelatedRows each : related) {
       each.writing(written);
     }
-    long before = rows.mismatches();
+    long before = rows.values().mismatches();
     rows.write(written);
-    mismatches.add(rows.mismatches() - before);
+    mismatches.add(rows.values().mismatches() - before);
+    if (typed.isPresent()) {
+      typed.get().review().written(columns(), rows.values());
+      typed.get().review().idsWritten(columns(), written.keySet());
+    }
     for (RelatedRows each : related) {
       each.written(written);
     }

@@ -1,6 +1,7 @@
 package dev.millrace.sql;
 
 import dev.millrace.model.Namespace;
+import dev.millrace.table.Cell;
 import dev.millrace.table.ColumnOptions;
 import dev.millrace.table.ColumnRules;
 import dev.millrace.table.ColumnType;
@@ -11,13 +12,9 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Creates tables that have columns for the fields of documents, and adds columns to them.
@@ -25,9 +22,6 @@ import org.slf4j.LoggerFactory;
  * <p>Every method works inside the transaction that is open.
  */
 final class TypedTables {
-  private static final Logger LOG = LoggerFactory.getLogger(TypedTables.class);
-
-  private final String database;
   private final Dialect dialect;
   private final Connection connection;
   private final ColumnRules rules;
@@ -36,16 +30,17 @@ final class TypedTables {
   private final ColumnCatalog catalog;
   private final TableNames names;
 
-  /** Collections with more fields than columns, of which a warning was logged. */
-  private final Set<Namespace> full = new HashSet<>();
+  private final ColumnWarnings warnings;
+  private final ColumnPlanner planner;
+  private final ColumnReview review;
 
   TypedTables(
       Database database,
       Connection connection,
       ColumnOptions options,
       boolean softDeletes,
-      TableNames names) {
-    this.database = database.name();
+      TableNames names,
+      ColumnWarnings warnings) {
     this.dialect = database.dialect();
     this.connection = connection;
     this.rules = options.rules();
@@ -53,6 +48,9 @@ final class TypedTables {
     this.softDeletes = softDeletes;
     this.catalog = new ColumnCatalog(dialect, connection);
     this.names = names;
+    this.warnings = warnings;
+    this.planner = new ColumnPlanner(dialect, options, warnings);
+    this.review = new ColumnReview(dialect, connection, options, warnings);
   }
 
   /** Creates the tables with the names of columns and of related tables. */
@@ -78,12 +76,14 @@ final class TypedTables {
   }
 
   /** Makes a collection's table, with columns for the fields that are known of it. */
-  void make(Namespace namespace, String table, Map<String, ColumnType> fields) throws SQLException {
-    Map<String, ColumnType> wanted = limited(namespace, table, new LinkedHashMap<>(fields), 0);
+  void make(Namespace namespace, String table, List<List<Cell>> rows) throws SQLException {
+    TableColumns none = TableColumns.none(namespace, table, rules(namespace));
+    ColumnPlan plan = planner.plan(none, rows, true);
     List<FieldColumn> columns =
-        wanted.isEmpty() ? List.of() : columns(namespace, wanted, List.of());
+        plan.isEmpty() ? List.of() : columns(namespace, plan.fields(), List.of());
     make(table, columns);
     indexKey(table, rules(namespace), columns);
+    review.added(none, plan, columns);
   }
 
   /**
@@ -93,10 +93,9 @@ final class TypedTables {
    */
   private List<FieldColumn> columns(
       Namespace namespace, Map<String, ColumnType> fields, Collection<String> taken) {
-    declared
-        .of(namespace)
-        .forEach((field, type) -> fields.replace(FieldRules.escaped(field), type));
-    return new NewColumns(dialect, rules(namespace), "").columns(fields, taken);
+    Map<String, ColumnType> types = new LinkedHashMap<>(fields);
+    declared.of(namespace).forEach((field, type) -> types.replace(FieldRules.escaped(field), type));
+    return new NewColumns(dialect, rules(namespace), "").columns(types, taken);
   }
 
   private void make(String table, List<FieldColumn> columns) throws SQLException {
@@ -143,37 +142,45 @@ final class TypedTables {
     }
   }
 
-  /** Whether no new field of the collection can have a column. */
-  boolean isFull(Namespace namespace, int columns) {
-    return full.contains(namespace) && columns >= rules(namespace).maxColumns();
+  /** Reads the columns of a collection's table, and reports what is wrong with them. */
+  Table.Typed open(Namespace namespace, String table) throws SQLException {
+    return new Table.Typed(review.open(namespace, table, ""), review);
   }
 
-  /**
-   * Those of these fields that can have a column: not those whose columns a person dropped, and not
-   * more than there is room for.
-   */
-  Map<String, ColumnType> addable(Namespace namespace, String table, Map<String, ColumnType> fields)
-      throws SQLException {
-    return limited(namespace, table, catalog.missing(table, fields), catalog.of(table).size());
+  /** The columns that a collection's table lacks for these rows. */
+  ColumnPlan plan(TableColumns table, List<List<Cell>> rows) throws SQLException {
+    boolean isNew =
+        table.isEmpty()
+            && !TableRows.isAny(
+                connection, dialect.quoted(table.name()), TableShape.CHANGED_AT + " IS NOT NULL");
+    return planner.plan(table, rows, isNew);
   }
 
-  private Map<String, ColumnType> limited(
-      Namespace namespace, String table, Map<String, ColumnType> added, int columns) {
-    if (NewColumns.limit(added, columns, rules(namespace).maxColumns())) {
-      warnOfManyFields(namespace, table);
+  /** The columns that a table lacks for the rows of another one. */
+  ColumnPlan planLike(TableColumns table, TableColumns other) {
+    return planner.planLike(table, other);
+  }
+
+  /** A snapshot of the collection is complete. */
+  void swept(Namespace namespace, TableShape table) throws SQLException {
+    new PrivateColumns(dialect, connection, declared.privatePaths(namespace))
+        .swept(table, warnings);
+  }
+
+  /** Reports what other settings mean for a collection's tables. */
+  void settingsChanged(Namespace namespace, String table, FieldRules before) throws SQLException {
+    boolean hasMore = ColumnSettings.giveMoreColumns(before, rules(namespace));
+    hasMore |= ColumnSettings.giveMoreColumns(before, review.open(namespace, table, ""));
+    for (RelatedTables.Related child : new RelatedTables(dialect, connection).children(table)) {
+      if (rules(namespace).childTables().contains(child.path())
+          && dialect.exists(connection, child.name())) {
+        hasMore |=
+            ColumnSettings.giveMoreColumns(
+                before, review.open(namespace, child.name(), child.path() + "."));
+      }
     }
-    return added;
-  }
-
-  private void warnOfManyFields(Namespace namespace, String table) {
-    if (full.add(namespace)) {
-      LOG.warn(
-          "{}: {}: documents of {} have more than {} different fields, probably because values such as ids are used as names of fields. Table {} gets no more columns; the column `document` has all fields",
-          dialect.code("FIELDS"),
-          database,
-          namespace,
-          rules(namespace).maxColumns(),
-          table);
+    if (hasMore) {
+      warnings.unfilled(namespace, table, "the settings give more fields columns");
     }
   }
 
@@ -182,7 +189,17 @@ final class TypedTables {
    *
    * @param isUnused whether the table can be made again, to have its columns in the fields' order
    */
-  void add(Namespace namespace, String table, Map<String, ColumnType> fields, boolean isUnused)
+  void add(TableColumns table, ColumnPlan plan, boolean isUnused) throws SQLException {
+    review.added(
+        table,
+        plan,
+        plan.fields().isEmpty()
+            ? List.of()
+            : add(table.namespace(), table.name(), plan.fields(), isUnused));
+  }
+
+  private List<FieldColumn> add(
+      Namespace namespace, String table, Map<String, ColumnType> fields, boolean isUnused)
       throws SQLException {
     // A reader who waits for this lock lets nobody else read meanwhile.
     Queries.execute(connection, dialect.waitingBriefly());
@@ -192,10 +209,11 @@ final class TypedTables {
       Queries.execute(connection, "DROP TABLE " + dialect.quoted(table));
       make(table, columns);
     } else {
-      columns = columns(namespace, fields, dialect.columnNames(connection, table));
+      columns = columns(namespace, fields, catalog.takenNames(table));
       catalog.extend(table, columns);
     }
     indexKey(table, rules(namespace), columns);
+    return columns;
   }
 
   /** As soon as the last one of the columns for an {@code _id}'s fields is there. */
@@ -214,10 +232,11 @@ final class TypedTables {
     }
   }
 
-  /** The statements that give a table of documents alone columns for these fields. */
-  List<String> upgrading(Namespace namespace, String table, Map<String, ColumnType> fields)
+  /** The statements that give a table of documents alone columns for these rows. */
+  List<String> upgrading(Namespace namespace, String table, List<List<Cell>> rows)
       throws SQLException {
-    NewColumns.limit(fields, 0, rules(namespace).maxColumns());
+    Map<String, ColumnType> fields =
+        planner.plan(TableColumns.none(namespace, table, rules(namespace)), rows, true).fields();
     List<String> columns = new ArrayList<>(List.of(changeTimeColumn(), mismatchesColumn()));
     new NewColumns(dialect, rules(namespace), "")
         .columns(fields, dialect.columnNames(connection, table))
@@ -250,6 +269,12 @@ final class TypedTables {
               : its.childTables().contains(each.path()))) {
         all.setCurrent(each, false);
       }
+      if (its != null
+          && !each.path().equals(RelatedTables.HISTORY)
+          && !its.childTables().contains(each.path())
+          && dialect.exists(connection, each.name())) {
+        warnings.unusedChildTable(each.name(), each.path());
+      }
     }
   }
 
@@ -258,7 +283,8 @@ final class TypedTables {
     FieldRules its = rules(namespace);
     List<RelatedRows> found = new ArrayList<>();
     if (!its.childTables().isEmpty()) {
-      found.add(new ChildTables(connection, dialect, shape, its, names));
+      found.add(
+          new ChildTables(connection, dialect, namespace, shape, its, names, planner, review));
     }
     if (its.history()) {
       found.add(new HistoryTable(connection, dialect, shape, names));

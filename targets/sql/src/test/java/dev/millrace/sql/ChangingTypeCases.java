@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.UUID;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
@@ -155,7 +156,7 @@ public abstract class ChangingTypeCases extends ColumnFixture {
     expected.forEach((id, document) -> {
       TreeSet<String> mismatches = new TreeSet<>();
       names.forEach((field, name) -> {
-        BsonValue value = document.get(field);
+        BsonValue value = document.get(field.equals(FieldRules.ID_AS_TEXT) ? "_id" : field);
         boolean fits = assertCell(id, name, types.get(field), value);
         if (!fits) {
           mismatches.add(field);

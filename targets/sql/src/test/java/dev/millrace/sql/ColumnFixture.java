@@ -6,6 +6,8 @@ import dev.millrace.json.JsonBuffer;
 import dev.millrace.lab.PlainValue;
 import dev.millrace.model.Change;
 import dev.millrace.model.CopyState;
+import dev.millrace.model.Finding;
+import dev.millrace.model.Generation;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
 import dev.millrace.model.Term;
@@ -13,6 +15,7 @@ import dev.millrace.sink.Parcel;
 import dev.millrace.sink.Sink;
 import dev.millrace.table.ColumnOptions;
 import dev.millrace.table.TableOptions;
+import dev.millrace.table.TableUpgrade;
 import dev.millrace.table.TableView;
 import dev.millrace.testing.Changes;
 import java.nio.charset.StandardCharsets;
@@ -20,6 +23,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.bson.BsonDocument;
 import org.junit.jupiter.api.AfterEach;
 
@@ -72,6 +77,39 @@ public abstract class ColumnFixture {
 
   protected final List<String> columns(String table) {
     return new Reading(place()).columns(table);
+  }
+
+  /** The messages of the warnings about columns that have this code, after the database's name. */
+  protected final String warnings(String problem) {
+    return ((SqlSink) sink)
+        .columnWarnings().stream()
+            .filter(it -> it.code().equals(place().dialect().code(problem)))
+            .map(Finding::message)
+            .collect(Collectors.joining("\n"));
+  }
+
+  /** A complete snapshot that finds these orders. */
+  protected final void snapshot(String... orders) {
+    Generation snapshot = source.generation();
+    deliver(new Change.Reset(ORDERS, snapshot));
+    deliver(Stream.of(orders).map(this::order).toArray(Change[]::new));
+    deliver(new Change.Swept(ORDERS, snapshot));
+  }
+
+  protected final void restart(TableOptions options) {
+    close();
+    open(options);
+  }
+
+  protected final void upgradeAll(TableOptions options) {
+    try (TableUpgrade upgrade = place().upgrade(options, "orders")) {
+      for (TableUpgrade.Part part : upgrade.left()) {
+        while (upgrade.step(TERM, part) > 0) {
+          // Until there are no more.
+        }
+      }
+      upgrade.complete(TERM);
+    }
   }
 
   /** Every value that the table has of a document is that of the document. */

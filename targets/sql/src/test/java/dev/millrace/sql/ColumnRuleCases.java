@@ -2,6 +2,7 @@ package dev.millrace.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.millrace.model.Change;
 import dev.millrace.model.Namespace;
 import dev.millrace.table.ColumnOptions;
 import dev.millrace.table.ColumnRules;
@@ -44,12 +45,14 @@ public abstract class ColumnRuleCases extends ColumnFixture {
     open(flat(1));
     deliver(order(ORDER));
     assertThat(fields())
-        .containsExactly("customer_id", "address__city", "address__geo", "zip", "notes", "items");
+        .containsExactly(
+            "_id", "customer_id", "address__city", "address__geo", "zip", "notes", "items");
     assertThat(lines("SELECT address__city, address__geo ->> 'lat' FROM orders"))
         .containsExactly("Bern|1");
     assertSame(options, "a", BsonDocument.parse(ORDER));
     close();
     open(flat(5));
+    deliver(new Change.Reset(ORDERS, source.generation()));
     deliver(order("{_id: 'b', address: {geo: {lat: 5}}}"), order("{_id: 'c', address: 'none'}"));
     assertThat(lines("SELECT id, address__geo__lat, address FROM orders ORDER BY id"))
         .containsExactly("a|null|null", "b|5|null", "c|null|none");
@@ -69,7 +72,8 @@ public abstract class ColumnRuleCases extends ColumnFixture {
             List.of(),
             false));
     deliver(order(ORDER));
-    assertThat(fields()).containsExactly("client", "city", "address__geo__lat", "address", "zip");
+    assertThat(fields())
+        .containsExactly("_id", "client", "city", "address__geo__lat", "address", "zip");
     assertThat(lines("SELECT client, city, address__geo__lat, zip || '!' FROM orders"))
         .containsExactly("7|Bern|1|8000!");
     deliver(order("{_id: 'b', zip: 'CH-8000'}"));

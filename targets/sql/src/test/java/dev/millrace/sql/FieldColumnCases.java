@@ -134,14 +134,22 @@ public abstract class FieldColumnCases extends ColumnFixture {
             "select",
             "größe",
             "rowid",
+            "true",
+            "excluded",
+            "held",
+            "u",
+            "f0",
+            "\\_id",
+            "a\nb",
+            "😀".repeat(70),
             "a\\.b");
     names.forEach(name -> document.append(name, new BsonString("value of " + name)));
     deliver(source.insert(ORDERS, document));
-    assertThat(new HashSet<>(columns())).hasSize(names.size() + 5);
+    assertThat(new HashSet<>(columns())).hasSize(names.size() + 6);
     assertSame("a", document);
     for (int i = 0; i < names.size(); i++) {
       String column =
-          lines("SELECT column_name FROM millrace_columns WHERE position = " + i).getFirst();
+          lines("SELECT column_name FROM millrace_columns WHERE position = " + (i + 1)).getFirst();
       assertThat(lines("SELECT %s FROM orders".formatted(place().dialect().quotedColumn(column))))
           .containsExactly("value of " + names.get(i));
     }
@@ -149,7 +157,7 @@ public abstract class FieldColumnCases extends ColumnFixture {
     open(ColumnOptions.USUAL);
     deliver(source.update(ORDERS, document.append("name", new BsonString("b"))));
     assertSame("a", document);
-    assertThat(columns()).hasSize(names.size() + 5);
+    assertThat(columns()).hasSize(names.size() + 6);
   }
 
   @Test
@@ -176,7 +184,7 @@ public abstract class FieldColumnCases extends ColumnFixture {
     IntStream.range(0, 100_000).forEach(i -> map.append("key" + i, new BsonInt32(i)));
     deliver(source.insert(ORDERS, map));
     deliver(order("{_id: 'b', key7: 7, another: 1}"));
-    assertThat(columns()).hasSize(305);
+    assertThat(columns()).hasSize(306);
     assertThat(lines("SELECT id, key7, document ->> 'key99999' FROM orders ORDER BY id"))
         .containsExactly("a|7|99999", "b|7|null");
   }

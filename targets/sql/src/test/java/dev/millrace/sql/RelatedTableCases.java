@@ -52,15 +52,6 @@ public abstract class RelatedTableCases extends ColumnFixture {
     return options(pattern, rules, false, false);
   }
 
-  private void upgradeAll(TableOptions options) {
-    try (TableUpgrade upgrade = place().upgrade(options, "orders")) {
-      for (Part part : upgrade.left()) {
-        while (upgrade.step(TERM, part) > 0) {}
-      }
-      upgrade.complete(TERM);
-    }
-  }
-
   @Test
   void givesAHistoryASecondColumnForAnotherType() {
     open(options("orders", rules(List.of(), true)));

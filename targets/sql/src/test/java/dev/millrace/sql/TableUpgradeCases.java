@@ -96,17 +96,6 @@ public abstract class TableUpgradeCases extends ColumnFixture {
         .containsExactly("1");
   }
 
-  private void upgradeAll(TableOptions options) {
-    try (TableUpgrade upgrade = place().upgrade(options, "orders")) {
-      for (Part part : upgrade.left()) {
-        while (upgrade.step(TERM, part) > 0) {
-          // Until there are no more.
-        }
-      }
-      upgrade.complete(TERM);
-    }
-  }
-
   @Test
   void changesTheTypeOfAColumn() {
     open(ColumnOptions.USUAL);

@@ -114,4 +114,20 @@ public abstract class TypedSuite {
       return TypedSuite.this.place();
     }
   }
+
+  @Nested
+  class ColumnChoice extends ColumnChoiceCases {
+    @Override
+    protected FreshDatabase place() {
+      return TypedSuite.this.place();
+    }
+  }
+
+  @Nested
+  class StaleColumns extends StaleColumnCases {
+    @Override
+    protected FreshDatabase place() {
+      return TypedSuite.this.place();
+    }
+  }
 }

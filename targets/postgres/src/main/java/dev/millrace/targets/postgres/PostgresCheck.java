@@ -3,8 +3,7 @@ package dev.millrace.targets.postgres;
 import dev.millrace.model.Finding;
 import dev.millrace.model.Finding.Level;
 import dev.millrace.model.MillraceException;
-import dev.millrace.sink.Sink;
-import dev.millrace.sql.TrialDatabase;
+import dev.millrace.sql.SqlTrial;
 import dev.millrace.targets.Trial;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -25,17 +24,9 @@ public final class PostgresCheck {
         return List.of(found);
       }
       List<Finding> findings = new ArrayList<>(List.of(found));
-      findings.addAll(
-          trial.run(use ->
-              TrialDatabase.in(
-                  database,
-                  it -> database.createSchema(it),
-                  within -> {
-                    try (Sink sink = PostgresSink.on(database, within, config, trial.pipeline())) {
-                      use.accept(sink);
-                    }
-                    return true;
-                  })));
+      SqlTrial writes = new SqlTrial(config.tables(), PostgresSink.key(database), trial.pipeline());
+      findings.addAll(trial.run(use -> writes.run(database, database::createSchema, use)));
+      findings.addAll(writes.findings());
       return findings;
     } catch (MillraceException e) {
       return List.of(Finding.fault(e.failure()));

@@ -2,11 +2,13 @@ package dev.millrace.targets.postgres;
 
 import dev.millrace.sql.ColumnValues;
 import dev.millrace.sql.Dialect;
+import dev.millrace.sql.FieldColumn;
 import dev.millrace.sql.OptionalColumns;
 import dev.millrace.sql.Queries;
 import dev.millrace.sql.RowWriter;
 import dev.millrace.sql.TableError;
 import dev.millrace.sql.TableShape;
+import dev.millrace.table.ColumnType;
 import dev.millrace.table.RowKey;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
@@ -14,9 +16,9 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -174,26 +176,41 @@ record PostgresDialect(String schema, ServerEncoding encoding) implements Dialec
   }
 
   @Override
-  public Map<String, String> indexes(Connection connection, String table, String column)
-      throws SQLException {
-    Map<String, String> indexes = new LinkedHashMap<>();
-    try (PreparedStatement select =
-        connection.prepareStatement(
-            """
-            SELECT i.indexrelid::regclass::text, pg_get_indexdef(i.indexrelid)
-            FROM pg_index i JOIN pg_attribute a ON a.attrelid = i.indrelid
-            WHERE i.indrelid = ?::regclass AND a.attname = ? AND a.attnum = ANY (i.indkey)
-              AND NOT EXISTS (SELECT 1 FROM pg_constraint k WHERE k.conindid = i.indexrelid)
-            """)) {
-      select.setString(1, quoted(table));
-      select.setString(2, column);
-      try (ResultSet row = select.executeQuery()) {
-        while (row.next()) {
-          indexes.put(row.getString(1), row.getString(2));
-        }
-      }
+  public Map<String, String> columnTypes(Connection connection, String table) throws SQLException {
+    return Queries.pairs(
+        connection,
+        """
+        SELECT attname, replace(format_type(atttypid, atttypmod), 'timestamp with time zone', 'timestamptz')
+        FROM pg_attribute WHERE attrelid = ?::regclass AND attnum > 0 AND NOT attisdropped
+        """,
+        quoted(table));
+  }
+
+  /** All in one statement, which rewrites the table once. */
+  @Override
+  public List<String> retyping(
+      Connection connection, String table, Map<FieldColumn, ColumnType> columns) {
+    List<String> changes = new ArrayList<>();
+    columns.forEach((column, type) ->
+        changes.add(
+            "ALTER COLUMN %s TYPE %s USING %s"
+                .formatted(
+                    quote(column.name()),
+                    columnValues().definition(type),
+                    converted(column, type))));
+    return List.of("ALTER TABLE %s %s".formatted(quoted(table), String.join(", ", changes)));
+  }
+
+  /** Values that the new type accepts stay, so that readers and NOT NULL have them meanwhile. */
+  private String converted(FieldColumn column, ColumnType type) {
+    if (column.type().isBytes() || !type.accepts(column.type())) {
+      return "NULL";
     }
-    return indexes;
+    String text = columnValues().selected(column);
+    return type == ColumnType.JSON
+        ? "to_jsonb(%s)"
+            .formatted(column.type() == ColumnType.TIMESTAMP ? text : quote(column.name()))
+        : text;
   }
 
   @Override

@@ -197,8 +197,8 @@ final class PostgresRows implements RowWriter {
   }
 
   @Override
-  public long mismatches() {
-    return values.mismatches();
+  public FieldValues values() {
+    return values;
   }
 
   @Override

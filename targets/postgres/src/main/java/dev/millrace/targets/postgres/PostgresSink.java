@@ -36,15 +36,7 @@ public final class PostgresSink {
    */
   public static Sink open(PostgresTarget config, String pipeline) {
     PostgresDatabase database = PostgresDatabase.open(config, pipeline);
-    return on(database, database, config, pipeline);
-  }
-
-  /**
-   * @param where the writes go: to the database itself, or to one in which nothing stays
-   */
-  static Sink on(
-      PostgresDatabase database, Database where, PostgresTarget config, String pipeline) {
-    return new SqlSink(where, config.tables(), key(database), pipeline);
+    return new SqlSink(database, config.tables(), key(database), pipeline);
   }
 
   /**
@@ -84,7 +76,7 @@ public final class PostgresSink {
     return new SqlTableUpgrade(PostgresDatabase.open(config, pipeline), config.tables(), pipeline);
   }
 
-  private static Function<RawValue, String> key(PostgresDatabase database) {
+  static Function<RawValue, String> key(PostgresDatabase database) {
     return RowKey.within(KEY_BYTES, database.encoding()::canStore);
   }
 

@@ -46,6 +46,11 @@ public record PostgresTarget(
   }
 
   @Override
+  public List<Finding> check(Trial trial, DeclaredTypes types) {
+    return new PostgresTarget(url, login, schema, tables.with(types)).check(trial);
+  }
+
+  @Override
   public Optional<Finding> existingRows(String pipeline) {
     return PostgresSink.existingRows(this, pipeline);
   }

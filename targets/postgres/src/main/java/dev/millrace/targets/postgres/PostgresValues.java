@@ -6,7 +6,9 @@ import dev.millrace.sql.TableShape;
 import dev.millrace.table.ColumnType;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Set;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,6 +51,11 @@ record PostgresValues(ServerEncoding encoding) implements ColumnValues {
         yield encoding.canStore(text) ? text : null;
       }
     };
+  }
+
+  @Override
+  public int columnsWithRoom(List<FieldColumn> columns, @Nullable Object[] stored) {
+    return RowWidth.columnsWithRoom(columns, stored);
   }
 
   @Override

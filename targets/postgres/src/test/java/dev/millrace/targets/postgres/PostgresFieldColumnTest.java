@@ -1,5 +1,6 @@
 package dev.millrace.targets.postgres;
 
+import static dev.millrace.sql.ColumnSetup.settings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -77,6 +78,24 @@ class PostgresFieldColumnTest extends FieldColumnCases {
     assertThat(lines("SELECT parent_id FROM orders__items")).containsExactly("b");
     deliver(new Change.Swept(ORDERS, source.generation()));
     assertThat(lines("SELECT id FROM orders")).isEmpty();
+  }
+
+  @Test
+  void changesATypeWithItsConstraintsPrivilegesAndValues() {
+    open(ColumnOptions.USUAL);
+    deliver(order("{_id: 1, code: 1001, at: {$date: 0}}"));
+    sink.close();
+    execute("ALTER TABLE orders ADD CONSTRAINT one_code UNIQUE (code), ALTER code SET NOT NULL");
+    execute("GRANT SELECT (code) ON orders TO PUBLIC");
+
+    upgradeAll(settings("{types: {code: 'text', at: 'json'}}"));
+
+    assertThat(
+            lines(
+                "SELECT code, pg_typeof(code), at, has_column_privilege('public', 'orders', 'code', 'select') FROM orders"))
+        .containsExactly("1001|text|\"1970-01-01T00:00:00.000Z\"|t");
+    assertThat(lines("SELECT conname FROM pg_constraint WHERE conrelid = 'orders'::regclass"))
+        .contains("one_code");
   }
 
   @Override

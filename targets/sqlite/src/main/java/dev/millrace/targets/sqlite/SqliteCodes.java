@@ -3,6 +3,7 @@ package dev.millrace.targets.sqlite;
 import dev.millrace.codes.Code;
 import dev.millrace.codes.CodeSection;
 import dev.millrace.codes.Reaction;
+import dev.millrace.sql.ColumnCodes;
 import java.util.List;
 
 /** The codes of SQLite as a target. */
@@ -14,7 +15,8 @@ public final class SqliteCodes implements CodeSection {
 
   @Override
   public List<Code> codes() {
-    return List.of(
+    return ColumnCodes.after(
+        "MR-SQLITE-",
         new Code(
             "MR-SQLITE-BUSY",
             Reaction.RETRIES,
@@ -91,13 +93,13 @@ public final class SqliteCodes implements CodeSection {
         new Code(
             "MR-SQLITE-COLUMNS",
             Reaction.STOPS,
-            "`columns` does not match the pipeline's tables.",
+            "`columns` does not match the pipeline's tables, or `tables upgrade` cannot change a type for the reason in the message.",
             "To add columns, stop the pipeline and run `millrace tables upgrade`. To leave the tables"
                 + " as they are, remove the setting."),
         new Code(
             "MR-SQLITE-FIELDS",
             Reaction.CONTINUES,
-            "Documents have more different fields than `max_columns`. The table gets no more columns; all"
+            "Documents have more different fields than `max_columns`, or a name above 2,000 bytes. These get no columns; all"
                 + " fields are in `document`.",
             "Usually nothing. Such documents often have ids as names of fields."),
         new Code(

@@ -2,11 +2,13 @@ package dev.millrace.targets.sqlite;
 
 import dev.millrace.sql.ColumnValues;
 import dev.millrace.sql.Dialect;
+import dev.millrace.sql.FieldColumn;
 import dev.millrace.sql.OptionalColumns;
 import dev.millrace.sql.Queries;
 import dev.millrace.sql.RowWriter;
 import dev.millrace.sql.TableError;
 import dev.millrace.sql.TableShape;
+import dev.millrace.table.ColumnType;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -14,7 +16,6 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Collection;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -138,21 +139,15 @@ enum SqliteDialect implements Dialect {
   }
 
   @Override
-  public Map<String, String> indexes(Connection connection, String table, String column)
+  public Map<String, String> columnTypes(Connection connection, String table) throws SQLException {
+    return Queries.pairs(connection, "SELECT name, type FROM pragma_table_info(?)", table);
+  }
+
+  @Override
+  public List<String> retyping(
+      Connection connection, String table, Map<FieldColumn, ColumnType> columns)
       throws SQLException {
-    Map<String, String> indexes = new LinkedHashMap<>();
-    try (PreparedStatement select =
-        connection.prepareStatement(
-            "SELECT s.name, s.sql FROM sqlite_schema s, pragma_index_info(s.name) i WHERE s.type = 'index' AND s.tbl_name = ? AND i.name = ? AND s.sql IS NOT NULL")) {
-      select.setString(1, table);
-      select.setString(2, column);
-      try (ResultSet row = select.executeQuery()) {
-        while (row.next()) {
-          indexes.put(quote(row.getString(1)), row.getString(2));
-        }
-      }
-    }
-    return indexes;
+    return SqliteRetyping.statements(connection, table, columns);
   }
 
   @Override

@@ -181,8 +181,8 @@ final class SqliteRows implements RowWriter {
   }
 
   @Override
-  public long mismatches() {
-    return values.mismatches();
+  public FieldValues values() {
+    return values;
   }
 
   @Override

@@ -15,7 +15,7 @@ import dev.millrace.sql.SqlCheckpointStore;
 import dev.millrace.sql.SqlDeadLetterStore;
 import dev.millrace.sql.SqlSink;
 import dev.millrace.sql.SqlTableView;
-import dev.millrace.sql.TrialDatabase;
+import dev.millrace.sql.SqlTrial;
 import dev.millrace.table.TableView;
 import dev.millrace.targets.Trial;
 import java.io.IOException;
@@ -23,6 +23,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A SQLite file: as a sink, and as a place for checkpoints alone. */
@@ -47,26 +48,20 @@ public final class SqliteSink {
    * Writes what a start would write, and undoes it; where there is no file yet, in another one
    * beside it, which is removed.
    *
-   * @return what is wrong
+   * @return what is wrong, and the columns that tables would get
    */
   public static List<Finding> check(SqliteTarget config, Trial trial) {
-    return trial.run(use -> {
-      Path scratch = Files.exists(config.file()) ? null : scratch(config.file());
-      try (SqliteFile file = SqliteFile.open(scratch == null ? config.file() : scratch)) {
-        TrialDatabase.in(
-            file,
-            it -> true,
-            within -> {
-              try (Sink sink =
-                  new SqlSink(within, config.tables(), CanonicalKey::of, trial.pipeline())) {
-                use.accept(sink);
-              }
-              return true;
-            });
-      } finally {
-        remove(scratch);
-      }
-    });
+    SqlTrial writes = new SqlTrial(config.tables(), CanonicalKey::of, trial.pipeline());
+    List<Finding> faults =
+        trial.run(use -> {
+          Path scratch = Files.exists(config.file()) ? null : scratch(config.file());
+          try (SqliteFile file = SqliteFile.open(scratch == null ? config.file() : scratch)) {
+            writes.run(file, it -> true, use);
+          } finally {
+            remove(scratch);
+          }
+        });
+    return Stream.concat(faults.stream(), writes.findings().stream()).toList();
   }
 
   private static Path scratch(Path file) {

@@ -14,6 +14,7 @@ import dev.millrace.targets.Target;
 import dev.millrace.targets.Trial;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -46,13 +47,19 @@ public record SqliteTarget(Path file, TableOptions tables) implements Target {
           Finding.fault(
               "MR-SQLITE-FOLDER", "Millrace has no write access to %s".formatted(written())));
     }
-    List<Finding> faults = SqliteSink.check(this, trial);
-    return faults.isEmpty()
-        ? List.of(
-            Finding.ok(
-                "%s is writable, %,d MB free"
-                    .formatted(file, folder.toFile().getUsableSpace() / 1_000_000)))
-        : faults;
+    List<Finding> findings = new ArrayList<>(SqliteSink.check(this, trial));
+    if (findings.stream().noneMatch(it -> it.level() == Finding.Level.FAULT)) {
+      findings.addFirst(
+          Finding.ok(
+              "%s is writable, %,d MB free"
+                  .formatted(file, folder.toFile().getUsableSpace() / 1_000_000)));
+    }
+    return findings;
+  }
+
+  @Override
+  public List<Finding> check(Trial trial, DeclaredTypes types) {
+    return new SqliteTarget(file, tables.with(types)).check(trial);
   }
 
   @Override

@@ -1,0 +1,48 @@
+package dev.millrace.sql;
+
+import dev.millrace.codes.Code;
+import dev.millrace.codes.Reaction;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The codes of {@link ColumnWarnings} that mean the same in each database. */
+public final class ColumnCodes {
+  private ColumnCodes() {}
+
+  /**
+   * A database's own codes, followed by these.
+   *
+   * @param prefix of each of its codes, with the last dash
+   */
+  public static List<Code> after(String prefix, Code... own) {
+    return Stream.concat(
+            Stream.of(own),
+            Stream.of(
+                new Code(
+                    prefix + "MISMATCH",
+                    Reaction.CONTINUES,
+                    "Values have another type than their column, for example the hashes of a number that became private; or the row has no room for them. The column is NULL, or has numbers as text. `document` has the values.",
+                    "To change the column, set `types`, stop the pipeline and run `millrace tables upgrade`."),
+                new Code(
+                    prefix + "COLUMN-STALE",
+                    Reaction.CONTINUES,
+                    "A column or child table does not follow the documents, because the settings or the table changed.",
+                    "Undo the change, or drop what no query needs. After a change of `types`, run `millrace tables upgrade`."),
+                new Code(
+                    prefix + "COLUMN-UNFILLED",
+                    Reaction.CONTINUES,
+                    "Older rows can lack the values of some columns. Millrace takes a new snapshot, except with `snapshot: never` or `on_drop: keep`, and in `tables upgrade`.",
+                    "In those cases, run `millrace snapshot`. It deletes the rows that `on_drop: keep` kept."),
+                new Code(
+                    prefix + "JOIN",
+                    Reaction.CONTINUES,
+                    "A join with `id` misses rows, such as those whose `_id` is text of digits, and the table has no other column for these ids.",
+                    "Run `millrace snapshot`, and join by the column that the message names."),
+                new Code(
+                    prefix + "PRIVATE-DELETED",
+                    Reaction.CONTINUES,
+                    "The collection has private fields, and `soft_deletes` keeps rows that a snapshot cannot write again.",
+                    "If a field became private after rows were deleted, run the statement in the message.")))
+        .toList();
+  }
+}

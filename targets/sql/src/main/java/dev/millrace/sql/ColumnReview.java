@@ -1,0 +1,173 @@
+package dev.millrace.sql;
+
+import dev.millrace.model.Namespace;
+import dev.millrace.table.ColumnOptions;
+import dev.millrace.table.ColumnType;
+import dev.millrace.table.FieldRules;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * Finds the columns that do not have what the documents have: when a table is opened, gets columns,
+ * or gets rows.
+ *
+ * <p>Every method works inside the transaction that is open.
+ */
+final class ColumnReview {
+  private final Dialect dialect;
+  private final Connection connection;
+  private final ColumnOptions options;
+  private final ColumnCatalog catalog;
+  private final ColumnWarnings warnings;
+
+  /** Tables whose stored ids need no second look. */
+  private final Set<String> reviewedIds = new HashSet<>();
+
+  ColumnReview(
+      Dialect dialect, Connection connection, ColumnOptions options, ColumnWarnings warnings) {
+    this.dialect = dialect;
+    this.connection = connection;
+    this.options = options;
+    this.catalog = new ColumnCatalog(dialect, connection);
+    this.warnings = warnings;
+  }
+
+  /**
+   * Compares a table with what Millrace noted of it, and with the settings.
+   *
+   * @param prefix of a child table, the array's path and a dot; otherwise empty
+   */
+  TableColumns open(Namespace namespace, String name, String prefix) throws SQLException {
+    FieldRules rules = options.rules().of(namespace);
+    List<ColumnCatalog.Entry> entries = catalog.entries(name);
+    Map<String, String> types = dialect.columnTypes(connection, name);
+    TableColumns table = new TableColumns(namespace, name, prefix, rules, entries, types.keySet());
+    noteMissing(table, entries, types.keySet());
+    warnings.unused(table, having(table, it -> !rules.hasColumn(table.path(it.field()))));
+    warnings.notUpgraded(
+        table, having(table, it -> rules.type(table.path(it.field()), it.type()) != it.type()));
+    warnings.altered(
+        table, having(table, it -> !typeName(it).equalsIgnoreCase(types.get(it.name()))));
+    return table;
+  }
+
+  private static List<FieldColumn> having(TableColumns table, Predicate<FieldColumn> condition) {
+    return table.present().stream().filter(condition).toList();
+  }
+
+  /** Without a collation. */
+  private String typeName(FieldColumn column) {
+    return dialect.columnValues().definition(column.type()).split(" ", 2)[0];
+  }
+
+  private void noteMissing(TableColumns table, List<ColumnCatalog.Entry> entries, Set<String> names)
+      throws SQLException {
+    List<FieldColumn> missing = new ArrayList<>();
+    List<FieldColumn> restored = new ArrayList<>();
+    for (ColumnCatalog.Entry entry : entries) {
+      FieldColumn column = entry.column();
+      boolean isMissing = !names.contains(column.name());
+      if (isMissing != entry.isMissing()) {
+        catalog.setMissing(table.name(), column.field(), isMissing);
+      }
+      if ((isMissing || entry.isMissing()) && table.rules().hasColumn(table.path(column.field()))) {
+        (isMissing ? missing : restored).add(column);
+      }
+    }
+    warnings.missing(table, missing);
+    if (!restored.isEmpty()) {
+      warnings.unfilled(
+          table, "columns were missing for a time (%s)".formatted(ColumnWarnings.names(restored)));
+    }
+  }
+
+  /**
+   * Notes what a plan found out, after its columns were added.
+   *
+   * @param table as it was before
+   */
+  void added(TableColumns table, ColumnPlan plan, List<FieldColumn> columns) throws SQLException {
+    if (table.isEmpty()) {
+      reviewedIds.add(table.name());
+    }
+    for (String map : plan.maps()) {
+      catalog.setMap(table.name(), map);
+    }
+    new PrivateColumns(dialect, connection, options.declared().privatePaths(table.namespace()))
+        .added(table, columns);
+    for (FieldColumn column : columns) {
+      plan.found().getOrDefault(column.field(), Set.of()).stream()
+          .filter(type -> type != column.type())
+          .forEach(type -> otherType(table, column, type));
+      if (column.type() == ColumnType.JSON && table.hasColumnsInside(column.field())) {
+        warnings.unfilled(
+            table, "column %s is new for an object that was flattened".formatted(column.name()));
+      }
+    }
+  }
+
+  /** Reports the values that did not fit since the last call. */
+  void written(TableColumns table, FieldValues values) {
+    for (FieldValues.Problem problem : values.takeProblems()) {
+      switch (problem) {
+        case FieldValues.OtherType it -> otherType(table, it.column(), it.found());
+        case FieldValues.NotStorable it ->
+            warnings.mismatch(table, it.column(), it.column().type());
+        case FieldValues.TooWide it -> warnings.tooWide(table);
+      }
+    }
+  }
+
+  private void otherType(TableColumns table, FieldColumn column, ColumnType found) {
+    if (!column.type().accepts(found)) {
+      warnings.mismatch(table, column, found);
+    } else if (found == ColumnType.NUMBER
+        && column.type() == ColumnType.TEXT
+        && !column.field().equals(FieldRules.ID_AS_TEXT)
+        && !table.rules().types().containsKey(table.path(column.field()))) {
+      warnings.numbersAsText(table, column);
+    }
+  }
+
+  /** Reports rows that no join finds: among these, and once among all of a collection's table. */
+  void idsWritten(TableColumns table, Collection<String> ids) throws SQLException {
+    if (TextIds.areNeededFor(table, ids)
+        || (reviewedIds.add(table.name()) && TextIds.areNeededIn(table, dialect, connection))) {
+      warnings.idsDoNotJoin(table);
+    }
+  }
+
+  /** Rows were copied column by column, which brings only what the first table's columns had. */
+  void copied(TableColumns from, TableColumns to) throws SQLException {
+    Map<String, ColumnType> held = new HashMap<>();
+    from.present().forEach(column -> held.put(column.field(), column.type()));
+    String source = dialect.quoted(from.name());
+    List<FieldColumn> lacking =
+        having(to, it -> !held.containsKey(it.field()) && from.mayOmit(it.field()));
+    List<FieldColumn> converted =
+        having(to, it -> held.getOrDefault(it.field(), it.type()) != it.type());
+    // Text and JSON do not tell which type a value had, and a mismatch has no value.
+    if (lacking.isEmpty()
+        && !converted.isEmpty()
+        && (converted.stream()
+                .map(it -> held.getOrDefault(it.field(), it.type()))
+                .anyMatch(type -> type.accepts(ColumnType.TEXT))
+            || TableRows.isAny(connection, source, TableShape.MISMATCHES + " IS NOT NULL"))) {
+      lacking = converted;
+    }
+    if (!lacking.isEmpty() && TableRows.isAny(connection, source, TableRows.ALL)) {
+      warnings.unfilled(
+          to,
+          "its rows come from a table with other columns (%s)"
+              .formatted(ColumnWarnings.names(lacking)));
+    }
+  }
+}

@@ -1,0 +1,174 @@
+package dev.millrace.sql;
+
+import dev.millrace.model.Finding;
+import dev.millrace.model.Namespace;
+import dev.millrace.table.ColumnType;
+import dev.millrace.table.FieldRules;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Names the columns that can give a query a wrong answer, each once after a start. */
+final class ColumnWarnings {
+  private static final Logger LOG = LoggerFactory.getLogger(ColumnWarnings.class);
+
+  /** How many columns a message names. */
+  private static final int SHOWN = 20;
+
+  private final String database;
+  private final Dialect dialect;
+  private final BiConsumer<Namespace, String> snapshots;
+  private final Set<Finding> reported = new LinkedHashSet<>();
+
+  /**
+   * @param snapshots asks for a new snapshot of a collection, with the reason
+   */
+  ColumnWarnings(Database database, BiConsumer<Namespace, String> snapshots) {
+    this.database = database.name();
+    this.dialect = database.dialect();
+    this.snapshots = snapshots;
+  }
+
+  List<Finding> all() {
+    return List.copyOf(reported);
+  }
+
+  private void warn(String code, String message) {
+    if (reported.add(Finding.warning(code, message))) {
+      LOG.warn("{}: {}: {}", code, database, message);
+    }
+  }
+
+  static String names(List<FieldColumn> columns) {
+    return columns.stream().limit(SHOWN).map(FieldColumn::name).collect(Collectors.joining(", "))
+        + (columns.size() > SHOWN ? ", and %d more".formatted(columns.size() - SHOWN) : "");
+  }
+
+  /** Also asks for the snapshot. */
+  void unfilled(TableColumns table, String reason) {
+    unfilled(table.namespace(), table.name(), reason);
+  }
+
+  void unfilled(Namespace namespace, String table, String reason) {
+    warn(
+        dialect.code("COLUMN-UNFILLED"),
+        "older rows of table %s can lack values until a new snapshot of %s completes, because %s. If `millrace status` shows no such snapshot, run `millrace snapshot`"
+            .formatted(table, namespace, reason));
+    snapshots.accept(namespace, reason);
+  }
+
+  void mismatch(TableColumns table, FieldColumn column, ColumnType found) {
+    String begin =
+        "column %s of table %s is NULL in the rows that list its field in `_mismatches`"
+            .formatted(column.name(), table.name());
+    warn(
+        dialect.code("MISMATCH"),
+        found == column.type()
+            ? begin
+                + ", because the database cannot store their values in it. Read them from `document`"
+            : "%s: it has type %s, and their values have type %s. `document` has the values. %s"
+                .formatted(
+                    begin,
+                    column.type().word(),
+                    found.word(),
+                    retyping(table, column, found.isBytes() ? ColumnType.JSON : ColumnType.TEXT)));
+  }
+
+  void numbersAsText(TableColumns table, FieldColumn column) {
+    warn(
+        dialect.code("MISMATCH"),
+        "column %s of table %s has type text, but some values are numbers, so max() and ORDER BY put 9 after 10. %s"
+            .formatted(column.name(), table.name(), retyping(table, column, ColumnType.NUMBER)));
+  }
+
+  private static String retyping(TableColumns table, FieldColumn column, ColumnType type) {
+    return "To change the column, set `types: {%s: %s}` for %s in `sink.collections`, stop the pipeline and run `millrace tables upgrade`"
+        .formatted(table.path(column.field()), type.word(), table.namespace());
+  }
+
+  void tooWide(TableColumns table) {
+    warn(
+        dialect.code("MISMATCH"),
+        "the last columns of table %s are NULL in some rows, because a row has no room for so many values. `_mismatches` lists the fields, and `document` has the values. To make room, set `exclude` for fields that need no column"
+            .formatted(table.name()));
+  }
+
+  void tooManyFields(TableColumns table) {
+    warn(
+        dialect.code("FIELDS"),
+        "documents of %s have more than %d different fields, probably because values such as ids are used as names of fields. Table %s gets no more columns; the column `document` has all fields"
+            .formatted(table.namespace(), table.rules().maxColumns(), table.name()));
+  }
+
+  void nameTooLong(TableColumns table, int mostBytes) {
+    warn(
+        dialect.code("FIELDS"),
+        "table %s gets no columns for fields whose names have more than %d bytes; the column `document` has all fields"
+            .formatted(table.name(), mostBytes));
+  }
+
+  void missing(TableColumns table, List<FieldColumn> columns) {
+    stale(
+        table,
+        columns,
+        "another program dropped or renamed them. A renamed column keeps its old values, also private ones. To have them filled again, restore their names and restart the pipeline. To do without them, list their fields in `exclude`");
+  }
+
+  void unused(TableColumns table, List<FieldColumn> columns) {
+    stale(
+        table,
+        columns,
+        "they become NULL in each row that changes, because the settings give their fields no columns. Restore the settings, or run ALTER TABLE … DROP COLUMN for each");
+  }
+
+  void altered(TableColumns table, List<FieldColumn> columns) {
+    stale(
+        table,
+        columns,
+        "another program changed their types, so the database may round or convert values. Restore the types and run `millrace snapshot`");
+  }
+
+  void notUpgraded(TableColumns table, List<FieldColumn> columns) {
+    stale(
+        table,
+        columns,
+        "they have other types than `types` asks for. Stop the pipeline and run `millrace tables upgrade`");
+  }
+
+  private void stale(TableColumns table, List<FieldColumn> columns, String reason) {
+    if (!columns.isEmpty()) {
+      warn(
+          dialect.code("COLUMN-STALE"),
+          "columns of table %s (%s) can differ from the documents: %s"
+              .formatted(table.name(), names(columns), reason));
+    }
+  }
+
+  void unusedChildTable(String table, String path) {
+    warn(
+        dialect.code("COLUMN-STALE"),
+        "table %s keeps old rows, because `child_tables` does not list %s. Restore the setting, or drop the table"
+            .formatted(table, path));
+  }
+
+  void idsDoNotJoin(TableColumns table) {
+    warn(
+        dialect.code("JOIN"),
+        "a join with column id of table %s misses some rows, because id has their `_id` in quotes or as JSON. Run `millrace snapshot` for %s: it adds column %s to join by"
+            .formatted(
+                table.name(),
+                table.namespace(),
+                table.column(FieldRules.ID).isPresent() ? "_id_text" : "_id"));
+  }
+
+  void privateValuesInDeletedRows(String table) {
+    warn(
+        dialect.code("PRIVATE-DELETED"),
+        "rows of table %s that were deleted before a field became private still have its value in `document`, because a snapshot cannot read deleted documents. To remove all deleted rows, run DELETE FROM %s WHERE deleted_at IS NOT NULL"
+            .formatted(table, dialect.quoted(table)));
+  }
+}

@@ -1,0 +1,75 @@
+package dev.millrace.sql;
+
+import dev.millrace.model.Finding;
+import dev.millrace.model.RawValue;
+import dev.millrace.sink.Sink;
+import dev.millrace.table.TableOptions;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/** Writes what a start would write, for {@code millrace check}, and reports the columns. */
+public final class SqlTrial {
+  private final TableOptions config;
+  private final Function<RawValue, String> key;
+  private final String pipeline;
+  private final Set<Finding> findings = new LinkedHashSet<>();
+
+  /**
+   * @param key as the sink's
+   */
+  public SqlTrial(TableOptions config, Function<RawValue, String> key, String pipeline) {
+    this.config = config;
+    this.key = key;
+    this.pipeline = pipeline;
+  }
+
+  /**
+   * Hands a sink over, and undoes all that it wrote.
+   *
+   * @param prepare as for {@link TrialDatabase#in}
+   */
+  public void run(Database database, Database.Work<?> prepare, Consumer<Sink> use) {
+    TrialDatabase.in(
+        database,
+        prepare,
+        within -> {
+          Map<String, List<FieldColumn>> before = columns(within);
+          try (SqlSink sink = new SqlSink(within, config, key, pipeline)) {
+            use.accept(sink);
+            columns(within)
+                .forEach((table, columns) -> {
+                  columns.removeAll(before.getOrDefault(table, List.of()));
+                  report(table, columns);
+                });
+            findings.addAll(sink.columnWarnings());
+          }
+          return true;
+        });
+  }
+
+  private static Map<String, List<FieldColumn>> columns(Database database) {
+    return database.read(
+        "reading the columns of tables in",
+        connection -> new ColumnCatalog(database.dialect(), connection).all());
+  }
+
+  private void report(String table, List<FieldColumn> added) {
+    if (!added.isEmpty()) {
+      String columns =
+          added.stream()
+              .map(it -> "%s (%s)".formatted(it.name(), it.type().word()))
+              .collect(Collectors.joining(", "));
+      findings.add(Finding.ok("table %s will get columns: %s".formatted(table, columns)));
+    }
+  }
+
+  /** The columns that tables would get, and the warnings about columns. */
+  public List<Finding> findings() {
+    return List.copyOf(findings);
+  }
+}

@@ -1,0 +1,145 @@
+package dev.millrace.sql;
+
+import dev.millrace.model.Namespace;
+import dev.millrace.table.Cell;
+import dev.millrace.table.FieldRules;
+import dev.millrace.table.Item;
+import dev.millrace.table.RowFields;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** The columns for fields that a collection's table, or a child table, had when it was opened. */
+final class TableColumns {
+  private final Namespace namespace;
+  private final String name;
+  private final String prefix;
+  private final FieldRules rules;
+  private final List<FieldColumn> present;
+
+  /** With those that a person dropped, whose fields get no others. */
+  private final Map<String, FieldColumn> byField = new HashMap<>();
+
+  private final Set<String> maps = new HashSet<>();
+  private final Set<String> flattened = new HashSet<>();
+
+  /**
+   * @param prefix of a child table, the array's path and a dot; otherwise empty
+   * @param names of the columns that the database has
+   */
+  TableColumns(
+      Namespace namespace,
+      String name,
+      String prefix,
+      FieldRules rules,
+      List<ColumnCatalog.Entry> entries,
+      Set<String> names) {
+    this.namespace = namespace;
+    this.name = name;
+    this.prefix = prefix;
+    this.rules = rules;
+    this.present =
+        entries.stream()
+            .map(ColumnCatalog.Entry::column)
+            .filter(it -> names.contains(it.name()))
+            .toList();
+    for (ColumnCatalog.Entry entry : entries) {
+      String field = entry.column().field();
+      byField.put(field, entry.column());
+      flattened.addAll(FieldPaths.parents(field));
+      if (entry.isMap()) {
+        maps.add(field);
+      }
+    }
+  }
+
+  /** Of a collection's table that has none yet. */
+  static TableColumns none(Namespace namespace, String name, FieldRules rules) {
+    return new TableColumns(namespace, name, "", rules, List.of(), Set.of());
+  }
+
+  Namespace namespace() {
+    return namespace;
+  }
+
+  String name() {
+    return name;
+  }
+
+  FieldRules rules() {
+    return rules;
+  }
+
+  boolean isChildTable() {
+    return !prefix.isEmpty();
+  }
+
+  /** A field of this table as the rules name it. */
+  String path(String field) {
+    return prefix + field;
+  }
+
+  /** The rows that a document has in this table. */
+  Stream<List<Cell>> rowsOf(RowFields document) {
+    return isChildTable()
+        ? document.items().stream()
+            .filter(item -> prefix.equals(item.array() + "."))
+            .map(Item::cells)
+        : Stream.of(document.cells());
+  }
+
+  /** Those that rows are written to. */
+  List<FieldColumn> present() {
+    return present;
+  }
+
+  Optional<FieldColumn> column(String field) {
+    return Optional.ofNullable(byField.get(field));
+  }
+
+  boolean isEmpty() {
+    return byField.isEmpty();
+  }
+
+  /** How many more columns the table may get. The {@code _id} as text takes no field's place. */
+  int room() {
+    return Math.max(
+        0,
+        rules.maxColumns() - byField.size() + (byField.containsKey(FieldRules.ID_AS_TEXT) ? 1 : 0));
+  }
+
+  /** The objects whose keys get no new columns. */
+  Set<String> maps() {
+    return maps;
+  }
+
+  boolean hasColumnsInside(String field) {
+    return flattened.contains(field);
+  }
+
+  /** Whether a field comes before all others: it is part of the key, or a setting names it. */
+  boolean isRequired(String field) {
+    return rules.isNamed(path(field))
+        || FieldRules.steps(path(field)).getFirst().equals(FieldRules.ID);
+  }
+
+  /** Whether a field gets no column because it is in one of these maps. */
+  boolean isInside(Set<String> objects, String field) {
+    return !objects.isEmpty()
+        && FieldPaths.parents(field).stream().anyMatch(objects::contains)
+        && !rules.isNamed(path(field));
+  }
+
+  /** Whether documents can have a field although the table has no column for it. */
+  boolean mayOmit(String field) {
+    return room() == 0
+        || field.equals(FieldRules.ID_AS_TEXT)
+        || byField.containsKey(field)
+        || hasColumnsInside(field)
+        || isInside(maps, field);
+  }
+}

@@ -1,0 +1,75 @@
+package dev.millrace.sql;
+
+import dev.millrace.table.ColumnType;
+import dev.millrace.table.FieldRules;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Collectors;
+
+/**
+ * Decides whether a table needs a column for {@link FieldRules#ID_AS_TEXT}. The column {@code id}
+ * tells the text {@code "7"} from the number 7, so it differs from what other tables refer to it
+ * by.
+ */
+final class TextIds {
+  static final ColumnPlan COLUMN =
+      new ColumnPlan(Map.of(FieldRules.ID_AS_TEXT, ColumnType.TEXT), Set.of(), Map.of());
+
+  private static final String TEXT = "\"";
+  private static final String BINARY = "{\"$binary\"";
+  private static final String DATE = "{\"$date\"";
+
+  private TextIds() {}
+
+  /**
+   * For a new table whose ids have these types. Ids of one other type have a column of that type.
+   */
+  static boolean areNeededFor(Set<ColumnType> types) {
+    return types.contains(ColumnType.TEXT)
+        || (types.size() > 1
+            && (types.contains(ColumnType.UUID) || types.contains(ColumnType.TIMESTAMP)));
+  }
+
+  /** Whether one of these rows has no column to be joined by. */
+  static boolean areNeededFor(TableColumns table, Collection<String> ids) {
+    for (String beginning : unjoinable(table)) {
+      for (String id : ids) {
+        if (id.startsWith(beginning)) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  /** Whether a stored row has no column to be joined by. Reads ranges of the primary key. */
+  static boolean areNeededIn(TableColumns table, Dialect dialect, Connection connection)
+      throws SQLException {
+    String ranges =
+        unjoinable(table).stream()
+            .map(it ->
+                "SELECT 1 FROM %s WHERE id >= '%s' AND id < '%s#'"
+                    .formatted(dialect.quoted(table.name()), it, it.substring(0, it.length() - 1)))
+            .collect(Collectors.joining(" UNION ALL "));
+    return !ranges.isEmpty() && Queries.any(connection, ranges + " LIMIT 1");
+  }
+
+  /** How such ids begin. Each ends with a quote, and {@code #} is the character after that. */
+  private static List<String> unjoinable(TableColumns table) {
+    if (table.column(FieldRules.ID_AS_TEXT).isPresent()
+        || !table.rules().hasColumn(FieldRules.ID)) {
+      return List.of();
+    }
+    return switch (table.column(FieldRules.ID).map(FieldColumn::type).orElse(ColumnType.TEXT)) {
+      case UUID, BINARY -> List.of(TEXT, DATE);
+      case TIMESTAMP -> List.of(TEXT, BINARY);
+      case TEXT, OBJECT_ID -> List.of(TEXT);
+      case NUMBER, BOOLEAN, JSON -> List.of(TEXT, BINARY, DATE);
+    };
+  }
+}

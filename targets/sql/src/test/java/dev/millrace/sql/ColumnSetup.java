@@ -1,0 +1,78 @@
+package dev.millrace.sql;
+
+import dev.millrace.json.JsonMode;
+import dev.millrace.model.Namespace;
+import dev.millrace.model.RawValue;
+import dev.millrace.table.ColumnOptions;
+import dev.millrace.table.ColumnRules;
+import dev.millrace.table.ColumnType;
+import dev.millrace.table.DeclaredTypes;
+import dev.millrace.table.FieldRules;
+import dev.millrace.table.TableName;
+import dev.millrace.table.TableOptions;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import org.bson.BsonDocument;
+import org.bson.Document;
+
+/** Settings for columns, and what the source knows, as tests need them. */
+public final class ColumnSetup {
+  private ColumnSetup() {}
+
+  /**
+   * @param json the settings of all collections, with the keys of the configuration
+   */
+  public static TableOptions settings(String json) {
+    Document given = Document.parse(json);
+    Map<String, ColumnType> types = new HashMap<>();
+    given
+        .get("types", new Document())
+        .forEach((path, type) -> types.put(path, ColumnType.of((String) type)));
+    Function<String, List<String>> paths = key -> given.getList(key, String.class, List.of());
+    FieldRules rules =
+        new FieldRules(
+            given.getInteger("flatten", 0),
+            false,
+            paths.apply("include"),
+            paths.apply("exclude"),
+            Map.of(),
+            types,
+            List.of(),
+            paths.apply("child_tables"),
+            given.getBoolean("history", false),
+            given.getInteger("max_columns", 300));
+    return new TableOptions(
+            JsonMode.RELAXED,
+            TableName.OF_COLLECTION,
+            "keep".equals(given.get("on_drop")),
+            given.getBoolean("soft_deletes", false))
+        .with(ColumnOptions.USUAL.with(new ColumnRules(rules, Map.of())));
+  }
+
+  static DeclaredTypes sample(String... documents) {
+    return new Known(List.of(documents), List.of());
+  }
+
+  static DeclaredTypes hiding(String... paths) {
+    return new Known(List.of(), List.of(paths));
+  }
+
+  private record Known(List<String> documents, List<String> paths) implements DeclaredTypes {
+    @Override
+    public Map<String, ColumnType> of(Namespace namespace) {
+      return Map.of();
+    }
+
+    @Override
+    public List<RawValue> sample(Namespace namespace) {
+      return documents.stream().map(it -> RawValue.of(BsonDocument.parse(it))).toList();
+    }
+
+    @Override
+    public List<String> privatePaths(Namespace namespace) {
+      return paths;
+    }
+  }
+}

@@ -1,0 +1,194 @@
+package dev.millrace.sql;
+
+import static dev.millrace.sql.ColumnSetup.hiding;
+import static dev.millrace.sql.ColumnSetup.settings;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.millrace.model.Namespace;
+import org.bson.BsonDocument;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** After a change of settings or of a table, a column has its values, or a warning names it. */
+public abstract class StaleColumnCases extends ColumnFixture {
+  private static final String ORDER =
+      "{_id: 1, code: 1001, address: {city: 'Lyon'}, items: [{n: 1}], days: {'2024': 1}}";
+
+  private void begin(String json) {
+    open(settings(json));
+    deliver(order(ORDER));
+  }
+
+  @Test
+  void namesColumnsWhoseConfiguredTypesDoNotFit() {
+    open(settings("{types: {placed_on: 'timestamp', price: 'number'}}"));
+    deliver(order("{_id: 1, placed_on: '2024-05-06T07:08:09Z', price: '12.50'}"));
+
+    assertThat(warnings("MISMATCH"))
+        .contains("column placed_on", "column price")
+        .doesNotContain("12.50");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "{}|{flatten: 1}|address__city",
+        "{}|{flatten: 1}|address",
+        "{exclude: ['code']}|{}|code",
+        "{include: ['code']}|{}|address",
+        "{include: ['code']}|{include: ['code', 'items']}|items",
+        "{max_columns: 2}|{}|items",
+        "{child_tables: ['items']}|{}|items",
+        "{}|{types: {'address.city': 'text'}}|address__city",
+        "{flatten: 1}|{flatten: 1, types: {'days.2024': 'text'}}|days__2024",
+        "{flatten: 1, types: {address: 'json'}}|{flatten: 1}|address__city",
+        "{flatten: 1}|{}|address",
+        "{flatten: 1}|{flatten: 1, types: {address: 'json'}}|address"
+      })
+  void fillsTheColumnsOfOtherSettings(String before, String after, String column) {
+    begin(before);
+    restart(settings(after));
+    deliver(order(ORDER));
+    restart(settings(after));
+    assertThat(sink.suspended()).containsOnlyKeys(ORDERS);
+
+    snapshot(ORDER);
+
+    assertThat(sink.suspended()).isEmpty();
+    assertThat(lines("SELECT count(%s) FROM orders".formatted(column))).containsExactly("1");
+  }
+
+  @Test
+  void takesNoSnapshotThatWouldDeleteKeptRows() {
+    begin("{on_drop: 'keep'}");
+    restart(settings("{on_drop: 'keep', flatten: 1}"));
+
+    assertThat(sink.suspended()).isEmpty();
+    assertThat(warnings("COLUMN-UNFILLED")).contains("orders", "millrace snapshot");
+  }
+
+  @Test
+  void namesColumnsThatTheSettingsLeaveBehind() {
+    begin("{}");
+    assertThat(warnings("COLUMN-STALE")).isEmpty();
+    restart(settings("{exclude: ['address'], types: {code: 'text'}, max_columns: 400}"));
+
+    assertThat(warnings("COLUMN-STALE")).contains("(address)", "(code)", "tables upgrade");
+    assertThat(sink.suspended()).isEmpty();
+  }
+
+  @Test
+  void namesARenamedColumnAndFillsItWhenItIsBack() {
+    begin("{}");
+    execute("ALTER TABLE orders RENAME COLUMN code TO mine");
+    deliver(order("{_id: 1, code: 2}"));
+    assertThat(warnings("COLUMN-STALE")).contains("(code)", "renamed");
+
+    execute("ALTER TABLE orders RENAME COLUMN mine TO code");
+    restart(settings("{}"));
+    deliver(order("{_id: 2}"));
+
+    assertThat(sink.suspended()).containsOnlyKeys(ORDERS);
+  }
+
+  @Test
+  void namesAColumnThatAPersonGaveAnotherType() {
+    begin("{}");
+    execute("ALTER TABLE orders DROP COLUMN code");
+    execute("ALTER TABLE orders ADD COLUMN code INTEGER");
+    restart(settings("{}"));
+    deliver(order("{_id: 1, code: 2.5}"));
+
+    assertThat(warnings("COLUMN-STALE")).contains("(code)", "round");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "{_id: 2, code: 5}|false",
+        "{_id: 2, days: {all: 1}}|true",
+        "{_id: 2, code: 'x'}|true"
+      })
+  void takesASnapshotIfARefillCannotBringAllValues(String document, boolean isDue) {
+    begin("{flatten: 1}");
+    execute("CREATE VIEW codes AS SELECT code FROM orders");
+    Namespace temporary = new Namespace("shop", "tmp");
+    deliver(
+        source.insert(temporary, BsonDocument.parse(document)), source.rename(temporary, ORDERS));
+
+    assertThat(sink.suspended().containsKey(ORDERS)).isEqualTo(isDue);
+  }
+
+  @Test
+  void changesATypeWithItsIndexesAndWithoutACommitPoint() {
+    begin("{}");
+    close();
+    execute("CREATE INDEX mine ON orders (id) WHERE code IS NOT NULL");
+    execute(
+        "INSERT INTO millrace_commits (pipeline, consistent, reason, excluded) VALUES ('orders', true, '', '[]')");
+
+    upgradeAll(settings("{types: {code: 'text'}}"));
+
+    assertThat(lines("SELECT consistent FROM millrace_commits"))
+        .containsExactly(place().truth(false));
+    execute("DROP INDEX mine");
+  }
+
+  @Test
+  void refusesATypeThatWouldCostAConstraint() {
+    begin("{}");
+    close();
+    execute("ALTER TABLE orders DROP COLUMN code");
+    execute("ALTER TABLE orders ADD COLUMN code NUMERIC CHECK (code > 0)");
+
+    assertThatThrownBy(() -> upgradeAll(settings("{types: {code: 'text'}}")))
+        .hasMessageContainingAll(place().dialect().code("COLUMNS"), "code", "constraint");
+    assertThat(lines("SELECT type FROM millrace_columns WHERE column_name = 'code'"))
+        .containsExactly("number");
+  }
+
+  @Test
+  void leadsToAColumnForTheHashesOfNumbers() {
+    begin("{}");
+    restart(settings("{}").with(hiding("code")));
+    snapshot("{_id: 1, code: 'hash'}");
+    assertThat(lines("SELECT code FROM orders")).containsExactly("null");
+    assertThat(warnings("MISMATCH")).contains("`types: {code: text}`", "tables upgrade");
+    close();
+
+    upgradeAll(settings("{types: {code: 'text'}}"));
+    open(settings("{types: {code: 'text'}}").with(hiding("code")));
+    snapshot("{_id: 1, code: 'hash'}");
+
+    assertThat(lines("SELECT code, _mismatches FROM orders")).containsExactly("hash|null");
+  }
+
+  @Test
+  void emptiesPrivateColumnsThatNoSnapshotWrites() {
+    open(settings("{soft_deletes: true, child_tables: ['items']}"));
+    deliver(order("{_id: 1, card: '4000', to: {mail: 'a@b'}, n: 1, items: [{pin: 5, n: 2}]}"));
+    restart(settings("{soft_deletes: true}").with(hiding("card", "to.mail", "items.pin")));
+    snapshot("{_id: 2, card: 'hash'}");
+    snapshot();
+
+    assertThat(lines("SELECT card, \"to\", n FROM orders ORDER BY id"))
+        .containsExactly("null|null|1", "hash|null|null");
+    assertThat(lines("SELECT pin, n FROM orders__items")).containsExactly("null|2");
+    assertThat(warnings("PRIVATE-DELETED")).contains("DELETE FROM");
+    assertThat(warnings("COLUMN-STALE")).contains("orders__items");
+  }
+
+  @Test
+  void keepsTheHashesOfDeletedRows() {
+    open(settings("{soft_deletes: true}").with(hiding("card")));
+    deliver(order("{_id: 1, card: 'hash'}"));
+    snapshot();
+
+    assertThat(lines("SELECT card FROM orders WHERE deleted_at IS NOT NULL"))
+        .containsExactly("hash");
+  }
+}

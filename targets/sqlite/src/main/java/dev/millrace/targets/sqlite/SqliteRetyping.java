@@ -1,0 +1,71 @@
+package dev.millrace.targets.sqlite;
+
+import dev.millrace.model.Failure;
+import dev.millrace.sql.FieldColumn;
+import dev.millrace.sql.Queries;
+import dev.millrace.table.ColumnType;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+
+/** SQLite cannot change the type of a column: it gets a new one, and its indexes again. */
+final class SqliteRetyping {
+  /** By their text too, for a column in an expression or a condition. */
+  private static final String INDEXES =
+      """
+      SELECT s.name, s.sql FROM sqlite_schema s
+      WHERE s.type = 'index' AND s.tbl_name = ?1 COLLATE NOCASE AND s.sql IS NOT NULL
+        AND (instr(lower(s.sql), lower(?2))
+          OR EXISTS (SELECT 1 FROM pragma_index_info(s.name) i WHERE i.name = ?2))
+      """;
+
+  private SqliteRetyping() {}
+
+  /** As {@link SqliteDialect#retyping}. */
+  static List<String> statements(
+      Connection connection, String table, Map<FieldColumn, ColumnType> columns)
+      throws SQLException {
+    Map<String, String> indexes = new LinkedHashMap<>();
+    for (FieldColumn column : columns.keySet()) {
+      refuseConstraints(connection, table, column.name());
+      indexes.putAll(Queries.pairs(connection, INDEXES, table, column.name()));
+    }
+    List<String> statements = new ArrayList<>();
+    indexes.keySet().forEach(name -> statements.add("DROP INDEX " + SqliteDialect.quote(name)));
+    columns.forEach((column, type) -> {
+      String name = SqliteDialect.quote(column.name());
+      statements.add("ALTER TABLE %s DROP COLUMN %s".formatted(SqliteDialect.quote(table), name));
+      statements.addAll(
+          SqliteDialect.INSTANCE.adding(
+              table, List.of(name + " " + SqliteValues.INSTANCE.definition(type))));
+    });
+    statements.addAll(indexes.values());
+    return statements;
+  }
+
+  /** DROP COLUMN silently removes whatever the column's definition has after its type. */
+  private static void refuseConstraints(Connection connection, String table, String column)
+      throws SQLException {
+    String definition =
+        Queries.texts(
+                connection,
+                "SELECT sql FROM sqlite_schema WHERE type = 'table' AND name = ? COLLATE NOCASE",
+                table)
+            .getFirst();
+    Pattern plain =
+        Pattern.compile(
+            "[(,]\\s*[\"`\\[]?"
+                + Pattern.quote(column.replace("\"", "\"\""))
+                + "[\"`\\]]?\\s+\\w+\\s*[,)]");
+    if (!plain.matcher(definition).find()) {
+      throw Failure.fatal(
+          "MR-SQLITE-COLUMNS",
+          "column %s of table %s keeps its type, because SQLite would lose the constraint, default or collation in its definition. Remove that, run the command again, and restore it after the snapshot"
+              .formatted(column, table));
+    }
+  }
+}
