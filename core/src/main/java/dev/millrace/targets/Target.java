@@ -11,7 +11,9 @@ import dev.millrace.table.DeclaredTypes;
 import dev.millrace.table.TableUpgrade;
 import dev.millrace.table.TableView;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The target of one pipeline, as it is configured. A record is the usual form: a reload restarts a
@@ -59,6 +61,14 @@ public interface Target {
   /** As {@link #check(Trial)}, with what the source knows about fields. The caller closes that. */
   default List<Finding> check(Trial trial, DeclaredTypes types) {
     return check(trial);
+  }
+
+  /**
+   * The names and patterns of collections in each of its settings: {@code millrace check} reports
+   * those that match nothing.
+   */
+  default Map<String, Set<String>> namedCollections() {
+    return Map.of();
   }
 
   /** Warns of data that the pipeline would delete at its first start. */

@@ -96,7 +96,7 @@ public final class Checks {
             ? Optional.of(in.namespace())
             : Optional.empty();
     Preflight preflight = new Preflight(wiring.sourceOptions(pipeline), checkpoint);
-    List<Finding> findings = new ArrayList<>(preflight.run());
+    List<Finding> findings = new ArrayList<>(preflight.run(pipeline.target().namedCollections()));
     if (findings.stream().anyMatch(finding -> finding.level() == Level.FAULT)) {
       return new SourceCheck(findings, Optional.empty(), List.of());
     }

@@ -77,6 +77,16 @@ class CheckCommandTest {
   }
 
   @Test
+  void reportsSettingsForACollectionThatDoesNotExist() throws IOException {
+    Ran ran =
+        check(
+            "{type: sqlite, file: '%s', collections: {Users: {flatten: 1}, %s.orders: {flatten: 1}}}"
+                .formatted(folder.resolve("shop.db"), database),
+            "");
+    assertThat(ran.out()).containsOnlyOnce("matches no collection").contains("did you mean users?");
+  }
+
+  @Test
   void leavesNothingBehindInSqlite() throws IOException {
     Path state = folder.resolve("state.db");
     Ran ran =

@@ -14,6 +14,8 @@ import dev.millrace.targets.Trial;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Collections of a MongoDB.
@@ -92,5 +94,15 @@ public record MongoTarget(
   @Override
   public boolean appliesUpdates() {
     return true;
+  }
+
+  /** A name without a dot is a database. */
+  @Override
+  public Map<String, Set<String>> namedCollections() {
+    return Map.of(
+        "sink.namespaces",
+        namespaces.keySet().stream()
+            .map(name -> name.contains(".") ? name : name + ".*")
+            .collect(Collectors.toSet()));
   }
 }

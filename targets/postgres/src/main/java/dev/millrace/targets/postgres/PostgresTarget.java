@@ -14,7 +14,9 @@ import dev.millrace.table.TableView;
 import dev.millrace.targets.Target;
 import dev.millrace.targets.Trial;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * A schema of a PostgreSQL database.
@@ -88,5 +90,10 @@ public record PostgresTarget(
   @Override
   public boolean takesOneCollection() {
     return !tables.name().isOfEachCollection();
+  }
+
+  @Override
+  public Map<String, Set<String>> namedCollections() {
+    return Map.of("sink.collections", tables.columns().rules().named().keySet());
   }
 }

@@ -16,7 +16,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** A SQLite file. */
 public record SqliteTarget(Path file, TableOptions tables) implements Target {
@@ -114,5 +116,10 @@ public record SqliteTarget(Path file, TableOptions tables) implements Target {
   @Override
   public Optional<Obstacle> againstSeveralInstances() {
     return Optional.of(Obstacle.LOCAL_FILE);
+  }
+
+  @Override
+  public Map<String, Set<String>> namedCollections() {
+    return Map.of("sink.collections", tables.columns().rules().named().keySet());
   }
 }
