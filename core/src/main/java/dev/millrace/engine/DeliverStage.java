@@ -119,8 +119,8 @@ final class DeliverStage implements Stage {
       return awaitRest();
     }
     Checkpoint now = sequencer.checkpoint();
-    if (now.copy().revision() != sent.copy().revision()) {
-      // What is to be copied changed, and nothing else is there to tell it with.
+    if (now.copy().revision() != sent.copy().revision() || sink.needsParcel()) {
+      // The checkpoint has to reach the sink, and no change is there to carry it.
       send();
       return Progress.WORKED;
     }

@@ -163,6 +163,15 @@ public interface Sink extends AutoCloseable {
     return Map.of();
   }
 
+  /**
+   * Whether to send a parcel although no change is waiting: the sink has to store the checkpoint
+   * again, or has found a failure that this parcel reports. Asked at least once a second while no
+   * parcel is under way, so it must not wait.
+   */
+  default boolean needsParcel() {
+    return false;
+  }
+
   /** An empty parcel to fill; at most one is filled while one is under way. */
   Parcel newParcel();
 

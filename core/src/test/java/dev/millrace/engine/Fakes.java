@@ -174,6 +174,7 @@ final class Fakes {
     volatile Consumer<List<Integer>> onSendAhead = numbers -> {};
     volatile Consumer<Integer> onAdd = n -> {};
     volatile Consumer<Term> beforeFence = term -> {};
+    volatile boolean needsParcel;
     int full = 10;
 
     Sink open() {
@@ -188,6 +189,11 @@ final class Fakes {
         @Override
         public boolean keepsCheckpoint() {
           return true;
+        }
+
+        @Override
+        public boolean needsParcel() {
+          return needsParcel;
         }
 
         @Override

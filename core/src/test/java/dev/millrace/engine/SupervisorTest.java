@@ -95,6 +95,20 @@ class SupervisorTest {
   }
 
   @Test
+  void learnsOfAFailureThatTheSinkFindsWhileNothingChanges() throws Exception {
+    try (Supervisor supervisor = run(new Stream(3, 1))) {
+      untilDelivered(supervisor, 3);
+      sink.beforeAwait =
+          numbers -> {
+            throw Failure.fatal("MR-TEST-REFUSED", "deleted");
+          };
+      sink.needsParcel = true;
+      PipelineState end = supervisor.end().get(Patience.SECONDS, TimeUnit.SECONDS);
+      assertThat(end.detail()).startsWith("MR-TEST-REFUSED");
+    }
+  }
+
+  @Test
   void savesNoPositionForABatchThatFails() throws Exception {
     sink.beforeAwait =
         numbers -> {

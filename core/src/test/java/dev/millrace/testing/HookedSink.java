@@ -61,6 +61,11 @@ record HookedSink(Hooks hooks, Sink inner) implements Sink {
   }
 
   @Override
+  public boolean needsParcel() {
+    return inner.needsParcel();
+  }
+
+  @Override
   public Map<Namespace, String> suspended() {
     return inner.suspended();
   }
