@@ -71,6 +71,7 @@ public final class KafkaServerBuilder {
           transaction.abort.timed.out.transaction.cleanup.interval.ms=500
           broker.session.timeout.ms=3000
           broker.heartbeat.interval.ms=500
+          log.cleaner.backoff.ms=1000
           log.cleaner.dedupe.buffer.size=4194304
           """
               .formatted(protocol, folder.resolve("data"));

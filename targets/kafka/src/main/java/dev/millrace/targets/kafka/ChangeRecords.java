@@ -85,6 +85,7 @@ public final class ChangeRecords {
         }
         // Which documents a topic has is known to those alone who read it.
         case Outgoing.Tombstones it -> {}
+        case Outgoing.Unwritten it -> {}
         case Outgoing.Rejected it -> {}
       }
     }

@@ -23,6 +23,7 @@ import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
@@ -84,6 +85,34 @@ final class Clients {
   /** A transactional one. The client takes its time to connect. */
   Producer<byte[], byte[]> producer(String transactionalId) {
     return producer(Map.of(ProducerConfig.TRANSACTIONAL_ID_CONFIG, transactionalId));
+  }
+
+  /**
+   * Fails if the user may not take the transactional id, and does not take it: a broker checks the
+   * permission first, and then rejects a timeout above its {@code transaction.max.timeout.ms}.
+   */
+  void tryTransactionalId(String id) {
+    Map<String, Object> own =
+        Map.of(
+            ProducerConfig.TRANSACTIONAL_ID_CONFIG,
+            id,
+            ProducerConfig.MAX_BLOCK_MS_CONFIG,
+            BLOCKED_MILLIS);
+    ByteArraySerializer bytes = new ByteArraySerializer();
+    try (Producer<byte[], byte[]> producer =
+        open(
+            ProducerConfig.configNames(),
+            own,
+            all -> {
+              all.put(ProducerConfig.TRANSACTION_TIMEOUT_CONFIG, Integer.MAX_VALUE);
+              return new KafkaProducer<>(all, bytes, bytes);
+            })) {
+      producer.initTransactions();
+    } catch (KafkaException e) {
+      if (KafkaErrors.cause(e, AuthorizationException.class).isPresent()) {
+        throw e;
+      }
+    }
   }
 
   /** Writes records beside all transactions, and returns once they are stored. */

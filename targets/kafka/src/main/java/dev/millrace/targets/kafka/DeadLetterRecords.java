@@ -85,7 +85,8 @@ final class DeadLetterRecords {
     reader.read(
         reader.all(topic),
         record ->
-            DeadLetterId.parse(new String(record.key(), StandardCharsets.UTF_8))
+            Optional.ofNullable(record.key())
+                .flatMap(key -> DeadLetterId.parse(new String(key, StandardCharsets.UTF_8)))
                 .ifPresent(address -> {
                   Optional<DeadLetter> letter = parse(record);
                   letter.ifPresentOrElse(

@@ -11,8 +11,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
 /**
@@ -44,6 +46,11 @@ final class DeadLetters {
     return !stored.isEmpty();
   }
 
+  /** The collections that have any. */
+  Set<Namespace> collections() {
+    return stored.keySet().stream().map(DeadLetterId::namespace).collect(Collectors.toSet());
+  }
+
   /** What these do to the letters. */
   Changes changes(List<Outgoing> records) {
     Changes changes = new Changes();
@@ -52,6 +59,7 @@ final class DeadLetters {
         case Outgoing.OfDocument it -> changes.end(it.document());
         case Outgoing.OfCollection it -> changes.happened(it.collection());
         case Outgoing.Tombstones it -> changes.happened(it.collection());
+        case Outgoing.Unwritten it -> {}
         case Outgoing.Rejected it ->
             changes.changed.put(it.letter().address(), Optional.of(it.letter()));
       }
@@ -75,6 +83,7 @@ final class DeadLetters {
     private void happened(CollectionChange change) {
       switch (change) {
         case CollectionChange.None it -> {}
+        case CollectionChange.Reset it -> {}
         case CollectionChange.Dropped it ->
             letters(letter -> isIn(it.namespace(), letter.namespace())).forEach(this::end);
         case CollectionChange.Swept it ->
@@ -104,6 +113,14 @@ final class DeadLetters {
       changed.forEach((address, letter) ->
           letter.ifPresentOrElse(it -> all.put(address, it), () -> all.remove(address)));
       return all.values().stream().filter(which).toList();
+    }
+
+    /** The collections that get any. */
+    Set<Namespace> collections() {
+      return changed.values().stream()
+          .flatMap(Optional::stream)
+          .map(DeadLetter::namespace)
+          .collect(Collectors.toSet());
     }
 
     /** What tells of them in the topic. */

@@ -46,13 +46,17 @@ final class DocumentRecords extends RecordMaker {
       case Change.Renamed it -> tombstones(new CollectionChange.Renamed(it.namespace(), it.to()));
       // Its collections were dropped one by one before.
       case Change.DatabaseDropped it -> List.of();
-      case Change.Reset it -> List.of();
+      case Change.Reset it ->
+          List.of(
+              new Outgoing.Unwritten(
+                  new CollectionChange.Reset(it.namespace(), it.generation().since())));
       case Change.Swept it ->
           tombstones(new CollectionChange.Swept(it.namespace(), it.generation().since()));
       case Change.Committed it -> {
         CopyJson.write(it, mode, json);
         long time = it.point().time();
-        yield List.of(collection("commit", Namespace.NONE, time, CollectionChange.None.COMMITTED));
+        yield List.of(
+            collection("commit", Namespace.NONE, time, CollectionChange.None.of(it.point())));
       }
     };
   }

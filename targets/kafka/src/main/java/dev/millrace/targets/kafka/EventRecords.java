@@ -44,7 +44,8 @@ final class EventRecords extends RecordMaker {
       case Change.Reset it -> {
         CopyJson.write(it, mode, json);
         long since = it.generation().since();
-        yield List.of(collection("reset", it.namespace(), since, CollectionChange.None.NONE));
+        CollectionChange reset = new CollectionChange.Reset(it.namespace(), since);
+        yield List.of(collection("reset", it.namespace(), since, reset));
       }
       case Change.Swept it -> {
         CopyJson.write(it, json);
@@ -55,7 +56,8 @@ final class EventRecords extends RecordMaker {
       case Change.Committed it -> {
         CopyJson.write(it, mode, json);
         long time = it.point().time();
-        yield List.of(collection("commit", Namespace.NONE, time, CollectionChange.None.COMMITTED));
+        yield List.of(
+            collection("commit", Namespace.NONE, time, CollectionChange.None.of(it.point())));
       }
     };
   }

@@ -1,8 +1,10 @@
 package dev.millrace.targets.kafka;
 
+import dev.millrace.deadletters.MisfitPolicy;
 import dev.millrace.model.Change;
 import dev.millrace.model.Finding;
 import dev.millrace.model.MillraceException;
+import dev.millrace.model.Namespace;
 import dev.millrace.targets.Trial;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -12,14 +14,26 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.DescribeTopicsOptions;
-import org.apache.kafka.clients.admin.TopicDescription;
-import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.TransactionalIdAuthorizationException;
+import org.apache.kafka.common.errors.TransactionalIdNotFoundException;
 
 /** Says whether Kafka would take the pipeline's records, without writing or creating anything. */
 final class KafkaCheck {
-  private KafkaCheck() {}
+  private final KafkaTarget config;
+  private final Clients clients;
+  private final Admin admin;
+  private final TopicAdmin topics;
+  private final List<Finding> findings = new ArrayList<>();
+  private final Set<String> missing = new TreeSet<>();
+  private boolean areSettingsHidden;
+
+  private KafkaCheck(KafkaTarget config, Clients clients, Admin admin) {
+    this.config = config;
+    this.clients = clients;
+    this.admin = admin;
+    this.topics = new TopicAdmin(config, admin);
+  }
 
   /**
    * @param trial whose documents are to be written; none is, for consumers would see it
@@ -27,77 +41,138 @@ final class KafkaCheck {
   static List<Finding> check(KafkaTarget config, Trial trial) {
     Clients clients = new Clients(config, "millrace-check");
     try (Admin admin = clients.admin()) {
-      return clients.answering("asking", () -> findings(config, trial, admin));
+      return clients.answering(
+          "asking", () -> new KafkaCheck(config, clients, admin).findings(trial));
     } catch (MillraceException e) {
       return List.of(Finding.fault(e.failure()));
     }
   }
 
-  private static List<Finding> findings(KafkaTarget config, Trial trial, Admin admin)
-      throws ExecutionException, InterruptedException {
-    List<Finding> findings = new ArrayList<>();
+  private List<Finding> findings(Trial trial) throws ExecutionException, InterruptedException {
     int brokers = admin.describeCluster().nodes().get().size();
-    Set<String> topics = new LinkedHashSet<>(List.of(config.stateTopic()));
-    for (Change.Read document : trial.documents()) {
-      topics.add(config.topics().of(document.namespace()));
+    Set<String> names = new LinkedHashSet<>(List.of(config.stateTopic(), config.deadLetterTopic()));
+    if (config.topics().isOne()) {
+      names.add(config.topics().of(Namespace.NONE));
     }
-    TopicAdmin known = new TopicAdmin(config, admin);
-    Set<String> missing = new TreeSet<>();
-    for (String topic : topics) {
+    for (Change.Read document : trial.documents()) {
+      names.add(config.topics().of(document.namespace()));
+    }
+    StateTopic.State state = state();
+    if (state.isLost()) {
+      findings.add(
+          Finding.warning(
+              "MR-SINK-RESET",
+              "topic %s no longer contains the resume position. Millrace takes a new snapshot if `on_history_lost` allows it, and stops otherwise"
+                  .formatted(config.stateTopic())));
+    }
+    for (String configured : names) {
       try {
-        if (known.exists(topic)) {
-          forbidden(config, admin, topic).ifPresent(findings::add);
-        } else {
-          known.tryToCreate(topic);
-          missing.add(topic);
-        }
+        checkTopic(configured, Optional.ofNullable(state.catalog().topics().get(configured)));
       } catch (MillraceException e) {
         findings.add(Finding.fault(e.failure()));
       }
     }
-    forbiddenTransactions(config, admin).ifPresent(findings::add);
-    if (findings.isEmpty()) {
-      findings.add(
-          Finding.ok(
-              "%s with %d %s; %s"
-                  .formatted(
-                      config.where(),
-                      brokers,
-                      brokers == 1 ? "broker" : "brokers",
-                      missing.isEmpty()
-                          ? "all topics exist"
-                          : "topics that will be created: " + String.join(", ", missing))));
+    checkTransactions();
+    if (findings.stream().noneMatch(it -> it.level() == Finding.Level.FAULT)) {
+      findings.addFirst(summary(brokers));
     }
     return findings;
   }
 
-  /** To begin a transaction would end that of a pipeline that runs, so this only looks. */
-  private static Optional<Finding> forbiddenTransactions(KafkaTarget config, Admin admin)
-      throws InterruptedException {
-    try {
-      admin.describeTransactions(List.of(config.stateTopic())).all().get();
-    } catch (ExecutionException e) {
-      if (KafkaErrors.cause(e, TransactionalIdAuthorizationException.class).isPresent()) {
-        return Optional.of(Finding.fault(KafkaErrors.failure(config, "writing to", e).failure()));
-      }
-      // There is none yet, or the broker is older than 3.0 and does not tell.
-    }
-    return Optional.empty();
+  private Finding summary(int brokers) {
+    return Finding.ok(
+        "%s with %d %s; %s%s"
+            .formatted(
+                config.where(),
+                brokers,
+                brokers == 1 ? "broker" : "brokers",
+                missing.isEmpty()
+                    ? "all topics exist"
+                    : "topics that will be created: " + String.join(", ", missing),
+                areSettingsHidden
+                    ? "; to check that topics are compacted, Millrace needs the permission `DescribeConfigs`"
+                    : ""));
   }
 
-  private static Optional<Finding> forbidden(KafkaTarget config, Admin admin, String topic)
+  private StateTopic.State state() throws ExecutionException, InterruptedException {
+    return topics.existing(Set.of(config.stateTopic())).stream().anyMatch(it -> it.isUsable(true))
+        ? new Readers(clients, admin).with(new StateTopic(config.stateTopic())::glance)
+        : StateTopic.State.NONE;
+  }
+
+  private void checkTopic(String configured, Optional<TopicCatalog.Topic> before)
       throws ExecutionException, InterruptedException {
-    TopicDescription found =
-        admin
-            .describeTopics(
-                List.of(topic), new DescribeTopicsOptions().includeAuthorizedOperations(true))
-            .allTopicNames()
-            .get()
-            .get(topic);
-    // Null without an authorizer on older brokers.
-    Set<AclOperation> allowed = found == null ? null : found.authorizedOperations();
-    return allowed == null || allowed.contains(AclOperation.WRITE)
-        ? Optional.empty()
-        : Optional.of(Finding.fault(KafkaErrors.forbidden(config, topic, null).failure()));
+    Optional<TopicFacts> found =
+        topics.find(before.map(TopicCatalog.Topic::name).orElse(configured));
+    if (found.isPresent()) {
+      checkExisting(configured, before, found.get());
+    } else if (configured.equals(config.deadLetterTopic())) {
+      checkMissingDeadLetterTopic();
+    } else {
+      checkMissing(configured);
+    }
+  }
+
+  private void checkExisting(
+      String configured, Optional<TopicCatalog.Topic> before, TopicFacts now) {
+    boolean isTable = config.isTable(now.name());
+    if (!now.isUsable(isTable)) {
+      throw KafkaErrors.forbidden(config, now.name(), null);
+    }
+    areSettingsHidden |= isTable && now.settings().isEmpty();
+    TopicCatalog.Topic known =
+        before.filter(it -> !now.replaces(it.id())).orElse(TopicCatalog.Topic.of(now));
+    findings.addAll(new TopicWarnings(config).of(configured, known, now));
+  }
+
+  private void checkMissing(String configured) throws ExecutionException, InterruptedException {
+    String name = topics.tryToCreate(configured);
+    if (!name.equals(configured)) {
+      Optional<TopicFacts> other = topics.find(name);
+      if (other.isPresent()) {
+        checkExisting(configured, Optional.empty(), other.get());
+        return;
+      }
+      findings.add(TopicWarnings.otherName(configured, name));
+    }
+    missing.add(name);
+  }
+
+  /** It is created for the first dead letter, and the pipeline runs until then. */
+  private void checkMissingDeadLetterTopic() throws ExecutionException, InterruptedException {
+    try {
+      if (config.misfits() == MisfitPolicy.DEAD_LETTER) {
+        topics.tryToCreate(config.deadLetterTopic());
+      }
+    } catch (MillraceException e) {
+      findings.add(
+          Finding.warning(
+              e.failure().code(),
+              "the pipeline will wait at the first rejected document: " + e.failure().message()));
+    }
+  }
+
+  /** To take the transactional id would end the transaction of a pipeline that runs. */
+  private void checkTransactions() throws InterruptedException {
+    try {
+      if (isTransactionalIdUnused()) {
+        clients.tryTransactionalId(config.stateTopic());
+      }
+    } catch (ExecutionException | KafkaException e) {
+      findings.add(Finding.fault(KafkaErrors.failure(config, "writing to", e).failure()));
+    }
+  }
+
+  private boolean isTransactionalIdUnused() throws ExecutionException, InterruptedException {
+    try {
+      admin.describeTransactions(List.of(config.stateTopic())).all().get();
+      return false;
+    } catch (ExecutionException e) {
+      if (e.getCause() instanceof TransactionalIdAuthorizationException) {
+        throw e;
+      }
+      // A broker older than 3.0 does not tell.
+      return e.getCause() instanceof TransactionalIdNotFoundException;
+    }
   }
 }

@@ -1,6 +1,7 @@
 package dev.millrace.targets.kafka;
 
 import dev.millrace.checkpoint.CheckpointStore;
+import dev.millrace.checkpoint.CheckpointStore.Owner;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
@@ -8,12 +9,18 @@ import dev.millrace.model.Term;
 import dev.millrace.table.DataMark;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
+import java.util.function.UnaryOperator;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.admin.TransactionState;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.RetriableException;
 import org.bson.BsonTimestamp;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * The state topic as the pipeline's checkpoint store, so that nothing is written to the source. The
  * sink's transactions carry the checkpoint, and {@link #save} mostly finds that the topic is as far
  * already. What it writes all the same goes past the transactions: taking the transactional id
- * would reject the running sink, and only {@link #begin} is to do that.
+ * would reject the running sink, and only a start is to do that.
  */
 final class KafkaCheckpointStore implements CheckpointStore {
   private final KafkaTarget config;
@@ -31,6 +38,9 @@ final class KafkaCheckpointStore implements CheckpointStore {
   private final Readers readers;
   private final StateTopic state;
   private volatile boolean closed;
+
+  /** Whether a term was begun or resumed here, so that a sink is writing. */
+  private volatile boolean hasTerm;
 
   /** The sink's mark on what was saved last; null at a start. */
   private volatile @Nullable String mark;
@@ -63,37 +73,112 @@ final class KafkaCheckpointStore implements CheckpointStore {
     return answering(
         "taking over the pipeline in",
         () -> {
-          topics.ensureOwn(config.stateTopic());
-          try (Producer<byte[], byte[]> producer = clients.producer(config.stateTopic())) {
-            producer.initTransactions();
-            StateTopic.State before = readers.with(state::read);
-            Term term = before.term().next();
-            producer.beginTransaction();
-            producer.send(
-                state
-                    .next(new StateTopic.State(term, before.checkpoint(), Optional.of(owner)))
-                    .record());
-            producer.commitTransaction();
-            return new Begun(term, before.checkpoint());
-          }
+          topics.ensure(config.stateTopic());
+          // To take the transactional id removes this evidence.
+          boolean isReplaced = isReplaced();
+          StateTopic.State begun =
+              replaceState(found -> {
+                StateTopic.State before =
+                    isReplaced && found.equals(StateTopic.State.NONE)
+                        ? StateTopic.State.lost(Term.NONE)
+                        : found;
+                return before.in(before.term().next(), Optional.of(owner));
+              });
+          hasTerm = true;
+          return new Begun(begun.term(), begun.checkpoint());
         });
+  }
+
+  /** Takes the transactional id, so that no other write comes between reading and writing. */
+  private StateTopic.State replaceState(UnaryOperator<StateTopic.State> change)
+      throws ExecutionException, InterruptedException {
+    try (Producer<byte[], byte[]> producer = clients.producer(config.stateTopic())) {
+      producer.initTransactions();
+      StateTopic.State next = change.apply(readers.with(state::read));
+      producer.beginTransaction();
+      producer.send(state.next(next).record());
+      producer.commitTransaction();
+      return next;
+    }
+  }
+
+  /** Whether the state topic is empty although the pipeline has written to it. */
+  private boolean isReplaced() throws ExecutionException, InterruptedException {
+    TopicPartition first = new TopicPartition(config.stateTopic(), 0);
+    return lastTransaction().filter(it -> it != TransactionState.EMPTY).isPresent()
+        && admin
+                .listOffsets(Map.of(first, OffsetSpec.latest()))
+                .partitionResult(first)
+                .get()
+                .offset()
+            == 0;
+  }
+
+  /**
+   * Empty if the transactional id is unknown. Brokers remember it for {@code
+   * transactional.id.expiration.ms}, and report it since Kafka 3.0.
+   */
+  private Optional<TransactionState> lastTransaction()
+      throws ExecutionException, InterruptedException {
+    String id = config.stateTopic();
+    try {
+      return Optional.of(admin.describeTransactions(List.of(id)).description(id).get().state());
+    } catch (ExecutionException e) {
+      if (e.getCause() instanceof RetriableException) {
+        throw e;
+      }
+      return Optional.empty();
+    }
   }
 
   @Override
   public Begun resume(Term term) {
     mark = null;
-    return new Begun(term, newest(term).checkpoint());
+    StateTopic.State found =
+        answering("reading the resume position from", () -> lookOrRestore(term));
+    requireTerm(term, found);
+    hasTerm = true;
+    return new Begun(term, found.checkpoint());
+  }
+
+  /** If the state is lost, stores the term again; the sink's fence then reports the loss. */
+  private StateTopic.State lookOrRestore(Term ours)
+      throws ExecutionException, InterruptedException {
+    StateTopic.State found = look();
+    if (found.hasTerm() || (!found.isLost() && lastTransaction().isEmpty())) {
+      return found;
+    }
+    topics.ensure(config.stateTopic());
+    return replaceState(now -> now.hasTerm() ? now : StateTopic.State.lost(ours));
   }
 
   private StateTopic.State newest(Term ours) {
     StateTopic.State found = answering("reading the resume position from", this::look);
-    if (!found.term().equals(ours) || ours.equals(Term.NONE)) {
+    requireTerm(ours, found);
+    return found;
+  }
+
+  private void requireTerm(Term ours, StateTopic.State found) {
+    if (!found.hasTerm()) {
+      throw noState();
+    }
+    if (!found.term().equals(ours)) {
       throw Failure.fenced(
           "another instance has taken over the pipeline: topic %s has term %s, and this instance has term %s"
               .formatted(config.stateTopic(), found.term(), ours),
           found.term());
     }
-    return found;
+  }
+
+  /** A sink that is open writes the state again. Without one, nothing shows that a term began. */
+  private MillraceException noState() {
+    String problem =
+        "topic %s no longer contains the resume position".formatted(config.stateTopic());
+    return new MillraceException(
+        hasTerm
+            ? new Failure.Transient("MR-KAFKA-TOPIC-CHANGED", problem)
+            : new Failure.Fenced("MR-SINK-RESET", problem + ". Run `millrace restart`", Term.NONE),
+        null);
   }
 
   private StateTopic.State look() throws ExecutionException, InterruptedException {

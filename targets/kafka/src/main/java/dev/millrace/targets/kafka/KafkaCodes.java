@@ -49,6 +49,36 @@ public final class KafkaCodes implements CodeSection {
             "A topic does not exist, and Millrace cannot create it.",
             "Create it with the command in the message."),
         new Code(
+            "MR-KAFKA-SUSPENDED",
+            Reaction.SNAPSHOTS,
+            "Millrace cannot create or use the topic of one collection, and leaves out its changes. The other collections continue.",
+            "Run the command in the message. The new snapshot starts within 5 minutes."),
+        new Code(
+            "MR-KAFKA-TOPIC-CHANGED",
+            Reaction.RETRIES,
+            "A topic was deleted, lost records or got more partitions while the pipeline was running.",
+            "Nothing."),
+        new Code(
+            "MR-KAFKA-TOPIC-LOST",
+            Reaction.CONTINUES,
+            "A topic was deleted or has lost records. Millrace takes a new snapshot of its collections, or writes the resume position again.",
+            "With `snapshot: never`, the records stay lost: set `snapshot: initial` to write the existing documents."),
+        new Code(
+            "MR-KAFKA-RETENTION",
+            Reaction.CONTINUES,
+            "Kafka deletes old records of a topic that has to keep them: documents, dead letters or the resume position.",
+            "Set `cleanup.policy=compact` with the command in the message."),
+        new Code(
+            "MR-KAFKA-PARTITIONS",
+            Reaction.CONTINUES,
+            "Partitions were added to a topic. Keys stay in their partitions if it is compacted or has documents, and move otherwise.",
+            "To spread documents over all partitions, stop Millrace, set `sink.partitions` and delete the topic. Millrace fills it again, unless it has `snapshot: never`."),
+        new Code(
+            "MR-KAFKA-TOPIC-NAME",
+            Reaction.CONTINUES,
+            "The name of a topic differs from that of another one only in `.` and `_`, which Kafka does not allow. Millrace appends a hash.",
+            "Have consumers read the topic in the message."),
+        new Code(
             "MR-KAFKA-TOO-LARGE",
             Reaction.REJECTS,
             "A record is larger than the topic's `max.message.bytes`, also after compression.",

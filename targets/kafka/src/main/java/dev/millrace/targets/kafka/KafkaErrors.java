@@ -12,6 +12,8 @@ import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.InvalidProducerEpochException;
 import org.apache.kafka.common.errors.InvalidTxnTimeoutException;
 import org.apache.kafka.common.errors.ProducerFencedException;
+import org.apache.kafka.common.errors.RecordBatchTooLargeException;
+import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.TransactionalIdAuthorizationException;
@@ -36,6 +38,17 @@ final class KafkaErrors {
   static boolean isFenced(Throwable e) {
     return cause(e, ProducerFencedException.class).isPresent()
         || cause(e, InvalidProducerEpochException.class).isPresent();
+  }
+
+  /** Whether a record exceeds {@code max.message.bytes}, or {@code segment.bytes}. */
+  static boolean isTooLarge(Throwable e) {
+    return cause(e, RecordTooLargeException.class).isPresent()
+        || cause(e, RecordBatchTooLargeException.class).isPresent();
+  }
+
+  /** Has the pipeline start again, which acts on the change. */
+  static MillraceException changed(TopicChange change, String topic) {
+    return Failure.transientFailure("MR-KAFKA-TOPIC-CHANGED", change.sentence(topic), null);
   }
 
   /**

@@ -2,8 +2,10 @@ package dev.millrace.targets.kafka;
 
 import dev.millrace.model.Change;
 import dev.millrace.model.Checkpoint;
+import dev.millrace.model.CopyState;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
+import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
 import dev.millrace.sink.Delivery;
 import dev.millrace.sink.Parcel;
@@ -13,7 +15,10 @@ import dev.millrace.table.DataMark;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
@@ -47,20 +52,28 @@ final class KafkaSink implements Sink {
   private final Admin admin;
   private final Readers readers;
   private final TopicAdmin topics;
+  private final TopicWarnings warnings;
   private volatile Optional<Future<?>> underWay = Optional.empty();
   private volatile boolean closed;
   private @Nullable Producer<byte[], byte[]> producer;
-  private @Nullable Taken taken;
+  private volatile @Nullable Taken taken;
+  private @Nullable TopicWatch watch;
+
+  /** Why the pipeline has to start again; null while the topics are as they were. */
+  private volatile @Nullable MillraceException changed;
+
+  /** Whether {@link #fence} has reported a lost position: to call it again accepts that. */
+  private boolean isLossReported;
 
   /** What there is once the pipeline was taken over. */
   private static final class Taken {
     final TransactionWriter writer;
-    final StateTopic.State state;
+    final Term term;
     DataMark mark;
 
-    Taken(TransactionWriter writer, StateTopic.State state, DataMark mark) {
+    Taken(TransactionWriter writer, Term term, DataMark mark) {
       this.writer = writer;
-      this.state = state;
+      this.term = term;
       this.mark = mark;
     }
   }
@@ -74,6 +87,7 @@ final class KafkaSink implements Sink {
     this.admin = clients.admin();
     this.readers = new Readers(clients, admin);
     this.topics = new TopicAdmin(config, admin);
+    this.warnings = new TopicWarnings(config);
     this.writer = WrittenBeside.thread("millrace-" + pipeline + "-kafka");
   }
 
@@ -85,7 +99,8 @@ final class KafkaSink implements Sink {
   private Optional<Checkpoint> takeOver(Term term, Optional<Checkpoint> stored)
       throws ExecutionException, InterruptedException {
     StateTopic state = new StateTopic(config.stateTopic());
-    topics.ensureOwn(config.stateTopic());
+    TopicFacts stateTopic = topics.ensureOwn(config.stateTopic());
+    warnings.log(stateTopic.name(), TopicCatalog.Topic.of(stateTopic), stateTopic);
     // A newer instance is not even disturbed.
     refuseOlder(term, readers.with(state::glance));
     Producer<byte[], byte[]> next = open();
@@ -93,28 +108,84 @@ final class KafkaSink implements Sink {
     // From here on no other producer writes, and what it wrote is committed or aborted.
     StateTopic.State found = readers.with(state::read);
     refuseOlder(term, found);
-    Optional<Checkpoint> own = found.checkpoint();
-    Optional<Checkpoint> holding = DataMark.holding(own, stored, config.where());
+    Optional<Checkpoint> holding = holding(found, stored);
     if (topics.exists(config.deadLetterTopic())) {
       readers.with(reader -> {
         letters.load(reader);
         return true;
       });
     }
-    TransactionWriter transactions =
-        new TransactionWriter(config, next, topics, readers, state, letters);
-    StateTopic.State ours = new StateTopic.State(term, own, found.owner());
-    if (!found.term().equals(term)) {
-      transactions.write(List.of(), ours);
+    CopyState copy = holding.map(Checkpoint::copy).orElse(CopyState.NONE);
+    TopicRecovery.Result recovered =
+        new TopicRecovery(config, topics, found.catalog(), copy)
+            .run(letters.collections(), warnings);
+    StateTopic.State ours = found.in(term, found.owner()).with(recovered.catalog());
+    DataMark mark = DataMark.of(found.checkpoint());
+    if (!recovered.incomplete().isEmpty()) {
+      mark = mark.next();
+      ours =
+          ours.at(
+              holding
+                  .orElseThrow()
+                  .in(term)
+                  .with(copy.again(recovered.incomplete()))
+                  .marked(mark.text()));
+      holding = ours.checkpoint();
     }
-    DataMark mark = DataMark.of(own);
-    taken = new Taken(transactions, ours, mark);
+    TransactionWriter transactions =
+        new TransactionWriter(
+            config,
+            next,
+            new OpenTopics(config, topics, warnings, recovered),
+            new LargeRecords(config, topics),
+            readers,
+            letters,
+            ours);
+    if (found.isLost() || !ours.equals(found)) {
+      transactions.writeState();
+    }
+    taken = new Taken(transactions, term, mark);
+    start(new TopicWatch(config, topics, warnings, transactions, stateTopic.id(), this::fail));
     LOG.info("{}: transactional id {}, term {}", config.where(), config.stateTopic(), term);
-    return holding.map(checkpoint -> checkpoint.marked(mark.text()));
+    String markText = mark.text();
+    return holding.map(checkpoint -> checkpoint.marked(markText));
+  }
+
+  private Optional<Checkpoint> holding(StateTopic.State found, Optional<Checkpoint> stored) {
+    boolean isNews = found.isLost() && !isLossReported;
+    isLossReported = found.isLost();
+    Optional<Checkpoint> holding = DataMark.holding(found.checkpoint(), stored, config.where());
+    if (holding.isEmpty() && isNews) {
+      throw new MillraceException(
+          new Failure.PositionLost(
+              "MR-SINK-RESET",
+              "topic %s no longer contains the resume position, so changes may be missing: the topic was deleted, or its records were. It needs `cleanup.policy=compact`. Take a new snapshot, or accept missing changes with `millrace position set --now`"
+                  .formatted(config.stateTopic())),
+          null);
+    }
+    return holding;
+  }
+
+  private synchronized void start(TopicWatch next) {
+    if (!closed) {
+      watch = next;
+      next.start();
+    }
+  }
+
+  /** The watch of a sink that was fenced, which tests step without its pauses. */
+  synchronized TopicWatch watch() {
+    return Objects.requireNonNull(watch);
+  }
+
+  /** Ends the waiting delivery too: the producer would wait for a topic that was deleted. */
+  private void fail(MillraceException reason) {
+    changed = reason;
+    underWay.ifPresent(it -> it.cancel(true));
   }
 
   private synchronized Producer<byte[], byte[]> open() {
-    closeProducer();
+    stopWriting();
     if (closed) {
       throw closedHere(null);
     }
@@ -160,6 +231,22 @@ final class KafkaSink implements Sink {
   }
 
   @Override
+  public Map<Namespace, String> suspended() {
+    Map<Namespace, String> reasons = new TreeMap<>();
+    Taken ready = taken;
+    if (ready != null) {
+      ready.writer.catalog().suspended().forEach((name, it) -> reasons.put(name, it.reason()));
+    }
+    return reasons;
+  }
+
+  @Override
+  public boolean needsParcel() {
+    Taken ready = taken;
+    return changed != null || (ready != null && ready.writer.isStateDue());
+  }
+
+  @Override
   public Parcel newParcel() {
     return new KafkaParcel(maker, this::send);
   }
@@ -172,24 +259,29 @@ final class KafkaSink implements Sink {
     try {
       Future<Checkpoint> done = writer.submit(() -> write(ready, records, through));
       underWay = Optional.of(done);
-      return () -> WrittenBeside.await(done, config.where(), this::closedHere);
+      return () ->
+          WrittenBeside.await(
+              done, config.where(), e -> Objects.requireNonNullElse(changed, closedHere(e)));
     } catch (RejectedExecutionException e) {
       throw closedHere(e);
     }
   }
 
   private Checkpoint write(Taken ready, List<Outgoing> records, Checkpoint through) {
+    MillraceException reason = changed;
+    if (reason != null) {
+      throw reason;
+    }
     return clients.answering(
         "writing to",
         () -> {
           DataMark next = ready.mark.next();
           Checkpoint marked = through.marked(next.toString());
           try {
-            ready.writer.write(records, ready.state.at(marked));
+            ready.writer.write(records, marked);
           } catch (org.apache.kafka.common.KafkaException e) {
             if (KafkaErrors.isFenced(e)) {
-              refuseOlder(
-                  ready.state.term(), readers.with(new StateTopic(config.stateTopic())::read));
+              refuseOlder(ready.term, readers.with(new StateTopic(config.stateTopic())::read));
             }
             throw e;
           }
@@ -210,11 +302,14 @@ final class KafkaSink implements Sink {
     underWay.ifPresent(it -> it.cancel(true));
     writer.shutdownNow();
     readers.end();
-    closeProducer();
+    stopWriting();
     admin.close(Duration.ZERO);
   }
 
-  private synchronized void closeProducer() {
+  private synchronized void stopWriting() {
+    if (watch != null) {
+      watch.close();
+    }
     if (producer != null) {
       producer.close(CLOSING);
       producer = null;

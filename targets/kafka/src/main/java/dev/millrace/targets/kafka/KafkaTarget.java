@@ -55,6 +55,22 @@ record KafkaTarget(
     return stateTopic + ".dead-letters";
   }
 
+  /** Whether the topic has Millrace's own records, not those of collections. */
+  boolean isOwn(String topic) {
+    return topic.equals(stateTopic) || topic.equals(deadLetterTopic());
+  }
+
+  /** Whether the topic has to keep the last record of each key, and Millrace reads it. */
+  boolean isTable(String topic) {
+    return value == ValueForm.DOCUMENT || isOwn(topic);
+  }
+
+  /** What a person types to change a setting of a topic. */
+  String alterCommand(String topic, String setting) {
+    return "kafka-configs.sh --bootstrap-server %s --alter --topic %s --add-config %s"
+        .formatted(servers.getFirst(), topic, setting);
+  }
+
   @Override
   public String type() {
     return KafkaType.NAME;

@@ -1,6 +1,7 @@
 package dev.millrace.targets.kafka;
 
 import dev.millrace.deadletters.DeadLetter;
+import dev.millrace.model.CommitPoint;
 import dev.millrace.model.Namespace;
 import java.util.List;
 import org.apache.kafka.common.header.Header;
@@ -62,6 +63,14 @@ sealed interface Outgoing {
     }
   }
 
+  /** News of a collection for which this form has no record. */
+  record Unwritten(CollectionChange collection) implements Outgoing {
+    @Override
+    public long bytes() {
+      return RECORD_BYTES;
+    }
+  }
+
   /** A document that no record can hold. */
   record Rejected(DeadLetter letter) implements Outgoing {
     @Override
@@ -84,9 +93,22 @@ sealed interface Outgoing {
     /** Nothing. */
     enum None implements CollectionChange {
       NONE,
-      /** The pipeline reached a commit point, or lost it. */
-      COMMITTED
+      /** The pipeline reached a commit point. */
+      COMMITTED,
+      /** The last commit point no longer holds. */
+      WITHDRAWN;
+
+      static None of(CommitPoint point) {
+        return point.consistent() ? COMMITTED : WITHDRAWN;
+      }
     }
+
+    /**
+     * A new snapshot of them begins.
+     *
+     * @param since as in {@link Swept}
+     */
+    record Reset(Namespace namespace, long since) implements CollectionChange {}
 
     /** They are gone. */
     record Dropped(Namespace namespace) implements CollectionChange {}

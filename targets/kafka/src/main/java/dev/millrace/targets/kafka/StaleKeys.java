@@ -3,26 +3,38 @@ package dev.millrace.targets.kafka;
 import dev.millrace.model.Namespace;
 import dev.millrace.table.RowVersion;
 import dev.millrace.targets.kafka.Outgoing.CollectionChange;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
 import java.util.function.BiConsumer;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Finds the documents that a topic still has after their collection was dropped, renamed or read
- * again: those need tombstones. The topic is read for that from its beginning.
+ * again: those need tombstones. The topic is read for that from its beginning. A tombstone belongs
+ * in the partition of the record that it ends, which need not be the one that its key leads to
+ * today.
  */
 final class StaleKeys {
+  private static final Logger LOG = LoggerFactory.getLogger(StaleKeys.class);
+
   /** Keys that are remembered together: 32 MB. */
   private static final long MOST_KEYS = 4L << 20;
 
   private final TopicNames topics;
+  private final TopicCatalog catalog;
   private final TopicReader reader;
   private final List<Outgoing> records;
 
@@ -30,11 +42,13 @@ final class StaleKeys {
   private final Map<String, List<Span>> spans = new HashMap<>();
 
   /** By the place among the records: what takes long is looked for before the transaction. */
-  private final Map<Integer, Collection<byte[]>> swept = new HashMap<>();
+  private final Map<Integer, Collection<PlacedKey>> swept = new HashMap<>();
+
+  private record PlacedKey(int partition, ByteBuffer key) {}
 
   /** What is asked of a record. */
   private interface Seen {
-    void record(byte[] key, boolean hasDocument, String version);
+    void record(int partition, byte[] key, boolean hasDocument, String version);
   }
 
   /**
@@ -42,9 +56,10 @@ final class StaleKeys {
    *
    * @param records of the transaction
    */
-  StaleKeys(TopicNames topics, TopicReader reader, List<Outgoing> records)
+  StaleKeys(TopicNames topics, TopicCatalog catalog, TopicReader reader, List<Outgoing> records)
       throws ExecutionException, InterruptedException {
     this.topics = topics;
+    this.catalog = catalog;
     this.reader = reader;
     this.records = records;
     for (int i = 0; i < records.size(); i++) {
@@ -52,7 +67,7 @@ final class StaleKeys {
         for (Namespace namespace : namespaces(it.collection())) {
           String topic = topics.of(namespace);
           if (!spans.containsKey(topic)) {
-            spans.put(topic, reader.all(topic));
+            spans.put(topic, reader.all(topicOf(namespace).name()));
           }
         }
         if (it.collection() instanceof CollectionChange.Swept sweep) {
@@ -62,14 +77,14 @@ final class StaleKeys {
     }
   }
 
-  /** The topics that have to exist. */
-  static List<String> topics(TopicNames topics, Outgoing.Tombstones wanted) {
-    return namespaces(wanted.collection()).stream().map(topics::of).toList();
+  private TopicCatalog.Topic topicOf(Namespace namespace) {
+    return catalog.topic(topics.of(namespace));
   }
 
   private static List<Namespace> namespaces(CollectionChange change) {
     return switch (change) {
       case CollectionChange.None it -> List.of();
+      case CollectionChange.Reset it -> List.of();
       case CollectionChange.Dropped it -> List.of(it.namespace());
       case CollectionChange.Swept it -> List.of(it.namespace());
       case CollectionChange.Renamed it -> List.of(it.from(), it.to());
@@ -80,21 +95,22 @@ final class StaleKeys {
    * Finds them.
    *
    * @param index of the record that asks for tombstones
-   * @param stale gets topic and key; some more than once
+   * @param stale gets partition and key; some more than once
    */
-  void find(int index, CollectionChange change, BiConsumer<String, byte[]> stale) {
+  void find(int index, CollectionChange change, BiConsumer<TopicPartition, byte[]> stale) {
     for (Namespace namespace : namespaces(change)) {
-      String topic = topics.of(namespace);
-      Collection<byte[]> found = swept.get(index);
+      String topic = topicOf(namespace).name();
+      Collection<PlacedKey> found = swept.get(index);
       if (found != null) {
-        found.forEach(key -> stale.accept(topic, key));
+        found.forEach(
+            it -> stale.accept(new TopicPartition(topic, it.partition()), it.key().array()));
       } else {
         each(
             namespace,
             index,
-            (key, hasDocument, version) -> {
+            (partition, key, hasDocument, version) -> {
               if (hasDocument) {
-                stale.accept(topic, key);
+                stale.accept(new TopicPartition(topic, partition), key);
               }
             });
       }
@@ -102,19 +118,21 @@ final class StaleKeys {
   }
 
   /** In several passes, if there are many keys. */
-  private Collection<byte[]> notWrittenSince(CollectionChange.Swept sweep, int index) {
+  private Collection<PlacedKey> notWrittenSince(CollectionChange.Swept sweep, int index) {
     String since = RowVersion.afterAll(sweep.since());
     long offsets =
         spansOf(sweep.namespace()).stream().mapToLong(span -> span.end() - span.from()).sum();
     long passes = 1 + offsets / MOST_KEYS;
-    Map<Long, byte[]> stale = new HashMap<>();
+    TopicCatalog.Topic topic = topicOf(sweep.namespace());
+    Set<PlacedKey> stale = new HashSet<>();
+    Set<Integer> withOldVersions = new TreeSet<>();
     for (long i = 0; i < passes; i++) {
       long pass = i;
       KeyHashes fresh = new KeyHashes();
       each(
           sweep.namespace(),
           index,
-          (key, hasDocument, version) -> {
+          (partition, key, hasDocument, version) -> {
             long hash = fresh.hash(key);
             if (version.compareTo(since) >= 0 && Math.floorMod(hash, passes) == pass) {
               fresh.add(hash);
@@ -123,17 +141,27 @@ final class StaleKeys {
       each(
           sweep.namespace(),
           index,
-          (key, hasDocument, version) -> {
+          (partition, key, hasDocument, version) -> {
             long hash = fresh.hash(key);
             if (hasDocument
                 && version.compareTo(since) < 0
-                && Math.floorMod(hash, passes) == pass
-                && !fresh.has(hash)) {
-              stale.put(hash, key);
+                && Math.floorMod(hash, passes) == pass) {
+              if (!fresh.has(hash)) {
+                stale.add(new PlacedKey(partition, ByteBuffer.wrap(key)));
+              } else if (partition != topic.partition(key)) {
+                // A tombstone would have consumers delete a document that exists.
+                withOldVersions.add(partition);
+              }
             }
           });
     }
-    return stale.values();
+    if (!withOldVersions.isEmpty()) {
+      LOG.warn(
+          "MR-KAFKA-PARTITIONS: partitions {} of topic {} contain old versions of documents whose keys have moved to other partitions. To remove them, delete the topic: Millrace fills it again",
+          withOldVersions,
+          topic.name());
+    }
+    return stale;
   }
 
   private List<Span> spansOf(Namespace namespace) {
@@ -150,11 +178,13 @@ final class StaleKeys {
           byte[] key = record.key();
           if (key != null && startsWith(key, prefix)) {
             seen.record(
+                record.partition(),
                 key,
                 record.value() != null,
                 version(record.headers().lastHeader(HeaderMaker.VERSION)));
           }
         });
+    TopicCatalog.Topic topic = topicOf(namespace);
     for (Outgoing record : records.subList(0, index)) {
       if (record instanceof Outgoing.OfDocument it && it.document().namespace().equals(namespace)) {
         Header version =
@@ -162,7 +192,7 @@ final class StaleKeys {
                 .filter(header -> header.key().equals(HeaderMaker.VERSION))
                 .findFirst()
                 .orElse(null);
-        seen.record(it.key(), it.value() != null, version(version));
+        seen.record(topic.partition(it.key()), it.key(), it.value() != null, version(version));
       }
     }
   }

@@ -9,6 +9,7 @@ import dev.millrace.model.MillraceException;
 import dev.millrace.model.Term;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +18,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonInt64;
 import org.bson.BsonInvalidOperationException;
@@ -33,9 +35,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>{@code state}: all of it.
- *   <li>{@code position}: without the state of the snapshots, which stands in the {@code state}
- *       record at the offset {@code copyAt}. With hundreds of collections it has hundreds of
- *       kilobytes, and changes rarely.
+ *   <li>{@code position}: without the state of the snapshots and the catalog, which stand in the
+ *       {@code state} record at the offset {@code copyAt}. With hundreds of collections it has
+ *       hundreds of kilobytes, and changes rarely.
  *   <li>{@code saved}: a later position of the same term, written beside the transactions while
  *       there are no changes.
  *   <li>{@code released}: the owner of this term has stopped.
@@ -61,7 +63,7 @@ final class StateTopic {
   /** The last whole state that is written, and where; null where a whole one is due. */
   private @Nullable Held held;
 
-  private record Held(CopyState copy, long offset) {}
+  private record Held(CopyState copy, TopicCatalog catalog, long offset) {}
 
   StateTopic(String topic) {
     this.topic = topic;
@@ -73,17 +75,44 @@ final class StateTopic {
    * @param term the newest that began
    * @param checkpoint empty for a pipeline that never wrote
    * @param owner who began the term, where that is known and did not stop
+   * @param isLost whether the pipeline had a checkpoint that the topic no longer has
    */
-  record State(Term term, Optional<Checkpoint> checkpoint, Optional<Owner> owner) {
-    static final State NONE = new State(Term.NONE, Optional.empty(), Optional.empty());
+  record State(
+      Term term,
+      Optional<Checkpoint> checkpoint,
+      Optional<Owner> owner,
+      TopicCatalog catalog,
+      boolean isLost) {
+    static final State NONE =
+        new State(Term.NONE, Optional.empty(), Optional.empty(), TopicCatalog.EMPTY, false);
+
+    static State lost(Term term) {
+      return new State(term, Optional.empty(), Optional.empty(), TopicCatalog.EMPTY, true);
+    }
+
+    boolean hasTerm() {
+      return !term.equals(Term.NONE);
+    }
 
     State at(Checkpoint next) {
-      return new State(term, Optional.of(next), owner);
+      return new State(term, Optional.of(next), owner, catalog, false);
+    }
+
+    State in(Term next, Optional<Owner> itsOwner) {
+      return new State(next, checkpoint, itsOwner, catalog, isLost);
+    }
+
+    State with(TopicCatalog next) {
+      return new State(term, checkpoint, owner, next, isLost);
     }
   }
 
-  /** One to be sent; {@link #written} is to be told of it. */
-  record Next(ProducerRecord<byte[], byte[]> record, boolean isWhole, CopyState copy) {}
+  /** One to be sent; {@link #writtenWhole} is to be told of a whole one. */
+  record Next(
+      ProducerRecord<byte[], byte[]> record,
+      boolean isWhole,
+      CopyState copy,
+      TopicCatalog catalog) {}
 
   /** The state that holds, once all transactions have ended: for who began to write. */
   State read(TopicReader reader) throws ExecutionException, InterruptedException {
@@ -109,11 +138,24 @@ final class StateTopic {
             .flatMap(key -> Stream.ofNullable(last.get(key)))
             .max(Comparator.comparingLong(ConsumerRecord::offset));
     if (newest.isEmpty()) {
-      return State.NONE;
+      // These keys are written only after a state, so they are what is left of one.
+      return Stream.of(SAVED, RELEASED)
+          .flatMap(key -> Stream.ofNullable(last.get(key)))
+          .map(record -> term(parse(record)))
+          .max(Comparator.naturalOrder())
+          .map(State::lost)
+          .orElse(partitions.getFirst().from() > 0 ? State.lost(Term.NONE) : State.NONE);
     }
     BsonDocument state = parse(newest.get());
     Term term = term(state);
-    Optional<Checkpoint> checkpoint = checkpoint(state).map(it -> completed(it, state, reader));
+    boolean isWhole = !state.containsKey("copyAt");
+    BsonDocument whole =
+        isWhole ? state : referenced(state, partitions.getFirst(), reader).orElse(null);
+    if (whole == null) {
+      return State.lost(term);
+    }
+    Optional<Checkpoint> checkpoint =
+        checkpoint(state).map(it -> isWhole ? it : it.with(copy(whole)));
     Optional<Checkpoint> saved =
         Optional.ofNullable(last.get(SAVED))
             .map(this::parse)
@@ -125,20 +167,30 @@ final class StateTopic {
             .map(this::parse)
             .filter(it -> term(it).equals(term))
             .isPresent();
+    Optional<Checkpoint> holding = saved.or(() -> checkpoint);
     return new State(
-        term, saved.or(() -> checkpoint), isReleased ? Optional.empty() : owner(state));
+        term,
+        holding,
+        isReleased ? Optional.empty() : owner(state),
+        whole.containsKey("catalog")
+            ? TopicCatalog.of(whole.getDocument("catalog"))
+            : TopicCatalog.EMPTY,
+        holding.isEmpty() && state.containsKey("lost"));
   }
 
-  private Checkpoint completed(Checkpoint checkpoint, BsonDocument state, TopicReader reader) {
-    if (!state.containsKey("copyAt")) {
-      return checkpoint;
-    }
-    long at = state.getNumber("copyAt").longValue();
-    return reader
-        .at(topic, at)
-        .flatMap(it -> checkpoint(parse(it)))
-        .map(whole -> checkpoint.with(whole.copy()))
-        .orElseThrow(() -> unreadable("record %d is missing".formatted(at), null));
+  /** Empty if the whole state has expired, or was in an earlier topic of this name. */
+  private Optional<BsonDocument> referenced(BsonDocument position, Span all, TopicReader reader) {
+    long at = position.getNumber("copyAt").longValue();
+    return at < all.from() || at >= all.end()
+        ? Optional.empty()
+        : reader
+            .at(topic, at)
+            .filter(it -> Arrays.equals(it.key(), RecordMaker.utf8(WHOLE)))
+            .map(this::parse);
+  }
+
+  private static CopyState copy(BsonDocument whole) {
+    return checkpoint(whole).map(Checkpoint::copy).orElse(CopyState.NONE);
   }
 
   private static Term term(BsonDocument state) {
@@ -187,25 +239,37 @@ final class StateTopic {
                 .append("instance", new BsonString(owner.instance()))
                 .append("address", new BsonString(owner.address())));
     Held whole = held;
-    if (whole != null && whole.copy().revision() == copy.revision() && whole.copy().equals(copy)) {
+    if (whole != null
+        && whole.copy().revision() == copy.revision()
+        && whole.copy().equals(copy)
+        && whole.catalog().equals(state.catalog())) {
       state
           .checkpoint()
           .ifPresent(it ->
               value
                   .append("checkpoint", it.with(CopyState.NONE).toDocument())
                   .append("copyAt", new BsonInt64(whole.offset())));
-      return new Next(record(POSITION, value), false, copy);
+      return new Next(record(POSITION, value), false, copy, state.catalog());
     }
     state.checkpoint().ifPresent(it -> value.append("checkpoint", it.toDocument()));
-    return new Next(record(WHOLE, value), true, copy);
+    if (!state.catalog().equals(TopicCatalog.EMPTY)) {
+      value.append("catalog", state.catalog().toDocument());
+    }
+    if (state.isLost()) {
+      value.append("lost", BsonBoolean.TRUE);
+    }
+    return new Next(record(WHOLE, value), true, copy, state.catalog());
   }
 
   /** It is committed at this offset. */
-  void written(Next next, long offset) {
-    if (next.isWhole()) {
-      boolean isLarge = next.record().value().length > SMALL_BYTES;
-      held = isLarge && next.copy().active() ? new Held(next.copy(), offset) : null;
-    }
+  void writtenWhole(Next next, long offset) {
+    boolean isLarge = next.record().value().length > SMALL_BYTES;
+    held = isLarge ? new Held(next.copy(), next.catalog(), offset) : null;
+  }
+
+  /** The next record has the whole state. */
+  void forgetWhole() {
+    held = null;
   }
 
   /** A later position, to be written beside the transactions. */

@@ -2,6 +2,7 @@ package dev.millrace.targets.kafka;
 
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -9,21 +10,26 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.CreateTopicsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.InvalidReplicationFactorException;
 import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.errors.PolicyViolationException;
-import org.apache.kafka.common.errors.TopicAuthorizationException;
+import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.TopicExistsException;
-import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Has topics exist. For one thread. */
+/** Finds and creates topics. Thread-safe. */
 final class TopicAdmin {
   private static final Logger LOG = LoggerFactory.getLogger(TopicAdmin.class);
 
@@ -33,77 +39,172 @@ final class TopicAdmin {
   /** Compaction begins with a segment's end, so that a start finds little to read. */
   private static final String SEGMENT_BYTES = Integer.toString(64 << 20);
 
+  /** Brokers hear of a new topic a moment after the controller has created it. */
+  private static final Duration FIRST_PAUSE = Duration.ofMillis(2);
+
+  private static final Duration LONGEST_PAUSE = Duration.ofSeconds(20);
+
   private final KafkaTarget config;
   private final Admin admin;
-  private final Set<String> known = new HashSet<>();
 
   TopicAdmin(KafkaTarget config, Admin admin) {
     this.config = config;
     this.admin = admin;
   }
 
-  /** Creates those that are missing, for records of collections. */
-  void ensure(Collection<String> topics) throws ExecutionException, InterruptedException {
-    for (String topic : topics) {
-      if (!known.contains(topic)) {
-        ensure(forRecords(topic));
+  /** The topic for records of collections with this configured name; creates it if necessary. */
+  TopicFacts ensure(String configured) throws ExecutionException, InterruptedException {
+    Optional<TopicFacts> found = find(configured);
+    return found.isPresent() ? found.get() : awaitTopic(create(configured, false));
+  }
+
+  /** Creates Millrace's own topic if it is missing, and keeps its records from expiring. */
+  TopicFacts ensureOwn(String topic) throws ExecutionException, InterruptedException {
+    TopicFacts found = ensure(topic);
+    boolean hasOtherRecords = topic.equals(config.topics().template());
+    return found.has(TopicSettings::expires) && !hasOtherRecords && compactUnlessChosen(found)
+        ? found.with(Optional.empty(), found.firstOffsets())
+        : found;
+  }
+
+  /**
+   * Has a table compacted, unless a person chose its policy: a broker that creates a topic for a
+   * producer gives it the default one.
+   *
+   * @return whether the topic was changed
+   */
+  boolean compactUnlessChosen(TopicFacts topic) throws ExecutionException, InterruptedException {
+    if (!config.isTable(topic.name())
+        || !topic.has(it -> !it.hasOwnPolicy() && (it.expires() || !it.isCompacted()))
+        || !topic.allowed().contains(AclOperation.ALTER_CONFIGS)) {
+      return false;
+    }
+    AlterConfigOp compact =
+        new AlterConfigOp(
+            new ConfigEntry(TopicConfig.CLEANUP_POLICY_CONFIG, TopicConfig.CLEANUP_POLICY_COMPACT),
+            AlterConfigOp.OpType.SET);
+    try {
+      admin
+          .incrementalAlterConfigs(Map.of(TopicSurvey.resource(topic.name()), List.of(compact)))
+          .all()
+          .get();
+    } catch (ExecutionException e) {
+      if (e.getCause() instanceof RetriableException) {
+        throw e;
       }
+      // A rule of the cluster forbids it. TopicWarnings reports what follows from that.
+      return false;
     }
-  }
-
-  /** Creates Millrace's own topic if it is missing. */
-  void ensureOwn(String topic) throws ExecutionException, InterruptedException {
-    if (!known.contains(topic)) {
-      ensure(own(topic));
-    }
-  }
-
-  private void ensure(NewTopic topic) throws ExecutionException, InterruptedException {
-    if (!exists(topic.name())) {
-      create(topic, false);
-      LOG.info("created topic {}", topic.name());
-    }
-    known.add(topic.name());
+    LOG.info("set cleanup.policy=compact for topic {}", topic.name());
+    return true;
   }
 
   boolean exists(String topic) throws ExecutionException, InterruptedException {
-    try {
-      admin.describeTopics(List.of(topic)).allTopicNames().get();
-      return true;
-    } catch (ExecutionException e) {
-      if (e.getCause() instanceof UnknownTopicOrPartitionException) {
-        return false;
-      }
-      if (e.getCause() instanceof TopicAuthorizationException) {
-        // Also where it does not exist: its existence is a secret as well.
-        throw KafkaErrors.forbidden(config, topic, e);
-      }
-      throw e;
+    return find(topic, any -> false).isPresent();
+  }
+
+  Optional<TopicFacts> find(String topic) throws ExecutionException, InterruptedException {
+    return find(topic, config::isTable);
+  }
+
+  private Optional<TopicFacts> find(String topic, Predicate<String> withOffsets)
+      throws ExecutionException, InterruptedException {
+    TopicSurvey survey = TopicSurvey.of(admin, List.of(topic), withOffsets);
+    if (survey.found().isEmpty() && survey.missing().isEmpty()) {
+      // Also where it does not exist: its existence is a secret as well.
+      throw KafkaErrors.forbidden(config, topic, null);
     }
+    return Optional.ofNullable(survey.found().get(topic));
   }
 
-  /** Asks whether a topic could be created; nothing is. */
-  void tryToCreate(String topic) throws ExecutionException, InterruptedException {
-    create(topic.equals(config.stateTopic()) ? own(topic) : forRecords(topic), true);
+  /** Those of these topics that exist and may be described. */
+  Collection<TopicFacts> existing(Set<String> topics)
+      throws ExecutionException, InterruptedException {
+    return TopicSurvey.of(admin, List.copyOf(topics), config::isTable).found().values();
   }
 
-  private void create(NewTopic topic, boolean onlyTry)
+  /** Looks at topics that existed. One is missing only if the controller does not contradict. */
+  TopicSurvey survey(Collection<TopicCatalog.Topic> topics)
+      throws ExecutionException, InterruptedException {
+    TopicSurvey survey =
+        TopicSurvey.of(
+            admin, topics.stream().map(TopicCatalog.Topic::name).toList(), config::isTable);
+    Set<String> missing = new HashSet<>();
+    for (String topic : survey.missing()) {
+      if (refusal(newTopic(topic), true).filter(TopicExistsException.class::isInstance).isEmpty()) {
+        missing.add(topic);
+      }
+    }
+    return new TopicSurvey(survey.found(), missing);
+  }
+
+  private TopicFacts awaitTopic(String topic) throws ExecutionException, InterruptedException {
+    for (Duration pause = FIRST_PAUSE;
+        pause.compareTo(LONGEST_PAUSE) < 0;
+        pause = pause.multipliedBy(2)) {
+      Optional<TopicFacts> found = find(topic, any -> false);
+      if (found.isPresent()) {
+        return found.get();
+      }
+      LockSupport.parkNanos(pause.toNanos());
+    }
+    throw new TimeoutException("the brokers do not report the new topic " + topic);
+  }
+
+  /**
+   * Asks whether a missing topic could be created; nothing is.
+   *
+   * @return the name that it would have
+   */
+  String tryToCreate(String configured) throws ExecutionException, InterruptedException {
+    return create(configured, true);
+  }
+
+  private String create(String name, boolean onlyTry)
+      throws ExecutionException, InterruptedException {
+    NewTopic topic = newTopic(name);
+    Throwable refusal = refusal(topic, onlyTry).orElse(null);
+    if (refusal == null && !onlyTry) {
+      LOG.info("created topic {}", name);
+    }
+    if (refusal == null || refusal instanceof TopicExistsException) {
+      return name;
+    }
+    if (config.isOwn(name) || !collides(name, refusal)) {
+      throw cannotCreate(topic, refusal);
+    }
+    NewTopic other = newTopic(TopicNames.hashed(name));
+    Throwable second = exists(other.name()) ? null : refusal(other, onlyTry).orElse(null);
+    if (second != null && !(second instanceof TopicExistsException)) {
+      throw cannotCreate(other, second);
+    }
+    return other.name();
+  }
+
+  /** The name itself is legal. Without the permission to create it, Kafka reports only that. */
+  private boolean collides(String name, Throwable refusal)
+      throws ExecutionException, InterruptedException {
+    return refusal instanceof InvalidTopicException
+        || admin.listTopics().names().get().stream().anyMatch(it -> TopicNames.collide(it, name));
+  }
+
+  /** Creates the topic, or returns why the controller does not. */
+  private Optional<Throwable> refusal(NewTopic topic, boolean onlyTry)
       throws ExecutionException, InterruptedException {
     try {
       admin
           .createTopics(List.of(topic), new CreateTopicsOptions().validateOnly(onlyTry))
           .all()
           .get();
+      return Optional.empty();
     } catch (ExecutionException e) {
       Throwable cause = e.getCause();
-      if (cause instanceof TopicExistsException) {
-        return;
-      }
-      if (cause instanceof AuthorizationException
+      if (cause instanceof TopicExistsException
+          || cause instanceof AuthorizationException
           || cause instanceof PolicyViolationException
           || cause instanceof InvalidReplicationFactorException
           || cause instanceof InvalidTopicException) {
-        throw cannotCreate(topic, cause);
+        return Optional.of(cause);
       }
       throw e;
     }
@@ -130,6 +231,10 @@ final class TopicAdmin {
         .forEach(
             (key, value) -> command.append(" --config ").append(key).append('=').append(value));
     return command.toString();
+  }
+
+  private NewTopic newTopic(String name) {
+    return config.isOwn(name) ? own(name) : forRecords(name);
   }
 
   private NewTopic forRecords(String topic) {

@@ -55,9 +55,16 @@ public record TopicNames(String template, boolean severalDatabases) {
    * characters that topics cannot have, and a hash of the name.
    */
   static String legal(String name) {
-    if (LEGAL.matcher(name).matches() && name.length() <= MOST_CHARACTERS) {
-      return name;
-    }
+    return LEGAL.matcher(name).matches() && name.length() <= MOST_CHARACTERS ? name : hashed(name);
+  }
+
+  /** Whether Kafka allows only one of two different names: its metrics have _ for a dot. */
+  static boolean collide(String one, String other) {
+    return !one.equals(other) && one.replace('.', '_').equals(other.replace('.', '_'));
+  }
+
+  /** What takes the place of a name that Kafka does not allow. */
+  static String hashed(String name) {
     String changed = ILLEGAL.matcher(name).replaceAll("_");
     int most = MOST_CHARACTERS - HASH_CHARACTERS - 1;
     return changed.substring(0, Math.min(changed.length(), most))

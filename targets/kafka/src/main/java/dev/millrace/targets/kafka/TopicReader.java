@@ -3,6 +3,7 @@ package dev.millrace.targets.kafka;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -78,6 +79,7 @@ final class TopicReader implements AutoCloseable {
     consumer.beginningOffsets(Set.of(new TopicPartition(topic, 0)));
     return consumer.partitionsFor(topic).stream()
         .map(each -> new TopicPartition(topic, each.partition()))
+        .sorted(Comparator.comparingInt(TopicPartition::partition))
         .toList();
   }
 

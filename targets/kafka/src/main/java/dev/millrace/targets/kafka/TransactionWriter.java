@@ -1,60 +1,107 @@
 package dev.millrace.targets.kafka;
 
-import dev.millrace.deadletters.MisfitPolicy;
-import dev.millrace.model.Failure;
-import dev.millrace.model.MillraceException;
+import dev.millrace.model.Checkpoint;
+import dev.millrace.model.Namespace;
 import dev.millrace.targets.kafka.Outgoing.CollectionChange;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Writes parcels, each as one transaction with the state. A failed one is never sent again: whether
  * it was committed is read from the state topic at the next start. The exception are records that
- * are too large, for the transaction is then known to be aborted. For one thread.
+ * are too large, for the transaction is then known to be aborted. One thread writes; any thread may
+ * call the other methods.
  */
 final class TransactionWriter {
-  /** Of records that stand for no document. */
-  private static final int NOBODYS = -1;
+  private static final Logger LOG = LoggerFactory.getLogger(TransactionWriter.class);
 
   private final KafkaTarget config;
   private final Producer<byte[], byte[]> producer;
-  private final TopicAdmin topics;
+  private final OpenTopics topics;
+  private final LargeRecords large;
   private final Readers readers;
   private final StateTopic state;
   private final DeadLetters letters;
 
+  /** What the next transaction builds on. */
+  private volatile StateTopic.State current;
+
+  /** How often the whole state was asked for: each start writes it, even if nothing changes. */
+  private final AtomicLong stateRequests = new AtomicLong(1);
+
+  private volatile long answeredRequests;
+  private volatile long stateOffset;
+
+  /**
+   * The first record of the transaction that was too large. Only that one is known to be: the
+   * producer then gives its exception to all records that it has not sent.
+   */
+  private final AtomicReference<@Nullable TooLarge> tooLarge = new AtomicReference<>();
+
+  /**
+   * @param document null for a record of no document
+   */
+  private record TooLarge(String topic, Outgoing.@Nullable OfDocument document) {}
+
   TransactionWriter(
       KafkaTarget config,
       Producer<byte[], byte[]> producer,
-      TopicAdmin topics,
+      OpenTopics topics,
+      LargeRecords large,
       Readers readers,
-      StateTopic state,
-      DeadLetters letters) {
+      DeadLetters letters,
+      StateTopic.State start) {
     this.config = config;
     this.producer = producer;
     this.topics = topics;
+    this.large = large;
     this.readers = readers;
-    this.state = state;
+    this.state = new StateTopic(config.stateTopic());
     this.letters = letters;
+    this.current = start;
+  }
+
+  TopicCatalog catalog() {
+    return current.catalog();
+  }
+
+  /** Of the last record with the whole state, unless {@link #isStateDue}. */
+  long stateOffset() {
+    return stateOffset;
+  }
+
+  /** Has the next transaction write the whole state. */
+  void repeatState() {
+    stateRequests.incrementAndGet();
+  }
+
+  boolean isStateDue() {
+    return stateRequests.get() > answeredRequests;
+  }
+
+  /** Commits the state of the start. */
+  void writeState() throws ExecutionException, InterruptedException {
+    commit(new ArrayList<>(), current, catalog().suspended());
   }
 
   /** Returns once all of it is committed. */
-  void write(List<Outgoing> records, StateTopic.State through)
+  void write(List<Outgoing> records, Checkpoint through)
       throws ExecutionException, InterruptedException {
     if (letters.isAny() && records.stream().anyMatch(TransactionWriter::isCommitPoint)) {
       readers.with(reader -> {
@@ -62,103 +109,140 @@ final class TransactionWriter {
         return true;
       });
     }
-    List<Outgoing> left = new ArrayList<>(records);
-    boolean committed = false;
-    while (!committed) {
-      Map<Integer, RecordTooLargeException> tooLarge = attempt(left, through);
-      tooLarge.forEach((index, e) -> left.set(index, rejected(left.get(index), e)));
-      committed = tooLarge.isEmpty();
+    Map<Namespace, TopicCatalog.Suspension> before = catalog().suspended();
+    WritableRecords writable = new WritableRecords(config, topics, before, through);
+    for (Outgoing record : records) {
+      writable.add(record);
     }
+    commit(writable.records(), current.at(through), writable.suspended());
+    writable
+        .suspended()
+        .forEach((name, it) -> {
+          if (!it.equals(before.get(name))) {
+            LOG.warn(
+                "MR-KAFKA-SUSPENDED: Millrace writes no changes of {} until it can use its topic, and then takes a new snapshot of it. {}",
+                name,
+                it.reason());
+          }
+        });
   }
 
   private static boolean isCommitPoint(Outgoing record) {
-    return record instanceof Outgoing.OfCollection it
-        && it.collection() == CollectionChange.None.COMMITTED;
+    return record.collection() == CollectionChange.None.COMMITTED
+        || record.collection() == CollectionChange.None.WITHDRAWN;
+  }
+
+  private void commit(
+      List<Outgoing> records,
+      StateTopic.State through,
+      Map<Namespace, TopicCatalog.Suspension> suspended)
+      throws ExecutionException, InterruptedException {
+    long requests = stateRequests.get();
+    if (requests > answeredRequests) {
+      state.forgetWhole();
+    }
+    while (true) {
+      DeadLetters.Changes changes = letters.changes(records);
+      if (!changes.records().isEmpty()) {
+        topics.open(config.deadLetterTopic(), true);
+      }
+      StateTopic.State after = through.with(catalogAfter(suspended, changes.collections()));
+      StateTopic.Next next = state.next(after);
+      Optional<TooLarge> rejected = attempt(records, changes, next);
+      if (rejected.isEmpty()) {
+        changes.settle();
+        current = after;
+        answeredRequests = requests;
+        return;
+      }
+      Outgoing.OfDocument document = rejected.get().document();
+      if (document == null) {
+        throw large.failure(rejected.get().topic(), next);
+      }
+      large.replace(records, document, rejected.get().topic());
+    }
+  }
+
+  /** The same object if nothing changes, so that thousands of topics cost a batch nothing. */
+  private TopicCatalog catalogAfter(
+      Map<Namespace, TopicCatalog.Suspension> suspended, Set<Namespace> withNewLetters) {
+    TopicCatalog before = catalog();
+    if (topics.all().size() == before.topics().size()
+        && suspended.equals(before.suspended())
+        && before.withDeadLetters().containsAll(withNewLetters)) {
+      return before;
+    }
+    Set<Namespace> withDeadLetters = new HashSet<>(before.withDeadLetters());
+    withDeadLetters.addAll(withNewLetters);
+    return new TopicCatalog(topics.all(), suspended, withDeadLetters);
   }
 
   /**
-   * @return the records that Kafka does not take; if there are any, nothing is written
+   * @return a record that Kafka rejects; if there is one, nothing is written
    */
-  private Map<Integer, RecordTooLargeException> attempt(
-      List<Outgoing> records, StateTopic.State through)
+  private Optional<TooLarge> attempt(
+      List<Outgoing> records, DeadLetters.Changes changes, StateTopic.Next next)
       throws ExecutionException, InterruptedException {
-    DeadLetters.Changes changes = letters.changes(records);
-    if (!changes.records().isEmpty()) {
-      topics.ensureOwn(config.deadLetterTopic());
-    }
-    topics.ensure(names(records));
     boolean readsBack = records.stream().anyMatch(Outgoing.Tombstones.class::isInstance);
     return readsBack
         ? readers.with(reader ->
             attempt(
                 records,
-                Optional.of(new StaleKeys(config.topics(), reader, records)),
+                Optional.of(new StaleKeys(config.topics(), next.catalog(), reader, records)),
                 changes,
-                through))
-        : attempt(records, Optional.empty(), changes, through);
+                next))
+        : attempt(records, Optional.empty(), changes, next);
   }
 
-  private Map<Integer, RecordTooLargeException> attempt(
+  private Optional<TooLarge> attempt(
       List<Outgoing> records,
       Optional<StaleKeys> stale,
       DeadLetters.Changes changes,
-      StateTopic.State through)
+      StateTopic.Next next)
       throws ExecutionException, InterruptedException {
-    StateTopic.Next next = state.next(through);
-    Map<Integer, RecordTooLargeException> tooLarge = new ConcurrentSkipListMap<>();
+    tooLarge.set(null);
     try {
       producer.beginTransaction();
       for (int i = 0; i < records.size(); i++) {
-        send(records, i, stale, tooLarge);
+        send(records, i, stale, next.catalog());
       }
-      changes.records().forEach(record -> send(record, NOBODYS, tooLarge));
-      Future<RecordMetadata> last = send(next.record(), NOBODYS, tooLarge);
+      changes.records().forEach(record -> send(record, null));
+      Future<RecordMetadata> last = send(next.record(), null);
       producer.commitTransaction();
-      state.written(next, last.get().offset());
-      changes.settle();
-      return Map.of();
+      if (next.isWhole()) {
+        stateOffset = last.get().offset();
+        state.writtenWhole(next, stateOffset);
+      }
+      return Optional.empty();
     } catch (KafkaException e) {
-      if (KafkaErrors.cause(e, RecordTooLargeException.class).isEmpty()) {
+      if (tooLarge.get() == null && !KafkaErrors.isTooLarge(e)) {
         throw e;
       }
       // Then every record was answered.
       producer.abortTransaction();
-      if (tooLarge.isEmpty()) {
+      TooLarge first = tooLarge.get();
+      if (first == null) {
         throw e;
       }
-      if (tooLarge.containsKey(NOBODYS)) {
-        throw stateTooLarge(next, e);
-      }
-      return tooLarge;
+      return Optional.of(first);
     }
-  }
-
-  private Set<String> names(List<Outgoing> records) {
-    Set<String> names = new LinkedHashSet<>();
-    for (Outgoing record : records) {
-      switch (record) {
-        case Outgoing.OfDocument it -> names.add(it.topic());
-        case Outgoing.OfCollection it -> names.addAll(it.topics());
-        case Outgoing.Tombstones it -> names.addAll(StaleKeys.topics(config.topics(), it));
-        case Outgoing.Rejected it -> {}
-      }
-    }
-    return names;
   }
 
   private void send(
-      List<Outgoing> records,
-      int index,
-      Optional<StaleKeys> stale,
-      Map<Integer, RecordTooLargeException> tooLarge) {
+      List<Outgoing> records, int index, Optional<StaleKeys> stale, TopicCatalog catalog) {
     switch (records.get(index)) {
-      case Outgoing.OfDocument it ->
-          send(record(it.topic(), null, it.key(), it.value(), it.headers()), index, tooLarge);
+      case Outgoing.OfDocument it -> {
+        TopicCatalog.Topic topic = catalog.topic(it.topic());
+        send(
+            record(topic.name(), topic.partition(it.key()), it.key(), it.value(), it.headers()),
+            it);
+      }
       case Outgoing.OfCollection it -> {
-        for (String topic : it.topics()) {
+        for (String configured : it.topics()) {
+          String topic = config.isOwn(configured) ? configured : catalog.topic(configured).name();
           int partitions = producer.partitionsFor(topic).size();
           for (int i = 0; i < partitions; i++) {
-            send(record(topic, i, it.key(), it.value(), it.headers()), NOBODYS, tooLarge);
+            send(record(topic, i, it.key(), it.value(), it.headers()), null);
           }
         }
       }
@@ -168,76 +252,27 @@ final class TransactionWriter {
               .find(
                   index,
                   it.collection(),
-                  (topic, key) ->
-                      send(record(topic, null, key, null, List.of()), NOBODYS, tooLarge));
+                  (place, key) ->
+                      send(record(place.topic(), place.partition(), key, null, List.of()), null));
+      case Outgoing.Unwritten it -> {}
       case Outgoing.Rejected it -> {}
     }
   }
 
-  private static ProducerRecord<byte[], byte[]> record(
-      String topic,
-      @Nullable Integer partition,
-      byte[] key,
-      byte @Nullable [] value,
-      List<Header> headers) {
-    return new ProducerRecord<>(topic, partition, key, value, headers);
-  }
-
   private Future<RecordMetadata> send(
-      ProducerRecord<byte[], byte[]> record,
-      int index,
-      Map<Integer, RecordTooLargeException> tooLarge) {
+      ProducerRecord<byte[], byte[]> record, Outgoing.@Nullable OfDocument document) {
+    String topic = record.topic();
     return producer.send(
         record,
         (where, e) -> {
-          if (e instanceof RecordTooLargeException it) {
-            tooLarge.put(index, it);
+          if (e != null && KafkaErrors.isTooLarge(e)) {
+            tooLarge.compareAndSet(null, new TooLarge(topic, document));
           }
         });
   }
 
-  /** A dead letter instead of the record. */
-  private Outgoing rejected(Outgoing record, RecordTooLargeException e) {
-    if (!(record instanceof Outgoing.OfDocument it)) {
-      throw new IllegalStateException("only records of documents have an index", e);
-    }
-    int bytes = it.key().length + (it.value() == null ? 0 : it.value().length);
-    String reason =
-        "needs a record of %,d bytes (%s), which is more than topic %s accepts"
-            .formatted(
-                bytes,
-                config.compression() == Compression.NONE
-                    ? "not compressed: `compression: zstd` makes it smaller"
-                    : "before compression with " + config.compression().type(),
-                it.topic());
-    if (config.misfits() == MisfitPolicy.STOP) {
-      throw Failure.fatal(
-          "MR-KAFKA-TOO-LARGE",
-          "document %s of %s %s. Raise the topic's `max.message.bytes`: `kafka-configs.sh --bootstrap-server %s --alter --topic %s --add-config max.message.bytes=20000000`"
-              .formatted(
-                  it.document().id(),
-                  it.document().namespace(),
-                  reason,
-                  config.servers().getFirst(),
-                  it.topic()),
-          e);
-    }
-    return new Outgoing.Rejected(
-        DeadLetterRecords.letter(it.document(), canonical(it), "MR-KAFKA-TOO-LARGE", reason));
-  }
-
-  private String canonical(Outgoing.OfDocument record) {
-    String key = new String(record.key(), StandardCharsets.UTF_8);
-    return config.topics().isShared()
-        ? key.substring(RecordMaker.prefix(record.document().namespace()).length())
-        : key;
-  }
-
-  private MillraceException stateTooLarge(StateTopic.Next next, KafkaException e) {
-    return Failure.fatal(
-        "MR-KAFKA-STATE-TOO-LARGE",
-        "the state of the pipeline needs a record of %,d bytes before compression, which is more than topic %s accepts. Raise its `max.message.bytes`, or give the pipeline fewer collections"
-            .formatted(next.record().value().length, config.stateTopic()),
-        e);
+  private static ProducerRecord<byte[], byte[]> record(
+      String topic, int partition, byte[] key, byte @Nullable [] value, List<Header> headers) {
+    return new ProducerRecord<>(topic, partition, key, value, headers);
   }
 }

@@ -9,6 +9,9 @@ import dev.millrace.json.JsonMode;
 import dev.millrace.lab.KafkaServer;
 import dev.millrace.lab.Lab;
 import dev.millrace.lab.PemFiles;
+import dev.millrace.model.Change;
+import dev.millrace.model.CommitPoint;
+import dev.millrace.model.CopyState;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Finding;
 import dev.millrace.model.Generation;
@@ -20,6 +23,7 @@ import dev.millrace.sink.Parcel;
 import dev.millrace.sink.Sink;
 import dev.millrace.targets.Trial;
 import dev.millrace.testing.Changes;
+import dev.millrace.testing.CopyStates;
 import dev.millrace.testing.NeedsServers;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -62,6 +66,7 @@ class KafkaLoginTest {
   private static KafkaServer server;
 
   private final Namespace orders = new Namespace(Lab.freshName("shop"), "orders");
+  private final Namespace items = new Namespace(orders.database(), "items");
   private final Changes source = new Changes();
 
   @BeforeAll
@@ -86,11 +91,15 @@ class KafkaLoginTest {
   }
 
   private KafkaTarget config(String user, String password) {
+    return config(user, password, ValueForm.EVENT);
+  }
+
+  private KafkaTarget config(String user, String password, ValueForm value) {
     return new KafkaTarget(
         List.of(server.address()),
         new TopicNames("{database}.{collection}", false),
         "millrace." + orders.database(),
-        ValueForm.EVENT,
+        value,
         JsonMode.RELAXED,
         HeaderForm.PLAIN,
         true,
@@ -127,17 +136,116 @@ class KafkaLoginTest {
   }
 
   private void allow(AclOperation operation, ResourceType type, String name) throws Exception {
+    add(new ResourcePattern(type, name, PatternType.PREFIXED), operation, AclPermissionType.ALLOW);
+  }
+
+  private AclBinding deny(AclOperation operation, ResourceType type, String name) throws Exception {
+    return add(
+        new ResourcePattern(type, name, PatternType.LITERAL), operation, AclPermissionType.DENY);
+  }
+
+  private AclBinding add(ResourcePattern resource, AclOperation operation, AclPermissionType type)
+      throws Exception {
+    AclBinding rule =
+        new AclBinding(resource, new AccessControlEntry("User:millrace", "*", operation, type));
     try (Admin admin = new Clients(config("admin", "of-admin"), "test").admin()) {
-      admin
-          .createAcls(
-              List.of(
-                  new AclBinding(
-                      new ResourcePattern(type, name, PatternType.PREFIXED),
-                      new AccessControlEntry(
-                          "User:millrace", "*", operation, AclPermissionType.ALLOW))))
-          .all()
-          .get();
+      admin.createAcls(List.of(rule)).all().get();
+      await().until(() -> !admin.describeAcls(rule.toFilter()).values().get().isEmpty());
     }
+    return rule;
+  }
+
+  private void remove(AclBinding rule) throws Exception {
+    try (Admin admin = new Clients(config("admin", "of-admin"), "test").admin()) {
+      admin.deleteAcls(List.of(rule.toFilter())).all().get();
+      await().until(() -> admin.describeAcls(rule.toFilter()).values().get().isEmpty());
+    }
+  }
+
+  private KafkaTarget withAllPermissions(ValueForm value) throws Exception {
+    KafkaTarget config = config("millrace", "of-millrace", value);
+    allow(AclOperation.ALL, ResourceType.TOPIC, config.stateTopic());
+    allow(AclOperation.ALL, ResourceType.TOPIC, orders.database());
+    allow(AclOperation.ALL, ResourceType.TRANSACTIONAL_ID, config.stateTopic());
+    return config;
+  }
+
+  /** Starts a sink for one batch, and returns the collections that are suspended after it. */
+  private Map<Namespace, String> deliver(KafkaTarget config, CopyState copy, Change... changes) {
+    try (Sink sink = config.open("test")) {
+      sink.fence(new Term(1), Optional.empty());
+      Parcel parcel = sink.newParcel();
+      List.of(changes).forEach(parcel::add);
+      parcel.send(source.checkpoint(new Term(1)).with(copy)).await();
+      return sink.suspended();
+    }
+  }
+
+  private Change insert(Namespace collection, int id) {
+    return source.insert(collection, PipelineFixture.document(id, 1));
+  }
+
+  @Test
+  void checkFindsMissingPermissionsForTopicsThatExist() throws Exception {
+    KafkaTarget config = withAllPermissions(ValueForm.DOCUMENT);
+    List<String> topics = List.of(config.stateTopic(), config.deadLetterTopic(), orders.toString());
+    try (Administrator administrator = new Administrator(config)) {
+      for (String topic : topics) {
+        administrator.create(topic, 1, Map.of("cleanup.policy", "compact"));
+      }
+    }
+    assertThat(config.check(trial())).extracting(Finding::level).containsOnly(Finding.Level.OK);
+    for (String topic : topics) {
+      deny(AclOperation.READ, ResourceType.TOPIC, topic);
+    }
+    // This is found only if the first check has left the id unused.
+    deny(AclOperation.WRITE, ResourceType.TRANSACTIONAL_ID, config.stateTopic());
+    assertThat(config.check(trial()))
+        .extracting(Finding::code)
+        .hasSize(4)
+        .containsOnly("MR-KAFKA-PERMISSION");
+  }
+
+  @Test
+  void suspendsACollectionWithoutATopicUntilItsNextSnapshot() throws Exception {
+    KafkaTarget config = withAllPermissions(ValueForm.EVENT);
+    CopyState copy = CopyStates.copied(orders, items);
+    AclBinding rule = deny(AclOperation.CREATE, ResourceType.TOPIC, orders.toString());
+    Generation early = source.generation();
+    Change commit = new Change.Committed(new CommitPoint(source.time(), true, "", List.of()));
+    assertThat(deliver(config, copy, insert(orders, 1), insert(items, 1), commit).get(orders))
+        .contains("--create --topic " + orders);
+    Topics topics = new Topics(config);
+    assertThat(topics.records(items.toString())).hasSize(1);
+    assertThat(topics.events(config.stateTopic())).noneMatch(it -> it.containsKey("operationType"));
+    assertThat(PipelineFixture.failure(() -> deliver(config, CopyState.NONE)).code())
+        .isEqualTo("MR-KAFKA-SUSPENDED");
+
+    remove(rule);
+    assertThat(deliver(config, copy, new Change.Reset(orders, early), insert(orders, 2)))
+        .containsOnlyKeys(orders);
+    source.highWater();
+    assertThat(
+            deliver(config, copy, new Change.Reset(orders, source.generation()), insert(orders, 3)))
+        .isEmpty();
+    assertThat(topics.events(orders.toString()))
+        .extracting(it -> it.getString("operationType").getValue())
+        .containsExactly("reset", "insert");
+
+    deny(AclOperation.WRITE, ResourceType.TOPIC, orders.toString());
+    assertThat(PipelineFixture.failure(() -> deliver(config, copy, insert(orders, 4))))
+        .as("a log that has begun gets no gap")
+        .isInstanceOf(Failure.Transient.class);
+  }
+
+  @Test
+  void writesTheHalfOfARenameThatItMay() throws Exception {
+    KafkaTarget config = withAllPermissions(ValueForm.DOCUMENT);
+    CopyState copy = CopyStates.copied(orders, items);
+    deliver(config, copy, insert(orders, 1), insert(items, 2));
+    deny(AclOperation.READ, ResourceType.TOPIC, orders.toString());
+    assertThat(deliver(config, copy, source.rename(orders, items))).containsOnlyKeys(orders);
+    assertThat(new Topics(config).records(items.toString()).getLast().value()).isNull();
   }
 
   @Test
@@ -158,7 +266,8 @@ class KafkaLoginTest {
     assertThat(failureOfAStart(config).message()).contains("kafka-acls.sh", "--topic " + state);
     assertThat(config.check(trial()))
         .extracting(Finding::code)
-        .containsExactly("MR-KAFKA-PERMISSION", "MR-KAFKA-PERMISSION", "MR-KAFKA-PERMISSION");
+        .hasSize(4)
+        .containsOnly("MR-KAFKA-PERMISSION");
 
     for (String topic : List.of(state, orders.database())) {
       allow(AclOperation.READ, ResourceType.TOPIC, topic);
@@ -168,7 +277,8 @@ class KafkaLoginTest {
         .contains("kafka-topics.sh", "--create --topic " + state);
     assertThat(config.check(trial()))
         .extracting(Finding::code)
-        .containsExactly("MR-KAFKA-NO-TOPIC", "MR-KAFKA-NO-TOPIC", "MR-KAFKA-PERMISSION");
+        .containsExactly(
+            "MR-KAFKA-NO-TOPIC", "MR-KAFKA-NO-TOPIC", "MR-KAFKA-NO-TOPIC", "MR-KAFKA-PERMISSION");
 
     allow(AclOperation.CREATE, ResourceType.TOPIC, state);
     allow(AclOperation.CREATE, ResourceType.TOPIC, orders.database());

@@ -1,0 +1,115 @@
+package dev.millrace.targets.kafka;
+
+import dev.millrace.deadletters.MisfitPolicy;
+import dev.millrace.model.Failure;
+import dev.millrace.model.MillraceException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+
+/** Turns the records that are too large for their topic into dead letters. */
+final class LargeRecords {
+  private final KafkaTarget config;
+  private final TopicAdmin admin;
+
+  LargeRecords(KafkaTarget config, TopicAdmin admin) {
+    this.config = config;
+    this.admin = admin;
+  }
+
+  /**
+   * Replaces the record that Kafka rejected, and those that it would reject too: each rejection
+   * costs a transaction. These exceed the limit of the topic, or are no smaller than the rejected
+   * one, both with and without compression, which a topic can undo.
+   *
+   * @param topic its name in Kafka
+   */
+  void replace(List<Outgoing> records, Outgoing.OfDocument rejected, String topic)
+      throws ExecutionException, InterruptedException {
+    long limit = limit(topic);
+    int rejectedBytes = batchBytes(rejected);
+    records.replaceAll(record -> {
+      if (record instanceof Outgoing.OfDocument it && it.topic().equals(rejected.topic())) {
+        boolean isNoSmaller = it.bytes() >= rejected.bytes();
+        if (isNoSmaller || it.bytes() > limit) {
+          int bytes = batchBytes(it);
+          if (bytes > limit || (isNoSmaller && bytes >= rejectedBytes)) {
+            return deadLetter(it, topic);
+          }
+        }
+      }
+      return record;
+    });
+  }
+
+  /** None if it is unknown, or if the producer compresses at another level than this class. */
+  private long limit(String topic) throws ExecutionException, InterruptedException {
+    return config.properties().containsKey("compression." + config.compression().type() + ".level")
+        ? Long.MAX_VALUE
+        : admin
+            .find(topic)
+            .flatMap(TopicFacts::settings)
+            .map(TopicSettings::mostBytes)
+            .orElse(Long.MAX_VALUE);
+  }
+
+  /** What the broker compares with its limit if the record is sent alone. */
+  private int batchBytes(Outgoing.OfDocument record) {
+    return MemoryRecords.withRecords(
+            org.apache.kafka.common.compress.Compression.of(config.compression().type()).build(),
+            new SimpleRecord(
+                0, record.key(), record.value(), record.headers().toArray(Header[]::new)))
+        .sizeInBytes();
+  }
+
+  private Outgoing deadLetter(Outgoing.OfDocument record, String topic) {
+    int bytes = record.key().length + (record.value() == null ? 0 : record.value().length);
+    String reason =
+        "needs a record of %,d bytes (%s), which is more than topic %s accepts"
+            .formatted(
+                bytes,
+                config.compression() == Compression.NONE
+                    ? "not compressed: `compression: zstd` makes it smaller"
+                    : "before compression with " + config.compression().type(),
+                topic);
+    if (config.misfits() == MisfitPolicy.STOP) {
+      throw Failure.fatal(
+          "MR-KAFKA-TOO-LARGE",
+          "document %s of %s %s. %s"
+              .formatted(
+                  record.document().id(), record.document().namespace(), reason, advice(topic)));
+    }
+    return new Outgoing.Rejected(
+        DeadLetterRecords.letter(
+            record.document(), canonical(record), "MR-KAFKA-TOO-LARGE", reason));
+  }
+
+  private String canonical(Outgoing.OfDocument record) {
+    String key = new String(record.key(), StandardCharsets.UTF_8);
+    return config.topics().isShared()
+        ? key.substring(RecordMaker.prefix(record.document().namespace()).length())
+        : key;
+  }
+
+  /** For a record that no dead letter can replace. */
+  MillraceException failure(String topic, StateTopic.Next state) {
+    return topic.equals(config.stateTopic())
+        ? Failure.fatal(
+            "MR-KAFKA-STATE-TOO-LARGE",
+            "the state of the pipeline needs a record of %,d bytes before compression, which is more than topic %s accepts. Raise its `max.message.bytes`, or give the pipeline fewer collections"
+                .formatted(state.record().value().length, topic))
+        : Failure.transientFailure(
+            "MR-KAFKA-REFUSED",
+            "topic %s rejects a record without a document as too large. %s"
+                .formatted(topic, advice(topic)),
+            null);
+  }
+
+  private String advice(String topic) {
+    return "Raise the topic's `max.message.bytes`: `%s`"
+        .formatted(config.alterCommand(topic, "max.message.bytes=20000000"));
+  }
+}

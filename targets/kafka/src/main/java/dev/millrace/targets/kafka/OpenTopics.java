@@ -1,0 +1,61 @@
+package dev.millrace.targets.kafka;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
+
+/** The topics that one start of a pipeline writes to. Creates missing ones. For one thread. */
+final class OpenTopics {
+  private final KafkaTarget config;
+  private final TopicAdmin admin;
+  private final TopicWarnings warnings;
+  private final Map<String, TopicCatalog.Topic> topics;
+
+  /** By the name in Kafka. */
+  private final Map<String, TopicFacts> found;
+
+  OpenTopics(
+      KafkaTarget config, TopicAdmin admin, TopicWarnings warnings, TopicRecovery.Result start) {
+    this.config = config;
+    this.admin = admin;
+    this.warnings = warnings;
+    this.topics = new HashMap<>(start.catalog().topics());
+    this.found = new HashMap<>(start.found());
+  }
+
+  /** As {@link TopicCatalog#topics}; entries are only added. */
+  Map<String, TopicCatalog.Topic> all() {
+    return topics;
+  }
+
+  /**
+   * Adds a topic to {@link #all}.
+   *
+   * @param reads whether Millrace is going to read it too
+   * @throws MillraceException if it cannot be created, or a permission is missing
+   */
+  void open(String configured, boolean reads) throws ExecutionException, InterruptedException {
+    TopicCatalog.Topic known = topics.get(configured);
+    TopicFacts facts = known == null ? null : found.get(known.name());
+    if (facts != null && facts.isUsable(reads)) {
+      return;
+    }
+    if (known != null) {
+      facts =
+          admin
+              .find(known.name())
+              .orElseThrow(() -> KafkaErrors.changed(TopicChange.DELETED, known.name()));
+    } else {
+      facts = config.isOwn(configured) ? admin.ensureOwn(configured) : admin.ensure(configured);
+    }
+    if (!facts.isUsable(reads)) {
+      throw KafkaErrors.forbidden(config, facts.name(), null);
+    }
+    found.put(facts.name(), facts);
+    if (known == null) {
+      TopicCatalog.Topic topic = TopicCatalog.Topic.of(facts);
+      topics.put(configured, topic);
+      warnings.log(configured, topic, facts);
+    }
+  }
+}

@@ -1,0 +1,123 @@
+package dev.millrace.targets.kafka;
+
+import dev.millrace.model.Namespace;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.utils.Utils;
+import org.bson.BsonArray;
+import org.bson.BsonDocument;
+import org.bson.BsonInt32;
+import org.bson.BsonInt64;
+import org.bson.BsonString;
+import org.bson.BsonTimestamp;
+
+/**
+ * What the pipeline has written where. It is stored with the resume position, so that a start can
+ * tell what happened to the topics since.
+ *
+ * @param topics by the name that the configuration gives them
+ * @param suspended as {@link dev.millrace.sink.Sink#suspended}
+ * @param withDeadLetters the collections that may have dead letters
+ */
+record TopicCatalog(
+    Map<String, Topic> topics,
+    Map<Namespace, Suspension> suspended,
+    Set<Namespace> withDeadLetters) {
+  static final TopicCatalog EMPTY = new TopicCatalog(Map.of(), Map.of(), Set.of());
+
+  TopicCatalog {
+    topics = Map.copyOf(topics);
+    suspended = Map.copyOf(suspended);
+    withDeadLetters = Set.copyOf(withDeadLetters);
+  }
+
+  /**
+   * A topic as Millrace found it.
+   *
+   * @param name in Kafka
+   * @param partitions the number that keys are spread over; the topic may have more
+   * @param removed as {@link TopicFacts#removed}
+   */
+  record Topic(String name, String id, int partitions, long removed) {
+    static Topic of(TopicFacts facts) {
+      return new Topic(facts.name(), facts.id(), facts.partitions(), facts.removed());
+    }
+
+    /** As Kafka's own producer chooses it. */
+    int partition(byte[] key) {
+      return Utils.toPositive(Utils.murmur2(key)) % partitions;
+    }
+  }
+
+  /**
+   * @param until no change that was left out at first is newer than this cluster time
+   */
+  record Suspension(String reason, long until) {}
+
+  /** The topic with this configured name, which must be in the catalog. */
+  Topic topic(String configured) {
+    return Objects.requireNonNull(topics.get(configured), configured);
+  }
+
+  BsonDocument toDocument() {
+    BsonDocument allTopics = new BsonDocument();
+    topics.forEach((configured, it) -> {
+      BsonDocument topic =
+          new BsonDocument("id", new BsonString(it.id()))
+              .append("partitions", new BsonInt32(it.partitions()));
+      if (!it.name().equals(configured)) {
+        topic.append("name", new BsonString(it.name()));
+      }
+      if (it.removed() > 0) {
+        topic.append("removed", new BsonInt64(it.removed()));
+      }
+      allTopics.append(configured, topic);
+    });
+    BsonDocument allSuspended = new BsonDocument();
+    suspended.forEach((name, it) ->
+        allSuspended.append(
+            name.toString(),
+            new BsonDocument("reason", new BsonString(it.reason()))
+                .append("until", new BsonTimestamp(it.until()))));
+    return new BsonDocument("topics", allTopics)
+        .append("suspended", allSuspended)
+        .append(
+            "withDeadLetters",
+            new BsonArray(
+                withDeadLetters.stream().map(it -> new BsonString(it.toString())).toList()));
+  }
+
+  static TopicCatalog of(BsonDocument document) {
+    Map<String, Topic> topics = new HashMap<>();
+    document
+        .getDocument("topics")
+        .forEach(
+            (configured, it) -> topics.put(configured, readTopic(configured, it.asDocument())));
+    Map<Namespace, Suspension> suspended = new HashMap<>();
+    document
+        .getDocument("suspended")
+        .forEach(
+            (name, it) -> suspended.put(Namespace.parse(name), readSuspension(it.asDocument())));
+    return new TopicCatalog(
+        topics,
+        suspended,
+        document.getArray("withDeadLetters").stream()
+            .map(it -> Namespace.parse(it.asString().getValue()))
+            .collect(Collectors.toSet()));
+  }
+
+  private static Topic readTopic(String configured, BsonDocument topic) {
+    return new Topic(
+        topic.getString("name", new BsonString(configured)).getValue(),
+        topic.getString("id").getValue(),
+        topic.getNumber("partitions").intValue(),
+        topic.getNumber("removed", new BsonInt64(0)).longValue());
+  }
+
+  private static Suspension readSuspension(BsonDocument it) {
+    return new Suspension(it.getString("reason").getValue(), it.getTimestamp("until").getValue());
+  }
+}

@@ -1,0 +1,122 @@
+package dev.millrace.targets.kafka;
+
+import dev.millrace.model.CollectionCopy;
+import dev.millrace.model.CopyState;
+import dev.millrace.model.Namespace;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ExecutionException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Compares the topics with the catalog at a start, and decides which collections need a new
+ * snapshot. The new catalog must be stored in one transaction with that decision.
+ */
+final class TopicRecovery {
+  private static final Logger LOG = LoggerFactory.getLogger(TopicRecovery.class);
+
+  private final KafkaTarget config;
+  private final TopicAdmin admin;
+  private final TopicCatalog before;
+  private final boolean takesSnapshots;
+
+  /** Those that exist and are followed, by the configured name of their topic. */
+  private final Map<String, Set<Namespace>> collections = new HashMap<>();
+
+  private final Map<String, TopicCatalog.Topic> topics;
+  private final Set<Namespace> incomplete = new TreeSet<>();
+
+  /**
+   * @param incomplete the collections that need a new snapshot
+   * @param found the topics that exist, by their name in Kafka
+   */
+  record Result(TopicCatalog catalog, Set<Namespace> incomplete, Map<String, TopicFacts> found) {}
+
+  TopicRecovery(KafkaTarget config, TopicAdmin admin, TopicCatalog before, CopyState copy) {
+    this.config = config;
+    this.admin = admin;
+    this.before = before;
+    this.takesSnapshots = copy.active();
+    this.topics = new HashMap<>(before.topics());
+    Set<Namespace> withDeadLetters = new TreeSet<>();
+    collections.put(config.deadLetterTopic(), withDeadLetters);
+    copy.collections()
+        .forEach((name, it) -> {
+          if (it.isPending() || (it.status() == CollectionCopy.Status.DONE && it.uuid() != null)) {
+            collections.computeIfAbsent(config.topics().of(name), any -> new TreeSet<>()).add(name);
+            if (before.withDeadLetters().contains(name)) {
+              withDeadLetters.add(name);
+            }
+          }
+        });
+  }
+
+  /**
+   * @param withDeadLetters the collections that have dead letters in their topic
+   */
+  Result run(Set<Namespace> withDeadLetters, TopicWarnings warnings)
+      throws ExecutionException, InterruptedException {
+    TopicSurvey survey = admin.survey(before.topics().values());
+    for (Map.Entry<String, TopicCatalog.Topic> each : before.topics().entrySet()) {
+      compare(each.getKey(), each.getValue(), survey, warnings);
+    }
+    if (before.equals(TopicCatalog.EMPTY)) {
+      // Earlier versions of Millrace stored no catalog.
+      admin
+          .existing(collections.keySet())
+          .forEach(it -> topics.put(it.name(), TopicCatalog.Topic.of(it)));
+    }
+    Set<Namespace> rejected = new HashSet<>(withDeadLetters);
+    TopicFacts letters = survey.found().get(config.deadLetterTopic());
+    if (letters != null && letters.has(TopicSettings::expires)) {
+      rejected.addAll(before.withDeadLetters());
+    }
+    return new Result(
+        new TopicCatalog(topics, before.suspended(), rejected), incomplete, survey.found());
+  }
+
+  private void compare(
+      String configured, TopicCatalog.Topic was, TopicSurvey survey, TopicWarnings warnings)
+      throws ExecutionException, InterruptedException {
+    Optional<TopicChange> change = TopicChange.of(config, was, survey);
+    change.ifPresent(it -> react(configured, it, was.name()));
+    TopicFacts now = survey.found().get(was.name());
+    if (now == null) {
+      change.ifPresent(deleted -> topics.remove(configured));
+    } else if (change.isPresent() && change.get() != TopicChange.TRUNCATED) {
+      admin.compactUnlessChosen(now);
+      topics.put(configured, TopicCatalog.Topic.of(now));
+    } else {
+      warnings.log(configured, was, now);
+      // What has expired stays due: the snapshot follows when the topic keeps its records.
+      long removed =
+          now.has(TopicSettings::expires) ? was.removed() : Math.max(was.removed(), now.removed());
+      topics.put(
+          configured, new TopicCatalog.Topic(was.name(), now.id(), was.partitions(), removed));
+    }
+  }
+
+  private void react(String configured, TopicChange change, String topic) {
+    Set<Namespace> affected = collections.getOrDefault(configured, Set.of());
+    if (change == TopicChange.GROWN) {
+      LOG.warn(
+          "MR-KAFKA-PARTITIONS: {}, so keys move to other partitions. A consumer that is behind can receive events of a document out of order: the header `version` has their order",
+          change.sentence(topic));
+    } else if (!affected.isEmpty()) {
+      incomplete.addAll(affected);
+      LOG.warn(
+          "MR-KAFKA-TOPIC-LOST: {}. Millrace takes a new snapshot of {}",
+          change.sentence(topic),
+          affected);
+    } else if (!takesSnapshots) {
+      LOG.warn(
+          "MR-KAFKA-TOPIC-LOST: {}. With `snapshot: never`, Millrace does not write these records again. To write the existing documents, set `snapshot: initial`",
+          change.sentence(topic));
+    }
+  }
+}

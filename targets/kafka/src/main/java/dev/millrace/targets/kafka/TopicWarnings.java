@@ -1,0 +1,82 @@
+package dev.millrace.targets.kafka;
+
+import dev.millrace.model.Finding;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Warns of topics that Millrace can write to, but that may surprise. Thread-safe. */
+final class TopicWarnings {
+  private static final Logger LOG = LoggerFactory.getLogger(TopicWarnings.class);
+
+  private final KafkaTarget config;
+  private final Set<Finding> logged = ConcurrentHashMap.newKeySet();
+
+  TopicWarnings(KafkaTarget config) {
+    this.config = config;
+  }
+
+  /** Logs each warning once. */
+  void log(String configured, TopicCatalog.Topic before, TopicFacts now) {
+    for (Finding warning : of(configured, before, now)) {
+      if (logged.add(warning)) {
+        LOG.warn("{}: {}", warning.code(), warning.message());
+      }
+    }
+  }
+
+  /**
+   * @param configured the name that the configuration gives the topic
+   */
+  List<Finding> of(String configured, TopicCatalog.Topic before, TopicFacts now) {
+    List<Finding> warnings = new ArrayList<>();
+    String topic = now.name();
+    if (!topic.equals(configured)) {
+      warnings.add(otherName(configured, topic));
+    }
+    if (config.isTable(topic) && now.has(TopicSettings::expires)) {
+      warnings.add(
+          Finding.warning(
+              "MR-KAFKA-RETENTION",
+              "Kafka will DELETE %s from topic %s, because its `cleanup.policy` contains `delete`. To prevent it: `%s`"
+                  .formatted(contents(topic), topic, compaction(topic))));
+    } else if (now.settings().isEmpty() && now.removed() > before.removed()) {
+      warnings.add(
+          Finding.warning(
+              "MR-KAFKA-RETENTION",
+              "Kafka has deleted %s from topic %s, and Millrace may not read its settings. Make it compacted: `%s`. Then run `millrace snapshot`"
+                  .formatted(contents(topic), topic, compaction(topic))));
+    }
+    if (!config.isOwn(topic)
+        && now.partitions() > before.partitions()
+        && TopicChange.keysStay(config, now)) {
+      warnings.add(
+          Finding.warning(
+              "MR-KAFKA-PARTITIONS",
+              "Millrace writes documents to only %d of the %d partitions of topic %s, because compaction needs all records of a key in one partition. To use all, stop Millrace, set `sink.partitions: %d` and delete the topic: Millrace fills it again, unless it has `snapshot: never`"
+                  .formatted(before.partitions(), now.partitions(), topic, now.partitions())));
+    }
+    return warnings;
+  }
+
+  static Finding otherName(String configured, String topic) {
+    return Finding.warning(
+        "MR-KAFKA-TOPIC-NAME",
+        "Millrace writes to topic %s instead of %s, because Kafka allows no two topics whose names differ only in `.` and `_`"
+            .formatted(topic, configured));
+  }
+
+  private String contents(String topic) {
+    if (topic.equals(config.stateTopic())) {
+      return "the resume position";
+    }
+    return config.isOwn(topic) ? "dead letters" : "documents";
+  }
+
+  private String compaction(String topic) {
+    return config.alterCommand(topic, "cleanup.policy=compact");
+  }
+}

@@ -1,0 +1,137 @@
+package dev.millrace.targets.kafka;
+
+import dev.millrace.model.MillraceException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Looks at the topics while the pipeline runs, on a thread of its own, so that no batch waits for
+ * it. Writing does not show that a topic was deleted: most brokers create it again for the
+ * producer, with their default settings.
+ */
+final class TopicWatch implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(TopicWatch.class);
+  private static final long PAUSE_SECONDS = 3;
+
+  private final KafkaTarget config;
+  private final TopicAdmin admin;
+  private final TopicWarnings warnings;
+  private final TransactionWriter writer;
+  private final Consumer<MillraceException> restart;
+  private final CountDownLatch closed = new CountDownLatch(1);
+
+  /** Configured names of the topics that have not had their turn. */
+  private final Deque<String> waiting = new ArrayDeque<>();
+
+  private String stateTopicId;
+  private boolean isStateLost;
+
+  /**
+   * @param restart gets the reason why the pipeline has to start again, for {@link TopicRecovery}
+   */
+  TopicWatch(
+      KafkaTarget config,
+      TopicAdmin admin,
+      TopicWarnings warnings,
+      TransactionWriter writer,
+      String stateTopicId,
+      Consumer<MillraceException> restart) {
+    this.config = config;
+    this.admin = admin;
+    this.warnings = warnings;
+    this.writer = writer;
+    this.stateTopicId = stateTopicId;
+    this.restart = restart;
+  }
+
+  void start() {
+    Thread.ofPlatform().daemon().name("millrace-topics-" + config.stateTopic()).start(this::run);
+  }
+
+  private void run() {
+    try {
+      while (!closed.await(PAUSE_SECONDS, TimeUnit.SECONDS)) {
+        try {
+          step();
+        } catch (ExecutionException | RuntimeException e) {
+          // The next write reports what is wrong with the brokers.
+          LOG.debug("cannot look at the topics in {}", config.where(), e);
+        }
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /** One look, at the state topic and as many others as one request takes. */
+  synchronized void step() throws ExecutionException, InterruptedException {
+    Optional<MillraceException> changed = nextChange();
+    // A start needs the state, so that is written first.
+    if (isStateStored()) {
+      changed.ifPresent(restart);
+    }
+  }
+
+  private Optional<MillraceException> nextChange() throws ExecutionException, InterruptedException {
+    TopicCatalog catalog = writer.catalog();
+    if (waiting.isEmpty()) {
+      waiting.addAll(catalog.topics().keySet());
+    }
+    List<String> next = new ArrayList<>();
+    while (!waiting.isEmpty() && next.size() < TopicSurvey.MOST_TOPICS) {
+      next.add(waiting.remove());
+    }
+    TopicSurvey survey = admin.survey(next.stream().map(catalog::topic).toList());
+    for (String configured : next) {
+      TopicCatalog.Topic before = catalog.topic(configured);
+      Optional<TopicChange> change = TopicChange.of(config, before, survey);
+      if (change.isPresent()) {
+        return Optional.of(KafkaErrors.changed(change.get(), before.name()));
+      }
+      TopicFacts now = survey.found().get(before.name());
+      if (now != null) {
+        warnings.log(configured, before, now);
+      }
+    }
+    return Optional.empty();
+  }
+
+  /**
+   * Has a lost state written again. That cannot bring back an old term: the broker rejects the
+   * writer's producer if a newer leader has taken over.
+   */
+  private boolean isStateStored() throws ExecutionException, InterruptedException {
+    TopicFacts now = admin.ensureOwn(config.stateTopic());
+    warnings.log(now.name(), TopicCatalog.Topic.of(now), now);
+    boolean isDue = writer.isStateDue();
+    boolean isCut =
+        !isDue
+            && !now.firstOffsets().isEmpty()
+            && now.firstOffsets().getFirst() > writer.stateOffset();
+    if (isCut || now.replaces(stateTopicId)) {
+      LOG.warn(
+          "MR-KAFKA-TOPIC-LOST: {}. Millrace writes the resume position again. Keep this topic, with `cleanup.policy=compact`",
+          (isCut ? TopicChange.TRUNCATED : TopicChange.DELETED).sentence(now.name()));
+      stateTopicId = now.id();
+      writer.repeatState();
+      isStateLost = true;
+    } else if (!isDue) {
+      isStateLost = false;
+    }
+    return !isStateLost;
+  }
+
+  @Override
+  public void close() {
+    closed.countDown();
+  }
+}

@@ -1,0 +1,157 @@
+package dev.millrace.targets.kafka;
+
+import dev.millrace.model.Checkpoint;
+import dev.millrace.model.ClusterTime;
+import dev.millrace.model.Failure;
+import dev.millrace.model.MillraceException;
+import dev.millrace.model.Namespace;
+import dev.millrace.targets.kafka.Outgoing.CollectionChange;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+import java.util.concurrent.ExecutionException;
+
+/**
+ * Opens the topics of one batch, and leaves out the collections whose topic cannot be used, by the
+ * rules of {@link dev.millrace.sink.Sink#suspended}.
+ */
+final class WritableRecords {
+  private final KafkaTarget config;
+  private final OpenTopics topics;
+  private final Checkpoint through;
+  private final Map<Namespace, TopicCatalog.Suspension> suspended;
+  private final List<Outgoing> records = new ArrayList<>();
+
+  /**
+   * @param suspended before the batch
+   * @param through the checkpoint of the batch
+   */
+  WritableRecords(
+      KafkaTarget config,
+      OpenTopics topics,
+      Map<Namespace, TopicCatalog.Suspension> suspended,
+      Checkpoint through) {
+    if (!suspended.isEmpty() && !through.copy().active()) {
+      throw Failure.fatal(
+          "MR-KAFKA-SUSPENDED",
+          "changes of %s are missing in Kafka, and only a snapshot can replace them: set `snapshot: initial`"
+              .formatted(new TreeSet<>(suspended.keySet())));
+    }
+    this.config = config;
+    this.topics = topics;
+    this.through = through;
+    this.suspended = new HashMap<>(suspended);
+  }
+
+  List<Outgoing> records() {
+    return records;
+  }
+
+  /** After the batch. */
+  Map<Namespace, TopicCatalog.Suspension> suspended() {
+    return suspended;
+  }
+
+  void add(Outgoing record) throws ExecutionException, InterruptedException {
+    switch (record) {
+      case Outgoing.OfDocument it ->
+          addIf(accepts(it.document().namespace(), it.topic(), false), it);
+      case Outgoing.Rejected it -> addIf(!suspended.containsKey(it.letter().namespace()), it);
+      default -> addAboutCollection(record);
+    }
+  }
+
+  private void addIf(boolean isWritten, Outgoing record) {
+    if (isWritten) {
+      records.add(record);
+    }
+  }
+
+  private void addAboutCollection(Outgoing record) throws ExecutionException, InterruptedException {
+    switch (record.collection()) {
+      case CollectionChange.None it -> {
+        if (it != CollectionChange.None.COMMITTED
+            || !through.copy().isMissingAny(suspended.keySet())) {
+          addAboutPipeline(record);
+        }
+      }
+      case CollectionChange.Dropped it when it.namespace().collection().isEmpty() ->
+          addAboutPipeline(record);
+      case CollectionChange.Dropped it -> addIf(empties(it.namespace()), record);
+      case CollectionChange.Reset it -> {
+        TopicCatalog.Suspension before = suspended.get(it.namespace());
+        if (before != null && !ClusterTime.isAfter(before.until(), it.since())) {
+          suspended.remove(it.namespace());
+        }
+        addIf(accepts(it.namespace()), record);
+      }
+      case CollectionChange.Swept it -> addIf(accepts(it.namespace()), record);
+      case CollectionChange.Renamed it -> {
+        boolean from = empties(it.from());
+        boolean to = empties(it.to());
+        addIf(from || to, from && to ? record : onlyFor(from ? it.from() : it.to(), record));
+      }
+    }
+  }
+
+  private void addAboutPipeline(Outgoing record) throws ExecutionException, InterruptedException {
+    if (config.topics().isOne() && config.value() == ValueForm.EVENT) {
+      topics.open(config.topics().of(Namespace.NONE), false);
+    }
+    records.add(record);
+  }
+
+  /** The half of a rename that concerns one of its names. */
+  private Outgoing onlyFor(Namespace name, Outgoing rename) {
+    CollectionChange dropped = new CollectionChange.Dropped(name);
+    return rename instanceof Outgoing.OfCollection it
+        ? new Outgoing.OfCollection(
+            List.of(config.topics().of(name)), it.key(), it.value(), it.headers(), dropped)
+        : new Outgoing.Tombstones(dropped);
+  }
+
+  /** Whether the end of a collection can be written. Its missing changes then no longer matter. */
+  private boolean empties(Namespace name) throws ExecutionException, InterruptedException {
+    suspended.remove(name);
+    boolean isAccepted = accepts(name);
+    if (!isWritten(config.topics().of(name))) {
+      suspended.remove(name);
+    }
+    return isAccepted;
+  }
+
+  private boolean accepts(Namespace name) throws ExecutionException, InterruptedException {
+    return accepts(name, config.topics().of(name), config.value() == ValueForm.DOCUMENT);
+  }
+
+  private boolean accepts(Namespace name, String topic, boolean reads)
+      throws ExecutionException, InterruptedException {
+    if (suspended.containsKey(name)) {
+      return false;
+    }
+    try {
+      topics.open(topic, reads);
+      return true;
+    } catch (MillraceException e) {
+      if (!maySuspend(topic)) {
+        throw e;
+      }
+      String reason = e.failure().code() + ": " + e.failure().message();
+      suspended.put(name, new TopicCatalog.Suspension(reason, through.position().clusterTime()));
+      return false;
+    }
+  }
+
+  /** A snapshot cannot fill a gap in a log of events, so the pipeline waits for such a topic. */
+  private boolean maySuspend(String topic) {
+    return through.copy().active()
+        && !config.topics().isOne()
+        && (config.value() == ValueForm.DOCUMENT || !isWritten(topic));
+  }
+
+  private boolean isWritten(String topic) {
+    return topics.all().containsKey(topic);
+  }
+}

@@ -1,0 +1,71 @@
+package dev.millrace.targets.kafka;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.millrace.model.Change;
+import dev.millrace.model.Failure;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.bson.BsonString;
+import org.junit.jupiter.api.Test;
+
+/** Only the documents that are too large become dead letters. */
+class KafkaLargeRecordsTest extends PipelineFixture {
+  private void assertRejectsOnly(int count, int every, int largeBytes) {
+    start();
+    deliver(
+        IntStream.range(0, count)
+            .mapToObj(
+                id -> source.insert(users, document(id, id % every == 1 ? largeBytes - id : 600)))
+            .toArray(Change[]::new));
+    assertThat(keys(topic))
+        .isEqualTo(
+            IntStream.range(0, count)
+                .filter(id -> id % every != 1)
+                .mapToObj(Integer::toString)
+                .toList());
+    assertThat(records(topic)).hasSize(count - count / every);
+    assertThat(sink.deadLetters()).isEqualTo(count / every);
+  }
+
+  @Test
+  void deliversTheSmallDocumentsAroundLargeOnes() {
+    assertRejectsOnly(3_000, 1_000, 1_100_000);
+  }
+
+  @Test
+  void needsFewTransactionsForManyDocumentsAboveALowLimit() throws Exception {
+    administrator.create(topic, 1, Map.of("max.message.bytes", "3000"));
+    assertRejectsOnly(200, 2, 4_000);
+    // Each aborted transaction takes up offsets.
+    assertThat(records(topic).getFirst().offset()).isLessThan(100);
+  }
+
+  @Test
+  void rejectsADocumentThatIsLargerThanASegment() throws Exception {
+    administrator.create(
+        topic, 1, Map.of("max.message.bytes", "9000000", "segment.bytes", "1048576"));
+    assertRejectsOnly(10, 10, 1_100_000);
+  }
+
+  @Test
+  void keepsALargerDocumentThatCompressesWellOrHasAnotherTopic() throws Exception {
+    administrator.create(items.toString(), 1, Map.of("max.message.bytes", "9000000"));
+    start();
+    deliver(
+        source.insert(users, document(1, 1_100_000)),
+        source.insert(users, document(2, 1).append("text", new BsonString("x".repeat(2 << 20)))),
+        source.insert(items, document(3, 1_200_000)));
+    assertThat(keys(topic)).containsExactly("2");
+    assertThat(keys(items.toString())).containsExactly("3");
+  }
+
+  @Test
+  void waitsForADeadLetterTopicThatAcceptsNothing() throws Exception {
+    administrator.create(config.deadLetterTopic(), 1, Map.of("max.message.bytes", "200"));
+    start();
+    Failure failure = failure(() -> deliver(source.insert(users, document(1, 1_100_000))));
+    assertThat(failure).isInstanceOf(Failure.Transient.class);
+    assertThat(failure.message()).contains("--topic " + config.deadLetterTopic());
+  }
+}
