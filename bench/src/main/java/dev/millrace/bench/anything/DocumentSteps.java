@@ -11,6 +11,7 @@ import dev.millrace.bench.anything.Step.Kind;
 import dev.millrace.lab.EdgeValues;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.IntUnaryOperator;
@@ -108,7 +109,12 @@ final class DocumentSteps {
   static void insertMany(Turn turn) {
     turn.collection()
         .insertMany(
-            turn.random().longs(300).mapToObj(id -> document(turn, new BsonInt64(id))).toList(),
+            turn.random()
+                .longs(300)
+                .mapToObj(id ->
+                    document(turn, new BsonInt64(id))
+                        .append("text", text(turn, id % 50 == 0 ? 5_000 : 1)))
+                .toList(),
             new InsertManyOptions().ordered(false));
   }
 
@@ -228,6 +234,13 @@ final class DocumentSteps {
     return turn.random().nextInt(10) == 0
         ? Updates.unset("k")
         : Updates.set("k", turn.random().nextInt(100));
+  }
+
+  /** Random, so that it stays large if it is compressed. */
+  private static BsonString text(Turn turn, int randomBytes) {
+    byte[] bytes = new byte[randomBytes];
+    turn.random().nextBytes(bytes);
+    return new BsonString(HexFormat.of().formatHex(bytes));
   }
 
   private static BsonDocument item(Turn turn) {

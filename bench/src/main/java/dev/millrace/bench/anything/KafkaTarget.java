@@ -13,9 +13,14 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.bson.BsonDocument;
 import org.bson.Document;
@@ -26,6 +31,54 @@ record KafkaTarget(String database) implements Target {
   @Override
   public Document settings(Setup setup) {
     return new Document("servers", Lab.kafka().address()).append("value", "document");
+  }
+
+  String topic(String collection) {
+    return database + "." + collection;
+  }
+
+  String stateTopic() {
+    return "millrace." + database;
+  }
+
+  static void delete(String topic) throws Exception {
+    try (Admin admin = admin()) {
+      admin.deleteTopics(List.of(topic)).all().get();
+    }
+  }
+
+  static void addPartition(String topic) throws Exception {
+    try (Admin admin = admin()) {
+      int present =
+          admin
+              .describeTopics(List.of(topic))
+              .allTopicNames()
+              .get()
+              .values()
+              .iterator()
+              .next()
+              .partitions()
+              .size();
+      admin.createPartitions(Map.of(topic, NewPartitions.increaseTo(present + 1))).all().get();
+    }
+  }
+
+  static void limit(String topic, int bytes) throws Exception {
+    AlterConfigOp set =
+        new AlterConfigOp(
+            new ConfigEntry("max.message.bytes", Integer.toString(bytes)),
+            AlterConfigOp.OpType.SET);
+    try (Admin admin = admin()) {
+      admin
+          .incrementalAlterConfigs(
+              Map.of(new ConfigResource(ConfigResource.Type.TOPIC, topic), List.of(set)))
+          .all()
+          .get();
+    }
+  }
+
+  private static Admin admin() {
+    return Admin.create(Map.of("bootstrap.servers", Lab.kafka().address()));
   }
 
   /** The last value of each key, as compaction leaves it. */

@@ -29,8 +29,6 @@ final class MillraceProcess implements AutoCloseable {
   private static final String TOKEN = "anything";
   private static final Duration ANSWER_WITHIN = Duration.ofMinutes(1);
 
-  private static final Duration MOMENT = Duration.ofSeconds(5);
-
   private final String classPath;
   private final Path folder;
   private final String pipeline;
@@ -141,13 +139,13 @@ final class MillraceProcess implements AutoCloseable {
   }
 
   /** Gives it a moment to report a problem after so many lines of its log. */
-  void waitForCode(int lines) {
-    long end = System.nanoTime() + MOMENT.toNanos();
+  void waitFor(String code, int lines, Duration moment) {
+    long end = System.nanoTime() + moment.toNanos();
     Poll.until(
         Oracle.PATIENCE,
         () ->
             System.nanoTime() - end > 0
-                || log().stream().skip(lines).anyMatch(line -> line.contains("MR-")),
+                || log().stream().skip(lines).anyMatch(line -> line.contains(code)),
         IllegalStateException::new);
   }
 

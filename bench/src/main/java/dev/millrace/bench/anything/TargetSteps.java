@@ -1,11 +1,17 @@
 package dev.millrace.bench.anything;
 
 import dev.millrace.bench.anything.Step.Kind;
+import java.time.Duration;
 import java.util.List;
 import org.bson.Document;
 
 /** What administrators do to a target. */
 final class TargetSteps {
+  private static final Kind DROP_COLUMN =
+      kind(
+          "drop a column of %s, and restore it when it is reported",
+          SqlTarget.class, TargetSteps::dropColumn);
+
   private TargetSteps() {}
 
   /** Something that is done to a target of one type. */
@@ -19,7 +25,7 @@ final class TargetSteps {
       case "postgres" ->
           List.of(
               step("drop the table of %s", SqlTarget.class, sql("DROP TABLE NAME")),
-              step("drop a column of %s", SqlTarget.class, sql("ALTER TABLE NAME DROP COLUMN n")),
+              DROP_COLUMN,
               duringWrites(
                   "reject some rows of %s",
                   SqlTarget.class,
@@ -29,7 +35,7 @@ final class TargetSteps {
       case "sqlite" ->
           List.of(
               step("drop the table of %s", SqlTarget.class, sql("DROP TABLE NAME")),
-              step("drop a column of %s", SqlTarget.class, sql("ALTER TABLE NAME DROP COLUMN n")),
+              DROP_COLUMN,
               step("delete the file", SqliteTarget.class, (target, turn) -> target.delete()),
               duringWrites(
                   "reject some rows of %s",
@@ -49,8 +55,38 @@ final class TargetSteps {
                   NatsTarget.class,
                   (target, turn) -> target.leaveRoom(turn.random().nextInt(5, 200)),
                   (target, turn) -> target.leaveRoom(-1)));
-      default -> List.of();
+      default ->
+          List.of(
+              step(
+                  "delete the topic of %s",
+                  KafkaTarget.class,
+                  (target, turn) -> KafkaTarget.delete(target.topic(turn.name()))),
+              step(
+                  "delete the state topic",
+                  KafkaTarget.class,
+                  (target, turn) -> KafkaTarget.delete(target.stateTopic())),
+              step(
+                  "add a partition to the topic of %s",
+                  KafkaTarget.class,
+                  (target, turn) -> KafkaTarget.addPartition(target.topic(turn.name()))),
+              duringWrites(
+                  "lower the size limit of the topic of %s",
+                  KafkaTarget.class,
+                  (target, turn) -> KafkaTarget.limit(target.topic(turn.name()), 4_000),
+                  (target, turn) -> KafkaTarget.limit(target.topic(turn.name()), 1 << 20)));
     };
+  }
+
+  private static void dropColumn(SqlTarget target, Turn turn) throws Exception {
+    MillraceProcess millrace = turn.walk().millrace();
+    turn.walk().compare();
+    int lines = millrace.log().size();
+    sql("ALTER TABLE NAME DROP COLUMN n").on(target, turn);
+    DocumentSteps.touch(turn);
+    millrace.waitFor("COLUMN-STALE", lines, Duration.ofSeconds(30));
+    millrace.kill();
+    sql("ALTER TABLE NAME ADD COLUMN n " + (target instanceof SqliteTarget ? "INTEGER" : "bigint"))
+        .on(target, turn);
   }
 
   private static Act<SqlTarget> sql(String statement) {
@@ -91,7 +127,7 @@ final class TargetSteps {
               millrace.request("snapshot");
             }
             DocumentSteps.insertMany(turn);
-            millrace.waitForCode(lines);
+            millrace.waitFor("MR-", lines, Duration.ofSeconds(5));
             if (turn.random().nextBoolean()) {
               millrace.kill();
             }
