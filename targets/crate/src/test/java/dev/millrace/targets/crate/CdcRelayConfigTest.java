@@ -199,14 +199,24 @@ class CdcRelayConfigTest {
   @ValueSource(
       strings = {
         "mongodb+srv://u:hunter2@h.example/x",
-        "mongodb+srv://u:hunter2/hunter2@h.example/",
-        "mongodb+srv://u:hunter2?hunter2@h.example",
         "mongodb+srv://u:hunter2@hunter2@h.example",
         "mongodb://u:hunter2@h.example/?appName=a@b",
       })
   void logsTheSourceWithoutSecrets(String url) {
     assertThat(config(with("MONGODB_URL", url), CdcRelay.USUAL).notes().toString())
         .containsAnyOf("MongoDB at h.example)", "MongoDB at a hidden address)")
+        .doesNotContain("hunter2");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "mongodb+srv://u:hunter2/hunter2@h.example/",
+        "mongodb+srv://u:hunter2?hunter2@h.example"
+      })
+  void refusesAnUnencodedPasswordWithoutShowingIt(String url) {
+    assertThat(faults(with("MONGODB_URL", url)).toString())
+        .contains("percent-encoded")
         .doesNotContain("hunter2");
   }
 }

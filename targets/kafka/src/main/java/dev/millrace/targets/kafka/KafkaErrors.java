@@ -2,6 +2,7 @@ package dev.millrace.targets.kafka;
 
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
+import java.util.Arrays;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.common.KafkaException;
@@ -22,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 
 /** What the clients' exceptions ask for. */
 final class KafkaErrors {
+  private static final String INVALID_LOGIN =
+      "`sasl.jaas.config` must have the form `MODULE required username=\"…\" password=\"…\";`, with a backslash before each \" and \\ in a value";
+
   private KafkaErrors() {}
 
   /** The exception of this type that is behind another one, if it is. */
@@ -149,8 +153,14 @@ final class KafkaErrors {
     return Failure.fatal(
         "MR-KAFKA-PROPERTIES",
         "the Kafka client rejects its properties: %s. Correct them in `sink.kafka`"
-            .formatted(reason(config, last)),
-        e);
+            .formatted(isOfLoginParser(last) ? INVALID_LOGIN : reason(config, last)),
+        isOfLoginParser(last) ? null : e);
+  }
+
+  /** Its messages quote the word at which it stops, which can be a part of the password. */
+  private static boolean isOfLoginParser(Throwable e) {
+    return Arrays.stream(e.getStackTrace())
+        .anyMatch(frame -> frame.getClassName().endsWith(".security.JaasConfig"));
   }
 
   private static String reason(KafkaTarget config, Throwable e) {
