@@ -7,10 +7,9 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.apache.kafka.clients.admin.Admin;
@@ -24,7 +23,6 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.bson.BsonDocument;
 import org.bson.Document;
-import org.jspecify.annotations.Nullable;
 
 /** The topics of a database in Kafka, with documents as values. */
 record KafkaTarget(String database) implements Target {
@@ -81,26 +79,26 @@ record KafkaTarget(String database) implements Target {
     return Admin.create(Map.of("bootstrap.servers", Lab.kafka().address()));
   }
 
-  /** The last value of each key, as compaction leaves it. */
   @Override
   public SinkImage documents() {
-    Map<List<String>, @Nullable String> newest = new HashMap<>();
-    // A key that is in two partitions has no last value, so each counts.
-    records(topic -> topic.startsWith(database + "."))
-        .forEach(it ->
-            newest.put(
-                List.of(it.topic(), Integer.toString(it.partition()), it.key()), it.value()));
     SinkImage image = new SinkImage();
-    Set<List<String>> keys = new HashSet<>();
-    newest.forEach((key, value) -> {
-      if (value != null) {
-        if (!keys.add(List.of(key.getFirst(), key.getLast()))) {
-          throw new IllegalStateException("in two partitions: " + key);
-        }
-        image.put(new MongoNamespace(key.getFirst()), BsonDocument.parse(value));
-      }
-    });
+    compacted(topic -> topic.startsWith(database + "."))
+        .forEach(it -> image.put(new MongoNamespace(it.topic()), BsonDocument.parse(it.value())));
     return image;
+  }
+
+  @Override
+  public Optional<String> difference(Setup setup, String collection, List<BsonDocument> expected) {
+    return compacted(topic(collection)::equals).size() > expected.size()
+        ? Optional.of("a key of %s is in two partitions".formatted(collection))
+        : Optional.empty();
+  }
+
+  /** The last record of each key in each partition, unless it is a tombstone. */
+  private static List<ConsumerRecord<String, String>> compacted(Predicate<String> topics) {
+    Map<List<Object>, ConsumerRecord<String, String>> newest = new HashMap<>();
+    records(topics).forEach(it -> newest.put(List.of(it.topic(), it.partition(), it.key()), it));
+    return newest.values().stream().filter(it -> it.value() != null).toList();
   }
 
   @Override
