@@ -76,7 +76,10 @@ class RelayKillTest extends RelayFixture {
     for (int i = 1; i <= 2; i++) {
       relay.awaitEvents(EVENTS * i);
       assertThat(relay.terminate()).isEqualTo(143);
-      assertThat(relay.said()).doesNotContain("WARN", "ERROR").endsWith("stopped\n");
+      // The workload gives one field values of every type.
+      assertThat(relay.said().replace("WARN  MR-SQLITE-MISMATCH", ""))
+          .doesNotContain("WARN", "ERROR")
+          .endsWith("stopped\n");
       relay.start();
     }
     relay.awaitEvents(EVENTS);
