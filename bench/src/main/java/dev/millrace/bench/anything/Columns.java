@@ -14,14 +14,16 @@ import org.bson.BsonValue;
 
 /** Compares typed columns, child tables and histories with documents, by one field of each. */
 final class Columns {
-  /** Selects the states that end before they begin, or begin when their row has more than one. */
-  private static final String TWO_STATES =
-      """
-       one WHERE valid_to < valid_from OR 1 < (SELECT count(*) FROM "%s" other WHERE other.id = one.id \
-      AND other.valid_from <= one.valid_from AND (other.valid_to IS NULL OR other.valid_to > one.valid_from))\
-      """;
-
   private Columns() {}
+
+  /** Selects the states that end before they begin, or begin when their row has more than one. */
+  private static String withoutOneState(String history) {
+    return """
+     one WHERE valid_to < valid_from OR 1 < (SELECT count(*) FROM "%s" other WHERE other.id = one.id \
+    AND other.valid_from <= one.valid_from AND (other.valid_to IS NULL OR other.valid_to > one.valid_from))\
+    """
+        .formatted(history);
+  }
 
   static Optional<String> difference(
       Connection connection, Setup setup, String collection, List<BsonDocument> documents)
@@ -39,7 +41,7 @@ final class Columns {
     if (setup.has(Setup.Feature.HISTORY)) {
       checks.add(new Check(table + "_history", " WHERE valid_to IS NULL", "n", documents));
       checks.add(
-          new Check(table + "_history", TWO_STATES.formatted(table + "_history"), "id", List.of()));
+          new Check(table + "_history", withoutOneState(table + "_history"), "id", List.of()));
     }
     if (setup.has(Setup.Feature.CHILD_TABLES)) {
       List<BsonDocument> items =
