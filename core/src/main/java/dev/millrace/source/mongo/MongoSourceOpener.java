@@ -21,6 +21,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.bson.BsonTimestamp;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -111,8 +112,8 @@ public final class MongoSourceOpener implements SourceOpener {
       MongoSourceOptions edited = options.edited(edits);
       StreamWatch watch = sharded ? shards : majority;
       watch.opening(client);
-      new UnusedRules(client, edited)
-          .ofPrivateCollections()
+      UnusedRules rules = new UnusedRules(client, edited);
+      Stream.concat(rules.ofPrivateCollections().stream(), rules.ofAmbiguousNames().stream())
           .forEach(unused -> LOG.warn("{}: {}", unused.code(), unused.message()));
       if (edited.requiresImages()) {
         edited = edited.leavingOut(PositionCollections.withoutImages(client, edited.scope()));

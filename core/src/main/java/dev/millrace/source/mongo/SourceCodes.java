@@ -190,6 +190,11 @@ public final class SourceCodes implements CodeSection {
             "A database or a collection of the configuration does not exist.",
             "Check the spelling. If it will be created later, nothing."),
         new Code(
+            "MR-SOURCE-AMBIGUOUS",
+            Reaction.CONTINUES,
+            "A name such as `shop.users` matches both `users` and a collection with that whole name.",
+            "For only one of them, write `users` or `shop.shop.users`."),
+        new Code(
             "MR-SOURCE-DATABASE",
             Reaction.REPORTS,
             "The database of the configuration does not exist, but others do.",

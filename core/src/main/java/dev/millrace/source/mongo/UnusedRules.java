@@ -63,6 +63,29 @@ final class UnusedRules {
             .map(why -> Finding.warning("MR-SOURCE-ABSENT", why)));
   }
 
+  /**
+   * The opposite: {@code shop.users} matches a collection of that whole name, and {@code users}
+   * too.
+   */
+  List<Finding> ofAmbiguousNames() {
+    return ifAllowed(() ->
+        scope.patterns().stream()
+            .filter(pattern ->
+                scope.isSecondSpelling(pattern, scope.patterns())
+                    && exists(pattern)
+                    && exists(Namespace.parse(pattern).collection()))
+            .map(pattern ->
+                Finding.warning(
+                    "MR-SOURCE-AMBIGUOUS",
+                    "Millrace replicates both %s and %s, because the first name can mean each of them. For only one, write %s.%1$s or %2$s in `source.collections`"
+                        .formatted(
+                            pattern, Namespace.parse(pattern).collection(), scope.database()))));
+  }
+
+  private boolean exists(String pattern) {
+    return existing().stream().anyMatch(name -> matches(pattern, name));
+  }
+
   /** Targets take a name with or without its database in every pipeline. */
   List<Finding> ofTarget(String setting, Collection<String> patterns) {
     return ifAllowed(() ->

@@ -87,6 +87,20 @@ class CheckCommandTest {
   }
 
   @Test
+  void acceptsANameWithItsDatabaseAndReportsItIfItIsAmbiguous() throws IOException {
+    Path file = configure("{type: stdout}", "");
+    Files.writeString(
+        file,
+        Files.readString(file)
+            .replace("database:", "collections: [%s.users], database:".formatted(database)));
+    assertThat(Ran.of(List.of("check"), file.toString()).out())
+        .contains("ready to run")
+        .doesNotContain("MR-SOURCE-ABSENT", "MR-SOURCE-AMBIGUOUS");
+    source.createCollection(database + ".users");
+    assertThat(Ran.of(List.of("check"), file.toString()).out()).contains("MR-SOURCE-AMBIGUOUS");
+  }
+
+  @Test
   void leavesNothingBehindInSqlite() throws IOException {
     Path state = folder.resolve("state.db");
     Ran ran =
