@@ -86,6 +86,11 @@ public record ColumnRules(FieldRules usual, Map<String, FieldRules> named) {
         || named.values().stream().anyMatch(FieldRules::hasRelatedTables);
   }
 
+  /** Whether some collection has a history. */
+  public boolean hasHistory() {
+    return usual.history() || named.values().stream().anyMatch(FieldRules::history);
+  }
+
   /** Reads {@link #SETTINGS}. */
   static ColumnRules in(Settings settings) {
     FieldRules all =

@@ -29,6 +29,14 @@ public interface DeclaredTypes extends AutoCloseable {
     return List.of();
   }
 
+  /**
+   * Whether an update can arrive with a later state of its document. False if that is unknown.
+   * Never throws.
+   */
+  default boolean lacksPostImages(Namespace namespace) {
+    return false;
+  }
+
   @Override
   default void close() {}
 }

@@ -113,6 +113,14 @@ public interface Target {
     return true;
   }
 
+  /**
+   * Whether it records each state of some documents, so that post-images serve it better than
+   * lookups.
+   */
+  default boolean keepsHistory() {
+    return false;
+  }
+
   /** Whether it applies changed fields to documents that it must have had from the beginning. */
   default boolean appliesUpdates() {
     return false;

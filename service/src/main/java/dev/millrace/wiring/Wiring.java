@@ -95,13 +95,31 @@ public final class Wiring {
 
   /** How the pipeline's source is followed, in the source's own words. */
   public MongoSourceOptions sourceOptions(PipelineConfig pipeline) {
+    return sourceOptions(pipeline, pipeline.source().fullDocument());
+  }
+
+  /**
+   * As {@link #sourceOptions(PipelineConfig)}, with post-images for a history. Millrace itself then
+   * looks up the documents without one, so this requires the privilege that a snapshot requires.
+   */
+  MongoSourceOptions deliveryOptions(PipelineConfig pipeline) {
+    boolean prefersImages =
+        pipeline.source().fullDocument() == FullDocument.LOOKUP
+            && pipeline.target().keepsHistory()
+            && pipeline.copy().isOn();
+    return prefersImages
+        ? sourceOptions(pipeline, FullDocument.POST_IMAGE_WHEN_AVAILABLE)
+        : sourceOptions(pipeline);
+  }
+
+  private MongoSourceOptions sourceOptions(PipelineConfig pipeline, FullDocument updates) {
     SourceConfig source = pipeline.source();
     return new MongoSourceOptions(
         source.uri().reveal(),
         new Scope(source.database().orElse(null), source.patterns(), config.own()),
         source.subset(),
         toldOf(pipeline),
-        source.fullDocument(),
+        updates,
         source.preImage(),
         0,
         source.privateFields());
@@ -121,7 +139,7 @@ public final class Wiring {
   }
 
   public SourceOpener source(PipelineConfig pipeline) {
-    return new MongoSourceOpener(sourceOptions(pipeline));
+    return new MongoSourceOpener(deliveryOptions(pipeline));
   }
 
   /** What the pipeline follows with these edits, as its checkpoints have it. */
@@ -162,7 +180,7 @@ public final class Wiring {
   public Sink sink(PipelineConfig pipeline) {
     return MongoFailures.opened(
         "the target",
-        () -> pipeline.target().open(pipeline.name(), new SchemaTypes(sourceOptions(pipeline))));
+        () -> pipeline.target().open(pipeline.name(), new SchemaTypes(deliveryOptions(pipeline))));
   }
 
   /**

@@ -3,6 +3,7 @@ package dev.millrace.source.mongo;
 import com.mongodb.client.MongoClient;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
+import dev.millrace.source.FullDocument;
 import dev.millrace.source.PrivateFields;
 import dev.millrace.table.ColumnType;
 import dev.millrace.table.DeclaredTypes;
@@ -32,6 +33,9 @@ public final class SchemaTypes implements DeclaredTypes {
 
   /** Types are at most so old. */
   private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  /** The target asks inside a transaction, which must not stay idle for long. */
+  private static final long IMAGES_TIMEOUT_SECONDS = 5;
 
   private final MongoSourceOptions source;
   private final LongSupplier nanoClock;
@@ -96,6 +100,26 @@ public final class SchemaTypes implements DeclaredTypes {
         .filter(field -> field.isIn(name))
         .map(PrivateFields.Field::path)
         .toList();
+  }
+
+  @Override
+  public synchronized boolean lacksPostImages(Namespace namespace) {
+    if (source.fullDocument() == FullDocument.LOOKUP) {
+      return true;
+    }
+    try {
+      BsonDocument info =
+          client()
+              .getDatabase(namespace.database())
+              .withTimeout(IMAGES_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+              .listCollections(BsonDocument.class)
+              .filter(new BsonDocument("name", new BsonString(namespace.collection())))
+              .first();
+      return info != null && !Preflight.storesImages(info);
+    } catch (RuntimeException e) {
+      LOG.debug("reading the options of {}", namespace, e);
+      return false;
+    }
   }
 
   private MongoClient client() {

@@ -1,5 +1,6 @@
 package dev.millrace.sql;
 
+import dev.millrace.model.CopyState;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Finding;
 import dev.millrace.model.MillraceException;
@@ -61,6 +62,7 @@ final class Catalog {
 
   private final TableNames names;
   private final ColumnWarnings warnings;
+  private final PrivateRows privateRows;
 
   /** Empty if tables have documents alone. */
   private final Optional<TypedTables> typed;
@@ -88,6 +90,7 @@ final class Catalog {
     this.config = config;
     this.names = new TableNames(dialect, connection, config.name());
     this.warnings = new ColumnWarnings(database, this::fillBySnapshot);
+    this.privateRows = new PrivateRows(dialect, connection, config.columns().declared(), warnings);
     this.typed =
         typed
             ? Optional.of(
@@ -114,6 +117,7 @@ final class Catalog {
 
   void create() throws SQLException {
     names.create();
+    privateRows.create();
     if (typed.isPresent()) {
       typed.get().create();
     }
@@ -175,6 +179,7 @@ final class Catalog {
   Table table(Namespace namespace, Collection<Row> rows) throws SQLException {
     Table table = tableFor(rows, namespace);
     if (typed.isPresent()) {
+      typed.get().reviewImages(table.columns());
       table = withColumns(table, namespace, typed.get().plan(table.columns(), cells(rows)));
     }
     table.prepare(rows);
@@ -279,8 +284,12 @@ final class Catalog {
           earlier + " AND length(coalesce(version, '')) <> %d".formatted(version.length()));
       remove(table, () -> table.sweep(version), earlier, namespace, version, oneByOne);
     }
+    privateRows.renewed(namespace, table.shape().name());
     if (typed.isPresent()) {
       typed.get().swept(namespace, table.shape());
+      if (typed.get().rules(namespace).history()) {
+        privateRows.historyRenewed(namespace, table.shape().name());
+      }
     }
   }
 
@@ -317,6 +326,7 @@ final class Catalog {
   }
 
   private void make(Namespace namespace, String name, Collection<Row> first) throws SQLException {
+    privateRows.renewed(namespace, name);
     if (typed.isPresent()) {
       typed.get().make(namespace, name, cells(first));
     } else {
@@ -383,6 +393,7 @@ final class Catalog {
    */
   void drop(Namespace namespace, String version, RowsOneByOne oneByOne) throws SQLException {
     incomplete.remove(namespace);
+    typed.ifPresent(it -> it.dropped(namespace));
     if (config.keepOnDrop()) {
       return;
     }
@@ -412,6 +423,8 @@ final class Catalog {
         typed.get().forget(name.get());
       }
       names.remove(namespace);
+      names.reserve(namespace, name.get());
+      privateRows.dropped(name.get());
       return;
     }
     LOG.info(
@@ -457,9 +470,23 @@ final class Catalog {
       return;
     }
     close(from);
+    if (typed.isEmpty()) {
+      bringRows(arriving.get(), from, to, version, oneByOne);
+      return;
+    }
+    close(to);
+    typed.get().withoutHistory(to, () -> bringRows(arriving.get(), from, to, version, oneByOne));
+    close(to);
+    if (typed.get().rules(to).history()) {
+      typed.get().arrived(shape(nameOf(to).orElseThrow()), version);
+    }
+  }
 
-    if (nameOf(to).isPresent() || !move(arriving.get(), from, to, version)) {
-      TableShape arrived = shape(arriving.get());
+  private void bringRows(
+      String name, Namespace from, Namespace to, String version, RowsOneByOne oneByOne)
+      throws SQLException {
+    if (nameOf(to).isPresent() || !move(name, from, to, version)) {
+      TableShape arrived = shape(name);
       Table target = table(to);
       if (typed.isPresent()) {
         Table.Typed source = typed.get().open(from, arrived.name());
@@ -493,6 +520,15 @@ final class Catalog {
       if (typed.isPresent() && !vanished.contains(entry.getKey())) {
         typed.get().settingsChanged(entry.getKey(), entry.getValue(), before.of(entry.getKey()));
       }
+    }
+  }
+
+  /** Warns of rows from before a field became private. */
+  void reviewPrivateRows(CopyState snapshots) throws SQLException {
+    Map<Namespace, String> tables = known();
+    privateRows.reviewKept(tables, snapshots);
+    if (typed.isPresent()) {
+      privateRows.reviewHistories(tables);
     }
   }
 
@@ -552,6 +588,8 @@ final class Catalog {
         typed.get().rename(name, next);
       }
       names.add(to, next);
+      names.reserve(from, name);
+      privateRows.renamed(name, next);
       return true;
     }
     names.add(from, name);

@@ -227,16 +227,18 @@ final class ChildTables implements RelatedRows {
     return versions;
   }
 
-  /** They went first. */
+  /** Also deletes the rows whose parents another program deleted. */
   @Override
-  public void removed(String version) {}
+  public void removed(String version) throws SQLException {
+    replaced(version);
+  }
 
   @Override
   public void replaced(String version) throws SQLException {
     for (Child child : children) {
       Queries.execute(
           connection,
-          "DELETE FROM %s WHERE NOT EXISTS (SELECT 1 FROM %s AS held WHERE held.id = %s%s)"
+          "DELETE FROM %s AS child WHERE NOT EXISTS (SELECT 1 FROM %s AS held WHERE held.id = child.%s%s)"
               .formatted(
                   dialect.quoted(child.name),
                   dialect.quoted(parent.name()),

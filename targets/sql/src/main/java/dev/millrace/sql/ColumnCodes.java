@@ -39,6 +39,21 @@ public final class ColumnCodes {
                     "A join with `id` misses rows, such as those whose `_id` is text of digits, and the table has no other column for these ids.",
                     "Run `millrace snapshot`, and join by the column that the message names."),
                 new Code(
+                    prefix + "HISTORY-IMAGES",
+                    Reaction.CONTINUES,
+                    "A history can lack states, and show later ones too early, because updates arrive without post-images.",
+                    "Run the `collMod` of the message. With `snapshot: never`, also set `full_document: post_image_when_available`."),
+                new Code(
+                    prefix + "PRIVATE-HISTORY",
+                    Reaction.CONTINUES,
+                    "A history has states from before a field became private.",
+                    "Run the statement in the message. It deletes these states."),
+                new Code(
+                    prefix + "PRIVATE-KEPT",
+                    Reaction.CONTINUES,
+                    "A table can have clear values of private fields, because no snapshot has replaced them. Examples are the history of a dropped collection, and its table with `on_drop: keep`.",
+                    "If the pipeline still writes to the table, let a snapshot complete. Otherwise delete the rows."),
+                new Code(
                     prefix + "PRIVATE-DELETED",
                     Reaction.CONTINUES,
                     "The collection has private fields, and `soft_deletes` keeps rows that a snapshot cannot write again.",

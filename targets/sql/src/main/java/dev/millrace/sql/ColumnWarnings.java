@@ -171,4 +171,25 @@ final class ColumnWarnings {
         "rows of table %s that were deleted before a field became private still have its value in `document`, because a snapshot cannot read deleted documents. To remove all deleted rows, run DELETE FROM %s WHERE deleted_at IS NOT NULL"
             .formatted(table, dialect.quoted(table)));
   }
+
+  void privateValuesInHistory(String table, String condition) {
+    warn(
+        dialect.code("PRIVATE-HISTORY"),
+        "old states in table %s can have clear values of fields that became private, because a snapshot replaces only current states. To remove these states, run DELETE FROM %s WHERE %s"
+            .formatted(table, dialect.quoted(table), condition));
+  }
+
+  void privateValuesKept(Namespace namespace, String table) {
+    warn(
+        dialect.code("PRIVATE-KEPT"),
+        "table %s can have clear values of private fields, because no snapshot of %s has replaced them. If a pipeline still writes to the table, let a snapshot complete (`millrace snapshot`). Otherwise run DELETE FROM %s, and remove its child rows and dead letters too"
+            .formatted(table, namespace, dialect.quoted(table)));
+  }
+
+  void historyWithoutImages(Namespace namespace) {
+    warn(
+        dialect.code("HISTORY-IMAGES"),
+        "the history of %s can lack states and show later ones too early, above all after a stop, because updates arrive without post-images. Run in mongosh: db.getSiblingDB(\"%s\").runCommand({collMod: \"%s\", changeStreamPreAndPostImages: {enabled: true}}). With `snapshot: never`, also set `full_document: post_image_when_available`"
+            .formatted(namespace, namespace.database(), namespace.collection()));
+  }
 }

@@ -34,6 +34,21 @@ public interface Database extends AutoCloseable {
   /** Does work that only reads, on one state of the database. It may be done again. */
   <T> T read(String doing, Work<T> work);
 
+  /**
+   * How many tables a transaction should write to at most. Known after {@link #prepare}; any
+   * thread.
+   */
+  default int tablesAtOnce() {
+    return Integer.MAX_VALUE;
+  }
+
+  /**
+   * Whether its storage was removed, which the next transaction reports. Any thread; does not wait.
+   */
+  default boolean isLost() {
+    return false;
+  }
+
   /** What an error of a statement asks for. */
   MillraceException failure(SQLException e, String doing);
 

@@ -38,6 +38,12 @@ public interface Dialect {
   /** A parameter for such a column, that takes ISO text. */
   String instant();
 
+  /** An expression for the later one of two times, of which one may be NULL. */
+  String later(String one, String other);
+
+  /** Lets a table without a primary key accept updates, if the database replicates it. */
+  default void identifyRows(Connection connection, String table) throws SQLException {}
+
   /** The same JSON, or name, in characters that a column for text can store. */
   default String storable(String text) {
     return text;

@@ -13,8 +13,9 @@ import java.util.Optional;
 
 /**
  * Each state that a row had, in a table of its own: {@code valid_from} is the time of the change
- * that led to it, {@code valid_to} that of the next one, or null. States that follow each other
- * have different documents.
+ * that led to it, {@code valid_to} that of the next one, or null. The states of a row never
+ * overlap: if a change is older than the history, as after a position was set back, it counts from
+ * the last time that the history has for the row.
  *
  * <p>It outlives the collection's table, so its columns are noted apart: a field whose type differs
  * from the one in the history gets a second column there.
@@ -22,6 +23,7 @@ import java.util.Optional;
 final class HistoryTable implements RelatedRows {
   private static final String FROM = "valid_from";
   private static final String TO = "valid_to";
+  private static final String CHANGED = "held.changed_at";
   private static final List<String> OWN =
       List.of("id", "document", FROM, TO, TableShape.MISMATCHES);
 
@@ -31,12 +33,15 @@ final class HistoryTable implements RelatedRows {
   private final ColumnCatalog catalog;
   private final String name;
 
+  /** Whether it is new, or was switched off for a time. */
+  private final boolean isBehind;
+
   /** Columns of the collection's table, and beside each the one in the history. */
   private final List<String> copied = new ArrayList<>();
 
   private final List<String> copies = new ArrayList<>();
 
-  /** Creates the table, with the present state of all rows, if it does not exist. */
+  /** Creates the table if it does not exist. {@link #catchUp} or {@link #replaced} must follow. */
   HistoryTable(Connection connection, Dialect dialect, TableShape held, TableNames names)
       throws SQLException {
     this.connection = connection;
@@ -59,11 +64,10 @@ final class HistoryTable implements RelatedRows {
     copy("document", "document");
     copy(TableShape.MISMATCHES, TableShape.MISMATCHES);
     copyFields();
-    if (!exists) {
-      Queries.execute(connection, beginning());
-    } else if (!known.get().isCurrent()) {
+    dialect.identifyRows(connection, name);
+    this.isBehind = !exists || !known.get().isCurrent();
+    if (exists && isBehind) {
       related.setCurrent(known.get(), true);
-      catchUp();
     }
   }
 
@@ -83,6 +87,7 @@ final class HistoryTable implements RelatedRows {
                 dialect.instantType()));
     Queries.execute(connection, dialect.indexing(connection, name, List.of("id", TO)));
     catalog.remove(name);
+    new PrivateNotes(dialect, connection).copy(held.name(), name);
   }
 
   private void copy(String from, String to) {
@@ -136,15 +141,20 @@ final class HistoryTable implements RelatedRows {
     return held.columns().marking() ? "held.deleted_at IS NULL" : "held.id IS NOT NULL";
   }
 
+  /** No state ends before it begins. */
+  private String end(String time) {
+    return dialect.later(time, "past.valid_from");
+  }
+
   /** Ends the states of rows whose documents differ. Conditions on {@code past.id} can follow. */
-  private String ending() {
+  private String ending(String time) {
     return """
-    UPDATE %s AS past SET valid_to = (SELECT held.changed_at FROM %s AS held WHERE held.id = past.id)
+    UPDATE %s AS past SET valid_to = (SELECT %s FROM %s AS held WHERE held.id = past.id)
     WHERE past.valid_to IS NULL AND EXISTS (
       SELECT 1 FROM %s AS held WHERE held.id = past.id
       AND NOT (%s AND CAST(held.document AS TEXT) = CAST(past.document AS TEXT)))\
     """
-        .formatted(quoted(), table(), table(), alive());
+        .formatted(quoted(), end(time), table(), table(), alive());
   }
 
   /**
@@ -164,9 +174,11 @@ final class HistoryTable implements RelatedRows {
    * Begins a state for each row that has none, if Millrace wrote the row. Conditions on {@code
    * held.id} can follow.
    */
-  private String beginning() {
+  private String beginning(String time) {
+    String lastEnd =
+        "(SELECT max(past.valid_to) FROM %s AS past WHERE past.id = held.id)".formatted(quoted());
     return """
-    INSERT INTO %s (%s, valid_from) SELECT %s, changed_at FROM %s AS held
+    INSERT INTO %s (%s, valid_from) SELECT %s, %s FROM %s AS held
     WHERE changed_at IS NOT NULL AND %s
       AND NOT EXISTS (SELECT 1 FROM %s AS past WHERE past.id = held.id AND past.valid_to IS NULL)\
     """
@@ -174,6 +186,7 @@ final class HistoryTable implements RelatedRows {
             quoted(),
             String.join(", ", copies),
             String.join(", ", copied),
+            dialect.later(time, lastEnd),
             table(),
             alive(),
             quoted());
@@ -186,21 +199,24 @@ final class HistoryTable implements RelatedRows {
    */
   private String endingGone(String time) {
     return "UPDATE %s AS past SET valid_to = %s WHERE past.valid_to IS NULL AND NOT EXISTS (SELECT 1 FROM %s AS held WHERE held.id = past.id AND %s)"
-        .formatted(quoted(), time, table(), alive());
+        .formatted(quoted(), end(time), table(), alive());
   }
 
-  /** After a time in which the configuration asked for no history. */
-  private void catchUp() throws SQLException {
+  /** Records the present state of all rows, if the history has not followed them. */
+  void catchUp() throws SQLException {
+    if (!isBehind) {
+      return;
+    }
     Queries.execute(connection, endingGone("(SELECT max(changed_at) FROM %s)".formatted(table())));
-    Queries.execute(connection, ending());
-    Queries.execute(connection, beginning());
+    Queries.execute(connection, ending(CHANGED));
+    Queries.execute(connection, beginning(CHANGED));
   }
 
   @Override
   public void written(Map<String, Row> rows) throws SQLException {
-    ManyIds.update(connection, ending() + " AND past.id IN", rows.keySet());
+    ManyIds.update(connection, ending(CHANGED) + " AND past.id IN", rows.keySet());
     ManyIds.update(connection, refreshing() + " AND past.id IN", rows.keySet());
-    ManyIds.update(connection, beginning() + " AND held.id IN", rows.keySet());
+    ManyIds.update(connection, beginning(CHANGED) + " AND held.id IN", rows.keySet());
     try (PreparedStatement update =
         connection.prepareStatement(
             endingGone(dialect.columnValues().time()) + " AND past.id = ?")) {
@@ -223,16 +239,18 @@ final class HistoryTable implements RelatedRows {
   @Override
   public void replaced(String version) throws SQLException {
     removed(version);
-    Queries.execute(connection, ending());
-    Queries.execute(connection, beginning());
+    // The rows were written earlier, but under another name.
+    String arrival = dialect.later(CHANGED, dialect.columnValues().time());
+    atTime(ending(arrival), version);
+    atTime(beginning(arrival), version);
   }
 
   /** The history itself stays. */
   @Override
   public void dropped(String version) throws SQLException {
     atTime(
-        "UPDATE %s SET valid_to = %s WHERE valid_to IS NULL"
-            .formatted(quoted(), dialect.columnValues().time()),
+        "UPDATE %s AS past SET valid_to = %s WHERE valid_to IS NULL"
+            .formatted(quoted(), end(dialect.columnValues().time())),
         version);
   }
 

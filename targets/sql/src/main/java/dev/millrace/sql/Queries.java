@@ -23,6 +23,14 @@ public final class Queries {
     }
   }
 
+  /** Runs a statement that changes rows. */
+  static void update(Connection connection, String sql, String... parameters) throws SQLException {
+    try (PreparedStatement update = connection.prepareStatement(sql)) {
+      bind(update, parameters);
+      update.executeUpdate();
+    }
+  }
+
   /** Whether the query finds a row. */
   public static boolean any(Connection connection, String sql, String... parameters)
       throws SQLException {
@@ -59,9 +67,13 @@ public final class Queries {
   }
 
   private static ResultSet run(PreparedStatement select, String... parameters) throws SQLException {
-    for (int i = 0; i < parameters.length; i++) {
-      select.setString(i + 1, parameters[i]);
-    }
+    bind(select, parameters);
     return select.executeQuery();
+  }
+
+  private static void bind(PreparedStatement statement, String... parameters) throws SQLException {
+    for (int i = 0; i < parameters.length; i++) {
+      statement.setString(i + 1, parameters[i]);
+    }
   }
 }

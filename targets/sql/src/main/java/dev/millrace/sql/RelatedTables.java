@@ -70,6 +70,15 @@ final class RelatedTables {
     }
   }
 
+  /** Whether one of them belongs to a table of this name. */
+  boolean areAnyOf(String table) throws SQLException {
+    return dialect.exists(connection, NAME)
+        && Queries.any(
+            connection,
+            "SELECT 1 FROM %s WHERE table_name = ?".formatted(dialect.quoted(NAME)),
+            table);
+  }
+
   /** Those of all tables. */
   List<Related> all() throws SQLException {
     try (PreparedStatement select = prepare("SELECT * FROM %s ORDER BY 1, 2")) {

@@ -53,6 +53,22 @@ final class RowSteps {
       Set<String> retried,
       Care care)
       throws SQLException {
+    Map<String, Row.Misfit> misfits =
+        store(connection, tables, namespace, rows, renewed, retried, care);
+    // What is sent again was reported when it was rejected first.
+    report(namespace, misfits, renewed.containsAll(misfits.keySet()) ? Level.DEBUG : Level.WARN);
+  }
+
+  /** Returns the rows that became dead letters. */
+  private Map<String, Row.Misfit> store(
+      Connection connection,
+      Catalog tables,
+      Namespace namespace,
+      Map<String, Row> rows,
+      Set<String> renewed,
+      Set<String> retried,
+      Care care)
+      throws SQLException {
     Map<String, Row.Misfit> misfits = new LinkedHashMap<>();
     rows.forEach((id, row) -> {
       if (row instanceof Row.Misfit misfit) {
@@ -70,9 +86,14 @@ final class RowSteps {
     letters.end(connection, namespace, without(misfits, fitting).keySet());
     if (!misfits.isEmpty()) {
       letters.keep(connection, namespace, misfits, retried);
+    }
+    return misfits;
+  }
+
+  private void report(Namespace namespace, Map<String, Row.Misfit> misfits, Level level) {
+    if (!misfits.isEmpty()) {
       Map.Entry<String, Row.Misfit> first = misfits.entrySet().iterator().next();
-      // What is sent again was reported when it was rejected first.
-      LOG.atLevel(renewed.containsAll(misfits.keySet()) ? Level.DEBUG : Level.WARN)
+      LOG.atLevel(level)
           .log(
               "{}: Millrace could not write some documents of {} and stored them as dead letters."
                   + " Number: {}. The first is document {}: {}",
@@ -87,14 +108,12 @@ final class RowSteps {
   /** Writes rows that a table rejected together: what it rejects alone becomes a dead letter. */
   void oneByOne(Connection connection, Catalog tables, TableStep.Rows rows) throws SQLException {
     for (Map.Entry<Namespace, Map<String, Row>> entry : rows.byNamespace().entrySet()) {
-      write(
-          connection,
-          tables,
-          entry.getKey(),
-          entry.getValue(),
-          Set.of(),
-          Set.of(),
-          Care.EACH_TABLE);
+      Namespace name = entry.getKey();
+      Set<String> renewed = rows.renewed().getOrDefault(name, Set.of());
+      report(
+          name,
+          store(connection, tables, name, entry.getValue(), renewed, Set.of(), Care.EACH_TABLE),
+          Level.WARN);
     }
   }
 

@@ -149,6 +149,10 @@ public final class SqlCheckpointStore implements CheckpointStore {
 
   @Override
   public void release(Term term) {
+    if (!place.isThere()) {
+      // Opening would create an empty file in place of a deleted one.
+      return;
+    }
     write(
         "recording the stop in",
         connection -> {

@@ -188,6 +188,9 @@ public final class SqlSink implements Sink {
     if (layout.hasColumns()) {
       applySettings(connection, opened, own);
     }
+    if (own.isPresent()) {
+      opened.reviewPrivateRows(own.get().copy());
+    }
     return holding.map(checkpoint -> without(vanished, checkpoint).marked(mark.text()));
   }
 
@@ -324,7 +327,15 @@ public final class SqlSink implements Sink {
 
   @Override
   public Parcel newParcel() {
-    return new TableParcel(form, json, retries, this::send);
+    return new TableLimitParcel(
+        new TableParcel(form, json, retries, this::send),
+        config.columns().rules(),
+        database.tablesAtOnce());
+  }
+
+  @Override
+  public boolean needsParcel() {
+    return database.isLost();
   }
 
   private Delivery send(List<TableStep> steps, Checkpoint through) {

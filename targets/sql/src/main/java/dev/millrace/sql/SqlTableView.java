@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -137,13 +138,18 @@ public final class SqlTableView implements TableView {
 
   private List<String> keys(Connection connection, Found table, @Nullable String after, int most)
       throws SQLException {
-    String sql =
-        "SELECT id FROM %s WHERE %s%s ORDER BY id LIMIT %d"
-            .formatted(quoted(table), alive(table), after == null ? "" : " AND id > ?", most);
+    List<String> pages = new ArrayList<>();
+    pages.add(page(quoted(table), "id", alive(table), after, most));
+    for (ShownItems child : table.children()) {
+      // A child row can have lost its parent.
+      pages.add(
+          page(database.dialect().quoted(child.table()), ChildTables.PARENT, "TRUE", after, most));
+    }
+    String sql = String.join(" UNION ", pages) + " ORDER BY 1 LIMIT " + most;
     List<String> keys = new ArrayList<>();
     try (PreparedStatement select = connection.prepareStatement(sql)) {
-      if (after != null) {
-        select.setString(1, after);
+      for (int i = 1; after != null && i <= pages.size(); i++) {
+        select.setString(i, after);
       }
       try (ResultSet row = select.executeQuery()) {
         while (row.next()) {
@@ -152,6 +158,12 @@ public final class SqlTableView implements TableView {
       }
     }
     return keys;
+  }
+
+  private static String page(
+      String table, String key, String condition, @Nullable String after, int most) {
+    return "SELECT * FROM (SELECT DISTINCT %s FROM %s WHERE %s%s ORDER BY 1 LIMIT %d) AS page"
+        .formatted(key, table, condition, after == null ? "" : " AND " + key + " > ?", most);
   }
 
   @Override
@@ -184,6 +196,8 @@ public final class SqlTableView implements TableView {
     for (ShownItems child : table.children()) {
       items.add(child.read(connection, keys));
     }
+    Set<String> orphans = new HashSet<>();
+    items.forEach(byParent -> orphans.addAll(byParent.keySet()));
     try (PreparedStatement select = connection.prepareStatement(sql)) {
       select.setFetchSize(ROWS_AT_ONCE);
       for (int i = 0; i < keys.size(); i++) {
@@ -191,6 +205,7 @@ public final class SqlTableView implements TableView {
       }
       try (ResultSet row = select.executeQuery()) {
         while (row.next()) {
+          orphans.remove(row.getString(1));
           byte[] document = row.getBytes(2);
           shown.row(
               row.getString(1),
@@ -199,6 +214,7 @@ public final class SqlTableView implements TableView {
         }
       }
     }
+    orphans.forEach(parent -> shown.row(parent, null, null));
   }
 
   private byte[] withColumns(

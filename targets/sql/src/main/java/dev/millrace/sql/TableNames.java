@@ -21,19 +21,25 @@ import java.util.Optional;
 final class TableNames {
   private static final String NAME = "millrace_collections";
 
+  /** Each run of {@code $out} fills a collection with such a name, which never returns. */
+  private static final String TEMPORARY = "tmp.agg_out.";
+
   private final Dialect dialect;
   private final Connection connection;
   private final TableName template;
   private final RelatedTables related;
+  private final FormerTables former;
 
   TableNames(Dialect dialect, Connection connection, TableName template) {
     this.dialect = dialect;
     this.connection = connection;
     this.template = template;
     this.related = new RelatedTables(dialect, connection);
+    this.former = new FormerTables(dialect, connection);
   }
 
   void create() throws SQLException {
+    former.create();
     try (Statement statement = connection.createStatement()) {
       statement.execute(
           """
@@ -86,6 +92,7 @@ final class TableNames {
   }
 
   void add(Namespace namespace, String table) throws SQLException {
+    former.remove(table);
     try (PreparedStatement insert = prepare("INSERT INTO %s VALUES (?, ?, ?)")) {
       set(insert, namespace);
       insert.setString(3, table);
@@ -101,6 +108,24 @@ final class TableNames {
     }
   }
 
+  /** Keeps the name of a table that no longer exists for its collection. */
+  void reserve(Namespace namespace, String table) throws SQLException {
+    if (!namespace.collection().startsWith(TEMPORARY) || related.areAnyOf(table)) {
+      former.add(namespace, configured(namespace), table);
+    }
+  }
+
+  private String configured(Namespace namespace) {
+    return dialect.fitting(template.of(namespace));
+  }
+
+  /** Within a database a name can pass on, unless a history or child table would pass with it. */
+  private boolean isReservedAgainst(Namespace namespace, String name) throws SQLException {
+    Optional<Namespace> other = former.ownerOf(name).filter(it -> !it.equals(namespace));
+    return other.isPresent()
+        && (!other.get().database().equals(namespace.database()) || related.areAnyOf(name));
+  }
+
   private void set(PreparedStatement statement, Namespace namespace) throws SQLException {
     statement.setString(1, dialect.storable(namespace.database()));
     statement.setString(2, dialect.storable(namespace.collection()));
@@ -112,7 +137,10 @@ final class TableNames {
     boolean holds(String name) throws SQLException;
   }
 
-  /** A name that no other collection has: as configured, then with the database, then with more. */
+  /**
+   * A name that no other collection has: its former one or as configured, then with the database,
+   * then with more.
+   */
   String free(Namespace namespace) throws SQLException {
     return free(namespace, this::isTaken);
   }
@@ -127,8 +155,9 @@ final class TableNames {
                     && dialect.columns(connection, name).isEmpty()));
   }
 
-  private String free(Namespace namespace, Condition taken) throws SQLException {
-    String name = dialect.fitting(template.of(namespace));
+  private String free(Namespace namespace, Condition inUse) throws SQLException {
+    Condition taken = it -> inUse.holds(it) || isReservedAgainst(namespace, it);
+    String name = former.nameOf(namespace, configured(namespace)).orElse(configured(namespace));
     if (taken.holds(name)) {
       name = dialect.fitting(namespace.toString());
     }
@@ -141,7 +170,9 @@ final class TableNames {
   /** A name that nothing has: this one, or with a number at its end. */
   String unused(String wanted) throws SQLException {
     String name = dialect.fitting(wanted);
-    for (int i = 2; dialect.exists(connection, name) || isTaken(name); i++) {
+    for (int i = 2;
+        dialect.exists(connection, name) || isTaken(name) || former.ownerOf(name).isPresent();
+        i++) {
       name = dialect.fitting(wanted + "_" + i);
     }
     return name;

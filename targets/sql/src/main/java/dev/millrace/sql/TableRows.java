@@ -126,7 +126,13 @@ final class TableRows {
       each(
           "CAST(document AS TEXT)",
           ALL,
-          rows(tables, namespace, oneByOne),
+          // They also replace newer rows, such as those that the rename has marked as deleted.
+          rows ->
+              oneByOne.write(
+                  connection,
+                  tables,
+                  new TableStep.Rows(
+                      Map.of(namespace, rows), Map.of(namespace, rows.keySet()), false)),
           (version, document, marked, fields) -> {
             if (document == null || (marked && !marks)) {
               return null;

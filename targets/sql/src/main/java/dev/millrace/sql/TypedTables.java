@@ -12,9 +12,11 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Creates tables that have columns for the fields of documents, and adds columns to them.
@@ -33,6 +35,12 @@ final class TypedTables {
   private final ColumnWarnings warnings;
   private final ColumnPlanner planner;
   private final ColumnReview review;
+
+  /** Collections of which the source was asked whether they have post-images. */
+  private final Set<Namespace> askedForImages = new HashSet<>();
+
+  /** Collections that are receiving the rows of a renamed one. */
+  private final Set<Namespace> pausedHistories = new HashSet<>();
 
   TypedTables(
       Database database,
@@ -286,10 +294,42 @@ final class TypedTables {
       found.add(
           new ChildTables(connection, dialect, namespace, shape, its, names, planner, review));
     }
-    if (its.history()) {
-      found.add(new HistoryTable(connection, dialect, shape, names));
+    if (its.history() && !pausedHistories.contains(namespace)) {
+      HistoryTable history = new HistoryTable(connection, dialect, shape, names);
+      history.catchUp();
+      found.add(history);
     }
     return found;
+  }
+
+  /** Tables of the collection that these statements open do not write to its history. */
+  void withoutHistory(Namespace namespace, TableRows.Statements statements) throws SQLException {
+    pausedHistories.add(namespace);
+    try {
+      statements.run();
+    } finally {
+      pausedHistories.remove(namespace);
+    }
+  }
+
+  /** Records in the history that the table has its present rows since a rename. */
+  void arrived(TableShape shape, String version) throws SQLException {
+    new HistoryTable(connection, dialect, shape, names).replaced(version);
+  }
+
+  /** Warns if the collection's history can lack states. Asks the source once. */
+  void reviewImages(TableColumns table) {
+    Namespace namespace = table.namespace();
+    if (table.rules().history()
+        && askedForImages.add(namespace)
+        && declared.lacksPostImages(namespace)) {
+      warnings.historyWithoutImages(namespace);
+    }
+  }
+
+  /** The next collection of this name has options of its own. */
+  void dropped(Namespace namespace) {
+    askedForImages.remove(namespace);
   }
 
   private void executeAll(List<String> statements) throws SQLException {

@@ -130,4 +130,20 @@ public abstract class TypedSuite {
       return TypedSuite.this.place();
     }
   }
+
+  @Nested
+  class History extends HistoryCases {
+    @Override
+    protected FreshDatabase place() {
+      return TypedSuite.this.place();
+    }
+  }
+
+  @Nested
+  class OrphanRow extends OrphanRowCases {
+    @Override
+    protected FreshDatabase place() {
+      return TypedSuite.this.place();
+    }
+  }
 }

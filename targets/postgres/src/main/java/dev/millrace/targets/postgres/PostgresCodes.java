@@ -28,6 +28,11 @@ public final class PostgresCodes implements CodeSection {
             "The disk of the server is full.",
             "Free space. Millrace continues by itself."),
         new Code(
+            "MR-POSTGRES-MEMORY",
+            Reaction.RETRIES,
+            "The lock table or the memory of the server is full. Until Millrace ends, its batches have half as many tables.",
+            "If it repeats, raise `max_locks_per_transaction` and restart PostgreSQL."),
+        new Code(
             "MR-POSTGRES-LOCKED",
             Reaction.RETRIES,
             "Another session holds a lock on a table for a long time.",

@@ -33,6 +33,7 @@ final class PostgresDatabase implements Database {
   private final PostgresDialect dialect;
   private final Connection connection;
   private final boolean pooled;
+  private final LockBudget locks;
   private volatile boolean closed;
 
   private PostgresDatabase(
@@ -41,6 +42,7 @@ final class PostgresDatabase implements Database {
     this.dialect = dialect;
     this.connection = connection;
     this.pooled = pooled;
+    this.locks = new LockBudget(name);
   }
 
   /**
@@ -121,8 +123,14 @@ final class PostgresDatabase implements Database {
         "creating the schema in",
         it -> {
           dialect.lock(it);
+          locks.read(it);
           return createSchema(it);
         });
+  }
+
+  @Override
+  public int tablesAtOnce() {
+    return locks.tables();
   }
 
   /** Makes it where there is none; whether it did. */
@@ -159,6 +167,8 @@ final class PostgresDatabase implements Database {
     } catch (SQLException e) {
       if (PostgresFailures.state(e).equals(PostgresFailures.LOCK_NOT_AVAILABLE)) {
         endStalledSessions();
+      } else if (PostgresFailures.state(e).equals(PostgresFailures.OUT_OF_MEMORY)) {
+        locks.exceeded();
       }
       throw failure(e, doing);
     }

@@ -109,6 +109,27 @@ record PostgresDialect(String schema, ServerEncoding encoding) implements Dialec
   }
 
   @Override
+  public String later(String one, String other) {
+    return "greatest(%s, %s)".formatted(one, other);
+  }
+
+  /** A published table needs a replica identity. One that an administrator chose stays. */
+  @Override
+  public void identifyRows(Connection connection, String table) throws SQLException {
+    if (Queries.any(
+        connection,
+        """
+        SELECT 1 FROM pg_class c
+        WHERE c.oid = ?::regclass AND c.relreplident = 'd' AND pg_has_role(c.relowner, 'USAGE')
+          AND EXISTS (SELECT 1 FROM pg_publication)
+          AND NOT EXISTS (SELECT 1 FROM pg_index i WHERE i.indrelid = c.oid AND i.indisprimary)
+        """,
+        quoted(table))) {
+      Queries.execute(connection, "ALTER TABLE %s REPLICA IDENTITY FULL".formatted(quoted(table)));
+    }
+  }
+
+  @Override
   public String storable(String text) {
     return encoding.storable(text);
   }

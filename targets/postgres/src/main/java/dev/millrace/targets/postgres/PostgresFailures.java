@@ -27,6 +27,9 @@ import org.postgresql.util.ServerErrorMessage;
 final class PostgresFailures {
   static final String LOCK_NOT_AVAILABLE = "55P03";
 
+  /** Also of a full lock table. */
+  static final String OUT_OF_MEMORY = "53200";
+
   /** A character that one encoding lacks, or that is none: the quotes have encodings' names. */
   private static final Set<String> TRANSLATION = Set.of("22P05", "22021");
 
@@ -103,6 +106,14 @@ final class PostgresFailures {
       case LOCK_NOT_AVAILABLE ->
           Failure.transientFailure(
               "MR-POSTGRES-LOCKED", failed + "another session holds a lock" + answer, e);
+      case OUT_OF_MEMORY ->
+          Failure.transientFailure(
+              "MR-POSTGRES-MEMORY",
+              failed
+                  + "the server has no room for more locks, or no memory"
+                  + answer
+                  + ". If this repeats, raise max_locks_per_transaction",
+              e);
       case "25006" ->
           Failure.transientFailure(
               "MR-POSTGRES-READONLY",

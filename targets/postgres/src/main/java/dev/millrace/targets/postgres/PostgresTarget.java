@@ -96,4 +96,9 @@ public record PostgresTarget(
   public Map<String, Set<String>> namedCollections() {
     return Map.of("sink.collections", tables.columns().rules().named().keySet());
   }
+
+  @Override
+  public boolean keepsHistory() {
+    return tables.columns().rules().hasHistory();
+  }
 }

@@ -40,6 +40,11 @@ public final class SqliteCodes implements CodeSection {
             "The file cannot be opened, or its folder does not exist.",
             "Create the folder, and give Millrace's user access to it."),
         new Code(
+            "MR-SQLITE-FILE-GONE",
+            Reaction.STOPS,
+            "The file, its write-ahead log or its folder was deleted, moved or replaced while the pipeline ran.",
+            "Put the database that you want in its place, or no file for a new snapshot. Then run `millrace restart`."),
+        new Code(
             "MR-SQLITE-FOLDER",
             Reaction.REPORTS,
             "The folder does not exist, or Millrace's user may not write to the folder "

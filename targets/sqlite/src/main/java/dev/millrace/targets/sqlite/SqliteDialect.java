@@ -79,6 +79,11 @@ enum SqliteDialect implements Dialect {
     return "?";
   }
 
+  @Override
+  public String later(String one, String other) {
+    return "max(coalesce(%s, ''), coalesce(%s, ''))".formatted(one, other);
+  }
+
   /** The rows are kept beside the key's index: with it, rows of 1 KB would spill out of pages. */
   @Override
   public String columnsOfDocuments() {

@@ -11,6 +11,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +51,7 @@ final class SqliteFile implements Database {
 
   private final Path file;
   private final Connection connection;
+  private final OpenFiles files;
   private volatile boolean closed;
 
   /** Held during a transaction, because a {@link SharedFile} uses the connection too. */
@@ -58,6 +60,7 @@ final class SqliteFile implements Database {
   private SqliteFile(Path file, Connection connection) {
     this.file = file;
     this.connection = connection;
+    this.files = new OpenFiles(file);
   }
 
   /**
@@ -168,7 +171,27 @@ final class SqliteFile implements Database {
   /** The transaction has the write lock from its beginning. */
   @Override
   public <T> T write(String doing, Work<T> work) {
-    return exclusively(doing, () -> committed(work));
+    refuseIfLost();
+    T outcome = exclusively(doing, () -> committed(work));
+    files.rememberLog();
+    refuseIfLost();
+    return outcome;
+  }
+
+  @Override
+  public boolean isLost() {
+    return !closed && files.lost().isPresent();
+  }
+
+  /** A person decides: a new file would lack histories, and another file may not be ours. */
+  private void refuseIfLost() {
+    Optional<Path> lost = files.lost();
+    if (lost.isPresent() && !closed) {
+      throw Failure.fatal(
+          "MR-SQLITE-FILE-GONE",
+          "%s was deleted, moved or replaced while Millrace had it open. Put the database that you want at %s, or no file for a new snapshot. Then run `millrace restart`"
+              .formatted(lost.get(), file));
+    }
   }
 
   private <T> T committed(Work<T> work) throws SQLException {
@@ -291,11 +314,23 @@ final class SqliteFile implements Database {
   /** Waits for the statement that is running, not for its transaction, which is rolled back. */
   @Override
   public void close() {
+    if (isLost()) {
+      emptyLog();
+    }
     closed = true;
     try {
       connection.close();
     } catch (SQLException e) {
       LOG.debug("closing {}", file, e);
+    }
+  }
+
+  /** A moved file would lack the commits in its log, and a file in its place would receive them. */
+  private void emptyLog() {
+    try {
+      execute("PRAGMA wal_checkpoint(TRUNCATE)");
+    } catch (SQLException e) {
+      LOG.debug("emptying the write-ahead log of {}", file, e);
     }
   }
 

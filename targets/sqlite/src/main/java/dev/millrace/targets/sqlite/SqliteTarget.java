@@ -122,4 +122,9 @@ public record SqliteTarget(Path file, TableOptions tables) implements Target {
   public Map<String, Set<String>> namedCollections() {
     return Map.of("sink.collections", tables.columns().rules().named().keySet());
   }
+
+  @Override
+  public boolean keepsHistory() {
+    return tables.columns().rules().hasHistory();
+  }
 }

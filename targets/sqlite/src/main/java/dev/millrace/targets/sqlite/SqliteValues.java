@@ -63,7 +63,7 @@ enum SqliteValues implements ColumnValues {
       char c = text.charAt(i);
       if (c == '.' || c == 'E') {
         double number = Double.parseDouble(text);
-        return Double.isFinite(number) ? number : null;
+        return Double.isFinite(number) ? asStored(number) : null;
       }
     }
     try {
@@ -72,6 +72,17 @@ enum SqliteValues implements ColumnValues {
       // A decimal.
       return Double.parseDouble(text);
     }
+  }
+
+  /**
+   * A NUMERIC column turns a whole double into an integer. Above 2^53, that has other digits than
+   * the shortest text of the double.
+   */
+  private static Object asStored(double number) {
+    if (number == Math.rint(number) && Math.abs(number) < 0x1p63) {
+      return (long) number;
+    }
+    return number;
   }
 
   @Override

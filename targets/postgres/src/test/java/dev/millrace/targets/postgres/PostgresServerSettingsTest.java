@@ -1,0 +1,62 @@
+package dev.millrace.targets.postgres;
+
+import static dev.millrace.sql.ColumnSetup.settings;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.millrace.model.Namespace;
+import dev.millrace.sink.Parcel;
+import dev.millrace.sql.ColumnFixture;
+import dev.millrace.sql.FreshDatabase;
+import dev.millrace.testing.NeedsServers;
+import java.sql.Connection;
+import java.sql.SQLException;
+import org.junit.jupiter.api.Test;
+
+/** Publications, and the size of the lock table. */
+@NeedsServers
+class PostgresServerSettingsTest extends ColumnFixture {
+  private final PostgresSchema schema = new PostgresSchema();
+
+  @Override
+  protected FreshDatabase place() {
+    return schema;
+  }
+
+  @Test
+  void continuesAHistoryThatBecomesPublished() {
+    open(settings("{history: true}"));
+    deliver(order("{_id: 1, n: 1}"));
+    execute("CREATE PUBLICATION %s FOR TABLE orders_history".formatted(schema.name()));
+    try {
+      deliver(order("{_id: 1, n: 2}"));
+    } finally {
+      execute("DROP PUBLICATION " + schema.name());
+    }
+    assertThat(lines("SELECT n FROM orders_history ORDER BY n")).containsExactly("1", "2");
+  }
+
+  @Test
+  void endsABatchBeforeItsTablesFillTheLockTable() {
+    open(settings("{history: true}"));
+    Parcel parcel = sink.newParcel();
+    while (!parcel.isFull()) {
+      parcel.add(source.created(new Namespace("shop", "c" + parcel.changes())));
+    }
+    int locks =
+        Integer.parseInt(lines("SHOW max_connections").getFirst())
+            * Integer.parseInt(lines("SHOW max_locks_per_transaction").getFirst());
+    assertThat(parcel.changes()).isBetween(2, locks / 20);
+  }
+
+  @Test
+  void triesFewerTablesAfterTheLockTableWasFull() throws SQLException {
+    LockBudget first = new LockBudget(schema.name());
+    LockBudget next = new LockBudget(schema.name());
+    try (Connection connection = schema.connect()) {
+      first.read(connection);
+      first.exceeded();
+      next.read(connection);
+    }
+    assertThat(next.tables()).isEqualTo(first.tables() / 2);
+  }
+}

@@ -1,0 +1,80 @@
+package dev.millrace.sql;
+
+import dev.millrace.model.Namespace;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Optional;
+
+/**
+ * The names that the tables of dropped and renamed collections had: the rows of {@code
+ * millrace_former_tables}. Histories and queries outlive a table, and still mean its collection.
+ *
+ * <p>Every method works inside the transaction that is open.
+ */
+final class FormerTables {
+  private final Dialect dialect;
+  private final Connection connection;
+  private final String table;
+
+  FormerTables(Dialect dialect, Connection connection) {
+    this.dialect = dialect;
+    this.connection = connection;
+    this.table = dialect.quoted("millrace_former_tables");
+  }
+
+  void create() throws SQLException {
+    Queries.execute(
+        connection,
+        """
+        CREATE TABLE IF NOT EXISTS %s (
+          database_name TEXT NOT NULL,
+          collection_name TEXT NOT NULL,
+          configured_name TEXT NOT NULL,
+          table_name %s,
+          PRIMARY KEY (database_name, collection_name, table_name))
+        """
+            .formatted(table, dialect.nameColumn()));
+  }
+
+  /**
+   * @param configured the name that {@code sink.table} asks for
+   */
+  void add(Namespace namespace, String configured, String name) throws SQLException {
+    remove(name);
+    Queries.update(
+        connection,
+        "INSERT INTO %s VALUES (?, ?, ?, ?)".formatted(table),
+        dialect.storable(namespace.database()),
+        dialect.storable(namespace.collection()),
+        configured,
+        name);
+  }
+
+  void remove(String name) throws SQLException {
+    Queries.update(connection, "DELETE FROM %s WHERE table_name = ?".formatted(table), name);
+  }
+
+  /** Empty too if {@code sink.table} has changed since. */
+  Optional<String> nameOf(Namespace namespace, String configured) throws SQLException {
+    return Queries.texts(
+            connection,
+            "SELECT table_name FROM %s WHERE database_name = ? AND collection_name = ? AND configured_name = ? ORDER BY 1"
+                .formatted(table),
+            dialect.storable(namespace.database()),
+            dialect.storable(namespace.collection()),
+            configured)
+        .stream()
+        .findFirst();
+  }
+
+  Optional<Namespace> ownerOf(String name) throws SQLException {
+    return Queries.pairs(
+            connection,
+            "SELECT database_name, collection_name FROM %s WHERE table_name = ?".formatted(table),
+            name)
+        .entrySet()
+        .stream()
+        .map(it -> new Namespace(dialect.original(it.getKey()), dialect.original(it.getValue())))
+        .findFirst();
+  }
+}

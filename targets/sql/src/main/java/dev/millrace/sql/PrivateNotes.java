@@ -1,0 +1,67 @@
+package dev.millrace.sql;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+
+/**
+ * Which fields were private when the rows of a table were written: the rows of {@code
+ * millrace_private_fields}.
+ *
+ * <p>Every method works inside the transaction that is open.
+ */
+final class PrivateNotes {
+  private final Dialect dialect;
+  private final Connection connection;
+  private final String notes;
+
+  /**
+   * @param clearUntil of a history: states that ended by this time can have clear values all the
+   *     same; otherwise empty
+   */
+  record Note(List<String> paths, String clearUntil) {
+    static final Note NONE = new Note(List.of(), "");
+  }
+
+  PrivateNotes(Dialect dialect, Connection connection) {
+    this.dialect = dialect;
+    this.connection = connection;
+    this.notes = dialect.quoted("millrace_private_fields");
+  }
+
+  void create() throws SQLException {
+    Queries.execute(
+        connection,
+        "CREATE TABLE IF NOT EXISTS %s (table_name TEXT NOT NULL PRIMARY KEY, paths TEXT NOT NULL, clear_until TEXT NOT NULL)"
+            .formatted(notes));
+  }
+
+  Note of(String table) throws SQLException {
+    return Queries.pairs(
+            connection,
+            "SELECT paths, clear_until FROM %s WHERE table_name = ?".formatted(notes),
+            table)
+        .entrySet()
+        .stream()
+        .map(it -> new Note(dialect.original(it.getKey()).lines().toList(), it.getValue()))
+        .findFirst()
+        .orElse(Note.NONE);
+  }
+
+  void set(String table, Note note) throws SQLException {
+    Queries.update(connection, "DELETE FROM %s WHERE table_name = ?".formatted(notes), table);
+    if (!note.paths().isEmpty()) {
+      Queries.update(
+          connection,
+          "INSERT INTO %s VALUES (?, ?, ?)".formatted(notes),
+          table,
+          dialect.storable(String.join("\n", note.paths())),
+          note.clearUntil());
+    }
+  }
+
+  /** A new table begins with the rows of another one. */
+  void copy(String from, String to) throws SQLException {
+    set(to, of(from));
+  }
+}

@@ -1,0 +1,140 @@
+package dev.millrace.sql;
+
+import dev.millrace.model.CollectionCopy;
+import dev.millrace.model.CopyState;
+import dev.millrace.model.Namespace;
+import dev.millrace.sql.PrivateNotes.Note;
+import dev.millrace.sql.RelatedTables.Related;
+import dev.millrace.table.DeclaredTypes;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Names the tables with rows from before a field became private, at each start until the rows are
+ * deleted. They are the only copy of old states and of dropped collections, so a person decides.
+ *
+ * <p>Every method works inside the transaction that is open.
+ */
+final class PrivateRows {
+  private final Dialect dialect;
+  private final Connection connection;
+  private final DeclaredTypes source;
+  private final ColumnWarnings warnings;
+  private final PrivateNotes notes;
+
+  PrivateRows(
+      Dialect dialect, Connection connection, DeclaredTypes source, ColumnWarnings warnings) {
+    this.dialect = dialect;
+    this.connection = connection;
+    this.source = source;
+    this.warnings = warnings;
+    this.notes = new PrivateNotes(dialect, connection);
+  }
+
+  void create() throws SQLException {
+    notes.create();
+  }
+
+  /** The table is new, or a snapshot has replaced its rows. */
+  void renewed(Namespace namespace, String table) throws SQLException {
+    notes.set(table, new Note(source.privatePaths(namespace), ""));
+  }
+
+  void dropped(String table) throws SQLException {
+    notes.set(table, Note.NONE);
+  }
+
+  void renamed(String table, String name) throws SQLException {
+    notes.copy(table, name);
+    dropped(table);
+  }
+
+  /** A snapshot has ended each state with clear values in the table's history. */
+  void historyRenewed(Namespace namespace, String table) throws SQLException {
+    String history =
+        new RelatedTables(dialect, connection)
+            .of(table, RelatedTables.HISTORY)
+            .orElseThrow()
+            .name();
+    List<String> paths = source.privatePaths(namespace);
+    Note before = notes.of(history);
+    notes.set(
+        history,
+        new Note(
+            paths, before.paths().containsAll(paths) ? before.clearUntil() : lastEnd(history)));
+    review(namespace, history);
+  }
+
+  private String lastEnd(String history) throws SQLException {
+    return Queries.texts(
+            connection,
+            "SELECT coalesce(CAST(max(valid_to) AS TEXT), '') FROM " + dialect.quoted(history))
+        .getFirst();
+  }
+
+  /** Looks at the tables that no snapshot reaches. */
+  void reviewKept(Map<Namespace, String> tables, CopyState snapshots) throws SQLException {
+    for (Map.Entry<Namespace, String> entry : tables.entrySet()) {
+      CollectionCopy copy = snapshots.collections().get(entry.getKey());
+      if (copy == null || !(copy.isPending() || copy.status() == CollectionCopy.Status.DONE)) {
+        review(entry.getKey(), entry.getValue());
+      }
+    }
+  }
+
+  /** Also those that are switched off, and those of dropped collections. */
+  void reviewHistories(Map<Namespace, String> tables) throws SQLException {
+    Map<String, Namespace> owners = new HashMap<>();
+    tables.forEach((namespace, table) -> owners.put(table, namespace));
+    FormerTables former = new FormerTables(dialect, connection);
+    for (Related each : new RelatedTables(dialect, connection).all()) {
+      if (each.path().equals(RelatedTables.HISTORY)) {
+        Namespace present = owners.get(each.table());
+        Optional<Namespace> owner =
+            present == null ? former.ownerOf(each.table()) : Optional.of(present);
+        // Without a known owner, the table most likely had the name of its collection.
+        review(owner.orElseGet(() -> new Namespace("*", each.table())), each.name());
+      }
+    }
+  }
+
+  private void review(Namespace namespace, String table) throws SQLException {
+    List<String> paths = source.privatePaths(namespace);
+    if (paths.isEmpty() || !dialect.exists(connection, table)) {
+      return;
+    }
+    Note note = notes.of(table);
+    if (!note.paths().containsAll(paths)) {
+      if (mayHaveRows(table, TableRows.ALL)) {
+        warnings.privateValuesKept(namespace, table);
+      }
+    } else if (!note.clearUntil().isEmpty()) {
+      String old = "valid_to <= '%s'".formatted(note.clearUntil().replace("'", "''"));
+      if (mayHaveRows(table, old)) {
+        warnings.privateValuesInHistory(table, old);
+      } else {
+        notes.set(table, new Note(note.paths(), ""));
+      }
+    }
+  }
+
+  /** A table that cannot be read must not stop the start. The rollback also frees its locks. */
+  private boolean mayHaveRows(String table, String condition) throws SQLException {
+    Queries.execute(connection, "SAVEPOINT millrace_private");
+    boolean found = true;
+    try {
+      found = TableRows.isAny(connection, dialect.quoted(table), condition);
+    } catch (SQLException e) {
+      if (dialect.trouble(e) == TableError.DATABASE) {
+        throw e;
+      }
+    }
+    Queries.execute(connection, "ROLLBACK TO SAVEPOINT millrace_private");
+    Queries.execute(connection, "RELEASE SAVEPOINT millrace_private");
+    return found;
+  }
+}
