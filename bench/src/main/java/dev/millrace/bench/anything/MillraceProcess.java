@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.bson.Document;
@@ -138,15 +139,16 @@ final class MillraceProcess implements AutoCloseable {
     return outputs;
   }
 
-  /** Gives it a moment to report a problem after so many lines of its log. */
-  void waitFor(String code, int lines, Duration moment) {
-    long end = System.nanoTime() + moment.toNanos();
+  /** Whether it reports a code in time, after so many lines of its log. */
+  boolean waitFor(String code, int lines, Duration within) {
+    long end = System.nanoTime() + within.toNanos();
+    BooleanSupplier isReported =
+        () -> log().stream().skip(lines).anyMatch(line -> line.contains(code));
     Poll.until(
-        Oracle.PATIENCE,
-        () ->
-            System.nanoTime() - end > 0
-                || log().stream().skip(lines).anyMatch(line -> line.contains(code)),
+        within.plus(Oracle.PATIENCE),
+        () -> System.nanoTime() - end > 0 || isReported.getAsBoolean(),
         IllegalStateException::new);
+    return isReported.getAsBoolean();
   }
 
   /** The result of its own comparison. */

@@ -34,8 +34,9 @@ final class Oracle {
 
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
 
-  /** Problems of the source excuse nothing, because no step leaves one behind. */
-  private static final Pattern NO_EXCUSE = Pattern.compile("MR-SOURCE-");
+  /** Problems of the source excuse nothing, because no step leaves one behind. Nor does advice. */
+  private static final Pattern NO_EXCUSE =
+      Pattern.compile("MR-(SOURCE|PRIVATE)-|-(MISMATCH|JOIN|HISTORY-IMAGES|COLUMN-UNFILLED)");
 
   private final MongoClient client;
   private final String database;

@@ -1,6 +1,7 @@
 package dev.millrace.bench.anything;
 
 import dev.millrace.bench.anything.Step.Kind;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import org.bson.Document;
@@ -36,7 +37,10 @@ final class TargetSteps {
           List.of(
               step("drop the table of %s", SqlTarget.class, sql("DROP TABLE NAME")),
               DROP_COLUMN,
-              step("delete the file", SqliteTarget.class, (target, turn) -> target.delete()),
+              kind(
+                  "delete the file, and restart the pipeline",
+                  SqliteTarget.class,
+                  TargetSteps::deleteFile),
               duringWrites(
                   "reject some rows of %s",
                   SqlTarget.class,
@@ -87,6 +91,18 @@ final class TargetSteps {
     millrace.kill();
     sql("ALTER TABLE NAME ADD COLUMN n " + (target instanceof SqliteTarget ? "INTEGER" : "bigint"))
         .on(target, turn);
+  }
+
+  private static void deleteFile(SqliteTarget target, Turn turn) throws IOException {
+    MillraceProcess millrace = turn.walk().millrace();
+    turn.walk().compare();
+    int lines = millrace.log().size();
+    target.delete();
+    turn.database().getCollection(Oracle.MARKS).insertOne(new Document());
+    if (!millrace.waitFor("MR-SQLITE-FILE-GONE", lines, Oracle.PATIENCE)) {
+      throw new Violation("Millrace does not report the deleted file");
+    }
+    millrace.request("restart");
   }
 
   private static Act<SqlTarget> sql(String statement) {
