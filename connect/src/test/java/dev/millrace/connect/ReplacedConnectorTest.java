@@ -21,6 +21,8 @@ import org.apache.kafka.connect.source.SourceRecord;
 import org.bson.BsonDocument;
 import org.bson.Document;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** With a real worker and the other connectors: {@link ChangeOverTest}. */
 @NeedsServers
@@ -140,5 +142,38 @@ class ReplacedConnectorTest {
                 "database.include.list",
                 database)),
         Map.of("resume_token", token.getString("_data").getValue()));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "{'ns.coll':'last'}|1",
+        "{'fullDocument._id':3}|1,3",
+        "{$expr:{$eq:['$ns.coll','last']}}|1"
+      })
+  void onlyTheFirstSnapshotOfDebeziumIgnoresThePipeline(String match, String published) {
+    MongoCollection<Document> next =
+        Lab.mongo().client().getDatabase(database).getCollection("next");
+    next.insertMany(List.of(new Document("_id", 2), new Document("_id", 3)));
+    items.insertOne(new Document("_id", 1));
+    try (SimulatedWorker worker = new SimulatedWorker()) {
+      worker.start(
+          new DebeziumSourceConnector(),
+          WorkerSteps.settings(
+              "mongodb.connection.string=%s topic.prefix=a heartbeat.interval.ms=10 database.include.list=%s cursor.pipeline=[{$match:%s}]"
+                  .formatted(Lab.mongo().uri(), database, match)));
+      worker.pollUntil(() -> keys(worker).contains("1") && isSnapshotComplete(worker));
+      next.aggregate(List.of(new Document("$out", "items"))).toCollection();
+      Lab.mongo()
+          .client()
+          .getDatabase(database)
+          .getCollection("last")
+          .insertOne(new Document("_id", 3));
+      worker.pollUntil(() ->
+          worker.records().stream().anyMatch(it -> it.topic().endsWith(".last"))
+              && isSnapshotComplete(worker));
+      assertThat(keys(worker)).containsExactly(published.split(","));
+    }
   }
 }

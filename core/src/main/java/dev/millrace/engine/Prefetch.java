@@ -287,7 +287,8 @@ final class Prefetch {
             range.rest(),
             openedAt,
             exact,
-            collection.chunkRows());
+            collection.chunkRows(),
+            collection.copy().replaces());
     range.windows.addLast(window);
     openedLast = collection.namespace;
     reading++;

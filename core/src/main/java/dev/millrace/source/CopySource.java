@@ -128,8 +128,21 @@ public interface CopySource extends AutoCloseable {
    * @param at the time to read at, or where not {@code exact}, at or after. A sharded cluster is
    *     not read before the listing that showed the collection
    * @param rows most of them
+   * @param replaces whether the target may have rows from before this snapshot
    */
-  record Chunk(Namespace namespace, UUID uuid, Span span, long at, boolean exact, int rows) {}
+  record Chunk(
+      Namespace namespace,
+      UUID uuid,
+      Span span,
+      long at,
+      boolean exact,
+      int rows,
+      boolean replaces) {
+    /** Of a first snapshot. */
+    public Chunk(Namespace namespace, UUID uuid, Span span, long at, boolean exact, int rows) {
+      this(namespace, uuid, span, at, exact, rows, false);
+    }
+  }
 
   /**
    * Some documents of a collection.

@@ -6,6 +6,7 @@ import dev.millrace.connect.changeover.JsonText;
 import dev.millrace.connect.changeover.KnownKeys;
 import dev.millrace.connect.changeover.Values;
 import dev.millrace.model.NamePattern;
+import dev.millrace.model.Namespace;
 import dev.millrace.model.Operation;
 import dev.millrace.source.FullDocument;
 import dev.millrace.source.PreImage;
@@ -25,6 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
@@ -88,7 +90,7 @@ public final class DebeziumConfig {
     EventMatch match = values.parsed(PIPELINE, EventMatch::of);
     Scope listed = scope(values);
     Optional<Scope> matched = matched(listed, match);
-    // The pipeline filters changes alone: a snapshot has all collections of the lists.
+    // The pipeline filters changes alone: the first snapshot has all collections of the lists.
     Optional<Scope> narrowed = snapshot ? Optional.empty() : matched;
     BsonDocument events = narrowed.isPresent() ? match.events() : match.eventsOfCollections();
     List<String> filtered = list(values, SnapshotFilters.KEY);
@@ -97,6 +99,9 @@ public final class DebeziumConfig {
             ? new EventRules(events, new BsonDocument(), true)
             : new EventRules(
                 events, new BsonDocument(), true, false, SnapshotFilters.of(filtered, config));
+    if (!values.text(PIPELINE).isBlank()) {
+      rules = rules.withLaterSnapshots(laterSnapshots(match));
+    }
     return new CapturePlan(
         source(values, inTarget(values, narrowed.orElse(listed)), rules),
         snapshot,
@@ -106,6 +111,15 @@ public final class DebeziumConfig {
         Long.MAX_VALUE,
         Optional.of(new DebeziumOffset(server)),
         stored -> snapshot ? widened(stored, matched, listed) : stored);
+  }
+
+  /** Debezium takes none after a rename, so they must not publish what the pipeline withholds. */
+  private static Function<Namespace, BsonDocument> laterSnapshots(EventMatch match) {
+    try {
+      return match.inserts();
+    } catch (IllegalArgumentException onlyForEvents) {
+      return any -> EventRules.NO_DOCUMENT;
+    }
   }
 
   /**

@@ -80,7 +80,7 @@ final class DocumentLookup {
    */
   static boolean replacesThatOfServer(MongoClient client, MongoSourceOptions options) {
     if (options.fullDocument() != FullDocument.LOOKUP
-        || !options.rules().events().isEmpty()
+        || options.rules().testsDocuments()
         || (options.subset().isFiltering() && options.rules().keepsUpdates())) {
       return false;
     }

@@ -8,6 +8,7 @@ import java.util.stream.Stream;
 import org.bson.BsonArray;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
+import org.bson.BsonValue;
 
 /**
  * How changes of documents are delivered to a target that writes them as events, rather than
@@ -22,13 +23,15 @@ import org.bson.BsonDocument;
  * @param keepsDeletes whether a delete on a sharded cluster stays as it is although its {@code _id}
  *     lives on. That is right for records whose key includes the shard key
  * @param snapshotOf as {@code snapshot}, for one collection; a document must match both
+ * @param laterSnapshotOf a further query for all snapshots but the first, as after a rename
  */
 public record EventRules(
     BsonDocument events,
     BsonDocument snapshot,
     boolean keepsUpdates,
     boolean keepsDeletes,
-    Function<Namespace, BsonDocument> snapshotOf) {
+    Function<Namespace, BsonDocument> snapshotOf,
+    Function<Namespace, BsonDocument> laterSnapshotOf) {
   /** The query that finds nothing. A snapshot does not read a collection that has it. */
   public static final BsonDocument NO_DOCUMENT = new BsonDocument("$expr", BsonBoolean.FALSE);
 
@@ -50,9 +53,44 @@ public record EventRules(
     this(events, snapshot, keepsUpdates, keepsDeletes, ALL_DOCUMENTS);
   }
 
+  /** With the same queries for the first snapshot and for later ones. */
+  public EventRules(
+      BsonDocument events,
+      BsonDocument snapshot,
+      boolean keepsUpdates,
+      boolean keepsDeletes,
+      Function<Namespace, BsonDocument> snapshotOf) {
+    this(events, snapshot, keepsUpdates, keepsDeletes, snapshotOf, ALL_DOCUMENTS);
+  }
+
+  /** The same with another {@link #laterSnapshotOf}. */
+  public EventRules withLaterSnapshots(Function<Namespace, BsonDocument> queries) {
+    return new EventRules(events, snapshot, keepsUpdates, keepsDeletes, snapshotOf, queries);
+  }
+
+  /** Whether MongoDB may need the document of an update to test the event. */
+  boolean testsDocuments() {
+    return testsDocuments(events);
+  }
+
+  private static boolean testsDocuments(BsonValue query) {
+    if (query instanceof BsonArray parts) {
+      return parts.stream().anyMatch(EventRules::testsDocuments);
+    }
+    return !query.isDocument()
+        || query.asDocument().entrySet().stream()
+            .anyMatch(it ->
+                switch (it.getKey()) {
+                  case "$and", "$or", "$nor" -> testsDocuments(it.getValue());
+                  default -> it.getKey().startsWith("$") || it.getKey().startsWith("fullDocument");
+                });
+  }
+
   /** Whether a snapshot may leave out documents. */
   boolean filtersSnapshots() {
-    return !snapshot.isEmpty() || !snapshotOf.equals(ALL_DOCUMENTS);
+    return !snapshot.isEmpty()
+        || !snapshotOf.equals(ALL_DOCUMENTS)
+        || !laterSnapshotOf.equals(ALL_DOCUMENTS);
   }
 
   /** Whether a query has an expression, which can fail for a value. */
@@ -67,8 +105,15 @@ public record EventRules(
 
   /** The documents of a subset that a snapshot delivers. */
   Subset ofSnapshot(Subset subset, Namespace collection) {
+    return ofSnapshot(subset, collection, new BsonDocument());
+  }
+
+  /** Those of them that a further query finds. */
+  Subset ofSnapshot(Subset subset, Namespace collection, BsonDocument further) {
     List<BsonDocument> queries =
-        Stream.of(snapshot, snapshotOf.apply(collection)).filter(it -> !it.isEmpty()).toList();
+        Stream.of(snapshot, snapshotOf.apply(collection), further)
+            .filter(it -> !it.isEmpty())
+            .toList();
     if (queries.isEmpty()) {
       return subset;
     }

@@ -266,10 +266,15 @@ final class MongoCopySource implements CopySource {
                 wanted.at(), completeSince.getOrDefault(wanted.uuid(), ClusterTime.NONE)),
             wanted.exact(),
             wanted.rows());
-    if (options.rules().snapshotOf().apply(chunk.namespace()).equals(EventRules.NO_DOCUMENT)) {
+    BsonDocument later =
+        wanted.replaces()
+            ? options.rules().laterSnapshotOf().apply(chunk.namespace())
+            : new BsonDocument();
+    if (later.equals(EventRules.NO_DOCUMENT)
+        || options.rules().snapshotOf().apply(chunk.namespace()).equals(EventRules.NO_DOCUMENT)) {
       return new Outcome.Rows(List.of(), 0, null, true, chunk.at(), 0);
     }
-    Subset subset = options.rules().ofSnapshot(options.subset(), chunk.namespace());
+    Subset subset = options.rules().ofSnapshot(options.subset(), chunk.namespace(), later);
     return call(
         "reading " + chunk.namespace(),
         session -> {

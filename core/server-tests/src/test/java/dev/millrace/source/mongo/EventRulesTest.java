@@ -13,6 +13,8 @@ import dev.millrace.testing.NeedsServers;
 import org.bson.BsonDocument;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @NeedsServers
 class EventRulesTest {
@@ -63,5 +65,20 @@ class EventRulesTest {
     assertThat(r.options().fingerprint()).isEqualTo(all);
     r.rules(new EventRules(doc("{'fullDocument.n': 1}"), new BsonDocument(), true));
     assertThat(r.options().fingerprint()).isNotEqualTo(all);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "{'ns.coll': {$in: ['fullDocument']}}|true",
+        "{$and: [{$or: [{operationType: 'update'}]}]}|true",
+        "{$and: [{'ns.coll': 'a'}, {$nor: [{'fullDocument.n': 1}]}]}|false",
+        "{$expr: '$$ROOT'}|false"
+      })
+  void looksUpInBatchesUnlessTheServerTestsDocuments(String events, boolean inBatches) {
+    r.rules(new EventRules(doc(events), doc("{}"), true)).full(FullDocument.LOOKUP);
+    assertThat(DocumentLookup.replacesThatOfServer(Lab.mongo().client(), r.options()))
+        .isEqualTo(inBatches);
   }
 }
