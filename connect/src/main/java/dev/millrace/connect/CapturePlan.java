@@ -3,10 +3,12 @@ package dev.millrace.connect;
 import dev.millrace.connect.heartbeat.Heartbeats;
 import dev.millrace.connect.heartbeat.WorkerSettings;
 import dev.millrace.connect.record.RecordFormat;
+import dev.millrace.model.Namespace;
 import dev.millrace.model.Position;
 import dev.millrace.source.StartFrom;
 import dev.millrace.source.mongo.MongoSourceOptions;
 import dev.millrace.source.mongo.Scope;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -61,11 +63,23 @@ public record CapturePlan(
     public Heartbeat(String topic, long everyMillis, Map<String, String> connector) {
       this(topic, everyMillis, new WorkerSettings(connector));
     }
+  }
 
-    /** Tries the transforms, and throws what {@link Heartbeats#Heartbeats} throws. */
-    public Heartbeats records() {
-      return new Heartbeats(topic, worker);
-    }
+  /** Tries the transforms, and throws what {@link Heartbeats#Heartbeats} throws. */
+  public Heartbeats heartbeats() {
+    List<String> patterns = source.scope().patterns();
+    List<String> topics =
+        (patterns.isEmpty() ? List.of("*") : patterns)
+            .stream().map(this::exampleOf).map(format::topic).toList();
+    return new Heartbeats(heartbeat.topic(), topics, heartbeat.worker());
+  }
+
+  private Namespace exampleOf(String pattern) {
+    String name = pattern.replace("*", "any");
+    String database = source.scope().database();
+    return database != null
+        ? new Namespace(database, name)
+        : Namespace.parse(name.contains(".") ? name : name + ".any");
   }
 
   /** Reads what another connector of the same name stored with the worker. */

@@ -76,7 +76,7 @@ public class MillraceSourceConnector extends SourceConnector {
     if (checked.configValues().stream().allMatch(each -> each.errorMessages().isEmpty())) {
       CapturePlan plan = plan(values);
       try {
-        plan.heartbeat().records();
+        plan.heartbeats();
       } catch (ConnectException e) {
         ConfigValue transforms = new ConfigValue("transforms");
         transforms.addErrorMessage(e.getMessage());

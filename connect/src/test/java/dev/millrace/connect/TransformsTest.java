@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoCollection;
 import dev.millrace.connect.debezium.DebeziumSourceConnector;
+import dev.millrace.connect.heartbeat.Heartbeats;
 import dev.millrace.connect.mongokafka.MongoKafkaSourceConnector;
 import dev.millrace.connect.offsets.Entry;
 import dev.millrace.connect.record.OutgoingRecord;
@@ -106,7 +107,7 @@ class TransformsTest {
   }
 
   private static SourceRecord heartbeat(String settings) {
-    return plan(settings).heartbeat().records().of(ENTRY, POSITION);
+    return plan(settings).heartbeats().of(ENTRY, POSITION);
   }
 
   private static SourceRecord sent(SourceRecord record, String settings) {
@@ -211,6 +212,23 @@ class TransformsTest {
     assertThatThrownBy(task::poll).hasMessageContaining("dropped a heartbeat");
     task.commitRecord(heartbeat, writtenTo("data"));
     assertThatThrownBy(task::poll).hasMessageContaining("`data`");
+  }
+
+  @ParameterizedTest
+  @MethodSource("formats")
+  void aRouteForHeartbeatsAloneApplies(String format) {
+    String settings =
+        format
+            + " transforms=a transforms.a.type=~RegexRouter transforms.a.regex=(__|millrace-).* transforms.a.replacement=cdc.pulse";
+    SourceRecord heartbeat = heartbeat(settings);
+    assertThat(sent(heartbeat, settings).topic()).isEqualTo("cdc.pulse");
+    assertThat(Heartbeats.problem(heartbeat, writtenTo("cdc.pulse"))).isEmpty();
+  }
+
+  @Test
+  void aRouteToTheTopicOfACollectionDoesNotApply() {
+    assertArrives(
+        "uri=mongodb://127.0.0.1/shop topic=millrace-{collection} transforms=a transforms.a.type=~RegexRouter transforms.a.regex=millrace-.* transforms.a.replacement=all");
   }
 
   private static RecordMetadata writtenTo(String topic) {

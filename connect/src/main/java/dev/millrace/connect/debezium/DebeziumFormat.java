@@ -61,6 +61,11 @@ final class DebeziumFormat implements RecordFormat {
   }
 
   @Override
+  public String topic(Namespace collection) {
+    return options.topics().of(collection);
+  }
+
+  @Override
   public void write(Change change, Consumer<OutgoingRecord> records) {
     switch (change) {
       case Change.Read read -> copied(read.namespace(), read.id(), read.document(), records);

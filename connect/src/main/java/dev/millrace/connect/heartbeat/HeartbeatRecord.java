@@ -37,9 +37,12 @@ final class HeartbeatRecord extends SourceRecord {
   /** The result of the next transform; null lets transforms change this record. */
   private final @Nullable HeartbeatRecord next;
 
+  private final String destination;
+
   private HeartbeatRecord(
       Entry entry,
       String topic,
+      String destination,
       SchemaAndValue key,
       SchemaAndValue value,
       @Nullable Long timestamp,
@@ -55,20 +58,27 @@ final class HeartbeatRecord extends SourceRecord {
         value.value(),
         timestamp);
     this.next = next;
+    this.destination = destination;
   }
 
   /**
    * @param shapes one for each transform whose result it ignores, in their order
    */
   static HeartbeatRecord of(
-      Entry entry, String topic, SchemaAndValue key, SchemaAndValue value, List<Shape> shapes) {
-    HeartbeatRecord record = new HeartbeatRecord(entry, topic, key, value, null, null);
+      Entry entry,
+      String topic,
+      String destination,
+      SchemaAndValue key,
+      SchemaAndValue value,
+      List<Shape> shapes) {
+    HeartbeatRecord record = new HeartbeatRecord(entry, topic, destination, key, value, null, null);
     for (Shape shape : shapes.reversed()) {
       // TimestampRouter requires a timestamp.
       record =
           new HeartbeatRecord(
               entry,
               topic,
+              destination,
               shown(shape, key),
               shown(shape, value),
               shape == Shape.OWN ? null : 0L,
@@ -84,6 +94,11 @@ final class HeartbeatRecord extends SourceRecord {
       case EMPTY_STRUCT -> new SchemaAndValue(NO_FIELDS, new Struct(NO_FIELDS));
       case NUMBER -> new SchemaAndValue(Schema.INT64_SCHEMA, 0L);
     };
+  }
+
+  /** Its topic after the transforms. */
+  String destination() {
+    return destination;
   }
 
   /** Whether it ignores the result of the next transform. */

@@ -10,6 +10,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.connect.errors.ConnectException;
@@ -29,21 +30,30 @@ public final class Heartbeats {
   private static final String SAMPLE_POSITION = "826B283D13000000022B0229296E04";
 
   private final String topic;
+  private final String destination;
   private final ConverterInput keys;
   private final ConverterInput values;
   private final List<Shape> shapes;
   private final boolean mayDropRecords;
 
   /**
+   * @param dataTopics examples of the topics of changes, before the transforms
    * @throws ConnectException if a transform lets no heartbeat pass; says what to do
    */
-  public Heartbeats(String topic, WorkerSettings settings) {
+  public Heartbeats(String topic, List<String> dataTopics, WorkerSettings settings) {
     this.topic = topic;
     keys = ConverterInput.of(settings.text(WorkerSettings.KEY_CONVERTER));
     values = ConverterInput.of(settings.text(WorkerSettings.VALUE_CONVERTER));
     try (TransformChain chain = new TransformChain()) {
       List<Step> steps = load(chain, settings);
-      shapes = steps == null || areHarmless(steps) ? List.of() : shapesFor(steps);
+      Optional<String> routed = steps == null ? Optional.empty() : harmlessRoute(steps, dataTopics);
+      destination = routed.orElse(topic);
+      shapes = steps == null || routed.isPresent() ? List.of() : shapesFor(steps);
+      if (!shapes.isEmpty()) {
+        LOG.info(
+            "heartbeats skip the transforms, which would damage them or mix them with changes. The connector must be allowed to write to the topic {}",
+            topic);
+      }
       mayDropRecords =
           steps == null
               || steps.stream().anyMatch(Step::mayDrop)
@@ -64,20 +74,36 @@ public final class Heartbeats {
     }
   }
 
-  /** Such transforms apply: a prefix for all topics may be what the broker's ACLs require. */
-  private boolean areHarmless(List<Step> steps) {
+  /**
+   * Where the transforms send heartbeats, if they do no harm. The broker's ACLs may require that
+   * topic.
+   */
+  private Optional<String> harmlessRoute(List<Step> steps, List<String> dataTopics) {
     SourceRecord record = sample(List.of());
     for (Step step : steps) {
       record = step.apply(record);
       if (record == null) {
-        return false;
+        return Optional.empty();
       }
     }
     // A compacted topic rejects records without a key.
-    return isOwn(record.topic(), topic)
-        && record.key() != null
-        && keys.accepts(record.keySchema())
-        && values.accepts(record.valueSchema());
+    boolean isWritable =
+        record.key() != null
+            && keys.accepts(record.keySchema())
+            && values.accepts(record.valueSchema());
+    return Optional.ofNullable(isWritable ? record.topic() : null)
+        .filter(routed ->
+            isOwn(routed, topic)
+                || dataTopics.stream().noneMatch(it -> routed.equals(route(steps, it))));
+  }
+
+  /** Skips the transforms that need a real document. */
+  private String route(List<Step> steps, String dataTopic) {
+    SourceRecord record = record(SAMPLE, SAMPLE_POSITION, dataTopic, dataTopic, List.of());
+    for (Step step : steps) {
+      record = Objects.requireNonNullElse(step.apply(record), record);
+    }
+    return record.topic();
   }
 
   private static boolean isOwn(@Nullable String routed, String topic) {
@@ -137,17 +163,18 @@ public final class Heartbeats {
   }
 
   private SourceRecord sample(List<Shape> shown) {
-    return record(SAMPLE, SAMPLE_POSITION, shown);
+    return record(SAMPLE, SAMPLE_POSITION, topic, topic, shown);
   }
 
   /** A record that stores an entry. */
   public SourceRecord of(Entry entry, Position position) {
-    return record(entry, position.data(), shapes);
+    return record(entry, position.data(), topic, destination, shapes);
   }
 
-  private SourceRecord record(Entry entry, String position, List<Shape> shown) {
+  private SourceRecord record(
+      Entry entry, String position, String from, String to, List<Shape> shown) {
     String key = String.join("/", entry.partition().values().stream().sorted().toList());
-    return HeartbeatRecord.of(entry, topic, keys.holding(key), values.holding(position), shown);
+    return HeartbeatRecord.of(entry, from, to, keys.holding(key), values.holding(position), shown);
   }
 
   /** Whether the worker may drop the record of a change, and with it that record's offset. */
@@ -161,14 +188,15 @@ public final class Heartbeats {
    * @param written null if the worker dropped the record
    */
   public static Optional<String> problem(SourceRecord record, @Nullable RecordMetadata written) {
-    if (!(record instanceof HeartbeatRecord)
+    if (!(record instanceof HeartbeatRecord heartbeat)
+        || (written != null && written.topic().equals(heartbeat.destination()))
         || (written != null && isOwn(written.topic(), record.topic()))) {
       return Optional.empty();
     }
     String what =
         written == null
             ? "the worker dropped a heartbeat. Heartbeats carry the resume position, so a restart could lose changes. Set errors.tolerance=none to see why. Set key.converter and value.converter in the connector, and allow it to write to the topic `%s`."
-                .formatted(record.topic())
+                .formatted(heartbeat.destination())
             : "a transform routed a heartbeat to the topic `%s`.".formatted(written.topic());
     return Optional.of(
         "MR-CONFIG: %s Each transform must let heartbeats pass. %s"

@@ -51,6 +51,11 @@ record MongoKafkaFormat(
   }
 
   @Override
+  public String topic(Namespace collection) {
+    return topics.of(collection);
+  }
+
+  @Override
   public void write(Change change, Consumer<OutgoingRecord> records) {
     try {
       writeAll(change, records);

@@ -41,6 +41,11 @@ public final class MillraceFormat implements RecordFormat {
   }
 
   @Override
+  public String topic(Namespace collection) {
+    return records.topic(collection);
+  }
+
+  @Override
   public void write(Change change, Consumer<OutgoingRecord> to) {
     boolean isOfRange = change instanceof Change.Reset || change instanceof Change.Swept;
     if (!isOfRange && !(change instanceof Change.OnDocument) && range.from() != null) {

@@ -35,4 +35,7 @@ public interface RecordFormat {
    * @throws dev.millrace.model.MillraceException if the change cannot be written in this format
    */
   void write(Change change, Consumer<OutgoingRecord> records);
+
+  /** The topic of a collection's records, before transforms. */
+  String topic(Namespace collection);
 }

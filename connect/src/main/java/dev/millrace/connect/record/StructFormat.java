@@ -50,6 +50,11 @@ public final class StructFormat implements RecordFormat {
   }
 
   @Override
+  public String topic(Namespace collection) {
+    return records.topic(collection);
+  }
+
+  @Override
   public void write(Change change, Consumer<OutgoingRecord> to) {
     records.write(
         change, record -> to.accept(record.value() == null ? record : valued(change, record)));

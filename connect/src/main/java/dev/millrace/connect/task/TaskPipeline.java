@@ -53,7 +53,7 @@ final class TaskPipeline implements AutoCloseable {
     long everyMillis = plan.heartbeat().everyMillis();
     queue =
         new RecordQueue(
-            plan.heartbeat().records(),
+            plan.heartbeats(),
             everyMillis == 0 ? HEARTBEAT_MILLIS : everyMillis,
             System::nanoTime,
             arrived);

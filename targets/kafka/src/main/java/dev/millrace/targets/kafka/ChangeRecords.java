@@ -110,4 +110,9 @@ public final class ChangeRecords {
     }
     return follows.test(renamed.from()) ? List.of(names.of(renamed.from())) : List.of();
   }
+
+  /** The topic of a collection. */
+  public String topic(Namespace collection) {
+    return names.of(collection);
+  }
 }
