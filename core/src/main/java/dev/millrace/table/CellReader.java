@@ -110,6 +110,7 @@ public final class CellReader {
         return;
       }
       boolean isObject = type == BsonBytes.DOCUMENT;
+      int before = cells.size();
       if (isObject && node.isOpened) {
         fields(node, value);
       }
@@ -117,7 +118,8 @@ public final class CellReader {
         return;
       }
       if (isObject && node.isFlattened) {
-        if (hasOptionalCells) {
+        // An object without values leaves no trace, so a later map column could not fill its row.
+        if (hasOptionalCells && cells.size() > before) {
           cells.add(new Cell(node.path, ColumnType.JSON, new FlattenedObject(bson, value, end)));
         }
       } else if (node.isTop(FieldRules.ID)) {

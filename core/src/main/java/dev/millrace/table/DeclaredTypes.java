@@ -37,6 +37,11 @@ public interface DeclaredTypes extends AutoCloseable {
     return false;
   }
 
+  /** Whether deletes or drops are left out, so that a target keeps rows without documents. */
+  default boolean omitsDeletes() {
+    return false;
+  }
+
   @Override
   default void close() {}
 }

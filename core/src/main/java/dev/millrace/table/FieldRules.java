@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
@@ -105,14 +106,23 @@ public record FieldRules(
    * Whether the values of a field reach a column, in the collection's table or in a child table.
    */
   public boolean hasColumn(String path) {
+    return node(path).filter(it -> it.isColumn).isPresent();
+  }
+
+  /** Whether the fields of an object at this path have columns instead of the object. */
+  public boolean flattens(String path) {
+    return node(path).filter(it -> it.isFlattened).isPresent();
+  }
+
+  private Optional<FieldNode> node(String path) {
     FieldNode node = new FieldNode(this);
     for (String name : steps(path)) {
       if (!node.isOpened && !node.isChildTable) {
-        return false;
+        return Optional.empty();
       }
       node = new FieldNode(node, name.getBytes(StandardCharsets.UTF_8), name);
     }
-    return node.isColumn;
+    return Optional.of(node);
   }
 
   /** Whether a rule is about this very field. */

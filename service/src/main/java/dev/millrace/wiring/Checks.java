@@ -175,7 +175,7 @@ public final class Checks {
   public List<Finding> sink(PipelineConfig pipeline, SourceCheck source) {
     Target target = pipeline.target();
     List<Finding> findings = new ArrayList<>();
-    try (SchemaTypes types = new SchemaTypes(wiring.deliveryOptions(pipeline))) {
+    try (SchemaTypes types = wiring.schemaTypes(pipeline)) {
       findings.addAll(
           target.check(new Trial(pipeline.name(), source.stored(), source.documents()), types));
     } catch (MillraceException e) {

@@ -176,11 +176,14 @@ public final class Wiring {
             });
   }
 
+  SchemaTypes schemaTypes(PipelineConfig pipeline) {
+    return new SchemaTypes(deliveryOptions(pipeline), pipeline.source().operations());
+  }
+
   /** Opens the sink that a pipeline delivers to. */
   public Sink sink(PipelineConfig pipeline) {
     return MongoFailures.opened(
-        "the target",
-        () -> pipeline.target().open(pipeline.name(), new SchemaTypes(deliveryOptions(pipeline))));
+        "the target", () -> pipeline.target().open(pipeline.name(), schemaTypes(pipeline)));
   }
 
   /**

@@ -25,33 +25,56 @@ final class DocumentSample {
   /** The target waits with an open transaction. */
   private static final long MAX_SECONDS = 3;
 
-  private DocumentSample() {}
+  private final long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(MAX_SECONDS);
+  private final MongoCollection<RawBsonDocument> collection;
+  private final List<RawValue> documents = new ArrayList<>();
+  private long bytes;
 
+  private DocumentSample(MongoCollection<RawBsonDocument> collection) {
+    this.collection = collection;
+  }
+
+  /** A small collection needs one request. Of a large one, a document can come twice. */
   static List<RawValue> read(MongoClient client, MongoSourceOptions source, Namespace namespace) {
-    MongoCollection<RawBsonDocument> collection =
-        client
-            .getDatabase(namespace.database())
-            .getCollection(namespace.collection(), RawBsonDocument.class);
-    int size =
-        Math.clamp(collection.estimatedDocumentCount() / ONE_IN, FEWEST_DOCUMENTS, MOST_DOCUMENTS);
-    List<BsonDocument> stages = stages(source.subset(), size);
+    DocumentSample sample =
+        new DocumentSample(
+            client
+                .getDatabase(namespace.database())
+                .getCollection(namespace.collection(), RawBsonDocument.class));
+    Subset subset = source.subset();
+    sample.add(stages(subset, FEWEST_DOCUMENTS));
+    if (sample.bytes < MOST_BYTES
+        && (subset.isFiltering() || sample.documents.size() == FEWEST_DOCUMENTS)) {
+      int size =
+          Math.clamp(
+              sample.inTime().estimatedDocumentCount() / ONE_IN, FEWEST_DOCUMENTS, MOST_DOCUMENTS);
+      if (size > FEWEST_DOCUMENTS) {
+        sample.add(stages(subset, size - FEWEST_DOCUMENTS));
+      }
+    }
     PrivateFieldRewriter privateFields = PrivateFieldRewriter.of(source);
-    List<RawValue> documents = new ArrayList<>();
+    if (privateFields != null) {
+      sample.documents.replaceAll(it -> privateFields.document(namespace, it));
+    }
+    return sample.documents;
+  }
+
+  /** For the driver, 0 means no limit. */
+  private MongoCollection<RawBsonDocument> inTime() {
+    long leftMillis = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime());
+    return collection.withTimeout(Math.max(1, leftMillis), TimeUnit.MILLISECONDS);
+  }
+
+  private void add(List<BsonDocument> stages) {
+    // With room for one more, the first reply also closes the cursor.
     try (MongoCursor<RawBsonDocument> cursor =
-        collection
-            .withTimeout(MAX_SECONDS, TimeUnit.SECONDS)
-            .aggregate(stages)
-            .batchSize(FEWEST_DOCUMENTS)
-            .cursor()) {
-      long bytes = 0;
+        inTime().aggregate(stages).batchSize(FEWEST_DOCUMENTS + 1).cursor()) {
       while (bytes < MOST_BYTES && cursor.hasNext()) {
         RawValue document = RawValue.of(cursor.next());
         bytes += document.length();
-        documents.add(
-            privateFields == null ? document : privateFields.document(namespace, document));
+        documents.add(document);
       }
     }
-    return documents;
   }
 
   /** The filter comes second: before {@code $sample}, it would test every document. */

@@ -2,6 +2,7 @@ package dev.millrace.source.mongo;
 
 import com.mongodb.client.MongoClient;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.Operation;
 import dev.millrace.model.RawValue;
 import dev.millrace.source.FullDocument;
 import dev.millrace.source.PrivateFields;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.bson.BsonDocument;
@@ -38,6 +40,7 @@ public final class SchemaTypes implements DeclaredTypes {
   private static final long IMAGES_TIMEOUT_SECONDS = 5;
 
   private final MongoSourceOptions source;
+  private final Set<Operation> delivered;
   private final LongSupplier nanoClock;
 
   /** By database, in this period. */
@@ -53,7 +56,19 @@ public final class SchemaTypes implements DeclaredTypes {
     this(source, System::nanoTime);
   }
 
+  /**
+   * @param delivered the operations that reach the target; snapshots need the source to read more
+   */
+  public SchemaTypes(MongoSourceOptions source, Set<Operation> delivered) {
+    this(source, delivered, System::nanoTime);
+  }
+
   SchemaTypes(MongoSourceOptions source, LongSupplier nanoClock) {
+    this(source, source.operations(), nanoClock);
+  }
+
+  private SchemaTypes(MongoSourceOptions source, Set<Operation> delivered, LongSupplier nanoClock) {
+    this.delivered = Set.copyOf(delivered);
     this.source = source;
     this.nanoClock = nanoClock;
     this.periodStart = nanoClock.getAsLong();
@@ -120,6 +135,11 @@ public final class SchemaTypes implements DeclaredTypes {
       LOG.debug("reading the options of {}", namespace, e);
       return false;
     }
+  }
+
+  @Override
+  public boolean omitsDeletes() {
+    return !delivered.containsAll(Set.of(Operation.DELETE, Operation.DROP));
   }
 
   private MongoClient client() {

@@ -99,9 +99,16 @@ final class Catalog {
             : Optional.empty();
   }
 
-  /** A snapshot deletes the rows that {@code on_drop: keep} kept, so there a person decides. */
-  private void fillBySnapshot(Namespace namespace, String reason) {
-    if (!config.keepOnDrop()) {
+  /**
+   * A snapshot deletes rows that are kept on purpose, and first empties a table without versions.
+   * So there a person decides.
+   */
+  private void fillBySnapshot(Namespace namespace, String reason) throws SQLException {
+    Optional<String> name = nameOf(namespace);
+    boolean isVersioned =
+        name.isEmpty()
+            || dialect.columns(connection, name.get()).map(OptionalColumns::versioned).orElse(true);
+    if (isVersioned && !config.keepOnDrop() && !config.columns().declared().omitsDeletes()) {
       incomplete.put(namespace, reason);
     }
   }
@@ -465,6 +472,7 @@ final class Catalog {
   void rename(Namespace from, Namespace to, String version, RowsOneByOne oneByOne)
       throws SQLException {
     drop(to, version, oneByOne);
+    typed.ifPresent(it -> it.dropped(from));
     Optional<String> arriving = nameOf(from);
     if (arriving.isEmpty()) {
       return;

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -97,11 +98,11 @@ final class ColumnCatalog {
   /**
    * A column with what Millrace noted of it.
    *
-   * @param isMap whether it holds objects whose keys get no new columns
    * @param isMissing whether rows may have been written while the table lacked it
-   * @param privatePaths the private fields of which no row has a clear value in it
+   * @param privatePaths the private fields of which no row has a clear value in it; empty if the
+   *     column is older than this note
    */
-  record Entry(FieldColumn column, boolean isMap, boolean isMissing, List<String> privatePaths) {}
+  record Entry(FieldColumn column, boolean isMissing, Optional<List<String>> privatePaths) {}
 
   /** As {@link #of}, with the notes. Only after {@link #create}. */
   List<Entry> entries(String table) throws SQLException {
@@ -115,10 +116,9 @@ final class ColumnCatalog {
           String paths = row.getString(6);
           entries.add(
               new Entry(
-                  column(row),
-                  row.getBoolean(4),
+                  row.getBoolean(4) ? column(row).asMap() : column(row),
                   row.getBoolean(5),
-                  paths == null ? List.of() : dialect.original(paths).lines().toList()));
+                  Optional.ofNullable(paths).map(it -> dialect.original(it).lines().toList())));
         }
       }
     }
@@ -153,7 +153,7 @@ final class ColumnCatalog {
   void add(String table, List<FieldColumn> columns, int position) throws SQLException {
     try (PreparedStatement insert =
         prepare(
-            "INSERT INTO %s (table_name, field_path, column_name, type, position) VALUES (?, ?, ?, ?, ?)")) {
+            "INSERT INTO %s (table_name, field_path, column_name, type, position, private_paths) VALUES (?, ?, ?, ?, ?, '')")) {
       int next = position;
       for (FieldColumn column : columns) {
         insert.setString(1, table);
@@ -193,6 +193,18 @@ final class ColumnCatalog {
   List<FieldColumn> present(String table) throws SQLException {
     Set<String> present = new HashSet<>(dialect.columnNames(connection, table));
     return of(table).stream().filter(it -> present.contains(it.name())).toList();
+  }
+
+  /** As {@link #present}, with {@link FieldColumn#isMap}. Also before {@link #create}. */
+  List<FieldColumn> presentWithMaps(String table) throws SQLException {
+    if (!dialect.hasColumn(connection, NAME, "is_map")) {
+      return present(table);
+    }
+    Set<String> present = new HashSet<>(dialect.columnNames(connection, table));
+    return entries(table).stream()
+        .map(Entry::column)
+        .filter(it -> present.contains(it.name()))
+        .toList();
   }
 
   /** The names that a new column cannot have: also those of columns that a person may restore. */

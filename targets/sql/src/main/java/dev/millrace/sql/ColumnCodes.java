@@ -31,8 +31,8 @@ public final class ColumnCodes {
                 new Code(
                     prefix + "COLUMN-UNFILLED",
                     Reaction.CONTINUES,
-                    "Older rows can lack the values of some columns. Millrace takes a new snapshot, except with `snapshot: never` or `on_drop: keep`, and in `tables upgrade`.",
-                    "In those cases, run `millrace snapshot`. It deletes the rows that `on_drop: keep` kept."),
+                    "Older rows can lack the values of some columns. Millrace takes a new snapshot, except with `snapshot: never`, `on_drop: keep`, `operations` without `delete` or `drop`, a table without `version`, and in `tables upgrade`.",
+                    "In those cases, run `millrace snapshot`. It deletes the rows whose documents no longer exist."),
                 new Code(
                     prefix + "JOIN",
                     Reaction.CONTINUES,
@@ -52,7 +52,7 @@ public final class ColumnCodes {
                     prefix + "PRIVATE-KEPT",
                     Reaction.CONTINUES,
                     "A table can have clear values of private fields, because no snapshot has replaced them. Examples are the history of a dropped collection, and its table with `on_drop: keep`.",
-                    "If the pipeline still writes to the table, let a snapshot complete. Otherwise delete the rows."),
+                    "Follow the message: let a snapshot complete, or run the statement that removes the values."),
                 new Code(
                     prefix + "PRIVATE-DELETED",
                     Reaction.CONTINUES,

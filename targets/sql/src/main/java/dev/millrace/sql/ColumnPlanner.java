@@ -1,12 +1,12 @@
 package dev.millrace.sql;
 
 import dev.millrace.json.MalformedBsonException;
+import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
 import dev.millrace.table.Cell;
 import dev.millrace.table.CellReader;
 import dev.millrace.table.ColumnOptions;
 import dev.millrace.table.ColumnType;
-import dev.millrace.table.DeclaredTypes;
 import dev.millrace.table.FieldRules;
 import dev.millrace.table.internal.FlattenedObject;
 import java.nio.charset.StandardCharsets;
@@ -39,16 +39,15 @@ final class ColumnPlanner {
   // Which values of a field need a new column.
   private static final int NO_VALUE = 0;
   private static final int ALL_BUT_OBJECTS = 1;
-  private static final int EVERY_VALUE = 2;
 
   private final Dialect dialect;
-  private final DeclaredTypes source;
+  private final RecentSamples samples;
   private final CellReader reader;
   private final ColumnWarnings warnings;
 
   ColumnPlanner(Dialect dialect, ColumnOptions options, ColumnWarnings warnings) {
     this.dialect = dialect;
-    this.source = options.declared();
+    this.samples = new RecentSamples(options.declared()::sample, System::nanoTime);
     this.reader = CellReader.withOptionalCells(options.rules());
     this.warnings = warnings;
   }
@@ -74,13 +73,17 @@ final class ColumnPlanner {
     return choose(table, isNew ? survey.fields() : arriving, isNew);
   }
 
+  /** The next collection of this name has other documents. */
+  void dropped(Namespace namespace) {
+    samples.forget(namespace);
+  }
+
   private boolean hasNewField(TableColumns table, List<List<Cell>> rows) {
     FieldMemory needs = new FieldMemory(field -> need(table, field));
     for (List<Cell> row : rows) {
       for (int i = 0; i < row.size(); i++) {
         int need = needs.of(row.get(i), i);
-        if (need == EVERY_VALUE
-            || (need == ALL_BUT_OBJECTS && !(row.get(i).value() instanceof FlattenedObject))) {
+        if (need == ALL_BUT_OBJECTS && !(row.get(i).value() instanceof FlattenedObject)) {
           return true;
         }
       }
@@ -98,11 +101,11 @@ final class ColumnPlanner {
       warnings.nameTooLong(table, PATH_BYTES);
       return NO_VALUE;
     }
-    return table.hasColumnsInside(field) ? ALL_BUT_OBJECTS : EVERY_VALUE;
+    return ALL_BUT_OBJECTS;
   }
 
   private void addSample(TableColumns table, FieldSurvey survey) {
-    for (RawValue document : source.sample(table.namespace())) {
+    for (RawValue document : samples.of(table.namespace())) {
       try {
         table
             .rowsOf(reader.read(table.namespace(), document.bytes(), document.offset()))
@@ -141,12 +144,7 @@ final class ColumnPlanner {
       TableColumns table, List<FieldSurvey.Field> candidates, Set<String> maps) {
     List<FieldSurvey.Field> wanted = new ArrayList<>(candidates);
     wanted.removeIf(it -> table.isInside(maps, it.path()) || need(table, it.path()) == NO_VALUE);
-    Set<String> flattened = new HashSet<>();
-    wanted.forEach(it -> flattened.addAll(FieldPaths.parents(it.path())));
-    wanted.removeIf(it ->
-        it.isAlwaysFlattened()
-            && !maps.contains(it.path())
-            && (flattened.contains(it.path()) || table.hasColumnsInside(it.path())));
+    wanted.removeIf(it -> it.isAlwaysFlattened() && !maps.contains(it.path()));
     return wanted;
   }
 

@@ -52,6 +52,15 @@ final class ColumnReview {
     TableColumns table = new TableColumns(namespace, name, prefix, rules, entries, types.keySet());
     noteMissing(table, entries, types.keySet());
     warnings.unused(table, having(table, it -> !rules.hasColumn(table.path(it.field()))));
+    warnings.flattened(
+        table,
+        having(
+            table,
+            it ->
+                it.type() == ColumnType.JSON
+                    && !it.isMap()
+                    && table.hasColumnsInside(it.field())
+                    && rules.flattens(table.path(it.field()))));
     warnings.notUpgraded(
         table, having(table, it -> rules.type(table.path(it.field()), it.type()) != it.type()));
     warnings.altered(
@@ -100,6 +109,9 @@ final class ColumnReview {
     }
     for (String map : plan.maps()) {
       catalog.setMap(table.name(), map);
+      if (table.hasColumnsInside(map)) {
+        warnings.unfilled(table, "the flattened object %s is a map".formatted(table.path(map)));
+      }
     }
     new PrivateColumns(dialect, connection, options.declared().privatePaths(table.namespace()))
         .added(table, columns);
@@ -107,7 +119,9 @@ final class ColumnReview {
       plan.found().getOrDefault(column.field(), Set.of()).stream()
           .filter(type -> type != column.type())
           .forEach(type -> otherType(table, column, type));
-      if (column.type() == ColumnType.JSON && table.hasColumnsInside(column.field())) {
+      if (column.type() == ColumnType.JSON
+          && table.hasColumnsInside(column.field())
+          && !table.rules().flattens(table.path(column.field()))) {
         warnings.unfilled(
             table, "column %s is new for an object that was flattened".formatted(column.name()));
       }
@@ -151,7 +165,13 @@ final class ColumnReview {
     from.present().forEach(column -> held.put(column.field(), column.type()));
     String source = dialect.quoted(from.name());
     List<FieldColumn> lacking =
-        having(to, it -> !held.containsKey(it.field()) && from.mayOmit(it.field()));
+        having(
+            to,
+            it ->
+                (!held.containsKey(it.field()) && from.mayOmit(it.field()))
+                    || (it.isMap()
+                        && !from.maps().contains(it.field())
+                        && from.hasColumnsInside(it.field())));
     List<FieldColumn> converted =
         having(to, it -> held.getOrDefault(it.field(), it.type()) != it.type());
     // Text and JSON do not tell which type a value had, and a mismatch has no value.

@@ -89,10 +89,17 @@ final class ColumnSettings {
                 .anyMatch(path -> staysJson(before, path) && !staysJson(after, path)));
   }
 
-  /** Whether a field without a column in this table can get one, by new room or by its name. */
+  /**
+   * Whether a field without a column in this table can get one, by new room or by its name; or a
+   * column gets objects that were flattened.
+   */
   static boolean giveMoreColumns(FieldRules before, TableColumns table) {
     FieldRules after = table.rules();
     return (table.room() > 0 && table.room() <= after.maxColumns() - before.maxColumns())
+        || table.present().stream()
+            .filter(it -> !it.isMap() && table.hasColumnsInside(it.field()))
+            .map(it -> table.path(it.field()))
+            .anyMatch(path -> before.flattens(path) && !after.flattens(path))
         || Stream.of(after.include(), after.names().keySet(), after.types().keySet())
             .flatMap(Collection::stream)
             .filter(path -> !before.isNamed(path))

@@ -4,10 +4,11 @@ import dev.millrace.model.Finding;
 import dev.millrace.model.Namespace;
 import dev.millrace.table.ColumnType;
 import dev.millrace.table.FieldRules;
+import java.sql.SQLException;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,13 +22,18 @@ final class ColumnWarnings {
 
   private final String database;
   private final Dialect dialect;
-  private final BiConsumer<Namespace, String> snapshots;
+  private final Snapshots snapshots;
   private final Set<Finding> reported = new LinkedHashSet<>();
 
-  /**
-   * @param snapshots asks for a new snapshot of a collection, with the reason
-   */
-  ColumnWarnings(Database database, BiConsumer<Namespace, String> snapshots) {
+  /** Each is the name of a table and of its column. */
+  private final Set<List<String>> mismatched = new HashSet<>();
+
+  /** Asks for a new snapshot of a collection. */
+  interface Snapshots {
+    void request(Namespace namespace, String reason) throws SQLException;
+  }
+
+  ColumnWarnings(Database database, Snapshots snapshots) {
     this.database = database.name();
     this.dialect = database.dialect();
     this.snapshots = snapshots;
@@ -49,19 +55,22 @@ final class ColumnWarnings {
   }
 
   /** Also asks for the snapshot. */
-  void unfilled(TableColumns table, String reason) {
+  void unfilled(TableColumns table, String reason) throws SQLException {
     unfilled(table.namespace(), table.name(), reason);
   }
 
-  void unfilled(Namespace namespace, String table, String reason) {
+  void unfilled(Namespace namespace, String table, String reason) throws SQLException {
     warn(
         dialect.code("COLUMN-UNFILLED"),
-        "older rows of table %s can lack values until a new snapshot of %s completes, because %s. If `millrace status` shows no such snapshot, run `millrace snapshot`"
+        "older rows of table %s can lack values until a new snapshot of %s completes, because %s. If `millrace status` shows no such snapshot, run `millrace snapshot`, which also deletes the rows whose documents no longer exist"
             .formatted(table, namespace, reason));
-    snapshots.accept(namespace, reason);
+    snapshots.request(namespace, reason);
   }
 
   void mismatch(TableColumns table, FieldColumn column, ColumnType found) {
+    if (!mismatched.add(List.of(table.name(), column.name()))) {
+      return;
+    }
     String begin =
         "column %s of table %s is NULL in the rows that list its field in `_mismatches`"
             .formatted(column.name(), table.name());
@@ -125,6 +134,13 @@ final class ColumnWarnings {
         "they become NULL in each row that changes, because the settings give their fields no columns. Restore the settings, or run ALTER TABLE … DROP COLUMN for each");
   }
 
+  void flattened(TableColumns table, List<FieldColumn> columns) {
+    stale(
+        table,
+        columns,
+        "they are NULL where the value is an object, because its fields have columns of their own. To store whole objects instead, give their fields the type json in `types`");
+  }
+
   void altered(TableColumns table, List<FieldColumn> columns) {
     stale(
         table,
@@ -170,6 +186,13 @@ final class ColumnWarnings {
         dialect.code("PRIVATE-DELETED"),
         "rows of table %s that were deleted before a field became private still have its value in `document`, because a snapshot cannot read deleted documents. To remove all deleted rows, run DELETE FROM %s WHERE deleted_at IS NOT NULL"
             .formatted(table, dialect.quoted(table)));
+  }
+
+  void privateValuesUnknown(String table, List<FieldColumn> columns, String removal) {
+    warn(
+        dialect.code("PRIVATE-KEPT"),
+        "columns of table %s (%s) can have clear values in rows that no snapshot writes, because the version of Millrace that created them did not note which fields were private. If the fields were private from the start, do nothing. Otherwise run %s"
+            .formatted(table, names(columns), removal));
   }
 
   void privateValuesInHistory(String table, String condition) {

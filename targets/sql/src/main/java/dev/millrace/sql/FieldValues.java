@@ -76,9 +76,9 @@ public final class FieldValues {
       }
       FieldColumn column = columns.get(place);
       if (cell.value() instanceof FlattenedObject object) {
-        // Beside the columns of its fields, one of another type is for values that are no objects.
+        // Beside the columns of its fields, one that is no map is for values that are no objects.
         stored[place] =
-            column.type() == ColumnType.JSON
+            column.isMap() && column.type() == ColumnType.JSON
                 ? database.stored(ColumnType.JSON, object.json())
                 : null;
         continue;

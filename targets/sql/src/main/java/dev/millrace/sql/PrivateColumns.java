@@ -1,10 +1,12 @@
 package dev.millrace.sql;
 
+import dev.millrace.table.ColumnType;
 import dev.millrace.table.Item;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
@@ -55,46 +57,61 @@ final class PrivateColumns {
         !paths.isEmpty()
             && table.columns().marking()
             && TableRows.isAny(connection, dialect.quoted(table.name()), DELETED);
-    List<FieldColumn> columns = newlyPrivate(table.name(), "");
+    clean(table.name(), "", hasDeletedRows ? Optional.of(DELETED) : Optional.empty(), warnings);
     if (hasDeletedRows) {
-      empty(table.name(), columns, DELETED);
       warnings.privateValuesInDeletedRows(table.name());
     }
     for (RelatedTables.Related child :
         new RelatedTables(dialect, connection).children(table.name())) {
-      List<FieldColumn> ofChild = newlyPrivate(child.name(), child.path() + ".");
-      if (!child.isCurrent() && dialect.exists(connection, child.name())) {
-        empty(child.name(), ofChild, ChildTables.PARENT + " IS NOT NULL");
-      }
+      boolean isOff = !child.isCurrent() && dialect.exists(connection, child.name());
+      clean(
+          child.name(),
+          child.path() + ".",
+          isOff ? Optional.of(ChildTables.PARENT + " IS NOT NULL") : Optional.empty(),
+          warnings);
     }
   }
 
-  /** Also notes the present private fields of all columns. */
-  private List<FieldColumn> newlyPrivate(String table, String prefix) throws SQLException {
-    List<FieldColumn> columns = new ArrayList<>();
-    for (ColumnCatalog.Entry entry : catalog.entries(table)) {
-      List<String> hidden = hiddenIn(prefix, entry.column());
-      if (!entry.privatePaths().containsAll(hidden)) {
-        columns.add(entry.column());
-      }
-      if (!entry.isMissing() && !entry.privatePaths().equals(hidden)) {
-        catalog.setPrivatePaths(table, entry.column().field(), hidden);
-      }
-    }
-    return columns;
-  }
-
-  private void empty(String table, List<FieldColumn> columns, String condition)
+  /**
+   * Also notes the present private fields of the columns.
+   *
+   * @param oldRows the condition for the rows that the snapshot did not write, if there are any
+   */
+  private void clean(String table, String prefix, Optional<String> oldRows, ColumnWarnings warnings)
       throws SQLException {
+    List<String> present = oldRows.isEmpty() ? List.of() : dialect.columnNames(connection, table);
+    List<FieldColumn> clear = new ArrayList<>();
+    List<FieldColumn> unknown = new ArrayList<>();
+    for (ColumnCatalog.Entry entry : catalog.entries(table)) {
+      FieldColumn column = entry.column();
+      List<String> hidden = hiddenIn(prefix, column);
+      if (present.contains(column.name())
+          && !entry.privatePaths().orElse(List.of()).containsAll(hidden)) {
+        // Hashes and masks are text, and these rows may have the only copy of them.
+        if (entry.privatePaths().isEmpty() && column.type().accepts(ColumnType.TEXT)) {
+          unknown.add(column);
+          continue;
+        }
+        clear.add(column);
+      }
+      if (!entry.isMissing() && !entry.privatePaths().equals(Optional.of(hidden))) {
+        catalog.setPrivatePaths(table, column.field(), hidden);
+      }
+    }
+    if (!clear.isEmpty()) {
+      Queries.execute(connection, emptying(table, clear, oldRows.orElseThrow()));
+    }
+    if (!unknown.isEmpty()) {
+      warnings.privateValuesUnknown(
+          table, unknown, emptying(table, unknown, oldRows.orElseThrow()));
+    }
+  }
+
+  private String emptying(String table, List<FieldColumn> columns, String condition) {
     String assignments =
-        catalog.present(table).stream()
-            .filter(columns::contains)
+        columns.stream()
             .map(it -> dialect.quotedColumn(it.name()) + " = NULL")
             .collect(Collectors.joining(", "));
-    if (!assignments.isEmpty()) {
-      Queries.execute(
-          connection,
-          "UPDATE %s SET %s WHERE %s".formatted(dialect.quoted(table), assignments, condition));
-    }
+    return "UPDATE %s SET %s WHERE %s".formatted(dialect.quoted(table), assignments, condition);
   }
 }

@@ -33,7 +33,7 @@ record ShownItems(String path, String table, List<FieldColumn> columns, Dialect 
           && child.get().isCurrent()
           && dialect.exists(connection, child.get().name())) {
         String name = child.get().name();
-        List<FieldColumn> columns = new ColumnCatalog(dialect, connection).present(name);
+        List<FieldColumn> columns = new ColumnCatalog(dialect, connection).presentWithMaps(name);
         all.add(new ShownItems(path, name, columns, dialect));
       }
     }

@@ -256,7 +256,8 @@ public final class SqlTableView implements TableView {
     Layout layout = new StateTable(database.dialect(), pipeline).layout(connection);
     Optional<List<FieldColumn>> fields =
         layout.hasColumns()
-            ? Optional.of(new ColumnCatalog(database.dialect(), connection).present(name.get()))
+            ? Optional.of(
+                new ColumnCatalog(database.dialect(), connection).presentWithMaps(name.get()))
             : Optional.empty();
     List<ShownItems> children =
         layout.hasColumns()

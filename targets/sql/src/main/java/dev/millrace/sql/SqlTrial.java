@@ -1,9 +1,13 @@
 package dev.millrace.sql;
 
+import dev.millrace.model.Change;
 import dev.millrace.model.Finding;
+import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
 import dev.millrace.sink.Sink;
+import dev.millrace.table.ColumnOptions;
 import dev.millrace.table.TableOptions;
+import dev.millrace.targets.Trial;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -16,16 +20,18 @@ import java.util.stream.Collectors;
 public final class SqlTrial {
   private final TableOptions config;
   private final Function<RawValue, String> key;
-  private final String pipeline;
+  private final Trial trial;
+  private final TrialSamples samples;
   private final Set<Finding> findings = new LinkedHashSet<>();
 
   /**
    * @param key as the sink's
    */
-  public SqlTrial(TableOptions config, Function<RawValue, String> key, String pipeline) {
+  public SqlTrial(TableOptions config, Function<RawValue, String> key, Trial trial) {
     this.config = config;
     this.key = key;
-    this.pipeline = pipeline;
+    this.trial = trial;
+    this.samples = new TrialSamples(config.columns().declared());
   }
 
   /**
@@ -34,12 +40,15 @@ public final class SqlTrial {
    * @param prepare as for {@link TrialDatabase#in}
    */
   public void run(Database database, Database.Work<?> prepare, Consumer<Sink> use) {
+    if (!config.columns().chosen().equals(ColumnOptions.NONE.chosen())) {
+      samples.read(withoutTables(database));
+    }
     TrialDatabase.in(
         database,
         prepare,
         within -> {
           Map<String, List<FieldColumn>> before = columns(within);
-          try (SqlSink sink = new SqlSink(within, config, key, pipeline)) {
+          try (SqlSink sink = new SqlSink(within, config.with(samples), key, trial.pipeline())) {
             use.accept(sink);
             columns(within)
                 .forEach((table, columns) -> {
@@ -50,6 +59,20 @@ public final class SqlTrial {
           }
           return true;
         });
+  }
+
+  private List<Namespace> withoutTables(Database database) {
+    Set<Namespace> known =
+        database.read(
+            "reading the names of tables in",
+            connection -> {
+              Catalog catalog = new Catalog(database, connection, config);
+              return catalog.isThere() ? catalog.known().keySet() : Set.of();
+            });
+    return trial.documents().stream()
+        .map(Change.Read::namespace)
+        .filter(it -> !known.contains(it))
+        .toList();
   }
 
   private static Map<String, List<FieldColumn>> columns(Database database) {

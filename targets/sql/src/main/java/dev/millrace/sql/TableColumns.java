@@ -51,7 +51,7 @@ final class TableColumns {
       String field = entry.column().field();
       byField.put(field, entry.column());
       flattened.addAll(FieldPaths.parents(field));
-      if (entry.isMap()) {
+      if (entry.column().isMap()) {
         maps.add(field);
       }
     }
@@ -139,7 +139,6 @@ final class TableColumns {
     return room() == 0
         || field.equals(FieldRules.ID_AS_TEXT)
         || byField.containsKey(field)
-        || hasColumnsInside(field)
         || isInside(maps, field);
   }
 }

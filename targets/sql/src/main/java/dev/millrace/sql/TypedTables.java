@@ -330,6 +330,7 @@ final class TypedTables {
   /** The next collection of this name has options of its own. */
   void dropped(Namespace namespace) {
     askedForImages.remove(namespace);
+    planner.dropped(namespace);
   }
 
   private void executeAll(List<String> statements) throws SQLException {

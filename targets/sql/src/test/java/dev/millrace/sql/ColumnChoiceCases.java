@@ -8,6 +8,7 @@ import dev.millrace.model.Change;
 import dev.millrace.model.Namespace;
 import dev.millrace.table.RowKey;
 import dev.millrace.table.TableOptions;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.Collectors;
@@ -194,5 +195,38 @@ public abstract class ColumnChoiceCases extends ColumnFixture {
 
     assertSame(settings("{}"), "1", BsonDocument.parse(document));
     assertThat(warnings("FIELDS")).contains("2000 bytes");
+  }
+
+  @Test
+  void storesNoFlattenedObjectThatIsNoMap() {
+    TableOptions options = settings("{flatten: 1}");
+    String first = "{_id: 1, address: {city: 'Lyon'}, meta: {}, days: {}}";
+    open(options);
+    deliver(order(first));
+    deliver(order("{_id: 2, address: [], days: {'2024': 1}}"));
+    deliver(order("{_id: 3, address: {city: 'Bern'}, meta: {a: null}}"));
+    assertThat(sink.suspended()).isEmpty();
+    assertThat(columns("orders")).doesNotContain("meta");
+    assertThat(lines("SELECT address FROM orders ORDER BY id"))
+        .containsExactly("null", "[]", "null");
+    assertSame(options, "1", BsonDocument.parse(first));
+  }
+
+  @Test
+  void readsOneSampleOfACollection() {
+    List<Namespace> asked = new ArrayList<>();
+    open(settings("{child_tables: ['items']}").with(ColumnSetup.notingSamples(asked)));
+    deliver(order("{_id: 1, items: [{n: 1}]}"));
+    assertThat(asked).hasSize(1);
+    deliver(source.drop(ORDERS), order("{_id: 1}"));
+    assertThat(asked).hasSize(2);
+  }
+
+  @Test
+  void namesAColumnWithManyTypesOnce() {
+    open(settings("{}"));
+    deliver(order("{_id: 1, n: 1}"));
+    deliver(order("{_id: 2, n: 'x'}"), order("{_id: 3, n: true}"), order("{_id: 4, n: []}"));
+    assertThat(warnings("MISMATCH")).containsOnlyOnce("column n ");
   }
 }

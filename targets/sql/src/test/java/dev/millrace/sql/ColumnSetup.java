@@ -59,6 +59,35 @@ public final class ColumnSetup {
     return new Known(List.of(), List.of(paths));
   }
 
+  static DeclaredTypes withoutDeletes() {
+    return new DeclaredTypes() {
+      @Override
+      public Map<String, ColumnType> of(Namespace namespace) {
+        return Map.of();
+      }
+
+      @Override
+      public boolean omitsDeletes() {
+        return true;
+      }
+    };
+  }
+
+  static DeclaredTypes notingSamples(List<Namespace> asked) {
+    return new DeclaredTypes() {
+      @Override
+      public Map<String, ColumnType> of(Namespace namespace) {
+        return Map.of();
+      }
+
+      @Override
+      public List<RawValue> sample(Namespace namespace) {
+        asked.add(namespace);
+        return List.of();
+      }
+    };
+  }
+
   private record Known(List<String> documents, List<String> paths) implements DeclaredTypes {
     @Override
     public Map<String, ColumnType> of(Namespace namespace) {

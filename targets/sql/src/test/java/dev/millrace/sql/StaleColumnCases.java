@@ -36,7 +36,6 @@ public abstract class StaleColumnCases extends ColumnFixture {
       delimiter = '|',
       value = {
         "{}|{flatten: 1}|address__city",
-        "{}|{flatten: 1}|address",
         "{exclude: ['code']}|{}|code",
         "{include: ['code']}|{}|address",
         "{include: ['code']}|{include: ['code', 'items']}|items",
@@ -190,5 +189,53 @@ public abstract class StaleColumnCases extends ColumnFixture {
 
     assertThat(lines("SELECT card FROM orders WHERE deleted_at IS NOT NULL"))
         .containsExactly("hash");
+  }
+
+  @Test
+  void takesNoSnapshotOfAnArchive() {
+    begin("{}");
+    restart(settings("{flatten: 1}").with(ColumnSetup.withoutDeletes()));
+    assertThat(sink.suspended()).isEmpty();
+    assertThat(warnings("COLUMN-UNFILLED")).contains("orders", "deletes the rows");
+  }
+
+  @Test
+  void takesNoSnapshotThatWouldEmptyATableWithoutVersions() {
+    begin("{}");
+    execute("ALTER TABLE orders DROP COLUMN version");
+    restart(settings("{flatten: 1}"));
+    assertThat(sink.suspended()).isEmpty();
+    assertThat(warnings("COLUMN-UNFILLED")).contains("orders");
+  }
+
+  @Test
+  void namesTheColumnOfAFlattenedObjectAndFillsItOnRequest() {
+    begin("{}");
+    restart(settings("{flatten: 1}"));
+    snapshot(ORDER);
+    assertThat(warnings("COLUMN-STALE")).contains("(address)", "json");
+    restart(settings("{flatten: 1, types: {address: 'json'}}"));
+    assertThat(sink.suspended()).containsOnlyKeys(ORDERS);
+    snapshot(ORDER);
+    assertThat(lines("SELECT address ->> 'city' FROM orders")).containsExactly("Lyon");
+  }
+
+  @Test
+  void keepsAndNamesWhatMayBeHashesOfAnOlderVersion() {
+    open(settings("{soft_deletes: true, child_tables: ['items']}"));
+    deliver(order("{_id: 1, card: 'hash', n: 1, items: [{pin: '***'}]}"));
+    execute("UPDATE millrace_columns SET private_paths = NULL");
+    for (int i = 0; i < 2; i++) {
+      restart(settings("{soft_deletes: true}").with(hiding("card", "n", "items.pin")));
+      snapshot();
+      assertThat(lines("SELECT card, n, pin FROM orders, orders__items"))
+          .containsExactly("hash|null|***");
+      assertThat(warnings("PRIVATE-KEPT")).contains("(card)", "(pin)");
+    }
+    warnings("PRIVATE-KEPT")
+        .lines()
+        .filter(it -> it.contains("UPDATE"))
+        .forEach(it -> execute(it.substring(it.indexOf("UPDATE"))));
+    assertThat(lines("SELECT card, pin FROM orders, orders__items")).containsExactly("null|null");
   }
 }

@@ -18,15 +18,19 @@ import dev.millrace.source.Subset;
 import dev.millrace.table.ColumnType;
 import dev.millrace.testing.NeedsServers;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.bson.BsonDocument;
 import org.bson.Document;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @NeedsServers
 class SchemaTypesTest {
@@ -157,6 +161,42 @@ class SchemaTypesTest {
       assertThat(types.privatePaths(new Namespace(database, "other"))).isEmpty();
     } finally {
       shop.drop();
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"5,5,false", "6300,300,true"})
+  void countsOnlyALargeCollection(int documents, int sampled, boolean counts) {
+    MongoDatabase shop = Lab.mongo().client().getDatabase(database);
+    shop.getCollection("orders")
+        .insertMany(Stream.generate(Document::new).limit(documents).toList());
+    shop.runCommand(new Document("profile", 2));
+    try (SchemaTypes types = new SchemaTypes(options(Lab.mongo().uri()))) {
+      assertThat(
+              await()
+                  .atMost(Duration.ofMinutes(3))
+                  .until(
+                      () -> types.sample(new Namespace(database, "orders")), it -> !it.isEmpty()))
+          .hasSize(sampled);
+      List<Document> requests =
+          shop.getCollection("system.profile")
+              .find(new Document("command.count", "orders"))
+              .map(it -> it.get("command", Document.class))
+              .into(new ArrayList<>());
+      assertThat(!requests.isEmpty()).isEqualTo(counts);
+      assertThat(requests).allMatch(it -> it.containsKey("maxTimeMS"));
+    } finally {
+      shop.runCommand(new Document("profile", 0));
+      shop.drop();
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"DELETE,true", "DROP,true", "CREATE,false"})
+  void knowsWhetherATargetKeepsRows(Operation omitted, boolean keeps) {
+    try (SchemaTypes types =
+        new SchemaTypes(options(Lab.mongo().uri()), EnumSet.complementOf(EnumSet.of(omitted)))) {
+      assertThat(types.omitsDeletes()).isEqualTo(keeps);
     }
   }
 }

@@ -51,7 +51,7 @@ public final class SqliteSink {
    * @return what is wrong, and the columns that tables would get
    */
   public static List<Finding> check(SqliteTarget config, Trial trial) {
-    SqlTrial writes = new SqlTrial(config.tables(), CanonicalKey::of, trial.pipeline());
+    SqlTrial writes = new SqlTrial(config.tables(), CanonicalKey::of, trial);
     List<Finding> faults =
         trial.run(use -> {
           Path scratch = Files.exists(config.file()) ? null : scratch(config.file());
