@@ -33,6 +33,14 @@ interface SqlTarget extends Target {
     return ofEach.isEmpty() ? settings : settings.append("collections", new Document("*", ofEach));
   }
 
+  default String typeOf(String table, String column) throws SQLException {
+    try (Connection connection = connect();
+        ResultSet found =
+            connection.getMetaData().getColumns(null, connection.getSchema(), table, column)) {
+      return found.next() ? found.getString("TYPE_NAME") : "";
+    }
+  }
+
   default void execute(String sql) throws SQLException {
     try (Connection connection = connect();
         Statement statement = connection.createStatement()) {

@@ -85,12 +85,12 @@ final class TargetSteps {
     MillraceProcess millrace = turn.walk().millrace();
     turn.walk().compare();
     int lines = millrace.log().size();
+    String type = target.typeOf(turn.name(), "n");
     sql("ALTER TABLE NAME DROP COLUMN n").on(target, turn);
     DocumentSteps.touch(turn);
     millrace.waitFor("COLUMN-STALE", lines, Duration.ofSeconds(30));
-    millrace.kill();
-    sql("ALTER TABLE NAME ADD COLUMN n " + (target instanceof SqliteTarget ? "INTEGER" : "bigint"))
-        .on(target, turn);
+    sql("ALTER TABLE NAME ADD COLUMN n " + type).on(target, turn);
+    millrace.request("restart");
   }
 
   private static void deleteFile(SqliteTarget target, Turn turn) throws IOException {
