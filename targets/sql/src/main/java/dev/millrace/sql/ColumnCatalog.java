@@ -125,6 +125,24 @@ final class ColumnCatalog {
     return entries;
   }
 
+  /**
+   * The tables that lacked a column when they were last opened; for a child table, its parent too.
+   */
+  Set<String> tablesWithMissingColumns() throws SQLException {
+    if (!dialect.hasColumn(connection, NAME, "is_missing")) {
+      return Set.of();
+    }
+    Set<String> tables =
+        new HashSet<>(
+            Queries.texts(
+                connection,
+                "SELECT table_name FROM %s WHERE is_missing".formatted(dialect.quoted(NAME))));
+    for (String table : List.copyOf(tables)) {
+      tables.addAll(new RelatedTables(dialect, connection).parentOf(table));
+    }
+    return tables;
+  }
+
   void setMap(String table, String field) throws SQLException {
     set(table, field, "is_map", true);
   }

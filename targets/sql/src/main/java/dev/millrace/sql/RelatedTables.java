@@ -147,4 +147,14 @@ final class RelatedTables {
       delete.executeUpdate();
     }
   }
+
+  /** Empty if it is no related table. */
+  List<String> parentOf(String table) throws SQLException {
+    return dialect.exists(connection, NAME)
+        ? Queries.texts(
+            connection,
+            "SELECT table_name FROM %s WHERE related_name = ?".formatted(dialect.quoted(NAME)),
+            table)
+        : List.of();
+  }
 }

@@ -198,15 +198,20 @@ public final class SqlSink implements Sink {
   private void applySettings(Connection connection, Catalog tables, Optional<Checkpoint> own)
       throws SQLException {
     Optional<ColumnRules> before = settings.replace(connection, config.columns().rules());
-    if (own.isEmpty() || (before.isEmpty() && !tables.hasRelatedTables())) {
+    Set<String> lacking =
+        new ColumnCatalog(database.dialect(), connection).tablesWithMissingColumns();
+    if (own.isEmpty() || (before.isEmpty() && lacking.isEmpty() && !tables.hasRelatedTables())) {
       return;
     }
     Map<Namespace, String> mine = tables.known();
     mine.keySet().retainAll(own(tables, own.get()));
     mine.keySet().removeAll(suspended.names());
-    if (before.isPresent()) {
-      tables.settingsChanged(before.get(), mine);
+    // A person may have restored a column, and the table's next write may be far away.
+    Map<Namespace, String> toReview = new HashMap<>(mine);
+    if (before.isEmpty()) {
+      toReview.values().retainAll(lacking);
     }
+    tables.settingsChanged(before.orElse(config.columns().rules()), toReview);
     tables.createRelatedTables(mine);
     suspended.addIncomplete(connection, tables, own.get());
     if (own.get().copy().isMissingAny(suspended.names())) {

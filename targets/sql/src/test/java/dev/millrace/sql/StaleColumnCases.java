@@ -88,7 +88,6 @@ public abstract class StaleColumnCases extends ColumnFixture {
 
     execute("ALTER TABLE orders RENAME COLUMN mine TO code");
     restart(settings("{}"));
-    deliver(order("{_id: 2}"));
 
     assertThat(sink.suspended()).containsOnlyKeys(ORDERS);
   }
