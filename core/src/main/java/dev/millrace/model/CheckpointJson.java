@@ -4,7 +4,6 @@ import java.util.Map;
 import org.bson.BsonDocument;
 import org.bson.json.JsonMode;
 import org.bson.json.JsonWriterSettings;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A checkpoint's document as JSON. Its collections are converted apart from the rest, so that they
@@ -34,22 +33,13 @@ final class CheckpointJson {
 
   static Checkpoint read(String json) {
     int start = startOfCollections(json);
-    CollectionCopies collections = start < 0 ? null : collections(json, start);
+    CollectionCopies collections = start < 0 ? null : CollectionCopies.recentAt(json, start);
     if (collections == null) {
       return Checkpoint.of(parse(json));
     }
     int end = start + collections.toJson().length();
     Checkpoint rest = Checkpoint.of(parse(json.substring(0, start) + NONE + json.substring(end)));
     return rest.copy().active() ? rest.with(rest.copy().with(collections)) : rest;
-  }
-
-  /** Null if they are not as written here: the parser reads them then, or reports what is wrong. */
-  private static @Nullable CollectionCopies collections(String json, int start) {
-    try {
-      return CollectionCopies.ofJson(json, start);
-    } catch (RuntimeException e) {
-      return null;
-    }
   }
 
   private static BsonDocument parse(String json) {

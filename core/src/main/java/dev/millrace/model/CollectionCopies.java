@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * keeps what takes a pass over all of them. Thread-safe.
  */
 final class CollectionCopies extends AbstractMap<Namespace, CollectionCopy> {
-  /** What was last written as JSON or read from it: a store mostly reads back just that. */
+  /** The collections that were last written as JSON. A store usually reads back just these. */
   private static volatile WeakReference<CollectionCopies> recent = new WeakReference<>(null);
 
   private final Map<Namespace, CollectionCopy> copies;
@@ -76,29 +76,16 @@ final class CollectionCopies extends AbstractMap<Namespace, CollectionCopy> {
     String text = json;
     if (text == null) {
       text = toDocument().toJson(CheckpointJson.LOSSLESS);
-      remember(text);
+      json = text;
+      recent = new WeakReference<>(this);
     }
     return text;
   }
 
-  /**
-   * Reads the object that begins at {@code start}; {@link #toJson} of the result is its text.
-   *
-   * @throws RuntimeException if it is not what {@link #toJson} writes
-   */
-  static CollectionCopies ofJson(String text, int start) {
+  /** Returns the collections that were written last, if their JSON begins at {@code start}. */
+  static @Nullable CollectionCopies recentAt(String text, int start) {
     CollectionCopies known = recent.get();
-    if (known == null || !text.startsWith(known.toJson(), start)) {
-      CollectionsJsonReader reader = new CollectionsJsonReader(text, start);
-      known = new CollectionCopies(reader.read());
-      known.remember(text.substring(start, reader.end()));
-    }
-    return known;
-  }
-
-  private void remember(String text) {
-    json = text;
-    recent = new WeakReference<>(this);
+    return known != null && text.startsWith(known.toJson(), start) ? known : null;
   }
 
   /** Short names and nothing that is as usual: it travels with every parcel. */

@@ -31,7 +31,6 @@ class CheckpointJsonTest {
     return random.nextInt(4) == 0 ? text() : "a.b";
   }
 
-  /** Mostly with a complete snapshot, as they are read by a way of their own. */
   private CollectionCopy copy() {
     UUID uuid = random.nextInt(8) == 0 ? null : new UUID(random.nextLong(), random.nextLong());
     Generation generation = new Generation(mostlyPlain(), random.nextLong());
