@@ -30,6 +30,6 @@ final class ChunkReadStage implements Stage {
 
   @Override
   public void rest() throws InterruptedException {
-    desk.await(ofChunks, EventQueue.seconds(1));
+    desk.await(ofChunks, LONGEST_WAIT_MILLIS);
   }
 }

@@ -4,8 +4,9 @@ import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.source.CopySource;
 import java.util.ArrayDeque;
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -15,15 +16,12 @@ import org.jspecify.annotations.Nullable;
  * what lies here; readers take one errand at a time.
  */
 final class ChunkRequests {
-  private final ReentrantLock lock = new ReentrantLock();
-  private final Lane chunks = new Lane(new ArrayDeque<>(), lock.newCondition());
-  private final Lane others = new Lane(new ArrayDeque<>(), lock.newCondition());
-  private final ArrayDeque<Runnable> done = new ArrayDeque<>();
+  // Each of these two queues is its own lock.
+  private final Queue<Errand<?>> chunks = new ArrayDeque<>();
+  private final Queue<Errand<?>> others = new ArrayDeque<>();
+  private final Queue<Runnable> done = new ConcurrentLinkedQueue<>();
   private final Runnable whenDone;
-  private boolean closed;
-
-  /** The errands of one kind of readers, and what these wait on. */
-  private record Lane(ArrayDeque<Errand<?>> errands, Condition ordered) {}
+  private volatile boolean closed;
 
   /**
    * @param whenDone called by a reader when something can be {@link #collect}ed
@@ -68,13 +66,10 @@ final class ChunkRequests {
     order(errand, others);
   }
 
-  private void order(Errand<?> errand, Lane to) {
-    lock.lock();
-    try {
-      to.errands().addLast(errand);
-      to.ordered().signal();
-    } finally {
-      lock.unlock();
+  private void order(Errand<?> errand, Queue<Errand<?>> lane) {
+    synchronized (lane) {
+      lane.add(errand);
+      lane.notifyAll();
     }
   }
 
@@ -84,65 +79,43 @@ final class ChunkRequests {
    * @param ofChunks whether chunks are wanted, or all the rest
    */
   @Nullable Errand<?> take(boolean ofChunks) {
-    lock.lock();
-    try {
-      return (ofChunks ? chunks : others).errands().pollFirst();
-    } finally {
-      lock.unlock();
+    Queue<Errand<?>> lane = ofChunks ? chunks : others;
+    synchronized (lane) {
+      return lane.poll();
     }
   }
 
   /** Waits until there may be an errand, or it is closed, or for so long. */
-  void await(boolean ofChunks, long nanos) throws InterruptedException {
-    lock.lock();
-    try {
-      Lane lane = ofChunks ? chunks : others;
-      long left = nanos;
-      while (lane.errands().isEmpty() && !closed && left > 0) {
-        left = lane.ordered().awaitNanos(left);
+  @SuppressWarnings("WaitNotInLoop") // The loop is in Pipeline.run.
+  void await(boolean ofChunks, long millis) throws InterruptedException {
+    Queue<Errand<?>> lane = ofChunks ? chunks : others;
+    synchronized (lane) {
+      if (lane.isEmpty() && !closed) {
+        lane.wait(millis);
       }
-    } finally {
-      lock.unlock();
     }
   }
 
   void lay(Runnable result) {
-    lock.lock();
-    try {
-      done.addLast(result);
-    } finally {
-      lock.unlock();
-    }
+    done.add(result);
     whenDone.run();
   }
 
   /** What is to be done next with what was read; null when there is nothing. Never waits. */
   @Nullable Runnable collect() {
-    lock.lock();
-    try {
-      return done.pollFirst();
-    } finally {
-      lock.unlock();
-    }
+    return done.poll();
   }
 
   void close() {
-    lock.lock();
-    try {
-      closed = true;
-      chunks.ordered().signalAll();
-      others.ordered().signalAll();
-    } finally {
-      lock.unlock();
+    closed = true;
+    for (Queue<Errand<?>> lane : List.of(chunks, others)) {
+      synchronized (lane) {
+        lane.notifyAll();
+      }
     }
   }
 
   boolean isClosed() {
-    lock.lock();
-    try {
-      return closed;
-    } finally {
-      lock.unlock();
-    }
+    return closed;
   }
 }

@@ -136,11 +136,7 @@ final class CollectionWindows {
   }
 
   int windows() {
-    int count = 0;
-    for (RangeCopy range : ranges) {
-      count += range.windows.size();
-    }
-    return count;
+    return ranges.stream().mapToInt(range -> range.windows.size()).sum();
   }
 
   /** The time that the oldest open window was opened at; {@code otherwise} where none is. */

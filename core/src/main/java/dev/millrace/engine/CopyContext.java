@@ -2,6 +2,7 @@ package dev.millrace.engine;
 
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Operation;
+import dev.millrace.sink.Sink;
 import java.util.function.LongSupplier;
 
 /**
@@ -39,15 +40,14 @@ record CopyContext(
 
   /** As a start begins. */
   static CopyContext of(
-      PipelinePlan plan, PipelineStart opened, CopyRules rules, LongSupplier nanoClock) {
-    Checkpoint start = opened.start();
+      PipelinePlan plan, Checkpoint start, Sink sink, CopyRules rules, LongSupplier nanoClock) {
     return new CopyContext(
         plan.copy(),
         rules,
         new CopyProgress(start.copy()),
         new Watermarks(start.position()),
         new Announcements(),
-        new SinkTraits(opened.sink(), plan.operations().contains(Operation.RENAME)),
+        new SinkTraits(sink, plan.operations().contains(Operation.RENAME)),
         nanoClock);
   }
 }

@@ -250,9 +250,7 @@ final class CopyRequests {
     List<CollectionWindows> chosen = new ArrayList<>();
     for (CollectionWindows each : ledger.all()) {
       boolean meant =
-          names.isEmpty()
-              || names.contains(each.namespace.collection())
-              || names.contains(each.namespace.toString());
+          names.isEmpty() || names.stream().anyMatch(name -> isNamed(each.namespace, name));
       if (meant && (each.copy().isPending() || each.copy().status() == Status.DONE)) {
         chosen.add(each);
       }

@@ -39,7 +39,7 @@ final class DeliverStage implements Stage {
   private final Sequencer sequencer;
   private final SideTasks beside;
   private final SaveStage saver;
-  private final PipelineMetrics metrics;
+  private final MetricsRecorder metrics;
   private final long transactionBytes;
 
   /** The checkpoint of the last thing known durable. */
@@ -74,7 +74,7 @@ final class DeliverStage implements Stage {
       Sequencer sequencer,
       SideTasks beside,
       SaveStage saver,
-      PipelineMetrics metrics,
+      MetricsRecorder metrics,
       long transactionBytes) {
     this.lead = opened.lead();
     this.sink = opened.sink();
@@ -196,7 +196,7 @@ final class DeliverStage implements Stage {
     lead.confirm();
     Parcel parcel = filling;
     if (sequencer.isInsideTransaction()) {
-      metrics.sentInPart();
+      metrics.inParts.increment();
     }
     metrics.sending(counted, parcel.bytes());
     Checkpoint through = sequencer.checkpoint();
@@ -223,7 +223,7 @@ final class DeliverStage implements Stage {
 
   @Override
   public void rest() throws InterruptedException {
-    handoff.awaitItem(waitsForStream() ? EventQueue.millis(20) : EventQueue.seconds(1));
+    handoff.awaitItem(waitsForStream() ? 20 : LONGEST_WAIT_MILLIS);
   }
 
   private boolean waitsForStream() {

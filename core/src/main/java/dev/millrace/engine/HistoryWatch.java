@@ -26,7 +26,7 @@ final class HistoryWatch implements Stage {
 
   private final String pipeline;
   private final Supplier<CopySource> opener;
-  private final PipelineMetrics metrics;
+  private final MetricsRecorder metrics;
   private final LongSupplier nanoClock;
   private @Nullable CopySource source;
   private volatile boolean stopping;
@@ -43,7 +43,7 @@ final class HistoryWatch implements Stage {
   HistoryWatch(
       String pipeline,
       Supplier<CopySource> opener,
-      PipelineMetrics metrics,
+      MetricsRecorder metrics,
       LongSupplier nanoClock) {
     this.pipeline = pipeline;
     this.opener = opener;

@@ -56,7 +56,7 @@ final class Pipeline implements AutoCloseable {
   static Pipeline start(
       PipelinePlan plan,
       LeadershipTerm tenure,
-      PipelineMetrics metrics,
+      MetricsRecorder metrics,
       PipelineStart.Beginning beginning) {
     PipelineParts parts =
         PipelineParts.open(plan, tenure, metrics, beginning, new CopyRules(), System::nanoTime);

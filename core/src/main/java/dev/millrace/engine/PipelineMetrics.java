@@ -1,9 +1,6 @@
 package dev.millrace.engine;
 
 import dev.millrace.model.Position;
-import java.time.InstantSource;
-import java.util.concurrent.atomic.LongAdder;
-import org.bson.BsonTimestamp;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,129 +8,46 @@ import org.jspecify.annotations.Nullable;
  * figure by itself is true, two of them may be a moment apart.
  */
 public final class PipelineMetrics {
-  private final LongAdder events = new LongAdder();
-  private final LongAdder bytesOut = new LongAdder();
-  private final LongAdder bytesIn = new LongAdder();
-  private final LongAdder parcels = new LongAdder();
-  private final LongAdder retries = new LongAdder();
-  private final LongAdder inParts = new LongAdder();
-  private final LongAdder restarts = new LongAdder();
-  private final LongAdder saves = new LongAdder();
-  private final InstantSource clock;
-  private final Lag lag;
-  private volatile int changesUnderWay;
-  private volatile long bytesUnderWay;
-  private volatile long savedAt;
-  private volatile long historyLeft = -1;
-  private volatile @Nullable Position delivered;
-  private volatile @Nullable Position saved;
-
-  /** By this machine's clock. */
-  public PipelineMetrics() {
-    this(InstantSource.system());
-  }
-
-  PipelineMetrics(InstantSource clock) {
-    this.clock = clock;
-    this.lag = new Lag(clock);
-  }
-
-  /** The pipeline's state is another one. */
-  void became(PipelineState state) {
-    lag.became(state);
-  }
-
-  /** A start goes on from here. */
-  void resumes(Position from) {
-    delivered = from;
-    lag.reached(from);
-  }
-
-  void read(long bytes, BsonTimestamp newest) {
-    bytesIn.add(bytes);
-    lag.answered(newest);
-  }
-
-  void sending(int changes, long bytes) {
-    lag.sending();
-    changesUnderWay = changes;
-    bytesUnderWay = bytes;
-  }
-
-  void delivered(Position through) {
-    events.add(changesUnderWay);
-    bytesOut.add(bytesUnderWay);
-    parcels.increment();
-    delivered = through;
-    lag.reached(through);
-  }
-
-  /** Nothing is waiting: all that was read up to here is in the sink. */
-  void applied(Position through) {
-    delivered = through;
-    lag.drained(through);
-  }
-
-  void saved(Position position) {
-    saves.increment();
-    saved = position;
-    savedAt = clock.millis();
-  }
-
-  void historyLeft(long seconds) {
-    historyLeft = seconds;
-  }
-
-  void retry() {
-    retries.increment();
-  }
-
-  void sentInPart() {
-    inParts.increment();
-  }
-
-  void restart() {
-    restarts.increment();
-  }
+  final MetricsRecorder recorder = new MetricsRecorder();
 
   /** Changes durable in the sink. */
   public long events() {
-    return events.sum();
+    return recorder.events.sum();
   }
 
   /** Bytes of those changes in the sink's form. */
   public long bytesOut() {
-    return bytesOut.sum();
+    return recorder.bytesOut.sum();
   }
 
   /** Bytes of the source's replies. */
   public long bytesIn() {
-    return bytesIn.sum();
+    return recorder.bytesIn.sum();
   }
 
   /** Parcels durable in the sink. */
   public long parcels() {
-    return parcels.sum();
+    return recorder.parcels.sum();
   }
 
   /** Position writes tried again. */
   public long retries() {
-    return retries.sum();
+    return recorder.retries.sum();
   }
 
   /** Parcels that ended in the midst of a transaction, for it was too large for one. */
   public long inParts() {
-    return inParts.sum();
+    return recorder.inParts.sum();
   }
 
   /** Starts after the first. */
   public long restarts() {
-    return restarts.sum();
+    return recorder.restarts.sum();
   }
 
   /** Checkpoints written to the store. */
   public long saves() {
-    return saves.sum();
+    return recorder.saves.sum();
   }
 
   /**
@@ -142,7 +56,7 @@ public final class PipelineMetrics {
    * another instance runs it.
    */
   public long lagSeconds() {
-    return lag.seconds();
+    return recorder.lagSeconds();
   }
 
   /**
@@ -150,21 +64,21 @@ public final class PipelineMetrics {
    * delivered; -1 while not known or not shrinking.
    */
   public long historyLeftSeconds() {
-    return historyLeft;
+    return recorder.historyLeftSeconds();
   }
 
   /** Everything up to here is durable in the sink; null before the first. */
   public @Nullable Position deliveredPosition() {
-    return delivered;
+    return recorder.deliveredPosition();
   }
 
   /** The position last written to the store; null before the first. */
   public @Nullable Position savedPosition() {
-    return saved;
+    return recorder.savedPosition();
   }
 
   /** Seconds since a position was last written; -1 before the first. */
   public long savedAgeSeconds() {
-    return saved == null ? -1 : Math.max(0, clock.millis() - savedAt) / 1_000;
+    return recorder.savedAgeSeconds();
   }
 }

@@ -34,14 +34,14 @@ final class PipelineParts implements AutoCloseable {
   static PipelineParts open(
       PipelinePlan plan,
       LeadershipTerm tenure,
-      PipelineMetrics metrics,
+      MetricsRecorder metrics,
       PipelineStart.Beginning beginning,
       CopyRules rules,
       LongSupplier nanoClock) {
     ResourceStack closer = new ResourceStack();
     try {
       PipelineStart opened = PipelineStart.open(plan, tenure, metrics, beginning, closer);
-      CopyContext context = CopyContext.of(plan, opened, rules, nanoClock);
+      CopyContext context = CopyContext.of(plan, opened.start(), opened.sink(), rules, nanoClock);
       return new PipelineParts(plan, opened, context, metrics, closer);
     } catch (RuntimeException | Error e) {
       closer.close();
@@ -53,7 +53,7 @@ final class PipelineParts implements AutoCloseable {
       PipelinePlan plan,
       PipelineStart opened,
       CopyContext context,
-      PipelineMetrics metrics,
+      MetricsRecorder metrics,
       ResourceStack closer) {
     this.closer = closer;
     this.opened = opened;

@@ -55,7 +55,7 @@ record PipelineStart(
   static PipelineStart open(
       PipelinePlan plan,
       LeadershipTerm tenure,
-      PipelineMetrics metrics,
+      MetricsRecorder metrics,
       Beginning beginning,
       ResourceStack closer) {
     // Connecting reads no change, so it need not wait for the term and the fence.
@@ -68,7 +68,7 @@ record PipelineStart(
       PipelinePlan plan,
       Connecting connecting,
       LeadershipTerm tenure,
-      PipelineMetrics metrics,
+      MetricsRecorder metrics,
       Beginning beginning,
       ResourceStack closer) {
     CheckpointStore store = closer.keep(plan.store().get());

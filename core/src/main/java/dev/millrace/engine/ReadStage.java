@@ -11,11 +11,11 @@ import org.jspecify.annotations.Nullable;
 final class ReadStage implements Stage {
   private final Source source;
   private final EventQueue handoff;
-  private final PipelineMetrics metrics;
+  private final MetricsRecorder metrics;
   private @Nullable Batch held;
   private volatile boolean stopping;
 
-  ReadStage(Source source, EventQueue handoff, PipelineMetrics metrics) {
+  ReadStage(Source source, EventQueue handoff, MetricsRecorder metrics) {
     this.source = source;
     this.handoff = handoff;
     this.metrics = metrics;
@@ -42,7 +42,7 @@ final class ReadStage implements Stage {
 
   @Override
   public void rest() throws InterruptedException {
-    handoff.awaitSpace(EventQueue.seconds(1));
+    handoff.awaitSpace(LONGEST_WAIT_MILLIS);
   }
 
   /** From now on nothing more is read; a poll under way may still end as it likes. */

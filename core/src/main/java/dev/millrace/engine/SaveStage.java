@@ -28,7 +28,7 @@ final class SaveStage implements Stage {
 
   private final String pipeline;
   private final CheckpointStore store;
-  private final PipelineMetrics metrics;
+  private final MetricsRecorder metrics;
   private final LongSupplier nanoClock;
   private final long everyNanos;
   private final Runnable whenSaved;
@@ -67,7 +67,7 @@ final class SaveStage implements Stage {
   SaveStage(
       String pipeline,
       CheckpointStore store,
-      PipelineMetrics metrics,
+      MetricsRecorder metrics,
       LongSupplier nanoClock,
       long everyMillis,
       Runnable whenSaved) {
@@ -161,7 +161,7 @@ final class SaveStage implements Stage {
         throw e;
       }
       refusedAt = now;
-      metrics.retry();
+      metrics.retries.increment();
       if (!refusing && !isDraining()) {
         LOG.warn(
             "pipeline {}: cannot save the resume position, but continues to deliver changes: {}",

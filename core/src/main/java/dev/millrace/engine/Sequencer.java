@@ -31,7 +31,7 @@ final class Sequencer {
    */
   private static final int MOST_OVERLAP_SECONDS = 4;
 
-  private final EventQueue handoff;
+  private final StreamInput handoff;
   private final SideTasks beside;
   private final Copier copier;
   private final DocumentRefreshes renewals;
@@ -106,7 +106,7 @@ final class Sequencer {
   /**
    * @param told which operations on collections reach the sink; of documents all do that come
    */
-  Sequencer(Checkpoint start, EventQueue handoff, SideTasks beside, Set<Operation> told) {
+  Sequencer(Checkpoint start, StreamInput handoff, SideTasks beside, Set<Operation> told) {
     this.handoff = handoff;
     this.beside = beside;
     this.copier = beside.copier();
@@ -229,10 +229,8 @@ final class Sequencer {
     }
     CopyWindow ready = chunkIsNext ? copier.ready() : null;
     chunkIsNext = false;
-    if (ready == null && !copier.holdsStream()) {
-      if (beginBatch()) {
-        return true;
-      }
+    if (ready == null && !copier.holdsStream() && beginBatch()) {
+      return true;
     }
     if (ready == null) {
       ready = copier.ready();

@@ -23,7 +23,7 @@ final class SideTasks {
 
   private final CopyContext context;
   private final CopyProgress ledger;
-  private final EventQueue handoff;
+  private final StreamInput handoff;
   private final DurableState durable;
   private final CommitPoints commits;
   private final CopyCatalog catalog;
@@ -42,7 +42,7 @@ final class SideTasks {
    */
   SideTasks(
       CopyContext context,
-      EventQueue handoff,
+      StreamInput handoff,
       ChunkRequests desk,
       DurableState durable,
       Predicate<Namespace> followed) {

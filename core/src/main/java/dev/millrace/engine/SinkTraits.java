@@ -55,11 +55,6 @@ final class SinkTraits {
     return sink.deadLetters();
   }
 
-  /** As {@link Sink#mismatches}. */
-  long mismatches() {
-    return sink.mismatches();
-  }
-
   /** As {@link Sink#rejected}. */
   Map<Namespace, List<BsonValue>> rejected() {
     return sink.rejected();

@@ -5,6 +5,8 @@ package dev.millrace.engine;
  * was idle, {@link #rest}; a test calls {@code step} in whatever order a seed decides.
  */
 interface Stage {
+  long LONGEST_WAIT_MILLIS = 1_000;
+
   /** Does one bounded piece of work; waits only inside a seam. */
   Progress step();
 

@@ -62,7 +62,7 @@ public final class Supervisor implements AutoCloseable {
    * counts on.
    */
   public Supervisor successor(PipelinePlan next) {
-    metrics.restart();
+    metrics.recorder.restarts.increment();
     return new Supervisor(next, leadership, owner, metrics);
   }
 
@@ -214,7 +214,7 @@ public final class Supervisor implements AutoCloseable {
       MillraceException failure;
       Pipeline pipeline = null;
       try {
-        pipeline = Pipeline.start(now, tenure, metrics, attempts.beginning());
+        pipeline = Pipeline.start(now, tenure, metrics.recorder, attempts.beginning());
         attempts.begun(pipeline.opened().start().position());
         ran = true;
         running = pipeline;
@@ -263,7 +263,7 @@ public final class Supervisor implements AutoCloseable {
 
   private void retry(MillraceException failure, Duration pause, Lead lead)
       throws InterruptedException {
-    metrics.restart();
+    metrics.recorder.restarts.increment();
     become(new PipelineState.Retrying(failure.failure(), pause));
     pause(pause, lead);
   }
@@ -337,7 +337,7 @@ public final class Supervisor implements AutoCloseable {
       since = Instant.now();
     }
     state = next;
-    metrics.became(next);
+    metrics.recorder.became(next);
     switch (next) {
       case PipelineState.Waiting waiting -> copied = CopyView.NONE;
       case PipelineState.Starting starting -> {}

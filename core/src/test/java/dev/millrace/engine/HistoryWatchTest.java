@@ -26,7 +26,7 @@ class HistoryWatchTest {
   private static final int DELIVERED = 1_700_000_000;
 
   private final AtomicLong nanos = new AtomicLong();
-  private final PipelineMetrics metrics = new PipelineMetrics(() -> Instant.EPOCH);
+  private final MetricsRecorder metrics = new MetricsRecorder(() -> Instant.EPOCH);
   private final History history = new History();
   private final HistoryWatch watch = new HistoryWatch("test", () -> history, metrics, nanos::get);
   private final Logger logger = (Logger) LoggerFactory.getLogger(HistoryWatch.class);

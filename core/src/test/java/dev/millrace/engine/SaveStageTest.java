@@ -17,7 +17,7 @@ class SaveStageTest {
   private final Store store = new Store();
   private final AtomicLong nanos = new AtomicLong();
   private final SaveStage saver =
-      new SaveStage("test", store.open(), new PipelineMetrics(), nanos::get, 300, () -> {});
+      new SaveStage("test", store.open(), new MetricsRecorder(), nanos::get, 300, () -> {});
 
   SaveStageTest() {
     store.term.set(1);

@@ -22,7 +22,7 @@ public final class SimulatedPipeline {
   private final Owner owner;
   private final Lead lead;
   private final RestartPolicy attempts;
-  private final PipelineMetrics metrics = new PipelineMetrics();
+  private final MetricsRecorder metrics = new MetricsRecorder();
   private LeadershipTerm tenure;
   private @Nullable PipelineParts parts;
 

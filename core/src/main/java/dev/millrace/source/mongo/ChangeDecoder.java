@@ -294,14 +294,4 @@ final class ChangeDecoder {
                     token.data(),
                     RawValue.document(bytes, f.splitAt, f.lengthAt(f.splitAt)).toDocument()));
   }
-
-  /** Whether the event is one of a transaction's. */
-  static boolean isInTransaction(byte[] bytes, int offset) {
-    return new EventFields(bytes, offset).inTransaction;
-  }
-
-  /** Whether something was taken out of this event so that it fits. */
-  static boolean isSlimmed(byte[] bytes, int offset) {
-    return new EventFields(bytes, offset).slimmed;
-  }
 }

@@ -94,7 +94,7 @@ final class CollectionFuture implements AutoCloseable {
           known.events.add(CollectionEvent.of(new EventFields(reply.bytes, at.next())));
         }
         cursor = reply.cursorId;
-        long reached = MongoSource.tokenOf(reply).clusterTime();
+        long reached = reply.position().clusterTime();
         // The drop of the database closes the cursor; the next one begins after it.
         known.until = ClusterTime.later(known.until, cursor == 0 ? reached + 1 : reached);
       }

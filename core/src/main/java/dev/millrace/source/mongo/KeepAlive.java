@@ -21,7 +21,7 @@ final class KeepAlive {
   KeepAlive(MongoClient client, ClientSession session, Duration sessionTimeout) {
     this.client = client;
     this.session = session;
-    this.everyNanos = MongoSource.refreshEvery(sessionTimeout).toNanos();
+    this.everyNanos = refreshEvery(sessionTimeout).toNanos();
   }
 
   /** Notes that a command ran in the session, which refreshes it as well. */
@@ -38,5 +38,12 @@ final class KeepAlive {
         .getDatabase("admin")
         .runCommand(session, new BsonDocument("refreshSessions", new BsonArray(List.of(id))));
     used();
+  }
+
+  /** A fifth of the timeout, but at most ten minutes. */
+  static Duration refreshEvery(Duration sessionTimeout) {
+    Duration fifth = Duration.ofMillis(sessionTimeout.toMillis() / 5);
+    Duration most = Duration.ofMinutes(10);
+    return fifth.compareTo(most) < 0 ? fifth : most;
   }
 }

@@ -15,11 +15,9 @@ import dev.millrace.model.Position;
 import dev.millrace.source.FullDocument;
 import dev.millrace.source.Source;
 import dev.millrace.source.mongo.StreamCommands.From;
-import java.time.Duration;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
-import org.bson.BsonDocument;
 import org.bson.BsonTimestamp;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -182,23 +180,13 @@ final class MongoSource implements Source {
   private Stream.Open open(From from, boolean slim) {
     RawReply reply = cursors.open(from, slim);
     resumedAfter = from instanceof From.After after ? after.position() : null;
-    Position at = from instanceof From.After after ? after.position() : tokenOf(reply);
+    Position at = from instanceof From.After after ? after.position() : reply.position();
     if (facts.isSharded()) {
       RemovedShards.requireNoneAfter(
           from instanceof From.Time(BsonTimestamp time) ? time.getValue() : at.clusterTime(),
           client);
     }
     return new Stream.Open(reply.cursorId, at, slim, 0);
-  }
-
-  static Position tokenOf(RawReply reply) {
-    BsonDocument token = reply.postBatchToken();
-    if (token == null) {
-      throw Failure.fatal(
-          "MR-SOURCE-VERSION",
-          "this MongoDB server sends no post-batch resume tokens: Millrace requires MongoDB 6.0 or newer");
-    }
-    return Position.of(token);
   }
 
   @Override
@@ -269,14 +257,15 @@ final class MongoSource implements Source {
     } catch (MongoCommandException e) {
       return afterRefusal(open, e);
     }
-    Position at = tokenOf(reply);
+    Position at = reply.position();
     noteTransaction(reply, at);
-    Position last = lastEvent(reply, reply.cursorId == 0 || open.slim());
     boolean pastTheLargeOne = open.slim() && slimmedIn(reply);
     if (reply.cursorId == 0) {
       LOG.info(
           "MongoDB closed the change stream because a database was dropped; opening it again after that change");
-      stream = new Stream.ToOpen(last != null ? last : at, open.slim() && !pastTheLargeOne);
+      Position last =
+          reply.hasDocuments() ? ChangeDecoder.position(reply.bytes, lastOffset(reply)) : at;
+      stream = new Stream.ToOpen(last, open.slim() && !pastTheLargeOne);
     } else if (pastTheLargeOne) {
       cursors.kill(reply.cursorId);
       stream = new Stream.ToOpen(at, false);
@@ -319,10 +308,8 @@ final class MongoSource implements Source {
 
   private void noteTransaction(RawReply reply, Position at) {
     if (reply.hasDocuments()) {
-      int last = lastOffset(reply);
-      boolean inside = ChangeDecoder.isInTransaction(reply.bytes, last);
-      insideTransaction =
-          inside ? ChangeDecoder.position(reply.bytes, last).clusterTime() : ClusterTime.NONE;
+      EventFields last = new EventFields(reply.bytes, lastOffset(reply));
+      insideTransaction = last.inTransaction ? last.token().clusterTime() : ClusterTime.NONE;
     } else if (ClusterTime.isAfter(frontier(at, reply.cursorId != 0), insideTransaction)) {
       insideTransaction = ClusterTime.NONE;
     }
@@ -382,13 +369,6 @@ final class MongoSource implements Source {
     throw e;
   }
 
-  private static @Nullable Position lastEvent(RawReply reply, boolean wanted) {
-    if (!wanted || !reply.hasDocuments()) {
-      return null;
-    }
-    return ChangeDecoder.position(reply.bytes, lastOffset(reply));
-  }
-
   private static int lastOffset(RawReply reply) {
     int last = 0;
     for (ReplyOffsets at = new ReplyOffsets(reply); at.hasNext(); ) {
@@ -399,7 +379,7 @@ final class MongoSource implements Source {
 
   private static boolean slimmedIn(RawReply reply) {
     for (ReplyOffsets at = new ReplyOffsets(reply); at.hasNext(); ) {
-      if (ChangeDecoder.isSlimmed(reply.bytes, at.next())) {
+      if (new EventFields(reply.bytes, at.next()).slimmed) {
         return true;
       }
     }
@@ -423,13 +403,6 @@ final class MongoSource implements Source {
         future) {
       cursors.close();
     }
-  }
-
-  /** After which of these the session is refreshed: a fifth of its life, at most ten minutes. */
-  static Duration refreshEvery(Duration sessionTimeout) {
-    Duration fifth = Duration.ofMillis(sessionTimeout.toMillis() / 5);
-    Duration most = Duration.ofMinutes(10);
-    return fifth.compareTo(most) < 0 ? fifth : most;
   }
 
   private record Nothing(@Nullable Position through, long frontier, BsonTimestamp sourceTime)

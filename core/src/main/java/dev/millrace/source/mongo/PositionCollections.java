@@ -18,6 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.bson.BsonArray;
+import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonString;
@@ -151,7 +152,7 @@ final class PositionCollections {
           Namespace name = new Namespace(database, info.getString("name").getValue());
           if (scope.includes(name)
               && info.getString("type").getValue().equals("collection")
-              && !Preflight.storesImages(info)) {
+              && !storesImages(info)) {
             positions.isOne(name);
           }
         }
@@ -247,5 +248,12 @@ final class PositionCollections {
         && id.asDocument().size() == 1
         && id.asDocument().containsKey("cluster")
         && hasFormat;
+  }
+
+  static boolean storesImages(BsonDocument info) {
+    return info.getDocument("options", new BsonDocument())
+        .getDocument("changeStreamPreAndPostImages", new BsonDocument())
+        .getBoolean("enabled", BsonBoolean.FALSE)
+        .getValue();
   }
 }

@@ -25,7 +25,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.jspecify.annotations.Nullable;
@@ -289,15 +288,9 @@ public final class Preflight {
         || options.fullDocument() == FullDocument.POST_IMAGE_WHEN_AVAILABLE;
   }
 
-  static boolean storesImages(BsonDocument info) {
-    return info.getDocument("options", new BsonDocument())
-        .getDocument("changeStreamPreAndPostImages", new BsonDocument())
-        .getBoolean("enabled", BsonBoolean.FALSE)
-        .getValue();
-  }
-
   private void images(Namespace name, BsonDocument info) {
-    if (storesImages(info) || (!needsPostImages() && options.preImage() == PreImage.OFF)) {
+    if (PositionCollections.storesImages(info)
+        || (!needsPostImages() && options.preImage() == PreImage.OFF)) {
       return;
     }
     String message =

@@ -4,6 +4,9 @@ import com.mongodb.ReadPreference;
 import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoDatabase;
 import dev.millrace.json.BsonBytes;
+import dev.millrace.model.Failure;
+import dev.millrace.model.Position;
+import dev.millrace.model.RawValue;
 import org.bson.BsonBinaryReader;
 import org.bson.BsonDocument;
 import org.bson.BsonReader;
@@ -16,7 +19,6 @@ import org.bson.codecs.EncoderContext;
 import org.bson.codecs.configuration.CodecRegistries;
 import org.bson.codecs.configuration.CodecRegistry;
 import org.bson.io.BsonInput;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A server's answer to {@code aggregate}, {@code find} or {@code getMore} as the bytes that came,
@@ -104,12 +106,15 @@ final class RawReply {
     cursorId = nextCursor;
   }
 
-  /** The post-batch resume token, a document; null from a server that sends none. */
-  @Nullable BsonDocument postBatchToken() {
-    return tokenAt == 0
-        ? null
-        : dev.millrace.model.RawValue.document(bytes, tokenAt, BsonBytes.readInt32(bytes, tokenAt))
-            .toDocument();
+  /** The position after this reply: its post-batch resume token. */
+  Position position() {
+    if (tokenAt == 0) {
+      throw Failure.fatal(
+          "MR-SOURCE-VERSION",
+          "this MongoDB server sends no post-batch resume tokens: Millrace requires MongoDB 6.0 or newer");
+    }
+    return Position.of(
+        RawValue.document(bytes, tokenAt, BsonBytes.readInt32(bytes, tokenAt)).toDocument());
   }
 
   /** The newest cluster time the server knew; time 0 from a server without one. */

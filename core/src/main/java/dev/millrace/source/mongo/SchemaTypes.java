@@ -130,7 +130,7 @@ public final class SchemaTypes implements DeclaredTypes {
               .listCollections(BsonDocument.class)
               .filter(new BsonDocument("name", new BsonString(namespace.collection())))
               .first();
-      return info != null && !Preflight.storesImages(info);
+      return info != null && !PositionCollections.storesImages(info);
     } catch (RuntimeException e) {
       LOG.debug("reading the options of {}", namespace, e);
       return false;

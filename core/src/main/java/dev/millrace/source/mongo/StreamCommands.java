@@ -1,5 +1,7 @@
 package dev.millrace.source.mongo;
 
+import static dev.millrace.source.mongo.SubsetStages.operator;
+
 import dev.millrace.model.Operation;
 import dev.millrace.model.Position;
 import dev.millrace.source.FullDocument;
@@ -27,10 +29,6 @@ final class StreamCommands {
    * whole.
    */
   private static final int MOST_IMAGE_BYTES = 16_000_000;
-
-  private static final String[] IMAGES = {
-    "fullDocumentBeforeChange", "updateDescription", "fullDocument"
-  };
 
   /** Told whatever was asked for: a pipeline has to know of them. */
   private static final Set<Operation> ALWAYS =
@@ -144,7 +142,7 @@ final class StreamCommands {
   private static BsonDocument delivered(BsonDocument events) {
     BsonArray onDocuments = wireNames(ON_DOCUMENTS);
     BsonDocument others = new BsonDocument("operationType", new BsonDocument("$nin", onDocuments));
-    return new BsonDocument("$or", new BsonArray(List.of(others, events)));
+    return operator("$or", others, events);
   }
 
   /**
@@ -167,52 +165,39 @@ final class StreamCommands {
    * large goes too, and is fetched by itself.
    */
   private BsonDocument slimming() {
-    BsonArray sizes = new BsonArray();
-    for (String image : IMAGES) {
-      sizes.add(new BsonDocument("$bsonSize", new BsonString("$" + image)));
-    }
-    BsonDocument tooLarge = tooLarge(new BsonDocument("$sum", sizes));
+    BsonDocument tooLarge =
+        tooLarge(
+            operator(
+                "$sum",
+                size("fullDocumentBeforeChange"),
+                size("updateDescription"),
+                size("fullDocument")));
     BsonDocument slimming =
         new BsonDocument("fullDocumentBeforeChange", unless(tooLarge, "fullDocumentBeforeChange"));
     if (options.fullDocument() != FullDocument.DELTA) {
       slimming.append("updateDescription", unless(tooLarge, "updateDescription"));
       BsonDocument withKey =
-          new BsonDocument(
-              "$sum",
-              new BsonArray(
-                  List.of(
-                      new BsonDocument("$bsonSize", new BsonString("$fullDocument")),
-                      new BsonDocument("$bsonSize", new BsonString("$documentKey")),
-                      new BsonDocument("$bsonSize", new BsonString("$documentKey")))));
+          operator("$sum", size("fullDocument"), size("documentKey"), size("documentKey"));
       // An insert comes whole from the oplog whatever its size; only a looked-up document is cut.
-      BsonDocument looked =
-          new BsonDocument(
-              "$and",
-              new BsonArray(
-                  List.of(
-                      tooLarge(withKey),
-                      new BsonDocument(
-                          "$eq",
-                          new BsonArray(
-                              List.of(
-                                  new BsonString("$operationType"), new BsonString("update")))))));
-      slimming.append("fullDocument", unless(looked, "fullDocument"));
+      BsonDocument isUpdate =
+          operator("$eq", new BsonString("$operationType"), new BsonString("update"));
+      slimming.append(
+          "fullDocument", unless(operator("$and", tooLarge(withKey), isUpdate), "fullDocument"));
     }
     return slimming.append(
-        SLIMMED,
-        new BsonDocument(
-            "$cond",
-            new BsonArray(List.of(tooLarge, BsonBoolean.TRUE, new BsonString("$$REMOVE")))));
+        SLIMMED, operator("$cond", tooLarge, BsonBoolean.TRUE, new BsonString("$$REMOVE")));
+  }
+
+  private static BsonDocument size(String field) {
+    return new BsonDocument("$bsonSize", new BsonString("$" + field));
   }
 
   private static BsonDocument tooLarge(BsonDocument size) {
-    return new BsonDocument("$gt", new BsonArray(List.of(size, new BsonInt32(MOST_IMAGE_BYTES))));
+    return operator("$gt", size, new BsonInt32(MOST_IMAGE_BYTES));
   }
 
   private static BsonDocument unless(BsonDocument condition, String field) {
-    return new BsonDocument(
-        "$cond",
-        new BsonArray(List.of(condition, new BsonString("$$REMOVE"), new BsonString("$" + field))));
+    return operator("$cond", condition, new BsonString("$$REMOVE"), new BsonString("$" + field));
   }
 
   /** Where to open. */

@@ -122,7 +122,7 @@ final class SubsetStages {
     return new BsonDocument("$unset", list);
   }
 
-  private static BsonDocument operator(String name, BsonValue... arguments) {
+  static BsonDocument operator(String name, BsonValue... arguments) {
     return new BsonDocument(name, new BsonArray(List.of(arguments)));
   }
 

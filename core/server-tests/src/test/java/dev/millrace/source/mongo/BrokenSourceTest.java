@@ -92,11 +92,11 @@ class BrokenSourceTest {
   @Test
   void keepsAnIdleCursorAliveByRefreshingItsSession() {
     // A minute is the shortest life a server grants; the refresh is then due every twelve seconds.
-    assertThat(MongoSource.refreshEvery(java.time.Duration.ofMinutes(1)))
+    assertThat(KeepAlive.refreshEvery(java.time.Duration.ofMinutes(1)))
         .isEqualTo(java.time.Duration.ofSeconds(12));
-    assertThat(MongoSource.refreshEvery(java.time.Duration.ofMinutes(30)))
+    assertThat(KeepAlive.refreshEvery(java.time.Duration.ofMinutes(30)))
         .isEqualTo(java.time.Duration.ofMinutes(6));
-    assertThat(MongoSource.refreshEvery(java.time.Duration.ofHours(10)))
+    assertThat(KeepAlive.refreshEvery(java.time.Duration.ofHours(10)))
         .isEqualTo(java.time.Duration.ofMinutes(10));
   }
 

@@ -122,7 +122,7 @@ class SecondCursorTest {
           read.events().add(ChangeDecoder.position(reply.bytes, at.next()));
           assertThat(read.events().getLast()).isGreaterThan(through);
         }
-        through = Position.of(reply.postBatchToken());
+        through = reply.position();
         assertThat(through).isGreaterThanOrEqualTo(read.events().getLast());
         afterEachReply.accept(cursors);
       }
@@ -133,7 +133,7 @@ class SecondCursorTest {
   /** Plans a second cursor after each reply, at one of the next events or between two. */
   private static Planner anywhere(List<Position> events, Random random) {
     return reply -> {
-      Position reached = Position.of(reply.postBatchToken());
+      Position reached = reply.position();
       List<Position> rest = events.stream().filter(it -> it.compareTo(reached) > 0).toList();
       if (rest.isEmpty()) {
         return null;
@@ -213,7 +213,7 @@ class SecondCursorTest {
 
   private static Planner shortlyBefore(List<Position> events, Share share) {
     Position near = events.get(events.size() - BATCH - 3);
-    return reply -> Position.of(reply.postBatchToken()).compareTo(near) >= 0 ? share : null;
+    return reply -> reply.position().compareTo(near) >= 0 ? share : null;
   }
 
   @Test
