@@ -1,5 +1,6 @@
 package dev.millrace.engine;
 
+import dev.millrace.engine.internal.pipeline.MetricsRecorder;
 import dev.millrace.model.Position;
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,12 @@
 package dev.millrace.engine;
 
 import dev.millrace.checkpoint.CheckpointStore.Owner;
-import dev.millrace.engine.DeliverStage.Reached;
+import dev.millrace.engine.internal.pipeline.DeliverStage.Reached;
+import dev.millrace.engine.internal.pipeline.LeadershipTerm;
+import dev.millrace.engine.internal.pipeline.Pipeline;
+import dev.millrace.engine.internal.pipeline.Rehearsal;
+import dev.millrace.engine.internal.pipeline.RestartPolicy;
+import dev.millrace.engine.internal.snapshot.OperatorRequests;
 import dev.millrace.ha.Leadership;
 import dev.millrace.ha.Leadership.Lead;
 import dev.millrace.model.Failure;
@@ -126,7 +131,7 @@ public final class Supervisor implements AutoCloseable {
   public CompletableFuture<Void> request(CopyRequest request) {
     Pipeline pipeline = running;
     return pipeline == null
-        ? CompletableFuture.failedFuture(CopyRequests.ended())
+        ? CompletableFuture.failedFuture(OperatorRequests.ended())
         : pipeline.request(request);
   }
 

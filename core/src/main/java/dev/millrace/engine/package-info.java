@@ -10,12 +10,13 @@
  *       RestartPolicy} decides after each. {@code PipelineStart} opens source, target and stores in
  *       the order that keeps two writers apart, within a {@code LeadershipTerm}; {@code
  *       PipelineParts} puts the stages together.
- *   <li>A snapshot, between two batches of the stream and on the same thread: {@code SideTasks}.
- *       {@code CopyRules} explains why a snapshot is exact, {@code Watermarks} has the times that
- *       it needs. {@code Copier} applies them to {@code CopyWindow}s, {@code Prefetch} has chunks
- *       read by {@code ChunkReadStage}s through {@code ChunkRequests}, {@code CopyCatalog} knows
- *       the collections, {@code CopyProgress} what each checkpoint stores, {@code CommitPoints}
- *       when the target is consistent.
+ *   <li>A snapshot, between two batches of the stream and on the same thread: {@code
+ *       SnapshotCoordinator}. {@code SnapshotRules} explains why a snapshot is exact, {@code
+ *       Watermarks} has the times that it needs. {@code Snapshotter} applies them to {@code
+ *       ChunkWindow}s, {@code Prefetch} has chunks read by {@code SnapshotReadStage}s through
+ *       {@code ReadRequests}, {@code SnapshotCatalog} knows the collections, {@code
+ *       SnapshotProgress} what each checkpoint stores, {@code CommitPoints} when the target is
+ *       consistent.
  * </ul>
  *
  * <p>Other packages use {@code Supervisor}, its input ({@code PipelinePlan}, {@code CopyPlan},

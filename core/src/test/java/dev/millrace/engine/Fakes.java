@@ -40,22 +40,22 @@ import org.jspecify.annotations.Nullable;
 /**
  * A numbered stream of changes, a sink that remembers and a store in memory, all of them breakable.
  */
-final class Fakes {
-  static final Namespace NAMESPACE = new Namespace("d", "c");
+public final class Fakes {
+  public static final Namespace NAMESPACE = new Namespace("d", "c");
 
   private Fakes() {}
 
   /** The position of change n; of n = 0, the start of everything. */
-  static Position position(int n) {
+  public static Position position(int n) {
     return Position.of("82%08X%08X2B022C010029%08X".formatted(1_700_000_000, n + 1, n));
   }
 
   /** A high-water token just behind change n. */
-  static Position behind(int n, int ticks) {
+  public static Position behind(int n, int ticks) {
     return Position.of("82%08X%08X2B0229".formatted(1_700_000_000, n + 1 + ticks));
   }
 
-  static Change.Streamed change(int n) {
+  public static Change.Streamed change(int n) {
     RawValue id = RawValue.of(new BsonDocument("_id", new BsonInt32(n)));
     RawValue token = RawValue.of(position(n).token());
     RawValue raw =
@@ -167,7 +167,7 @@ final class Fakes {
   }
 
   /** Remembers what became durable; {@code beforeAwait} and {@code onAdd} break it. */
-  static final class Remembering {
+  public static final class Remembering {
     final List<Integer> durable = new CopyOnWriteArrayList<>();
     final AtomicInteger opened = new AtomicInteger();
     volatile Consumer<List<Integer>> beforeAwait = numbers -> {};
@@ -177,7 +177,7 @@ final class Fakes {
     volatile boolean needsParcel;
     int full = 10;
 
-    Sink open() {
+    public Sink open() {
       opened.incrementAndGet();
       return new Sink() {
         @Override
@@ -247,14 +247,14 @@ final class Fakes {
   }
 
   /** One pipeline's state; {@code beforeSave} breaks it. */
-  static final class Store {
-    final List<Checkpoint> saved = new CopyOnWriteArrayList<>();
-    volatile Consumer<Checkpoint> beforeSave = c -> {};
-    final AtomicLong term = new AtomicLong();
+  public static final class Store {
+    public final List<Checkpoint> saved = new CopyOnWriteArrayList<>();
+    public volatile Consumer<Checkpoint> beforeSave = c -> {};
+    public final AtomicLong term = new AtomicLong();
     volatile boolean released;
-    volatile @Nullable BsonTimestamp ownWrite;
+    public volatile @Nullable BsonTimestamp ownWrite;
 
-    CheckpointStore open() {
+    public CheckpointStore open() {
       return new CheckpointStore() {
         @Override
         public Begun begin(Owner owner) {
@@ -316,7 +316,7 @@ final class Fakes {
         CopyPlan.none());
   }
 
-  static MillraceException passing() {
+  public static MillraceException passing() {
     return Failure.transientFailure("MR-TEST", "it passes", null);
   }
 }

@@ -2,7 +2,7 @@ package dev.millrace.checkpoint.mongo;
 
 import com.mongodb.MongoCommandException;
 import com.mongodb.client.MongoClient;
-import dev.millrace.source.mongo.MongoFailures;
+import dev.millrace.source.mongo.internal.connection.MongoFailures;
 import java.util.List;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;

@@ -1,5 +1,6 @@
 package dev.millrace.source.mongo;
 
+import dev.millrace.internal.Internal;
 import dev.millrace.model.Namespace;
 import dev.millrace.source.Subset;
 import java.util.List;
@@ -69,7 +70,8 @@ public record EventRules(
   }
 
   /** Whether MongoDB may need the document of an update to test the event. */
-  boolean testsDocuments() {
+  @Internal
+  public boolean testsDocuments() {
     return testsDocuments(events);
   }
 
@@ -87,7 +89,8 @@ public record EventRules(
   }
 
   /** Whether a snapshot may leave out documents. */
-  boolean filtersSnapshots() {
+  @Internal
+  public boolean filtersSnapshots() {
     return !snapshot.isEmpty()
         || !snapshotOf.equals(ALL_DOCUMENTS)
         || !laterSnapshotOf.equals(ALL_DOCUMENTS);
@@ -104,12 +107,14 @@ public record EventRules(
   }
 
   /** The documents of a subset that a snapshot delivers. */
-  Subset ofSnapshot(Subset subset, Namespace collection) {
+  @Internal
+  public Subset ofSnapshot(Subset subset, Namespace collection) {
     return ofSnapshot(subset, collection, new BsonDocument());
   }
 
   /** Those of them that a further query finds. */
-  Subset ofSnapshot(Subset subset, Namespace collection, BsonDocument further) {
+  @Internal
+  public Subset ofSnapshot(Subset subset, Namespace collection, BsonDocument further) {
     List<BsonDocument> queries =
         Stream.of(snapshot, snapshotOf.apply(collection), further)
             .filter(it -> !it.isEmpty())

@@ -1,5 +1,6 @@
 package dev.millrace.source.mongo;
 
+import dev.millrace.internal.Internal;
 import dev.millrace.source.CopySource.Span;
 import dev.millrace.source.Subset;
 import java.util.ArrayList;
@@ -43,7 +44,8 @@ public record IdRange(@Nullable BsonValue from, @Nullable BsonValue to) {
    * An expression that is true of the events of its documents. A plain query compares only values
    * of the same type.
    */
-  BsonDocument expression() {
+  @Internal
+  public BsonDocument expression() {
     BsonArray bounds = new BsonArray();
     if (from != null) {
       bounds.add(bound("$gte", from));
@@ -63,7 +65,8 @@ public record IdRange(@Nullable BsonValue from, @Nullable BsonValue to) {
    * The span without what is outside of the range. The bounds that a span has are inside: they come
    * from snapshots of the same range.
    */
-  Span cut(Span span) {
+  @Internal
+  public Span cut(Span span) {
     boolean isBelow = span.after() == null && span.from() == null;
     return new Span(span.after(), isBelow ? from : span.from(), span.to() == null ? to : span.to());
   }

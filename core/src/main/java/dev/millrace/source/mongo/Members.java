@@ -10,6 +10,8 @@ import com.mongodb.client.MongoClient;
 import com.mongodb.connection.ClusterConnectionMode;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
+import dev.millrace.source.mongo.internal.connection.MongoClients;
+import dev.millrace.source.mongo.internal.connection.MongoFailures;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

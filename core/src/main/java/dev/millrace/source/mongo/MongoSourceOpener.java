@@ -14,7 +14,16 @@ import dev.millrace.source.CopySource;
 import dev.millrace.source.Source;
 import dev.millrace.source.SourceOpener;
 import dev.millrace.source.StartFrom;
-import dev.millrace.source.mongo.StreamCommands.From;
+import dev.millrace.source.mongo.internal.connection.MongoClients;
+import dev.millrace.source.mongo.internal.connection.MongoFailures;
+import dev.millrace.source.mongo.internal.connection.ServerFacts;
+import dev.millrace.source.mongo.internal.lookup.PositionCollections;
+import dev.millrace.source.mongo.internal.protocol.StreamCommands.From;
+import dev.millrace.source.mongo.internal.snapshot.MongoSnapshotSource;
+import dev.millrace.source.mongo.internal.stream.MajorityWatch;
+import dev.millrace.source.mongo.internal.stream.MongoSource;
+import dev.millrace.source.mongo.internal.stream.ShardWatch;
+import dev.millrace.source.mongo.internal.stream.StreamWatch;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -144,7 +153,7 @@ public final class MongoSourceOpener implements SourceOpener {
 
   @Override
   public CopySource copying(CopyState.Edits edits) {
-    return opened(() -> new MongoCopySource(options.edited(edits)));
+    return opened(() -> new MongoSnapshotSource(options.edited(edits)));
   }
 
   private static <T> T opened(Supplier<T> maker) {

@@ -1,6 +1,7 @@
 package dev.millrace.source.mongo;
 
 import com.mongodb.MongoCommandException;
+import dev.millrace.internal.Internal;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Operation;
@@ -8,6 +9,8 @@ import dev.millrace.source.FullDocument;
 import dev.millrace.source.PreImage;
 import dev.millrace.source.PrivateFields;
 import dev.millrace.source.Subset;
+import dev.millrace.source.mongo.internal.connection.MongoFailures;
+import dev.millrace.source.mongo.internal.privacy.KeyedHash;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.Set;
@@ -119,7 +122,8 @@ public record MongoSourceOptions(
   }
 
   /** With updates as what they changed. */
-  MongoSourceOptions withoutLookup() {
+  @Internal
+  public MongoSourceOptions withoutLookup() {
     return with(scope, FullDocument.DELTA, range);
   }
 
@@ -142,21 +146,24 @@ public record MongoSourceOptions(
    * filter that fails for a document names what it cannot convert. A target with rules hides fields
    * by itself, so any value may be private.
    */
-  MongoCommandException shown(MongoCommandException e) {
+  @Internal
+  public MongoCommandException shown(MongoCommandException e) {
     boolean mayQuote =
         (!privateFields.isNone() && subset.isFiltering()) || EventRules.computes(rules.events());
     return mayQuote ? MongoFailures.withoutText(e) : e;
   }
 
   /** The same, of a snapshot of this collection. */
-  MongoCommandException shown(MongoCommandException e, Namespace collection) {
+  @Internal
+  public MongoCommandException shown(MongoCommandException e, Namespace collection) {
     return EventRules.computes(rules.ofSnapshot(Subset.ALL, collection).filter())
         ? MongoFailures.withoutText(e)
         : shown(e);
   }
 
   /** Whether the server ends the stream at an event that it has no image of. */
-  boolean requiresImages() {
+  @Internal
+  public boolean requiresImages() {
     return fullDocument == FullDocument.POST_IMAGE || preImage == PreImage.REQUIRED;
   }
 
@@ -169,7 +176,8 @@ public record MongoSourceOptions(
    * Equal when the same events come: kept beside a position. Where it is not all of the documents
    * that come, which and what of them stands in front, and a blank behind that.
    */
-  String fingerprint() {
+  @Internal
+  public String fingerprint() {
     String ofDocuments =
         Stream.of(subset.fingerprint(), rules.fingerprint(), ofPrivateFields())
             .filter(each -> !each.isEmpty())

@@ -14,6 +14,12 @@ import dev.millrace.model.Failure;
 import dev.millrace.model.Namespace;
 import dev.millrace.source.Subset;
 import dev.millrace.source.Tables;
+import dev.millrace.source.mongo.internal.connection.KeepAlive;
+import dev.millrace.source.mongo.internal.connection.MongoClients;
+import dev.millrace.source.mongo.internal.connection.MongoFailures;
+import dev.millrace.source.mongo.internal.connection.ServerFacts;
+import dev.millrace.source.mongo.internal.protocol.ReadCommands;
+import dev.millrace.source.mongo.internal.snapshot.OrderedRead;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -198,7 +204,7 @@ public final class MongoTables implements Tables {
               client.getDatabase(namespace.database()),
               session,
               new KeepAlive(client, session, facts.sessionTimeout()),
-              CopyCommands.inOrder(namespace, field, from, allTypes, subset),
+              ReadCommands.inOrder(namespace, field, from, allTypes, subset),
               namespace);
         });
   }

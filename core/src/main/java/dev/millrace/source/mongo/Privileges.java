@@ -4,6 +4,7 @@ import com.mongodb.MongoCommandException;
 import com.mongodb.client.MongoClient;
 import dev.millrace.model.Finding;
 import dev.millrace.model.Namespace;
+import dev.millrace.source.mongo.internal.connection.MongoFailures;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -1,8 +1,10 @@
 package dev.millrace.source.mongo;
 
+import dev.millrace.internal.Internal;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.NamePattern;
 import dev.millrace.model.Namespace;
+import dev.millrace.source.mongo.internal.stream.CollectionChanges;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -69,7 +71,8 @@ public record Scope(
   }
 
   /** Whether the stream is over the deployment. */
-  boolean isDeployment() {
+  @Internal
+  public boolean isDeployment() {
     return database == null;
   }
 
@@ -93,7 +96,8 @@ public record Scope(
   }
 
   /** Whether the drop of this database concerns the scope. */
-  boolean includesDatabase(String name) {
+  @Internal
+  public boolean includesDatabase(String name) {
     if (SYSTEM_DATABASES.contains(name)) {
       return false;
     }
@@ -107,7 +111,8 @@ public record Scope(
   }
 
   /** The names that are no patterns, as namespaces: what `check` looks up. */
-  List<Namespace> named() {
+  @Internal
+  public List<Namespace> named() {
     List<Namespace> names = new ArrayList<>();
     for (String pattern : patterns) {
       if (NamePattern.isPattern(pattern)
@@ -130,7 +135,8 @@ public record Scope(
   }
 
   /** One of its names or patterns, divided into database and collection. */
-  Namespace namespace(String pattern) {
+  @Internal
+  public Namespace namespace(String pattern) {
     return database != null ? new Namespace(database, pattern) : Namespace.parse(pattern);
   }
 
@@ -143,7 +149,8 @@ public record Scope(
   }
 
   /** Predicates for the events of our own collections, one each. */
-  BsonArray ownOnes() {
+  @Internal
+  public BsonArray ownOnes() {
     BsonArray ones = new BsonArray();
     for (Namespace each : own) {
       ones.add(

@@ -10,6 +10,7 @@ import dev.millrace.model.NamePattern;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Nearest;
 import dev.millrace.source.PrivateFields.Field;
+import dev.millrace.source.mongo.internal.connection.MongoFailures;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

@@ -28,7 +28,7 @@ import java.util.Set;
 import org.bson.BsonDocument;
 
 /** One scope of a test's database, and the ways a test reads it. */
-final class Reading {
+public final class Reading {
   final MongoServers servers;
   final String database;
   private Subset subset = Subset.ALL;
@@ -172,7 +172,7 @@ final class Reading {
     };
   }
 
-  static BsonDocument doc(String json) {
+  public static BsonDocument doc(String json) {
     return BsonDocument.parse(json);
   }
 }

@@ -11,6 +11,7 @@ import dev.millrace.model.Finding;
 import dev.millrace.model.Finding.Level;
 import dev.millrace.model.Namespace;
 import dev.millrace.source.CopySource;
+import dev.millrace.source.mongo.internal.protocol.NameFilter;
 import dev.millrace.testing.NeedsServers;
 import java.util.Arrays;
 import java.util.List;

@@ -5,7 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.lab.Lab;
 import dev.millrace.source.Source;
-import dev.millrace.source.mongo.StreamCommands.From;
+import dev.millrace.source.mongo.internal.protocol.StreamCommands;
+import dev.millrace.source.mongo.internal.protocol.StreamCommands.From;
 import dev.millrace.testing.NeedsServers;
 import java.util.ArrayList;
 import java.util.List;

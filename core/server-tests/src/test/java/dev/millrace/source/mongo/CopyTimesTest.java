@@ -21,6 +21,7 @@ import dev.millrace.source.FullDocument;
 import dev.millrace.source.PreImage;
 import dev.millrace.source.Source;
 import dev.millrace.source.Subset;
+import dev.millrace.source.mongo.internal.connection.ServerFacts;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.Patience;
 import java.util.EnumSet;

@@ -9,6 +9,7 @@ import dev.millrace.model.Change;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.FullDocument;
 import dev.millrace.source.Source;
+import dev.millrace.source.mongo.internal.lookup.DocumentLookup;
 import dev.millrace.testing.NeedsServers;
 import org.bson.BsonDocument;
 import org.junit.jupiter.api.AfterEach;

@@ -17,6 +17,7 @@ import dev.millrace.source.PreImage;
 import dev.millrace.source.Source;
 import dev.millrace.source.StartFrom;
 import dev.millrace.source.Subset;
+import dev.millrace.source.mongo.internal.connection.MongoFailures;
 import dev.millrace.testing.NeedsServers;
 import java.util.EnumSet;
 import java.util.List;

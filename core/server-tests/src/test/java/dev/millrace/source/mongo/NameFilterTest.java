@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.mongodb.MongoNamespace;
 import com.mongodb.client.ChangeStreamIterable;
 import dev.millrace.lab.Lab;
+import dev.millrace.source.mongo.internal.protocol.NameFilter;
 import dev.millrace.testing.NeedsServers;
 import java.util.ArrayList;
 import java.util.List;

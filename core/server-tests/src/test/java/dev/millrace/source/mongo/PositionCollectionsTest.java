@@ -11,6 +11,7 @@ import dev.millrace.model.Change;
 import dev.millrace.model.Namespace;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.Source;
+import dev.millrace.source.mongo.internal.lookup.PositionCollections;
 import dev.millrace.testing.NeedsServers;
 import java.util.ArrayList;
 import java.util.List;

@@ -19,6 +19,7 @@ import dev.millrace.source.FullDocument;
 import dev.millrace.source.PreImage;
 import dev.millrace.source.Subset;
 import dev.millrace.source.mongo.Members.Condition;
+import dev.millrace.source.mongo.internal.connection.ServerFacts;
 import dev.millrace.testing.NeedsServers;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -15,6 +15,7 @@ import dev.millrace.source.FullDocument;
 import dev.millrace.source.PreImage;
 import dev.millrace.source.PrivateFields;
 import dev.millrace.source.Subset;
+import dev.millrace.source.mongo.internal.connection.MongoClients;
 import dev.millrace.table.ColumnType;
 import dev.millrace.testing.NeedsServers;
 import java.time.Duration;

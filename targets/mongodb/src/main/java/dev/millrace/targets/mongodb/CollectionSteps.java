@@ -10,7 +10,7 @@ import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
-import dev.millrace.source.mongo.MongoFailures;
+import dev.millrace.source.mongo.internal.connection.MongoFailures;
 import dev.millrace.targets.mongodb.TargetCollections.Held;
 import java.util.ArrayList;
 import java.util.HashMap;

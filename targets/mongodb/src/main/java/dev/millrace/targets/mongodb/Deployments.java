@@ -4,7 +4,7 @@ import com.mongodb.MongoCommandException;
 import com.mongodb.ReadPreference;
 import com.mongodb.client.MongoClient;
 import dev.millrace.settings.Secret;
-import dev.millrace.source.mongo.MongoClients;
+import dev.millrace.source.mongo.internal.connection.MongoClients;
 import java.util.Collections;
 import java.util.Optional;
 import org.bson.BsonArray;

@@ -13,7 +13,7 @@ import dev.millrace.sink.Delivery;
 import dev.millrace.sink.Parcel;
 import dev.millrace.sink.Sink;
 import dev.millrace.sink.WrittenBeside;
-import dev.millrace.source.mongo.ServerFacts;
+import dev.millrace.source.mongo.internal.connection.ServerFacts;
 import dev.millrace.table.DataMark;
 import dev.millrace.table.MissingTables;
 import dev.millrace.table.TableView;

@@ -8,7 +8,7 @@ import dev.millrace.model.Finding;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.settings.Secret;
-import dev.millrace.source.mongo.ServerFacts;
+import dev.millrace.source.mongo.internal.connection.ServerFacts;
 import dev.millrace.targets.Trial;
 import dev.millrace.targets.mongodb.TargetCollections.Held;
 import java.util.ArrayList;

@@ -29,7 +29,7 @@ import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
 import dev.millrace.sink.Parcel;
 import dev.millrace.sink.Sink;
-import dev.millrace.source.mongo.ServerFacts;
+import dev.millrace.source.mongo.internal.connection.ServerFacts;
 import dev.millrace.targets.Trial;
 import dev.millrace.testing.Changes;
 import dev.millrace.testing.CopyStates;

@@ -1,0 +1,101 @@
+package dev.millrace.engine.internal.pipeline;
+
+import dev.millrace.engine.PipelineState;
+import dev.millrace.model.Position;
+import java.time.InstantSource;
+import java.util.concurrent.atomic.LongAdder;
+import org.bson.BsonTimestamp;
+import org.jspecify.annotations.Nullable;
+
+/** Records the figures that {@code PipelineMetrics} shows. Thread-safe. */
+public final class MetricsRecorder {
+  public final LongAdder events = new LongAdder();
+  public final LongAdder bytesOut = new LongAdder();
+  public final LongAdder bytesIn = new LongAdder();
+  public final LongAdder parcels = new LongAdder();
+  public final LongAdder retries = new LongAdder();
+  public final LongAdder inParts = new LongAdder();
+  public final LongAdder restarts = new LongAdder();
+  public final LongAdder saves = new LongAdder();
+  private final InstantSource clock;
+  private final Lag lag;
+  private volatile int changesUnderWay;
+  private volatile long bytesUnderWay;
+  private volatile long savedAt;
+  private volatile long historyLeft = -1;
+  private volatile @Nullable Position delivered;
+  private volatile @Nullable Position saved;
+
+  public MetricsRecorder() {
+    this(InstantSource.system());
+  }
+
+  MetricsRecorder(InstantSource clock) {
+    this.clock = clock;
+    this.lag = new Lag(clock);
+  }
+
+  public void became(PipelineState state) {
+    lag.became(state);
+  }
+
+  void resumes(Position from) {
+    delivered = from;
+    lag.reached(from);
+  }
+
+  void read(long bytes, BsonTimestamp newest) {
+    bytesIn.add(bytes);
+    lag.answered(newest);
+  }
+
+  void sending(int changes, long bytes) {
+    lag.sending();
+    changesUnderWay = changes;
+    bytesUnderWay = bytes;
+  }
+
+  void delivered(Position through) {
+    events.add(changesUnderWay);
+    bytesOut.add(bytesUnderWay);
+    parcels.increment();
+    delivered = through;
+    lag.reached(through);
+  }
+
+  /** Records that the target has everything that was read. */
+  void applied(Position through) {
+    delivered = through;
+    lag.drained(through);
+  }
+
+  void saved(Position position) {
+    saves.increment();
+    saved = position;
+    savedAt = clock.millis();
+  }
+
+  void historyLeft(long seconds) {
+    historyLeft = seconds;
+  }
+
+  public long lagSeconds() {
+    return lag.seconds();
+  }
+
+  public long historyLeftSeconds() {
+    return historyLeft;
+  }
+
+  public @Nullable Position deliveredPosition() {
+    return delivered;
+  }
+
+  public @Nullable Position savedPosition() {
+    return saved;
+  }
+
+  public long savedAgeSeconds() {
+    return saved == null ? -1 : Math.max(0, clock.millis() - savedAt) / 1_000;
+  }
+}

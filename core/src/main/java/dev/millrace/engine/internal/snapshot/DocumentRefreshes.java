@@ -1,0 +1,181 @@
+package dev.millrace.engine.internal.snapshot;
+
+import dev.millrace.engine.CopyRequest;
+import dev.millrace.engine.internal.snapshot.ReadRequests.Errand;
+import dev.millrace.json.CanonicalKey;
+import dev.millrace.model.Change;
+import dev.millrace.model.Failure;
+import dev.millrace.model.MillraceException;
+import dev.millrace.model.Namespace;
+import dev.millrace.source.CopySource.Outcome;
+import dev.millrace.source.CopySource.Wanted;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.bson.BsonValue;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Documents that are told again on request, one request after another. Each is a window like that
+ * of a chunk, and right by the same argument ({@link SnapshotRules}): opened before it is read, and
+ * emitted once the stream has passed the read, but for what an event changed meanwhile. A document
+ * that was looked for and not found is told of as well. What one reply of the source does not hold
+ * is another window. Belongs to the delivering thread.
+ */
+final class DocumentRefreshes {
+  static final int MOST_IDS = 1_000;
+
+  private final SnapshotRules rules;
+  private final Watermarks watermarks;
+  private final ReadRequests desk;
+  private final Predicate<Namespace> followed;
+  private final Consumer<CompletableFuture<Void>> emitted;
+  private final ArrayDeque<DocumentRefresh> waiting = new ArrayDeque<>();
+  private @Nullable DocumentRefresh open;
+
+  /**
+   * @param followed whether a collection of that name is, should there be one
+   * @param emitted is given the answer to complete once what was emitted is durable
+   */
+  DocumentRefreshes(
+      SnapshotContext context,
+      ReadRequests desk,
+      Predicate<Namespace> followed,
+      Consumer<CompletableFuture<Void>> emitted) {
+    this.rules = context.rules();
+    this.watermarks = context.watermarks();
+    this.desk = desk;
+    this.followed = followed;
+    this.emitted = emitted;
+  }
+
+  void ask(CopyRequest.Renew request, CompletableFuture<Void> answer) {
+    if (request.ids().size() > MOST_IDS) {
+      answer.completeExceptionally(
+          Failure.fatal(
+              "MR-RENEW-MANY",
+              "cannot refresh %d documents at once: the maximum is %d"
+                  .formatted(request.ids().size(), MOST_IDS)));
+    } else if (!followed.test(request.namespace())) {
+      answer.completeExceptionally(
+          Failure.fatal(
+              "MR-COLLECTION-UNKNOWN",
+              "this pipeline does not replicate collection %s".formatted(request.namespace())));
+    } else {
+      waiting.add(new DocumentRefresh(request.namespace(), request.ids(), answer));
+    }
+  }
+
+  /** Orders what is to be read next. Between changes only. */
+  void turn() {
+    if (open == null && watermarks.isAnchored() && !waiting.isEmpty()) {
+      DocumentRefresh next = waiting.remove();
+      open = next;
+      read(next, true);
+    }
+  }
+
+  private void read(DocumentRefresh it, boolean exact) {
+    it.open(rules.readFrom(watermarks));
+    long at = it.openedAt();
+    List<BsonValue> ids = it.ids();
+    desk.order(
+        new Errand<>(
+            source -> source.find(new Wanted(it.namespace(), ids, at, exact, false)),
+            outcome -> wasRead(it, outcome),
+            failure -> end(it, failure)));
+  }
+
+  private void wasRead(DocumentRefresh it, Outcome outcome) {
+    if (open != it) {
+      return;
+    }
+    switch (outcome) {
+      case Outcome.Rows rows when it.isStuck(rows) ->
+          end(
+              it,
+              Failure.fatal(
+                  "MR-RENEW-REFUSED",
+                  "MongoDB returned other documents of collection %s than the requested ones, and too many for one reply: request fewer documents at once"
+                      .formatted(it.namespace())));
+      case Outcome.Rows rows -> it.rows = rows;
+      case Outcome.NotAtThatTime no -> read(it, false);
+      case Outcome.Gone gone -> end(it, changed(it));
+      case Outcome.Refused refused -> end(it, Failure.fatal("MR-RENEW-REFUSED", refused.reason()));
+    }
+  }
+
+  private static MillraceException changed(DocumentRefresh it) {
+    return Failure.transientFailure(
+        "MR-RENEW-CHANGED",
+        "collection %s was dropped, created or renamed during the request"
+            .formatted(it.namespace()),
+        null);
+  }
+
+  private void end(DocumentRefresh it, MillraceException failure) {
+    it.answer().completeExceptionally(failure);
+    if (open == it) {
+      open = null;
+    }
+  }
+
+  /** What is to be emitted now; null when there is nothing. */
+  @Nullable DocumentRefresh ready() {
+    DocumentRefresh it = open;
+    Outcome.Rows rows = it == null ? null : it.rows;
+    return rows != null && rules.mayEmit(rows.readAt(), watermarks.frontier()) ? it : null;
+  }
+
+  /** All that was to be told of it now is in the parcel. */
+  void emitted(DocumentRefresh it) {
+    if (it.ids().isEmpty()) {
+      open = null;
+      emitted.accept(it.answer());
+    } else {
+      read(it, true);
+    }
+  }
+
+  /** Whether something is read that only waits for the stream to come on. */
+  boolean waitsForStream() {
+    DocumentRefresh it = open;
+    return it != null && it.rows != null && ready() == null;
+  }
+
+  /** A change of the stream was emitted. */
+  void happened(Change.Streamed change) {
+    DocumentRefresh it = open;
+    if (it == null) {
+      return;
+    }
+    if (change instanceof Change.OnDocument one) {
+      if (change.namespace().equals(it.namespace())) {
+        it.note(CanonicalKey.of(one.id()), change.event().clusterTime());
+      }
+    } else if (isAbout(change, it.namespace())) {
+      end(it, changed(it));
+    }
+  }
+
+  private static boolean isAbout(Change.Streamed change, Namespace namespace) {
+    return change.namespace().equals(namespace)
+        || (change instanceof Change.Renamed renamed && renamed.to().equals(namespace))
+        || (change instanceof Change.Dropped dropped
+            && dropped.renamedTo().equals(Optional.of(namespace)))
+        || (change instanceof Change.DatabaseDropped
+            && change.namespace().database().equals(namespace.database()));
+  }
+
+  /** The pipeline ends: who still waits is told. */
+  void close() {
+    DocumentRefresh it = open;
+    if (it != null) {
+      it.answer().completeExceptionally(OperatorRequests.ended());
+    }
+    waiting.forEach(each -> each.answer().completeExceptionally(OperatorRequests.ended()));
+  }
+}

@@ -1,0 +1,249 @@
+package dev.millrace.engine.internal.snapshot;
+
+import dev.millrace.model.ClusterTime;
+import dev.millrace.model.CollectionCopy;
+import dev.millrace.model.CopyState;
+import dev.millrace.model.Namespace;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What every checkpoint says of the copy, kept as it changes. Right for what was taken by the
+ * sequencer, at any moment.
+ */
+final class SnapshotProgress {
+  private final boolean active;
+  private final Map<Namespace, CollectionSnapshot> collections = new TreeMap<>();
+
+  /** Those of them that are to be copied: asked for at every turn, and mostly few or none. */
+  private final NavigableMap<Namespace, CollectionSnapshot> pending = new TreeMap<>();
+
+  /** As {@link #mayHoldStream()}. */
+  private final Map<Namespace, CollectionSnapshot> mayHoldStream = new TreeMap<>();
+
+  /**
+   * The revisions in which collections last began or ended a copy, for those that no acknowledged
+   * checkpoint has.
+   */
+  private final Map<Namespace, Long> redefined = new HashMap<>();
+
+  private boolean listed;
+  private long barrier;
+  private long committed;
+  private boolean consistent;
+  private CopyState.Edits edits;
+  private long revision;
+  private CopyState state;
+  private boolean collectionChanged;
+
+  /** The one asked for last, which nearly always is asked for next. */
+  private @Nullable CollectionSnapshot lastFound;
+
+  SnapshotProgress(CopyState start) {
+    active = start.active();
+    start.collections().forEach((name, copy) -> enter(new CollectionSnapshot(name, copy)));
+    listed = start.listed();
+    barrier = start.barrier();
+    committed = start.committed();
+    consistent = start.consistent();
+    edits = start.edits();
+    revision = start.revision();
+    state = start;
+  }
+
+  boolean isActive() {
+    return active;
+  }
+
+  CopyState state() {
+    if (state.revision() != revision) {
+      state =
+          new CopyState(active, revision, listed, copies(), barrier, committed, consistent, edits);
+      collectionChanged = false;
+    }
+    return state;
+  }
+
+  /** The same map as long as possible: it keeps its stored form. */
+  private Map<Namespace, CollectionCopy> copies() {
+    if (!collectionChanged) {
+      return state.collections();
+    }
+    Map<Namespace, CollectionCopy> copies = new TreeMap<>();
+    collections.forEach((name, windows) -> copies.put(name, windows.copy()));
+    return copies;
+  }
+
+  long revision() {
+    return revision;
+  }
+
+  /** A collection is otherwise than the last state says. */
+  void changed() {
+    revision++;
+    collectionChanged = true;
+  }
+
+  @Nullable CollectionSnapshot find(Namespace namespace) {
+    CollectionSnapshot last = lastFound;
+    if (last != null && last.namespace.equals(namespace)) {
+      return last;
+    }
+    CollectionSnapshot found = collections.get(namespace);
+    if (found != null) {
+      lastFound = found;
+    }
+    return found;
+  }
+
+  Collection<CollectionSnapshot> all() {
+    return collections.values();
+  }
+
+  Collection<CollectionSnapshot> pending() {
+    return pending.values();
+  }
+
+  /** All pending ones in two parts: those after this name, then the others. */
+  List<Collection<CollectionSnapshot>> pendingAfter(Namespace name) {
+    return List.of(pending.tailMap(name, false).values(), pending.headMap(name, true).values());
+  }
+
+  /** The pending ones that the stream may have to wait for; the caller removes the others. */
+  Collection<CollectionSnapshot> mayHoldStream() {
+    return mayHoldStream.values();
+  }
+
+  /** The UUIDs of the collections whose documents were copied; none after a change of the scope. */
+  Map<Namespace, UUID> copied() {
+    Map<Namespace, UUID> copied = new HashMap<>();
+    collections.forEach((name, windows) -> {
+      CollectionCopy copy = windows.copy();
+      UUID uuid = copy.uuid();
+      if (listed
+          && uuid != null
+          && copy.status() == CollectionCopy.Status.DONE
+          && copy.copied() > 0) {
+        copied.put(name, uuid);
+      }
+    });
+    return copied;
+  }
+
+  private void enter(CollectionSnapshot windows) {
+    collections.put(windows.namespace, windows);
+    if (windows.copy().isPending()) {
+      pending.put(windows.namespace, windows);
+      mayHoldStream.put(windows.namespace, windows);
+    } else {
+      pending.remove(windows.namespace);
+      mayHoldStream.remove(windows.namespace);
+    }
+  }
+
+  /** Has the collection be copied, or not, as this says. */
+  CollectionSnapshot become(Namespace namespace, CollectionCopy copy) {
+    CollectionSnapshot windows = collections.get(namespace);
+    if (windows == null) {
+      windows = new CollectionSnapshot(namespace, copy);
+    } else {
+      windows.become(copy);
+    }
+    enter(windows);
+    changed();
+    redefined.put(namespace, revision);
+    return windows;
+  }
+
+  void forget(Namespace namespace) {
+    CollectionSnapshot gone = collections.remove(namespace);
+    if (gone != null) {
+      pending.remove(namespace);
+      mayHoldStream.remove(namespace);
+      gone.become(CollectionCopy.empty(null, gone.copy().generation()));
+      lastFound = null;
+      changed();
+      redefined.put(namespace, revision);
+    }
+  }
+
+  /** All that a checkpoint of this revision says is durable. */
+  void acknowledged(long durable) {
+    if (!redefined.isEmpty()) {
+      redefined.values().removeIf(since -> since <= durable);
+    }
+  }
+
+  /** The revision in which a collection last began or ended a copy; 0 once that is durable. */
+  long redefinedAt(Namespace namespace) {
+    return redefined.getOrDefault(namespace, 0L);
+  }
+
+  boolean isListed() {
+    return listed;
+  }
+
+  void listed() {
+    if (!listed) {
+      listed = true;
+      revision++;
+    }
+  }
+
+  /** No commit point before this. */
+  void raiseBarrier(long time) {
+    if (ClusterTime.isAfter(time, barrier)) {
+      barrier = time;
+      revision++;
+    }
+  }
+
+  long barrier() {
+    return barrier;
+  }
+
+  long committed() {
+    return committed;
+  }
+
+  boolean isConsistent() {
+    return consistent;
+  }
+
+  void commit(long time) {
+    committed = time;
+    consistent = true;
+    revision++;
+  }
+
+  void withdraw() {
+    consistent = false;
+    revision++;
+  }
+
+  CopyState.Edits edits() {
+    return edits;
+  }
+
+  void edit(CopyState.Edits next) {
+    edits = next;
+    revision++;
+  }
+
+  boolean isPaused(Namespace namespace) {
+    return !edits.paused().isEmpty()
+        && (edits.paused().contains("*")
+            || edits.paused().contains(namespace.collection())
+            || edits.paused().contains(namespace.toString()));
+  }
+
+  boolean isAnyPending() {
+    return active && (!listed || !pending.isEmpty());
+  }
+}

@@ -1,0 +1,144 @@
+package dev.millrace.source.mongo.internal.connection;
+
+import com.mongodb.ClientSessionOptions;
+import com.mongodb.ConnectionString;
+import com.mongodb.MongoClientSettings;
+import com.mongodb.ReadPreference;
+import com.mongodb.client.MongoClient;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Makes the driver's clients for reading and for checkpoints; probes and demos make their own. They
+ * read from the primary whatever the URI prefers: a secondary may be behind what the change stream
+ * has told, and behind a position that was saved.
+ */
+public final class MongoClients {
+  private static final Logger LOG = LoggerFactory.getLogger(MongoClients.class);
+  private static final int SELECTION_MILLIS = 5_000;
+  private static final Pattern TIMEOUT = Pattern.compile("(?i)([?&])timeoutMS=(\\d*)&?");
+  private static final AtomicBoolean REPORTED = new AtomicBoolean();
+
+  /** Not causally consistent: the driver would add times to reads that they are not to have. */
+  public static final ClientSessionOptions PLAIN_SESSION =
+      ClientSessionOptions.builder().causallyConsistent(false).build();
+
+  private static final Duration SILENCE = Duration.ofSeconds(30);
+
+  private MongoClients() {}
+
+  /**
+   * The option {@code timeoutMS}, which Millrace applies by itself: to finding a server and to each
+   * answer. The driver would add it to commands that have a limit of their own, and the server
+   * refuses two (40413).
+   *
+   * @return null where there is none, or where it is 0: no limit but Millrace's own
+   */
+  private static @Nullable Integer timeoutMillis(String uri) {
+    Long millis = new ConnectionString(uri).getTimeout();
+    return millis == null || millis == 0 ? null : (int) Math.min(millis, Integer.MAX_VALUE);
+  }
+
+  public static String withoutTimeout(String uri) {
+    return TIMEOUT.matcher(uri).replaceAll("$1");
+  }
+
+  private static void reportWithoutEffect(ConnectionString connection) {
+    ReadPreference preference = connection.getReadPreference();
+    if (preference != null
+        && !preference.equals(ReadPreference.primary())
+        && REPORTED.compareAndSet(false, true)) {
+      LOG.info(
+          "readPreference={} in the MongoDB URI has no effect: Millrace reads from the primary, because a secondary may be behind the change stream",
+          preference.getName());
+    }
+  }
+
+  /**
+   * A client of its own for whoever asks; it connects when first used.
+   *
+   * @throws IllegalArgumentException where the URI cannot be read
+   */
+  public static MongoClient connect(String uri) {
+    return connect(uri, SILENCE);
+  }
+
+  /**
+   * A client for cursors, for one thread. Only the mongos that opened a cursor knows it, and behind
+   * a load balancer each connection may lead to another one.
+   */
+  public static MongoClient withOneConnection(String uri) {
+    return com.mongodb.client.MongoClients.create(oneConnection(uri).build());
+  }
+
+  /** As {@link #withOneConnection}, which it keeps whatever the URI says: a stream never ends. */
+  public static MongoClient forStreamOfShards(String uri) {
+    return com.mongodb.client.MongoClients.create(
+        oneConnection(uri)
+            .applyToConnectionPoolSettings(pool ->
+                pool.maxConnectionIdleTime(0, TimeUnit.SECONDS)
+                    .maxConnectionLifeTime(0, TimeUnit.SECONDS))
+            .build());
+  }
+
+  private static MongoClientSettings.Builder oneConnection(String uri) {
+    return settings(uri, SILENCE).applyToConnectionPoolSettings(pool -> pool.minSize(0).maxSize(1));
+  }
+
+  /**
+   * As {@link #connect(String)}, for commands that may take longer.
+   *
+   * @param silence how long the server may take over one answer, where the URI does not say
+   */
+  public static MongoClient connect(String uri, Duration silence) {
+    return com.mongodb.client.MongoClients.create(settings(uri, silence).build());
+  }
+
+  private static MongoClientSettings.Builder settings(String uri, Duration silence) {
+    Integer limit = timeoutMillis(uri);
+    ConnectionString connection = new ConnectionString(withoutTimeout(uri));
+    reportWithoutEffect(connection);
+    MongoClientSettings.Builder settings =
+        MongoClientSettings.builder()
+            .applyConnectionString(connection)
+            .applyToClusterSettings(cluster -> cluster.serverSelector(new StickyRouterSelector()))
+            .readPreference(ReadPreference.primary());
+    if (connection.getApplicationName() == null) {
+      settings.applicationName("millrace");
+    }
+    if (!connection.getCompressorList().isEmpty()) {
+      settings.compressorList(Compressors.available(connection.getCompressorList()));
+    }
+    if (connection.getServerSelectionTimeout() == null) {
+      settings.applyToClusterSettings(c ->
+          c.serverSelectionTimeout(
+              limit == null ? SELECTION_MILLIS : limit, TimeUnit.MILLISECONDS));
+    }
+    if (Integer.valueOf(1).equals(connection.getMaxConnectionPoolSize())) {
+      // The change stream has one for itself; documents are looked up meanwhile.
+      settings.applyToConnectionPoolSettings(p -> p.maxSize(2));
+    }
+    if (connection.getHeartbeatFrequency() == null) {
+      settings.applyToServerSettings(s -> s.heartbeatFrequency(2, TimeUnit.SECONDS));
+    }
+    settings.applyToSocketSettings(s -> {
+      if (connection.getConnectTimeout() == null) {
+        s.connectTimeout(5, TimeUnit.SECONDS);
+      }
+      // A server that is stopped, not gone, answers nothing and closes nothing.
+      if (connection.getSocketTimeout() == null) {
+        s.readTimeout(limit == null ? silence.toMillis() : limit, TimeUnit.MILLISECONDS);
+      }
+    });
+    if (uri.matches("(?i).*[?&]tlsInsecure=true.*")) {
+      // The driver takes it for host names alone.
+      settings.applyToSslSettings(tls -> tls.context(InsecureTrustManager.context()));
+    }
+    return settings;
+  }
+}

@@ -1,0 +1,398 @@
+package dev.millrace.source.mongo.internal.connection;
+
+import com.mongodb.MongoBulkWriteException;
+import com.mongodb.MongoCommandException;
+import com.mongodb.MongoConnectionPoolClearedException;
+import com.mongodb.MongoException;
+import com.mongodb.MongoExecutionTimeoutException;
+import com.mongodb.MongoInterruptedException;
+import com.mongodb.MongoSecurityException;
+import com.mongodb.MongoServerUnavailableException;
+import com.mongodb.MongoSocketException;
+import com.mongodb.MongoSocketOpenException;
+import com.mongodb.MongoSocketReadTimeoutException;
+import com.mongodb.MongoTimeoutException;
+import com.mongodb.MongoWriteConcernException;
+import com.mongodb.MongoWriteException;
+import dev.millrace.model.Failure;
+import dev.millrace.model.MillraceException;
+import java.net.UnknownHostException;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.bson.BsonDocument;
+import org.bson.BsonString;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The only table from the driver's exceptions and the server's codes to a {@link Failure}. By code,
+ * never by message text: texts change between versions.
+ */
+public final class MongoFailures {
+  private static final String NO_SUCH_COMMAND = "the server has no such command";
+  private static final String API_VERSION =
+      "the Stable API version of the user or the URI excludes a command that Millrace needs";
+
+  /**
+   * What is known to pass: opening again from the position helps. The codes of the drivers'
+   * specifications (retryable reads, change streams) and those that the server's own list,
+   * error_codes.yml, calls retriable, an interruption, a shutdown, an overload, or a lost cursor.
+   */
+  private static final Set<Integer> TRANSIENT =
+      Set.of(
+          // The network, an election, a shutdown.
+          6,
+          7,
+          89,
+          91,
+          133,
+          145,
+          189,
+          202,
+          216,
+          317,
+          384,
+          398,
+          9001,
+          10058,
+          10107,
+          11600,
+          11602,
+          13435,
+          13436,
+          // The majority is late.
+          64,
+          79,
+          134,
+          187,
+          308,
+          // Too much to do, or too little time.
+          50,
+          262,
+          290,
+          365,
+          402,
+          407,
+          433,
+          449,
+          450,
+          462,
+          // A cursor, a session or an operation that was ended.
+          43,
+          136,
+          143,
+          175,
+          206,
+          237,
+          279,
+          355,
+          11601,
+          // A database, a collection or a shard that something else is working on.
+          24,
+          46,
+          63,
+          112,
+          117,
+          150,
+          215,
+          234,
+          249,
+          314,
+          319,
+          338,
+          406,
+          412,
+          13388);
+
+  private static final Set<Integer> NOT_PRIMARY = Set.of(10058, 10107, 13435);
+
+  /**
+   * What no time mends, and why. Every code that is neither here nor named below is tried again: a
+   * newer server has others, and most of them pass.
+   */
+  private static final Map<Integer, String> FATAL =
+      Map.ofEntries(
+          Map.entry(2, "the server does not accept a value, for example of the filter"),
+          Map.entry(59, NO_SUCH_COMMAND),
+          Map.entry(73, "the name of the database or collection is invalid"),
+          Map.entry(115, NO_SUCH_COMMAND),
+          Map.entry(148, "the server was started without majority reads, which Millrace needs"),
+          Map.entry(166, "it is a view, and MongoDB has no change streams for views"),
+          Map.entry(168, "the configured filter has an operator that the server does not know"),
+          Map.entry(238, NO_SUCH_COMMAND),
+          Map.entry(322, API_VERSION),
+          Map.entry(323, API_VERSION),
+          Map.entry(324, API_VERSION),
+          Map.entry(352, NO_SUCH_COMMAND),
+          Map.entry(376, "change streams are switched off on this deployment"),
+          Map.entry(40324, "the server does not know a stage that Millrace needs"));
+
+  /** Of errors that are in no list here. */
+  public static final String UNKNOWN = "MR-SOURCE-ERROR";
+
+  public static final int UNAUTHORIZED = 13;
+
+  /**
+   * AtlasError: an Atlas Free or Flex cluster refuses something. It may be a command, an option, a
+   * missing privilege, a login or a lack of space; only the text tells.
+   */
+  private static final int ATLAS_REFUSED = 8000;
+
+  private static final int AUTHENTICATION_FAILED = 18;
+  private static final int NO_MATCHING_DOCUMENT = 47;
+  public static final int CHANGE_STREAM_FATAL = 280;
+  public static final int HISTORY_LOST = 286;
+  public static final int BSON_OBJECT_TOO_LARGE = 10334;
+  static final int NOT_A_REPLICA_SET = 40573;
+
+  /** mongos cannot extend a stream that was opened with {@code startAfter} to a new shard. */
+  public static final int SHARD_ADDED = 50865;
+
+  private static final Set<Integer> NOT_AT_THAT_TIME =
+      Set.of(
+          239, // SnapshotTooOld: behind the history that the server keeps
+          246, // SnapshotUnavailable: the collection came to be, or got its name, after that time
+          250, // StaleChunkHistory: mongos no longer knows where the chunks were
+          272, // MigrationConflict: the database or a chunk has moved since
+          72); // InvalidOptions: ahead of the server's clock, as after an election
+
+  private static final Set<Integer> BAD_TOKEN = Set.of(9, 14, 15, 260, 40647, 50811);
+
+  private MongoFailures() {}
+
+  /** Our own client was closed under way; the driver says so in several ways. */
+  public static MillraceException closed(String doing, @Nullable RuntimeException cause) {
+    return Failure.transientFailure(
+        "MR-SOURCE-CLOSED", "the connection to MongoDB was closed while " + doing, cause);
+  }
+
+  /** What a driver's exception asks for. */
+  public static MillraceException of(MongoException e, String doing) {
+    return switch (e) {
+      case MongoInterruptedException i ->
+          Failure.transientFailure("MR-INTERRUPTED", "interrupted while " + doing, i);
+      case MongoSecurityException s -> ofLogin(s, doing);
+      case MongoSocketException s -> unreachable(s, doing);
+      case MongoTimeoutException t -> unreachable(t, doing);
+      case MongoConnectionPoolClearedException p -> unreachable(p, doing);
+      case MongoServerUnavailableException u -> unreachable(u, doing);
+      case MongoCommandException c -> ofCode(c.getErrorCode(), e, doing);
+      case MongoWriteConcernException w ->
+          Failure.transientFailure(
+              "MR-SOURCE-WRITE-CONCERN",
+              "a majority of the replica set did not confirm the write while "
+                  + doing
+                  + ": "
+                  + firstLine(w),
+              w);
+      case MongoBulkWriteException b when !b.getWriteErrors().isEmpty() ->
+          ofCode(b.getWriteErrors().getFirst().getCode(), e, doing);
+      default -> ofCode(e.getCode(), e, doing);
+    };
+  }
+
+  /** As {@link #of}, for an error of a change stream. */
+  public static MillraceException ofStream(MongoException e, String doing) {
+    // A short oplog has the same code. The text chooses only the words, not what Millrace does.
+    return e.getCode() == HISTORY_LOST && firstLine(e).contains("removed shard")
+        ? RemovedShards.historyLost(e)
+        : of(e, doing);
+  }
+
+  /** Whether the server cannot read as of the time that was asked for. */
+  public static boolean isNotAtThatTime(MongoCommandException e) {
+    return NOT_AT_THAT_TIME.contains(e.getErrorCode());
+  }
+
+  /** The same error, of which the server's own text is left out. */
+  public static MongoCommandException withoutText(MongoCommandException e) {
+    BsonDocument response = e.getResponse().clone();
+    response.put(
+        "errmsg",
+        new BsonString("Millrace omits MongoDB's message, because it may contain a private field"));
+    return new MongoCommandException(response, e.getServerAddress());
+  }
+
+  /** Whether it is known to pass by itself; what is unknown is not. */
+  public static boolean isTransient(MongoException e) {
+    MillraceException failure = of(e, "");
+    return failure.failure() instanceof Failure.Transient
+        && !failure.failure().code().equals(UNKNOWN)
+        && !isRefusedByAtlas(e);
+  }
+
+  /**
+   * For a command that a caller can do without: throws the error if it passes by itself. A command
+   * that has run out of time would do so again.
+   */
+  public static void throwIfWorthRetrying(MongoException e) {
+    if (!(e instanceof MongoExecutionTimeoutException) && isTransient(e)) {
+      throw e;
+    }
+  }
+
+  /** Whether an Atlas Free or Flex cluster refused it, for whatever reason. */
+  public static boolean isRefusedByAtlas(MongoException e) {
+    return e.getCode() == ATLAS_REFUSED;
+  }
+
+  /** A login fails for its user, or for what any command fails for. */
+  private static MillraceException ofLogin(MongoSecurityException e, String doing) {
+    return switch (e.getCause()) {
+      case MongoCommandException refused
+          when refused.getErrorCode() != AUTHENTICATION_FAILED && isTransient(refused) ->
+          ofCode(refused.getErrorCode(), refused, doing);
+      case MongoCommandException refused -> wrongCredentials(e);
+      case MongoException broken -> of(broken, doing);
+      case null, default -> wrongCredentials(e);
+    };
+  }
+
+  private static MillraceException ofCode(int code, MongoException e, String doing) {
+    if (code == UNAUTHORIZED) {
+      return Failure.fatal(
+          "MR-SOURCE-PRIVILEGE",
+          "the MongoDB user lacks a privilege (code 13) while "
+              + doing
+              + ": it needs the role `read` on the source database, and `readWrite` on the database"
+              + " that stores the resume position",
+          e);
+    }
+    if (code == AUTHENTICATION_FAILED) {
+      return wrongCredentials(e);
+    }
+    if (code == ATLAS_REFUSED) {
+      return Failure.transientFailure(
+          "MR-SOURCE-ATLAS-REFUSED",
+          "MongoDB Atlas returned error 8000 while %s (%s). If the user lacks a privilege, grant it to the database user in Atlas. If this cluster tier does not allow the command, change to a dedicated cluster (M10 or larger)"
+              .formatted(doing, firstLine(e)),
+          e);
+    }
+    if (code == NOT_A_REPLICA_SET) {
+      return Failure.fatal("MR-SOURCE-STANDALONE", standalone(), e);
+    }
+    if (code == HISTORY_LOST) {
+      return new MillraceException(
+          new Failure.PositionLost(
+              "MR-HISTORY-LOST",
+              "changes are lost: MongoDB's oplog no longer reaches back to the resume position"),
+          e);
+    }
+    if (code == NO_MATCHING_DOCUMENT) {
+      return Failure.fatal(
+          "MR-SOURCE-IMAGE-MISSING",
+          "MongoDB has not stored the image of a changed document that `full_document` or"
+              + " `pre_images` requires (code 47)",
+          e);
+    }
+    if (code == CHANGE_STREAM_FATAL || BAD_TOKEN.contains(code)) {
+      return Failure.fatal(
+          "MR-POSITION-INVALID",
+          "MongoDB does not accept the resume position (code %d)".formatted(code),
+          e);
+    }
+    if (NOT_PRIMARY.contains(code)) {
+      return Failure.transientFailure(
+          "MR-SOURCE-UNAVAILABLE",
+          "this MongoDB server is a secondary, but Millrace needs the primary (code %d while %s). After an election this passes. If it stays, remove directConnection=true from the URI, and add replicaSet= with the name of the set"
+              .formatted(code, doing),
+          e);
+    }
+    if (TRANSIENT.contains(code)
+        || e.hasErrorLabel("ResumableChangeStreamError")
+        || e.hasErrorLabel(MongoException.TRANSIENT_TRANSACTION_ERROR_LABEL)
+        || e.hasErrorLabel("RetryableWriteError")) {
+      return Failure.transientFailure(
+          "MR-SOURCE-UNAVAILABLE",
+          "MongoDB returned error %d while %s: %s".formatted(code, doing, firstLine(e)),
+          e);
+    }
+    String reason = FATAL.get(code);
+    if (reason != null) {
+      return Failure.fatal(
+          "MR-SOURCE-REFUSED",
+          "MongoDB returned error %d while %s: %s (%s)"
+              .formatted(code, doing, reason, firstLine(e)),
+          e);
+    }
+    return Failure.transientFailure(
+        UNKNOWN, "MongoDB returned error %d while %s: %s".formatted(code, doing, firstLine(e)), e);
+  }
+
+  /** What a standalone server is told; `check` says the same. */
+  static String standalone() {
+    return standalone("rs0", "rs.initiate()");
+  }
+
+  /**
+   * The same, with more of what to type.
+   *
+   * @param initiation for mongosh
+   */
+  public static String standalone(String setName, String initiation) {
+    return "this MongoDB server is a standalone (code 40573), which has no oplog and no change"
+        + " streams: start mongod with --replSet "
+        + setName
+        + ", then run in mongosh: "
+        + initiation;
+  }
+
+  private static MillraceException wrongCredentials(MongoException e) {
+    return Failure.fatal(
+        "MR-SOURCE-CREDENTIALS", "MongoDB rejected the user name or the password", e);
+  }
+
+  /** In our own words: the driver's are its classes' names and its view of the cluster. */
+  private static MillraceException unreachable(MongoException e, String doing) {
+    String how =
+        switch (e) {
+          case MongoSocketOpenException open -> "it accepts no connections";
+          case MongoSocketReadTimeoutException silent -> "it did not respond in time";
+          case MongoSocketException broken when causedBy(broken, UnknownHostException.class) ->
+              "its host name cannot be resolved";
+          case MongoSocketException broken -> "the connection was lost";
+          case MongoTimeoutException none -> "no server that accepts writes responded in time";
+          default -> "the driver closed its connections after another error";
+        };
+    String where = e instanceof MongoSocketException at ? " at " + at.getServerAddress() : "";
+    return Failure.transientFailure(
+        "MR-SOURCE-UNAVAILABLE",
+        "MongoDB%s cannot be reached while %s: %s".formatted(where, doing, how),
+        e);
+  }
+
+  private static boolean causedBy(Throwable e, Class<? extends Throwable> kind) {
+    return kind.isInstance(e.getCause());
+  }
+
+  private static String firstLine(Throwable e) {
+    String text =
+        switch (e) {
+          case MongoCommandException refused ->
+              refused.getErrorCodeName() + ", " + refused.getErrorMessage();
+          case MongoWriteException refused -> refused.getError().getMessage();
+          case MongoBulkWriteException refused when !refused.getWriteErrors().isEmpty() ->
+              refused.getWriteErrors().getFirst().getMessage();
+          default -> e.getMessage() == null ? e.getClass().getSimpleName() : e.getMessage();
+        };
+    int end = text.indexOf('\n');
+    String line = end < 0 ? text : text.substring(0, end);
+    int reply = line.indexOf(". The full response is");
+    if (reply > 0) {
+      line = line.substring(0, reply);
+    }
+    return line.length() > 300 ? line.substring(0, 300) + "…" : line;
+  }
+
+  /** The driver throws its own exceptions while a client is made, as when a name is not found. */
+  public static <T> T opened(String what, Supplier<T> maker) {
+    try {
+      return maker.get();
+    } catch (MongoException e) {
+      throw of(e, "opening " + what);
+    } catch (IllegalArgumentException e) {
+      throw Failure.fatal(
+          "MR-CONFIG", "cannot open " + what + ": its configuration is not valid", e);
+    }
+  }
+}

@@ -1,0 +1,192 @@
+package dev.millrace.source.mongo.internal.connection;
+
+import com.mongodb.MongoCommandException;
+import com.mongodb.MongoException;
+import com.mongodb.ReadPreference;
+import com.mongodb.client.MongoClient;
+import dev.millrace.model.Failure;
+import dev.millrace.model.MillraceException;
+import java.time.Duration;
+import org.bson.BsonBoolean;
+import org.bson.BsonDocument;
+import org.bson.BsonInt32;
+import org.bson.BsonObjectId;
+import org.bson.BsonString;
+import org.bson.BsonTimestamp;
+import org.bson.BsonValue;
+import org.bson.types.ObjectId;
+
+/**
+ * What the server is, asked once before anything is built on it.
+ *
+ * @param version as {@code major.minor.patch}
+ * @param standalone whether it is of no replica set, and so keeps neither times nor changes
+ * @param setName the replica set's name; empty behind mongos
+ * @param deployment the id of the replica set or sharded cluster; {@code setName} if it may not be
+ *     read
+ * @param sessionTimeout after which the server forgets a session nobody uses
+ * @param now the newest cluster time it knew
+ */
+public record ServerFacts(
+    String version,
+    boolean standalone,
+    String setName,
+    String deployment,
+    Duration sessionTimeout,
+    BsonTimestamp now) {
+
+  /** The first that shows expanded events, which carry the collection's UUID. */
+  private static final int OLDEST_MAJOR = 6;
+
+  /**
+   * Asks a server that can be followed.
+   *
+   * @throws MillraceException {@code Fatal} in words for a standalone and for a member that was
+   *     never initiated
+   */
+  public static ServerFacts probe(MongoClient client) {
+    ServerFacts facts = ask(client);
+    if (facts.standalone()) {
+      throw Failure.fatal("MR-SOURCE-STANDALONE", MongoFailures.standalone());
+    }
+    return facts;
+  }
+
+  /**
+   * Asks a server that can be read from, be it a standalone.
+   *
+   * @throws MillraceException {@code Fatal} in words for a member that was never initiated
+   */
+  public static ServerFacts ask(MongoClient client) {
+    try {
+      BsonDocument hello = admin(client, "hello");
+      if (hello.getBoolean("isreplicaset", BsonBoolean.FALSE).getValue()
+          && !hello.containsKey("setName")) {
+        throw Failure.fatal("MR-SOURCE-UNINITIATED", uninitiated());
+      }
+      String version = admin(client, "buildInfo").getString("version").getValue();
+      if (Integer.parseInt(version.substring(0, version.indexOf('.'))) < OLDEST_MAJOR) {
+        throw Failure.fatal(
+            "MR-SOURCE-VERSION",
+            "the server runs MongoDB %s, but Millrace requires 6.0 or newer".formatted(version));
+      }
+      String setName = hello.getString("setName", new BsonString("")).getValue();
+      BsonValue minutes = hello.get("logicalSessionTimeoutMinutes");
+      return new ServerFacts(
+          version,
+          setName.isEmpty() && !hello.containsKey("msg"),
+          setName,
+          hello.containsKey("msg") ? clusterId(client) : deployment(client, setName),
+          Duration.ofMinutes(
+              minutes != null && minutes.isNumber() ? minutes.asNumber().longValue() : 30),
+          hello.getTimestamp("operationTime", new BsonTimestamp(0)));
+    } catch (MongoException e) {
+      throw MongoFailures.of(e, "reading the version and the replica set of the server");
+    }
+  }
+
+  /** What a member is told that was started with --replSet and never initiated. */
+  static String uninitiated() {
+    return "this mongod was started with --replSet but its replica set was never initiated (its log"
+        + " may contain \"Failed to refresh key cache\"): run `millrace check --initiate`, or in"
+        + " mongosh: rs.initiate()";
+  }
+
+  /** Whether the server is a {@code mongos}. */
+  public boolean isSharded() {
+    return !standalone && setName.isEmpty();
+  }
+
+  /** Whether the server splits events over 16 MB by itself. */
+  public boolean splitsLargeEvents() {
+    String[] parts = version.split("[.-]");
+    int major = Integer.parseInt(parts[0]);
+    int minor = Integer.parseInt(parts[1]);
+    int patch = Integer.parseInt(parts[2]);
+    return major >= 7 || (major == 6 && (minor > 0 || patch >= 9));
+  }
+
+  /**
+   * Whether two texts of {@link #deployment} prove that these are different deployments. A user
+   * without the privilege for the id sees the set's name instead: a name and an id prove nothing.
+   */
+  private static boolean areDifferent(String one, String other) {
+    return !one.isEmpty()
+        && !other.isEmpty()
+        && !one.equals(other)
+        && ObjectId.isValid(one) == ObjectId.isValid(other);
+  }
+
+  /** Whether the server proves that it is not the deployment that was stored so. */
+  public boolean isAnotherThan(String stored) {
+    boolean isNameOfSet = !stored.isEmpty() && !ObjectId.isValid(stored);
+    return (isNameOfSet && isSharded())
+        || areDifferent(stored, deployment)
+        || areDifferent(stored, setName);
+  }
+
+  /** With the id that is stored, if the user may no longer read it: it says more than a name. */
+  public ServerFacts remembering(String stored) {
+    boolean betterKnown = ObjectId.isValid(stored) && !ObjectId.isValid(deployment);
+    return betterKnown
+        ? new ServerFacts(version, standalone, setName, stored, sessionTimeout, now)
+        : this;
+  }
+
+  private static String clusterId(MongoClient client) {
+    try {
+      BsonDocument version =
+          client.getDatabase("config").getCollection("version", BsonDocument.class).find().first();
+      return version != null && version.get("clusterId") instanceof BsonObjectId id
+          ? id.getValue().toHexString()
+          : "";
+    } catch (MongoCommandException notAllowed) {
+      MongoFailures.throwIfWorthRetrying(notAllowed);
+      return "";
+    }
+  }
+
+  private static String deployment(MongoClient client, String setName) {
+    try {
+      BsonDocument settings =
+          admin(client, "replSetGetConfig")
+              .getDocument("config")
+              .getDocument("settings", new BsonDocument());
+      return settings.containsKey("replicaSetId")
+          ? settings.getObjectId("replicaSetId").getValue().toHexString()
+          : setName;
+    } catch (MongoCommandException notAllowed) {
+      return setName;
+    }
+  }
+
+  /**
+   * Whether this is an Atlas Free or Flex cluster: these refuse the command with a code of their
+   * own, where a dedicated cluster answers it or names a missing privilege
+   * (https://www.mongodb.com/docs/atlas/unsupported-commands/).
+   */
+  public static boolean isAtlasFreeOrFlex(MongoClient client) {
+    try {
+      admin(client, "replSetGetConfig");
+      return false;
+    } catch (MongoCommandException e) {
+      return MongoFailures.isRefusedByAtlas(e);
+    }
+  }
+
+  /** The primary's newest time, which is no earlier than anything a majority ever had. */
+  public static BsonTimestamp newest(MongoClient client) {
+    return admin(client, "hello", ReadPreference.primary())
+        .getTimestamp("operationTime", new BsonTimestamp(0));
+  }
+
+  private static BsonDocument admin(MongoClient client, String command) {
+    return admin(client, command, ReadPreference.primaryPreferred());
+  }
+
+  private static BsonDocument admin(MongoClient client, String command, ReadPreference from) {
+    return client
+        .getDatabase("admin")
+        .runCommand(new BsonDocument(command, new BsonInt32(1)), from, BsonDocument.class);
+  }
+}

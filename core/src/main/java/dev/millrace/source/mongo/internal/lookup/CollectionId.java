@@ -1,0 +1,68 @@
+package dev.millrace.source.mongo.internal.lookup;
+
+import com.mongodb.MongoCommandException;
+import com.mongodb.client.MongoClient;
+import com.mongodb.client.model.Filters;
+import dev.millrace.model.Namespace;
+import dev.millrace.source.mongo.internal.connection.MongoFailures;
+import dev.millrace.source.mongo.internal.protocol.CollectionEvent;
+import dev.millrace.source.mongo.internal.protocol.EventFields;
+import java.util.Objects;
+import java.util.UUID;
+import org.bson.BsonBinary;
+import org.bson.conversions.Bson;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The collection that a change event names.
+ *
+ * @param uuid null if only the name is known
+ */
+public record CollectionId(Namespace namespace, @Nullable UUID uuid) {
+  static CollectionId of(EventFields event) {
+    return new CollectionId(event.namespace(event.nsAt), event.collection());
+  }
+
+  /** Whether an event ends this collection, or gives it another name or UUID. */
+  boolean isChangedBy(CollectionEvent event) {
+    return Objects.equals(uuid, event.uuid())
+        ? !event.type().equals(CollectionEvent.CREATE)
+        // From 8.3 on, movePrimary changes the UUID without an event.
+        : event.gives(namespace)
+            || (event.renamedTo() != null && event.namespace().equals(namespace));
+  }
+
+  /** Where its documents are after an event that changes it; only a name if it has ended. */
+  CollectionId after(CollectionEvent event) {
+    Namespace renamedTo = event.renamedTo();
+    if (renamedTo != null) {
+      return new CollectionId(renamedTo, event.uuid());
+    }
+    return new CollectionId(
+        namespace,
+        switch (event.type()) {
+          // movePrimary creates the collection again, on another shard.
+          case CollectionEvent.CREATE -> event.uuid();
+          case CollectionEvent.RESHARD -> event.description().getBinary("reshardUUID").asUuid();
+          default -> null;
+        });
+  }
+
+  /** Whether the name has this UUID at present. False also if the user may not find that out. */
+  public boolean isListed(MongoClient client) {
+    if (uuid == null) {
+      return false;
+    }
+    Bson both =
+        Filters.and(
+            Filters.eq("name", namespace.collection()),
+            Filters.eq("info.uuid", new BsonBinary(uuid)));
+    try {
+      return client.getDatabase(namespace.database()).listCollections().filter(both).first()
+          != null;
+    } catch (MongoCommandException notAllowed) {
+      MongoFailures.throwIfWorthRetrying(notAllowed);
+      return false;
+    }
+  }
+}

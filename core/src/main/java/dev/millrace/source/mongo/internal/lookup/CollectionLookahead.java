@@ -1,0 +1,140 @@
+package dev.millrace.source.mongo.internal.lookup;
+
+import com.mongodb.client.ClientSession;
+import com.mongodb.client.MongoClient;
+import com.mongodb.client.MongoDatabase;
+import com.mongodb.client.model.Filters;
+import dev.millrace.model.ClusterTime;
+import dev.millrace.model.Namespace;
+import dev.millrace.source.mongo.internal.connection.MongoClients;
+import dev.millrace.source.mongo.internal.connection.MongoFailures;
+import dev.millrace.source.mongo.internal.connection.ServerFacts;
+import dev.millrace.source.mongo.internal.protocol.CollectionEvent;
+import dev.millrace.source.mongo.internal.protocol.EventFields;
+import dev.millrace.source.mongo.internal.protocol.RawReply;
+import dev.millrace.source.mongo.internal.protocol.ReadCommands;
+import dev.millrace.source.mongo.internal.protocol.ReplyOffsets;
+import dev.millrace.source.mongo.internal.protocol.StreamCommands;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.bson.BsonArray;
+import org.bson.BsonBoolean;
+import org.bson.BsonDocument;
+import org.bson.BsonTimestamp;
+
+/**
+ * What happened to the collections of a sharded cluster after the event that is being delivered. A
+ * second change stream reads ahead for it, without the events of documents. It is open only during
+ * a question, and reads each part of a backlog once. For the delivering thread, but for {@link
+ * #close}.
+ */
+public final class CollectionLookahead implements AutoCloseable {
+  private static final int WAIT_MILLIS = 200;
+
+  private final MongoClient client;
+  private final String uri;
+  private final Map<String, Known> byDatabase = new HashMap<>();
+  private volatile boolean closed;
+
+  /** All events of a database from one time up to, but without, another. */
+  private static final class Known {
+    final List<CollectionEvent> events = new ArrayList<>();
+    final long from;
+    long until;
+
+    Known(long from) {
+      this.from = from;
+      this.until = from;
+    }
+  }
+
+  /**
+   * @param client whatever it has seen of the cluster is included in the answers
+   */
+  public CollectionLookahead(MongoClient client, String uri) {
+    this.client = client;
+    this.uri = uri;
+  }
+
+  /** The first wanted event after a time; empty if there is none up to the present. */
+  public Optional<CollectionEvent> first(
+      String database, long after, Predicate<CollectionEvent> wanted) {
+    Known known =
+        byDatabase.compute(
+            database,
+            (name, old) ->
+                old == null
+                        || ClusterTime.isAfter(old.from, after)
+                        || ClusterTime.isAfter(after, old.until)
+                    ? new Known(after)
+                    : old);
+    Supplier<Optional<CollectionEvent>> answer =
+        () ->
+            known.events.stream()
+                .filter(event -> ClusterTime.isAfter(event.time(), after))
+                .filter(wanted)
+                .findFirst();
+    long present = ServerFacts.newest(client).getValue();
+    BooleanSupplier isAnswered =
+        () -> ClusterTime.isAfter(known.until, present) || answer.get().isPresent();
+    while (!isAnswered.getAsBoolean()) {
+      readOn(database, known, isAnswered);
+    }
+    return answer.get();
+  }
+
+  private void readOn(String name, Known known, BooleanSupplier isAnswered) {
+    try (MongoClient own = MongoClients.forStreamOfShards(uri);
+        ClientSession session = own.startSession(MongoClients.PLAIN_SESSION)) {
+      MongoDatabase database = own.getDatabase(name);
+      long cursor = RawReply.run(database, session, opening(known.until)).cursorId;
+      while (cursor != 0 && !isAnswered.getAsBoolean()) {
+        if (closed) {
+          throw MongoFailures.closed("reading the change stream", null);
+        }
+        RawReply reply =
+            RawReply.run(database, session, StreamCommands.getMore(cursor, 0, WAIT_MILLIS));
+        for (ReplyOffsets at = new ReplyOffsets(reply); at.hasNext(); ) {
+          known.events.add(CollectionEvent.of(new EventFields(reply.bytes, at.next())));
+        }
+        cursor = reply.cursorId;
+        long reached = reply.position().clusterTime();
+        // The drop of the database closes the cursor; the next one begins after it.
+        known.until = ClusterTime.later(known.until, cursor == 0 ? reached + 1 : reached);
+      }
+      if (cursor != 0) {
+        database.runCommand(
+            session, ReadCommands.closing(new Namespace(name, "$cmd.aggregate"), cursor));
+      }
+    }
+  }
+
+  private static BsonDocument opening(long time) {
+    BsonDocument stream =
+        new BsonDocument("showExpandedEvents", BsonBoolean.TRUE)
+            .append("startAtOperationTime", new BsonTimestamp(time));
+    BsonDocument types =
+        Filters.in(
+                "operationType",
+                CollectionEvent.CREATE,
+                CollectionEvent.DROP,
+                CollectionEvent.RENAME,
+                CollectionEvent.RESHARD,
+                "invalidate")
+            .toBsonDocument();
+    return StreamCommands.aggregate(
+        new BsonArray(
+            List.of(new BsonDocument("$changeStream", stream), new BsonDocument("$match", types))));
+  }
+
+  @Override
+  public void close() {
+    closed = true;
+  }
+}

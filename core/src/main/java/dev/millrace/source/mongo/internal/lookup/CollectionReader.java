@@ -1,0 +1,185 @@
+package dev.millrace.source.mongo.internal.lookup;
+
+import com.mongodb.MongoCommandException;
+import com.mongodb.client.MongoClient;
+import com.mongodb.client.MongoDatabase;
+import com.mongodb.client.model.Filters;
+import dev.millrace.model.Namespace;
+import dev.millrace.source.mongo.MongoSourceOptions;
+import dev.millrace.source.mongo.internal.connection.MongoFailures;
+import dev.millrace.source.mongo.internal.privacy.PrivateFieldRewriter;
+import dev.millrace.source.mongo.internal.protocol.CollectionEvent;
+import dev.millrace.source.mongo.internal.protocol.IdQuery;
+import dev.millrace.source.mongo.internal.protocol.RawReply;
+import dev.millrace.source.mongo.internal.protocol.ReadCommands;
+import dev.millrace.source.mongo.internal.protocol.SubsetStages;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import org.bson.BsonBinary;
+import org.bson.BsonDocument;
+import org.bson.BsonString;
+import org.bson.BsonValue;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the documents of a collection that a change event names, as they are now on the primary.
+ *
+ * <p>The collection may have another name by then, so it is found by its UUID. With the old name
+ * alone, as servers from 6.0.9 on look documents up, an update before a rename would seem to be of
+ * a document that is gone. On a sharded cluster it may have another UUID too, which later events
+ * show. If it has ended, the name decides: a collection that was dropped and created again is read
+ * too early then, but its drop and its inserts follow.
+ */
+public final class CollectionReader {
+  private static final int COLLECTION_UUID_MISMATCH = 361;
+  private static final int IS_A_VIEW = 166;
+
+  /** Collections may come and go for ever. */
+  private static final int MOST_REMEMBERED = 20_000;
+
+  private final MongoClient client;
+  private final MongoSourceOptions options;
+  private final BsonDocument projection;
+  private final @Nullable CollectionLookahead future;
+  private final @Nullable PrivateFieldRewriter privateFields;
+  private final Map<CollectionId, Boolean> clustered = new HashMap<>();
+
+  /**
+   * @param future null unless the source is a sharded cluster
+   */
+  public CollectionReader(
+      MongoClient client, MongoSourceOptions options, @Nullable CollectionLookahead future) {
+    this.client = client;
+    this.options = options;
+    this.projection = SubsetStages.fields(options.subset());
+    this.future = future;
+    this.privateFields = PrivateFieldRewriter.of(options);
+  }
+
+  boolean isSharded() {
+    return future != null;
+  }
+
+  /**
+   * Reads one reply with the followed documents of some ids; it holds 16 MB, and the rest is not
+   * read.
+   *
+   * @param namedAt the time of an event that names the collection so
+   * @param time no document is older
+   */
+  RawReply find(CollectionId collection, long namedAt, List<BsonValue> ids, long time) {
+    CollectionId current = collection;
+    CollectionId traced = collection;
+    long tracedAt = namedAt;
+    while (true) {
+      if (privateFields != null
+          && !privateFields.hidesAllOf(collection.namespace(), current.namespace())) {
+        // What was written under the new name is private there. That name gets a snapshot.
+        current = new CollectionId(collection.namespace(), null);
+      }
+      try {
+        return newest(current, ids, time);
+      } catch (MongoCommandException e) {
+        if (current.uuid() == null || !isElsewhere(e)) {
+          throw options.shown(e);
+        }
+        String database = current.namespace().database();
+        if (e.getResponse().get("actualCollection") instanceof BsonString name) {
+          current = new CollectionId(new Namespace(database, name.getValue()), current.uuid());
+          continue;
+        }
+        Optional<CollectionEvent> next =
+            future == null
+                ? Optional.empty()
+                : future.first(database, tracedAt, traced::isChangedBy);
+        traced = next.map(traced::after).orElse(new CollectionId(traced.namespace(), null));
+        tracedAt = next.map(CollectionEvent::time).orElse(tracedAt);
+        current = traced;
+      }
+    }
+  }
+
+  /** The document as it was at a time; null if the server can no longer read that. */
+  @Nullable RawReply findAsOf(CollectionId collection, BsonValue id, long time) {
+    try {
+      return read(collection, List.of(id), ReadCommands.concern(time, true));
+    } catch (MongoCommandException e) {
+      if (isElsewhere(e) || MongoFailures.isNotAtThatTime(e)) {
+        return null;
+      }
+      throw options.shown(e);
+    }
+  }
+
+  private static boolean isElsewhere(MongoCommandException e) {
+    return e.getErrorCode() == COLLECTION_UUID_MISMATCH || e.getErrorCode() == IS_A_VIEW;
+  }
+
+  /** Whether the collection is known to be unsharded, or sharded by {@code _id} alone. */
+  boolean hasUniqueIds(CollectionId collection) {
+
+    try {
+      BsonDocument sharding =
+          client
+              .getDatabase("config")
+              .getCollection("collections", BsonDocument.class)
+              .find(Filters.eq(collection.namespace().toString()))
+              .first();
+
+      return (sharding == null || sharding.getDocument("key").keySet().equals(Set.of("_id")))
+          && collection.isListed(client);
+    } catch (MongoCommandException notAllowed) {
+      MongoFailures.throwIfWorthRetrying(notAllowed);
+      return false;
+    }
+  }
+
+  /** Shards are read as of one time: otherwise each could miss a document that just moves. */
+  private RawReply newest(CollectionId collection, List<BsonValue> ids, long time) {
+    if (isSharded()) {
+      try {
+        return read(collection, ids, ReadCommands.after("snapshot", time));
+      } catch (MongoCommandException e) {
+        if (!MongoFailures.isNotAtThatTime(e)) {
+          throw e;
+        }
+      }
+    }
+    return read(collection, ids, ReadCommands.after("majority", time));
+  }
+
+  private RawReply read(CollectionId collection, List<BsonValue> ids, BsonDocument concern) {
+    Namespace namespace = collection.namespace();
+    boolean oneByOne = ids.size() > 1 && isClustered(collection);
+    BsonDocument command = query(namespace, ids).command(oneByOne).append("readConcern", concern);
+    UUID uuid = collection.uuid();
+    if (uuid != null) {
+      command.append("collectionUUID", new BsonBinary(uuid));
+    }
+    MongoDatabase database = client.getDatabase(namespace.database());
+    RawReply reply = RawReply.run(database, command);
+    if (reply.cursorId != 0) {
+      database.runCommand(ReadCommands.closing(namespace, reply.cursorId));
+    }
+    if (oneByOne) {
+      // Those queries go by name. This one fails if the collection has lost the name meanwhile.
+      read(collection, ids.subList(0, 1), concern);
+    }
+    return reply;
+  }
+
+  private IdQuery query(Namespace namespace, List<BsonValue> ids) {
+    return new IdQuery(namespace, ids, options.subset().filter(), projection);
+  }
+
+  private boolean isClustered(CollectionId collection) {
+    if (clustered.size() == MOST_REMEMBERED) {
+      clustered.clear();
+    }
+    return clustered.computeIfAbsent(collection, it -> IdQuery.isClustered(client, it.namespace()));
+  }
+}

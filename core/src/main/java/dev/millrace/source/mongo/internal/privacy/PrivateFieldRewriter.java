@@ -1,0 +1,420 @@
+package dev.millrace.source.mongo.internal.privacy;
+
+import dev.millrace.json.BsonBytes;
+import dev.millrace.json.CanonicalKey;
+import dev.millrace.json.MalformedBsonException;
+import dev.millrace.model.Namespace;
+import dev.millrace.model.RawValue;
+import dev.millrace.source.PrivateFields;
+import dev.millrace.source.PrivateFields.Field;
+import dev.millrace.source.PrivateFields.Treatment;
+import dev.millrace.source.mongo.MongoSourceOptions;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.bson.BsonValue;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Masks, hashes and removes {@link PrivateFields} in the bytes of documents and change events, in
+ * one pass that copies everything else as it is. For one thread.
+ *
+ * <p>An update names what it changed with dots and array indexes, and nothing tells an index from a
+ * field that is called {@code 0}. So numbers never count as a part of a path, also not in whole
+ * documents: a target that applies updates then has the same as one that gets whole documents.
+ */
+public final class PrivateFieldRewriter {
+  static final String MASKED = "***";
+
+  private static final byte[] FULL = ascii("fullDocument");
+  private static final byte[] BEFORE = ascii("fullDocumentBeforeChange");
+  private static final byte[] KEY = ascii("documentKey");
+  private static final byte[] DESCRIPTION = ascii("updateDescription");
+  private static final byte[] UPDATED = ascii("updatedFields");
+
+  /** What {@code $out}, {@code mapReduce} and a rename between databases fill, and then rename. */
+  private static final Pattern TEMPORARY =
+      Pattern.compile("(?s)tmp\\.(agg_out|mr)\\..+|tmp\\w{5}\\.renameCollection");
+
+  private final PrivateFields fields;
+  private final boolean deployment;
+  private final KeyedHash hash;
+  private final Map<Namespace, Node> roots = new HashMap<>();
+
+  /** Where the name ends that the last {@link #find} needed; later names are inside that field. */
+  private int reached;
+
+  /**
+   * @param deployment whether names of collections begin with their database
+   */
+  PrivateFieldRewriter(PrivateFields fields, boolean deployment) {
+    this.fields = fields;
+    this.deployment = deployment;
+    this.hash = new KeyedHash(fields.hashKey());
+  }
+
+  /** Null without private fields, so that nothing is done for them. */
+  public static @Nullable PrivateFieldRewriter of(MongoSourceOptions options) {
+    return options.privateFields().isNone()
+        ? null
+        : new PrivateFieldRewriter(options.privateFields(), options.scope().isDeployment());
+  }
+
+  private static byte[] ascii(String text) {
+    return text.getBytes(StandardCharsets.US_ASCII);
+  }
+
+  /** The document without what is private; itself if its collection has no such fields. */
+  public RawValue document(Namespace namespace, RawValue document) {
+    Node root = root(namespace);
+    if (root.isEmpty()) {
+      return document;
+    }
+    Output out = new Output(document.length());
+    fields(root, null, document.bytes(), document.offset(), out);
+    return RawValue.document(out.bytes, 0, out.size);
+  }
+
+  /** As {@link #document}, for all documents, keys and changed fields of a change event. */
+  public RawValue event(Namespace namespace, RawValue event) {
+    Node root = root(namespace);
+    if (root.isEmpty()) {
+      return event;
+    }
+    byte[] from = event.bytes();
+    Output out = new Output(event.length());
+    int start = out.begin();
+    for (int field = event.offset() + 4; from[field] != 0; ) {
+      int name = field + 1;
+      int value = BsonBytes.cstringEnd(from, name, from.length) + 1;
+      int end = end(from[field], from, value);
+      if (from[field] != BsonBytes.DOCUMENT) {
+        out.write(from, field, end);
+      } else {
+        out.write(from, field, value);
+        if (is(FULL, from, name, value) || is(BEFORE, from, name, value)) {
+          fields(root, null, from, value, out);
+        } else if (is(KEY, from, name, value)) {
+          fields(root, new HashSet<>(), from, value, out);
+        } else if (is(DESCRIPTION, from, name, value)) {
+          description(root, from, value, out);
+        } else {
+          out.write(from, value, end);
+        }
+      }
+      field = end;
+    }
+    out.end(start);
+    return RawValue.document(out.bytes, 0, out.size);
+  }
+
+  private Node root(Namespace namespace) {
+    return roots.computeIfAbsent(
+        namespace,
+        any -> {
+          Node root = new Node();
+          fieldsOf(namespace).forEach(root::add);
+          return root;
+        });
+  }
+
+  /** A temporary collection can become any other, so it has the private fields of all. */
+  private Stream<Field> fieldsOf(Namespace namespace) {
+    String name = deployment ? namespace.toString() : namespace.collection();
+    return fields.fields().stream().filter(field -> isTemporary(namespace) || field.isIn(name));
+  }
+
+  private static boolean isTemporary(Namespace namespace) {
+    return TEMPORARY.matcher(namespace.collection()).matches();
+  }
+
+  /**
+   * Whether the rows that a target has of one collection may become those of another. Rows that
+   * hide more than they must may, so that a rename alone reveals nothing; but not those of a
+   * temporary collection.
+   */
+  public boolean mayMove(Namespace from, Namespace to) {
+    return hidesAllOf(from, to) && (!isTemporary(from) || hidesAllOf(to, from));
+  }
+
+  /** Whether one collection has each private field of the other, with the same treatment. */
+  public boolean hidesAllOf(Namespace one, Namespace other) {
+    return fieldsOf(other)
+        .allMatch(wanted ->
+            fieldsOf(one)
+                .anyMatch(
+                    it -> it.path().equals(wanted.path()) && it.treatment() == wanted.treatment()));
+  }
+
+  private static boolean is(byte[] expected, byte[] bytes, int name, int value) {
+    return Arrays.equals(expected, 0, expected.length, bytes, name, value - 1);
+  }
+
+  /**
+   * Writes a document or an array.
+   *
+   * @param masked null for a document. If the names are paths, those that were masked: an update of
+   *     something inside a masked field becomes one of the whole field, and only one
+   */
+  private void fields(Node node, @Nullable Set<String> masked, byte[] from, int at, Output out) {
+    int start = out.begin();
+    int copied = at + 4;
+    int field = copied;
+    while (from[field] != 0) {
+      int name = field + 1;
+      int value = BsonBytes.cstringEnd(from, name, from.length) + 1;
+      int end = end(from[field], from, value);
+      Node found = find(node, from, name, value - 1);
+      if (found != null && found.changes(from[field])) {
+        out.write(from, copied, field);
+        copied = end;
+        if (found.treatment == Treatment.MASK) {
+          int nameEnd = masked == null ? value - 1 : reached;
+          if (masked == null || masked.add(text(from, name, nameEnd))) {
+            out.text(from, name, nameEnd, MASKED);
+          }
+        } else if (found.treatment != Treatment.EXCLUDE && isNested(from[field])) {
+          out.write(from, field, value);
+          fields(found, null, from, value, out);
+        } else if (found.treatment == Treatment.HASH) {
+          out.text(from, name, value - 1, hash(from[field], from, value, end));
+        }
+      }
+      field = end;
+    }
+    out.write(from, copied, field);
+    out.end(start);
+  }
+
+  /**
+   * Follows a name, or several with dots between them.
+   *
+   * @return null if nothing private is there, or in it
+   */
+  private @Nullable Node find(Node node, byte[] bytes, int from, int to) {
+    Node found = node;
+    int at = from;
+    do {
+      int end = at;
+      while (end < to && bytes[end] != '.') {
+        end++;
+      }
+      found = found.child(bytes, at, end);
+      reached = end;
+      at = end + 1;
+    } while (found != null && found.treatment == null && at <= to);
+    return found;
+  }
+
+  private static boolean isNested(byte type) {
+    return type == BsonBytes.DOCUMENT || type == BsonBytes.ARRAY;
+  }
+
+  /** The server stores old binary data also if its second length is wrong. */
+  private static int end(byte type, byte[] bytes, int value) {
+    return type == BsonBytes.BINARY
+        ? value + 5 + BsonBytes.readInt32(bytes, value)
+        : BsonBytes.skipValue(type, bytes, value);
+  }
+
+  private static String text(byte[] bytes, int from, int to) {
+    return new String(bytes, from, to - from, StandardCharsets.UTF_8);
+  }
+
+  /** Of values that MongoDB takes for equal, as 1 and 1.0, the hash is the same. */
+  private String hash(byte type, byte[] bytes, int value, int end) {
+    try {
+      return hash.of(CanonicalKey.of(type, bytes, value));
+    } catch (MalformedBsonException e) {
+      return hash.of(bytes, value, end);
+    }
+  }
+
+  private void description(Node root, byte[] from, int at, Output out) {
+    int start = out.begin();
+    for (int field = at + 4; from[field] != 0; ) {
+      int name = field + 1;
+      int value = BsonBytes.cstringEnd(from, name, from.length) + 1;
+      int end = end(from[field], from, value);
+      out.write(from, field, value);
+      if (is(UPDATED, from, name, value)) {
+        fields(root, new HashSet<>(), from, value, out);
+      } else if (isNested(from[field]) && end - value > Output.EMPTY) {
+        RawValue left =
+            RawValue.of(
+                visible(root, new RawValue(from[field], from, value, end - value).toValue()));
+        out.write(left.bytes(), left.offset(), left.offset() + left.length());
+      } else {
+        out.write(from, value, end);
+      }
+      field = end;
+    }
+    out.end(start);
+  }
+
+  /** Removed fields, truncated arrays or ambiguous paths, without those inside private fields. */
+  private BsonValue visible(Node root, BsonValue paths) {
+    if (paths.isDocument()) {
+      paths.asDocument().keySet().removeIf(path -> isHidden(root, path, false));
+    } else {
+      paths
+          .asArray()
+          .removeIf(each ->
+              each.isString()
+                  ? isHidden(root, each.asString().getValue(), false)
+                  : isHidden(root, each.asDocument().getString("field").getValue(), true));
+    }
+    return paths;
+  }
+
+  /**
+   * @param array whether the path is of an array that became shorter; masked, it is no array
+   */
+  private boolean isHidden(Node root, String path, boolean array) {
+    byte[] name = path.getBytes(StandardCharsets.UTF_8);
+    Node found = find(root, name, 0, name.length);
+    return found != null
+        && (found.treatment == Treatment.EXCLUDE
+            || (found.treatment == Treatment.MASK && (array || reached < name.length)));
+  }
+
+  /** What happens to a field, or to fields in it. */
+  private static final class Node {
+    private final List<byte[]> names = new ArrayList<>();
+    private final List<Node> children = new ArrayList<>();
+
+    /** For every name; null if there are others. */
+    private @Nullable Node every;
+
+    /** Null if only fields in it are private. */
+    private @Nullable Treatment treatment;
+
+    boolean isEmpty() {
+      return children.isEmpty();
+    }
+
+    void add(Field field) {
+      Node node = this;
+      for (String name : field.names()) {
+        node = node.make(name);
+      }
+      node.treatment = field.treatment();
+    }
+
+    private Node make(String name) {
+      byte[] bytes = name.getBytes(StandardCharsets.UTF_8);
+      Node child = child(bytes, 0, bytes.length);
+      if (child == null) {
+        child = new Node();
+        names.add(bytes);
+        children.add(child);
+        if (name.equals(PrivateFields.EVERY)) {
+          every = child;
+        }
+      }
+      return child;
+    }
+
+    /** Whether a value of this type may not stay as it is. */
+    boolean changes(byte type) {
+      return switch (treatment) {
+        case null -> isNested(type);
+        case MASK, EXCLUDE -> true;
+        // Rows without a value must not match each other in a join.
+        case HASH -> type != BsonBytes.NULL && type != BsonBytes.UNDEFINED;
+      };
+    }
+
+    @Nullable Node child(byte[] bytes, int from, int to) {
+      if (treatment != null) {
+        return this;
+      }
+      if (every != null) {
+        return every;
+      }
+      for (int i = 0; i < names.size(); i++) {
+        byte[] name = names.get(i);
+        if (Arrays.equals(name, 0, name.length, bytes, from, to)) {
+          return children.get(i);
+        }
+      }
+      return isNumber(bytes, from, to) ? this : null;
+    }
+
+    private static boolean isNumber(byte[] bytes, int from, int to) {
+      for (int i = from; i < to; i++) {
+        if (bytes[i] < '0' || bytes[i] > '9') {
+          return false;
+        }
+      }
+      return from < to;
+    }
+  }
+
+  /** The bytes of a new document. */
+  private static final class Output {
+    /** An empty document or array has so many bytes. */
+    static final int EMPTY = 5;
+
+    private static final int MORE = 256;
+
+    byte[] bytes;
+    int size;
+
+    Output(int expected) {
+      bytes = new byte[expected + MORE];
+    }
+
+    private void reserve(int more) {
+      if (more > bytes.length - size) {
+        bytes = Arrays.copyOf(bytes, Math.max(size + more, size + size / 2) + MORE);
+      }
+    }
+
+    void write(byte[] from, int start, int end) {
+      reserve(end - start);
+      System.arraycopy(from, start, bytes, size, end - start);
+      size += end - start;
+    }
+
+    private void write(int value, int at) {
+      for (int i = 0; i < Integer.BYTES; i++) {
+        bytes[at + i] = (byte) (value >>> (8 * i));
+      }
+    }
+
+    /** Begins a document; {@link #end} needs the result. */
+    int begin() {
+      reserve(Integer.BYTES);
+      size += Integer.BYTES;
+      return size - Integer.BYTES;
+    }
+
+    void end(int start) {
+      reserve(1);
+      bytes[size++] = 0;
+      write(size - start, start);
+    }
+
+    /** Writes a field with a text of ASCII characters. */
+    void text(byte[] from, int name, int nameEnd, String value) {
+      reserve(nameEnd - name + value.length() + 7);
+      bytes[size++] = BsonBytes.STRING;
+      write(from, name, nameEnd);
+      bytes[size++] = 0;
+      write(value.length() + 1, size);
+      size += Integer.BYTES;
+      for (int i = 0; i < value.length(); i++) {
+        bytes[size++] = (byte) value.charAt(i);
+      }
+      bytes[size++] = 0;
+    }
+  }
+}

@@ -1,0 +1,98 @@
+package dev.millrace.source.mongo.internal.protocol;
+
+import com.mongodb.MongoCommandException;
+import com.mongodb.client.MongoClient;
+import dev.millrace.model.Namespace;
+import dev.millrace.source.mongo.internal.connection.MongoFailures;
+import java.util.List;
+import org.bson.BsonArray;
+import org.bson.BsonDocument;
+import org.bson.BsonInt32;
+import org.bson.BsonString;
+import org.bson.BsonValue;
+
+/**
+ * Reads the documents that have some {@code _id}s, by the collation of their collection, and so
+ * that the server reads no others.
+ *
+ * @param filter what the documents must match too; empty for all
+ * @param projection empty for whole documents
+ */
+public record IdQuery(
+    Namespace namespace, List<BsonValue> ids, BsonDocument filter, BsonDocument projection) {
+  public IdQuery {
+    ids = ids.stream().filter(IdQuery::canBeId).toList();
+  }
+
+  /** The server refuses other values as an {@code _id}, and some of them as a value to look for. */
+  private static boolean canBeId(BsonValue value) {
+    return switch (value.getBsonType()) {
+      case ARRAY, REGULAR_EXPRESSION, UNDEFINED -> false;
+      case DOCUMENT -> {
+        BsonDocument document = value.asDocument();
+        boolean isDbRef = document.containsKey("$ref") && document.containsKey("$id");
+        yield isDbRef || document.isEmpty() || !document.getFirstKey().startsWith("$");
+      }
+      default -> true;
+    };
+  }
+
+  /** Whether a collection is stored in the order of {@code _id}; false if the user may not ask. */
+  public static boolean isClustered(MongoClient client, Namespace namespace) {
+    try {
+      BsonDocument info =
+          client
+              .getDatabase(namespace.database())
+              .listCollections(BsonDocument.class)
+              .filter(new BsonDocument("name", new BsonString(namespace.collection())))
+              .first();
+      return info != null
+          && info.getDocument("options", new BsonDocument()).containsKey("clusteredIndex");
+    } catch (MongoCommandException e) {
+      MongoFailures.throwIfWorthRetrying(e);
+      return false;
+    }
+  }
+
+  /** The command, without a read concern. Its reply has at most one document more than ids. */
+  public BsonDocument command(boolean clustered) {
+    // One more, so that the server sees the end and closes the cursor.
+    BsonInt32 batchSize = new BsonInt32(ids.size() + 1);
+    BsonString collection = new BsonString(namespace.collection());
+    if (clustered) {
+      return new BsonDocument("aggregate", collection)
+          .append("pipeline", oneByOne(collection))
+          .append("cursor", new BsonDocument("batchSize", batchSize));
+    }
+    BsonDocument these = new BsonDocument("_id", new BsonDocument("$in", new BsonArray(ids)));
+    these.putAll(filter);
+    return new BsonDocument("find", collection)
+        .append("filter", these)
+        .append("projection", projection)
+        .append("batchSize", batchSize);
+  }
+
+  /**
+   * For {@code $in}, a clustered collection reads all documents from the least id to the greatest.
+   * A {@code $lookup} with a pipeline runs one query for each id, within the server.
+   */
+  private BsonArray oneByOne(BsonString collection) {
+    BsonArray ofEach = new BsonArray(List.of(new BsonDocument("$match", filter)));
+    if (!projection.isEmpty()) {
+      ofEach.add(new BsonDocument("$project", projection));
+    }
+    BsonDocument wanted = new BsonDocument("id", new BsonDocument("$literal", new BsonArray(ids)));
+    BsonDocument lookup =
+        BsonDocument.parse("{localField: 'id', foreignField: '_id', as: 'found'}")
+            .append("from", collection)
+            .append("pipeline", ofEach);
+    return new BsonArray(
+        List.of(
+            BsonDocument.parse("{$limit: 1}"),
+            new BsonDocument("$replaceWith", wanted),
+            BsonDocument.parse("{$unwind: '$id'}"),
+            new BsonDocument("$lookup", lookup),
+            BsonDocument.parse("{$unwind: '$found'}"),
+            BsonDocument.parse("{$replaceWith: '$found'}")));
+  }
+}

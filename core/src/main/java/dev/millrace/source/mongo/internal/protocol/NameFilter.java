@@ -1,0 +1,122 @@
+package dev.millrace.source.mongo.internal.protocol;
+
+import dev.millrace.model.NamePattern;
+import dev.millrace.model.Namespace;
+import dev.millrace.source.mongo.Scope;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.bson.BsonArray;
+import org.bson.BsonDocument;
+import org.bson.BsonRegularExpression;
+import org.bson.BsonString;
+import org.bson.BsonValue;
+
+/**
+ * The {@code $match} by which the server leaves out the events of collections outside a scope. It
+ * may let more through: the client tests each event again.
+ *
+ * <p>The server turns it into a filter on the oplog, and tests each entry with that. A predicate on
+ * {@code ns.db} or {@code ns.coll} becomes a regular expression for each name, one on the whole of
+ * {@code ns} a comparison of texts. That halves the cost of an entry that is left out (6.0.5).
+ */
+public final class NameFilter {
+  /** More regular expressions cost more than they save (measured: 200 cost 1.3 ×). */
+  private static final int MOST_NAMES = 100;
+
+  /**
+   * What a filter on names would lose: renames into the scope, and the two events after which the
+   * server closes the cursor without a word (docs/ARCHITECTURE.md).
+   */
+  private static final List<String> ALWAYS = List.of("rename", "dropDatabase", "invalidate");
+
+  private final Scope scope;
+
+  /**
+   * Not on Atlas. Its Free and Flex clusters document filters on the database only for a text or a
+   * regular expression in {@code ns.db}, and a filter that matches nothing would lose changes.
+   */
+  private final boolean comparesWholeNames;
+
+  private NameFilter(Scope scope, String uri) {
+    this.scope = scope;
+    this.comparesWholeNames = !uri.toLowerCase(Locale.ROOT).contains(".mongodb.net");
+  }
+
+  /** Empty if there is nothing to leave out. */
+  public static BsonDocument of(Scope scope, String uri) {
+    BsonDocument names = new NameFilter(scope, uri).names();
+    if (names.isEmpty()) {
+      return names;
+    }
+    return new BsonDocument("$or", new BsonArray(List.of(names, in("operationType", ALWAYS))));
+  }
+
+  private BsonDocument names() {
+    BsonDocument names = new BsonDocument();
+    if (isWorthIt(scope.patterns())) {
+      names.append("$or", alternatives(scope.patterns().stream().flatMap(this::readings).toList()));
+    }
+    if (isWorthIt(scope.removed())) {
+      names.append("$nor", alternatives(scope.removed()));
+    }
+    return names;
+  }
+
+  /** A star in the database may take in a dot too: {@code *.files} has {@code app.fs.files}. */
+  private Stream<String> readings(String pattern) {
+    Namespace name = scope.namespace(pattern);
+    int star = scope.isDeployment() ? name.database().indexOf('*') : -1;
+    return star < 0
+        ? Stream.of(pattern)
+        : Stream.of(pattern, pattern.substring(0, star) + "*." + pattern.substring(star));
+  }
+
+  private static boolean isWorthIt(Collection<String> patterns) {
+    return !patterns.isEmpty() && patterns.size() <= MOST_NAMES;
+  }
+
+  private BsonArray alternatives(Collection<String> patterns) {
+    BsonArray whole = new BsonArray();
+    Map<String, List<String>> byDatabase = new LinkedHashMap<>();
+    for (String pattern : patterns) {
+      Namespace name = scope.namespace(pattern);
+      if (comparesWholeNames && !NamePattern.isPattern(pattern)) {
+        whole.add(
+            new BsonDocument("db", new BsonString(name.database()))
+                .append("coll", new BsonString(name.collection())));
+      } else {
+        byDatabase
+            .computeIfAbsent(name.database(), any -> new ArrayList<>())
+            .add(name.collection());
+      }
+    }
+    BsonArray alternatives = new BsonArray();
+    if (!whole.isEmpty()) {
+      alternatives.add(new BsonDocument("ns", new BsonDocument("$in", whole)));
+    }
+    byDatabase.forEach((database, collections) -> alternatives.add(byParts(database, collections)));
+    return alternatives;
+  }
+
+  private BsonDocument byParts(String database, List<String> collections) {
+    BsonDocument parts =
+        collections.contains("*") ? new BsonDocument() : in("ns.coll", collections);
+    return scope.isDeployment() ? parts.append("ns.db", matcher(database)) : parts;
+  }
+
+  private static BsonDocument in(String field, List<String> patterns) {
+    BsonArray matchers = new BsonArray(patterns.stream().map(NameFilter::matcher).toList());
+    return new BsonDocument(field, new BsonDocument("$in", matchers));
+  }
+
+  private static BsonValue matcher(String pattern) {
+    return NamePattern.isPattern(pattern)
+        ? new BsonRegularExpression(NamePattern.regex(pattern), "s")
+        : new BsonString(pattern);
+  }
+}

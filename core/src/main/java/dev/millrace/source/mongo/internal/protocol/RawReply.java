@@ -1,0 +1,175 @@
+package dev.millrace.source.mongo.internal.protocol;
+
+import com.mongodb.ReadPreference;
+import com.mongodb.client.ClientSession;
+import com.mongodb.client.MongoDatabase;
+import dev.millrace.json.BsonBytes;
+import dev.millrace.model.Failure;
+import dev.millrace.model.Position;
+import dev.millrace.model.RawValue;
+import org.bson.BsonBinaryReader;
+import org.bson.BsonDocument;
+import org.bson.BsonReader;
+import org.bson.BsonTimestamp;
+import org.bson.BsonType;
+import org.bson.BsonWriter;
+import org.bson.codecs.Codec;
+import org.bson.codecs.DecoderContext;
+import org.bson.codecs.EncoderContext;
+import org.bson.codecs.configuration.CodecRegistries;
+import org.bson.codecs.configuration.CodecRegistry;
+import org.bson.io.BsonInput;
+
+/**
+ * A server's answer to {@code aggregate}, {@code find} or {@code getMore} as the bytes that came,
+ * with the few places of it that matter found in one pass over its top level. The events or
+ * documents in it are not looked at.
+ */
+public final class RawReply {
+  private static final CodecRegistry REGISTRY =
+      CodecRegistries.fromProviders(
+          CodecRegistries.fromCodecs(new RawReplyCodec()),
+          com.mongodb.MongoClientSettings.getDefaultCodecRegistry());
+
+  public final byte[] bytes;
+
+  /** Zero when the server closed the cursor. */
+  public long cursorId;
+
+  /** Where the array of events or documents begins and ends; both 0 where there is none. */
+  int batchStart;
+
+  int batchEnd;
+
+  /** The time that the cursor reads at, as the server's 64 bits; 0 where it says none. */
+  public long atClusterTime;
+
+  private int tokenAt;
+  private long operationTime;
+
+  public RawReply(byte[] bytes) {
+    this.bytes = bytes;
+    for (int at = 4; bytes[at] != 0; ) {
+      byte type = bytes[at];
+      int name = at + 1;
+      int value = BsonBytes.cstringEnd(bytes, name, bytes.length) + 1;
+      if (named(name, value, "cursor")) {
+        readCursor(value);
+      } else if (named(name, value, "operationTime")) {
+        operationTime = BsonBytes.readInt64(bytes, value);
+      }
+      at = BsonBytes.skipValue(type, bytes, value);
+    }
+  }
+
+  private void readCursor(int document) {
+    for (int at = document + 4; bytes[at] != 0; ) {
+      byte type = bytes[at];
+      int name = at + 1;
+      int value = BsonBytes.cstringEnd(bytes, name, bytes.length) + 1;
+      int end = BsonBytes.skipValue(type, bytes, value);
+      if (named(name, value, "id")) {
+        cursorId = BsonBytes.readInt64(bytes, value);
+      } else if (named(name, value, "nextBatch") || named(name, value, "firstBatch")) {
+        batchStart = value;
+        batchEnd = end;
+      } else if (named(name, value, "postBatchResumeToken")) {
+        tokenAt = value;
+      } else if (named(name, value, "atClusterTime")) {
+        atClusterTime = BsonBytes.readInt64(bytes, value);
+      }
+      at = end;
+    }
+  }
+
+  private boolean named(int from, int afterZero, String name) {
+    if (afterZero - 1 - from != name.length()) {
+      return false;
+    }
+    for (int i = 0; i < name.length(); i++) {
+      if (bytes[from + i] != name.charAt(i)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  public boolean hasDocuments() {
+    return batchEnd - batchStart > 5;
+  }
+
+  /** Leaves out the events after this one, because another cursor has them. */
+  public void endWith(int event, long nextCursor) {
+    batchEnd = event + BsonBytes.readInt32(bytes, event) + 1;
+    bytes[batchEnd - 1] = 0;
+    tokenAt = new EventFields(bytes, event).tokenAt;
+    cursorId = nextCursor;
+  }
+
+  /** The position after this reply: its post-batch resume token. */
+  public Position position() {
+    if (tokenAt == 0) {
+      throw Failure.fatal(
+          "MR-SOURCE-VERSION",
+          "this MongoDB server sends no post-batch resume tokens: Millrace requires MongoDB 6.0 or newer");
+    }
+    return Position.of(
+        RawValue.document(bytes, tokenAt, BsonBytes.readInt32(bytes, tokenAt)).toDocument());
+  }
+
+  /** The newest cluster time the server knew; time 0 from a server without one. */
+  public BsonTimestamp operationTime() {
+    return new BsonTimestamp(operationTime);
+  }
+
+  /** Runs a cursor command on the primary. */
+  public static RawReply run(MongoDatabase database, ClientSession session, BsonDocument command) {
+    return database
+        .withCodecRegistry(REGISTRY)
+        .runCommand(session, command, ReadPreference.primary(), RawReply.class);
+  }
+
+  /** As {@link #run(MongoDatabase, ClientSession, BsonDocument)}, in no session of the caller's. */
+  public static RawReply run(MongoDatabase database, BsonDocument command) {
+    return database
+        .withCodecRegistry(REGISTRY)
+        .runCommand(command, ReadPreference.primary(), RawReply.class);
+  }
+
+  /**
+   * Copies the reply out of the driver's buffers, once and into an array of just its size; the
+   * driver's own raw codec copies through a buffer that doubles as it grows.
+   */
+  private static final class RawReplyCodec implements Codec<RawReply> {
+    /** The JVM copies megabytes past the CPU's caches, and each document would wait for memory. */
+    private static final int SLICE_BYTES = 256 << 10;
+
+    @Override
+    public RawReply decode(BsonReader reader, DecoderContext context) {
+      if (reader.getCurrentBsonType() == BsonType.NULL) {
+        throw new IllegalStateException("a reply without a body");
+      }
+      BsonInput input = ((BsonBinaryReader) reader).getBsonInput();
+      int size = input.readInt32();
+      byte[] bytes = new byte[size];
+      bytes[0] = (byte) size;
+      bytes[1] = (byte) (size >>> 8);
+      bytes[2] = (byte) (size >>> 16);
+      bytes[3] = (byte) (size >>> 24);
+      for (int at = 4; at < size; at += SLICE_BYTES) {
+        input.readBytes(bytes, at, Math.min(SLICE_BYTES, size - at));
+      }
+      return new RawReply(bytes);
+    }
+
+    @Override
+    public void encode(BsonWriter writer, RawReply value, EncoderContext context) {
+      throw new IllegalStateException("replies are only read");
+    }
+
+    @Override
+    public Class<RawReply> getEncoderClass() {
+      return RawReply.class;
+    }
+  }
+}

@@ -1,0 +1,246 @@
+package dev.millrace.source.mongo.internal.protocol;
+
+import dev.millrace.model.ClusterTime;
+import dev.millrace.model.Namespace;
+import dev.millrace.source.CopySource.Chunk;
+import dev.millrace.source.CopySource.Span;
+import dev.millrace.source.CopySource.Wanted;
+import dev.millrace.source.Subset;
+import java.util.List;
+import org.bson.BsonArray;
+import org.bson.BsonBinary;
+import org.bson.BsonBoolean;
+import org.bson.BsonDocument;
+import org.bson.BsonInt32;
+import org.bson.BsonInt64;
+import org.bson.BsonMaxKey;
+import org.bson.BsonString;
+import org.bson.BsonTimestamp;
+import org.bson.BsonValue;
+import org.jspecify.annotations.Nullable;
+
+/** The commands that collections are read with, as the server takes them. */
+public final class ReadCommands {
+  /** A collection that need not be there: what counts is that the read is confirmed. */
+  private static final String NOTHING = "millrace_now";
+
+  private static final BsonString ID = new BsonString("$_id");
+  private static final BsonDocument BY_ID = new BsonDocument("_id", new BsonInt32(1));
+
+  private ReadCommands() {}
+
+  /** A read that the server answers once a majority confirmed that it is still the primary. */
+  public static BsonDocument confirmed(long maxMillis) {
+    return nothing(new BsonDocument("level", new BsonString("linearizable")), maxMillis);
+  }
+
+  /** A read that the server answers once a majority has all that was written up to this time. */
+  public static BsonDocument kept(long time, long maxMillis) {
+    return nothing(after("majority", time), maxMillis);
+  }
+
+  private static BsonDocument nothing(BsonDocument concern, long maxMillis) {
+    return new BsonDocument("find", new BsonString(NOTHING))
+        .append("filter", new BsonDocument("_id", new BsonInt32(0)))
+        .append("limit", new BsonInt32(1))
+        .append("readConcern", concern)
+        .append("maxTimeMS", new BsonInt64(maxMillis));
+  }
+
+  /**
+   * Reads a chunk. By bounds on the index of {@code _id}, for they hold for all types there are,
+   * where a plain filter's comparison stays within the type of what it compares with; an {@code
+   * $expr} does not, but is computed for every row, which costs the server half as much again as
+   * the reading. With the collection's UUID, for of a collection that is gone the server otherwise
+   * shows nothing, and no error. Without a collation, for the collection's own is the one that its
+   * {@code _id}s are ordered by.
+   *
+   * <p>The lower bound is inclusive, so the row that a chunk begins behind comes first once more,
+   * if it is still there, and is asked for in addition: {@link ReplyRows} leaves it out. With a
+   * lower bound alone the server ends before MaxKey: {@link #greatest} asks for that one.
+   */
+  public static BsonDocument read(Chunk chunk, Subset subset, long maxMillis) {
+    BsonDocument command =
+        find(chunk, new BsonDocument(), subset, rows(chunk), maxMillis).append("hint", BY_ID);
+    Span span = chunk.span();
+    BsonValue low = low(span);
+    if (low != null) {
+      command.append("min", new BsonDocument("_id", low));
+    }
+    if (span.to() != null) {
+      command.append("max", new BsonDocument("_id", span.to()));
+    }
+    return command.append("sort", BY_ID);
+  }
+
+  /**
+   * The same read without the row that it begins behind. Unlike {@code getMore}, this needs no
+   * cursor, which only one mongos would know.
+   */
+  public static BsonDocument without(BsonValue id, BsonDocument read) {
+    BsonDocument command = read.clone();
+    command.getDocument("filter").append("_id", new BsonDocument("$ne", id));
+    return command;
+  }
+
+  /** What an earlier reply had no room for. */
+  public static BsonDocument more(Namespace namespace, long cursor, int rows) {
+    return new BsonDocument("getMore", new BsonInt64(cursor))
+        .append("collection", new BsonString(namespace.collection()))
+        .append("batchSize", new BsonInt32(rows));
+  }
+
+  /** Whether {@link #read} leaves out the row that {@link #greatest} reads. */
+  public static boolean endsBeforeGreatest(Span span) {
+    return span.to() == null && low(span) != null;
+  }
+
+  /** Reads the row whose {@code _id} is MaxKey, behind which there is none. */
+  public static BsonDocument greatest(Chunk chunk, Subset subset, long maxMillis) {
+    return find(chunk, new BsonDocument("_id", new BsonMaxKey()), subset, 1, maxMillis);
+  }
+
+  private static BsonDocument find(
+      Chunk chunk, BsonDocument filter, Subset subset, int rows, long maxMillis) {
+    return new BsonDocument("find", new BsonString(chunk.namespace().collection()))
+        .append("filter", SubsetStages.among(subset, filter))
+        .append("projection", SubsetStages.fields(subset))
+        .append("collectionUUID", new BsonBinary(chunk.uuid()))
+        .append("limit", new BsonInt32(rows))
+        .append("batchSize", new BsonInt32(rows))
+        .append("readConcern", concern(chunk.at(), chunk.exact()))
+        .append("maxTimeMS", new BsonInt64(maxMillis));
+  }
+
+  /** Reads documents by their ids; with a collation, more than those may come. */
+  public static BsonDocument byIds(
+      Wanted wanted, Subset subset, boolean clustered, long maxMillis) {
+    BsonDocument projection = wanted.idsAlone() ? BY_ID : SubsetStages.fields(subset);
+    return new IdQuery(wanted.namespace(), wanted.ids(), subset.filter(), projection)
+        .command(clustered)
+        .append("readConcern", concern(wanted.at(), wanted.exact()))
+        .append("maxTimeMS", new BsonInt64(maxMillis));
+  }
+
+  /**
+   * Reads a collection in the order of a field.
+   *
+   * @param from values before it are left out; null leaves out none
+   * @param allTypes whether values of the types behind that of {@code from} come as well
+   */
+  public static BsonDocument inOrder(
+      Namespace namespace,
+      String field,
+      @Nullable BsonValue from,
+      boolean allTypes,
+      Subset subset) {
+    BsonDocument filter;
+    if (from == null) {
+      filter = new BsonDocument();
+    } else if (allTypes) {
+      BsonDocument value =
+          new BsonDocument("$getField", new BsonDocument("$literal", new BsonString(field)));
+      BsonArray both = new BsonArray(List.of(value, new BsonDocument("$literal", from)));
+      filter = new BsonDocument("$expr", new BsonDocument("$gte", both));
+    } else {
+      filter = new BsonDocument(field, new BsonDocument("$gte", from));
+    }
+    return new BsonDocument("find", new BsonString(namespace.collection()))
+        .append("filter", SubsetStages.among(subset, filter))
+        .append("projection", SubsetStages.fields(subset))
+        .append("sort", new BsonDocument(field, new BsonInt32(1)))
+        .append("allowDiskUse", BsonBoolean.TRUE)
+        .append("readConcern", new BsonDocument("level", new BsonString("majority")));
+  }
+
+  /** How many rows the server is asked for. */
+  public static int rows(Chunk chunk) {
+    return chunk.rows() + (chunk.span().after() == null ? 0 : 1);
+  }
+
+  private static @Nullable BsonValue low(Span span) {
+    return span.after() != null ? span.after() : span.from();
+  }
+
+  public static BsonDocument concern(long time, boolean exact) {
+    return exact
+        ? new BsonDocument("level", new BsonString("snapshot"))
+            .append("atClusterTime", new BsonTimestamp(time))
+        : after("majority", time);
+  }
+
+  /** As of that time or later; a standalone server refuses whoever asks for a time. */
+  public static BsonDocument after(String level, long time) {
+    BsonDocument concern = new BsonDocument("level", new BsonString(level));
+    return time == ClusterTime.NONE
+        ? concern
+        : concern.append("afterClusterTime", new BsonTimestamp(time));
+  }
+
+  /**
+   * Ids behind the lower bound of a span, in order, of a sample of the whole collection.
+   *
+   * @param ofIndex whether to choose among all keys of the index, and read no document
+   */
+  public static List<BsonDocument> sample(Span span, int size, boolean ofIndex) {
+    BsonDocument sorted = new BsonDocument("$sort", BY_ID);
+    BsonDocument ids = new BsonDocument("$project", BY_ID);
+    BsonDocument some = new BsonDocument("$sample", new BsonDocument("size", new BsonInt32(size)));
+    BsonDocument inSpan = new BsonDocument("$match", behind(span));
+    return ofIndex
+        ? List.of(sorted, ids, some, inSpan, sorted)
+        : List.of(some, ids, inSpan, sorted);
+  }
+
+  /** How many documents a collection has, and of how many bytes; one answer for each shard. */
+  public static List<BsonDocument> size() {
+    BsonDocument counted = new BsonDocument("storageStats", new BsonDocument());
+    BsonDocument wanted =
+        new BsonDocument("count", new BsonString("$storageStats.count"))
+            .append("size", new BsonString("$storageStats.size"));
+    return List.of(new BsonDocument("$collStats", counted), new BsonDocument("$project", wanted));
+  }
+
+  /** The size of a collection as one server has it. */
+  public static BsonDocument dataSize(Namespace namespace, long maxMillis) {
+    return new BsonDocument("dataSize", new BsonString(namespace.toString()))
+        .append("estimate", BsonBoolean.TRUE)
+        .append("maxTimeMS", new BsonInt64(maxMillis));
+  }
+
+  /** The first page of what a command lists; {@link #listedNext} has the others. */
+  public static BsonDocument listed(String command, long after, long maxMillis) {
+    return new BsonDocument(command, new BsonInt32(1))
+        .append("readConcern", after("local", after))
+        .append("maxTimeMS", new BsonInt64(maxMillis));
+  }
+
+  public static BsonDocument listedNext(long cursor) {
+    return new BsonDocument("getMore", new BsonInt64(cursor))
+        .append("collection", new BsonString("$cmd.listCollections"));
+  }
+
+  public static BsonDocument closing(Namespace namespace, long cursor) {
+    return new BsonDocument("killCursors", new BsonString(namespace.collection()))
+        .append("cursors", new BsonArray(List.of(new BsonInt64(cursor))));
+  }
+
+  private static BsonDocument behind(Span span) {
+    BsonArray bounds = new BsonArray();
+    BsonValue low = low(span);
+    if (low != null) {
+      bounds.add(bound("$gt", low));
+    }
+    if (span.to() != null) {
+      bounds.add(bound("$lt", span.to()));
+    }
+    return bounds.isEmpty()
+        ? new BsonDocument()
+        : new BsonDocument("$expr", new BsonDocument("$and", bounds));
+  }
+
+  private static BsonDocument bound(String comparison, BsonValue key) {
+    BsonDocument literal = new BsonDocument("$literal", key);
+    return new BsonDocument(comparison, new BsonArray(List.of(ID, literal)));
+  }
+}

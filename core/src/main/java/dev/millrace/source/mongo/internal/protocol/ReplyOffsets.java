@@ -1,0 +1,34 @@
+package dev.millrace.source.mongo.internal.protocol;
+
+import dev.millrace.json.BsonBytes;
+import java.util.NoSuchElementException;
+
+/** Where each document of a reply's batch begins, in order. */
+public final class ReplyOffsets {
+  private final byte[] bytes;
+  private int at;
+
+  public ReplyOffsets(RawReply reply) {
+    bytes = reply.bytes;
+    at = reply.batchStart + 4;
+  }
+
+  /** Those behind a document. */
+  public ReplyOffsets(RawReply reply, int document) {
+    bytes = reply.bytes;
+    at = document + BsonBytes.readInt32(bytes, document);
+  }
+
+  public boolean hasNext() {
+    return at > 4 && bytes[at] != 0;
+  }
+
+  public int next() {
+    if (!hasNext()) {
+      throw new NoSuchElementException();
+    }
+    int document = BsonBytes.cstringEnd(bytes, at + 1, bytes.length) + 1;
+    at = document + BsonBytes.readInt32(bytes, document);
+    return document;
+  }
+}

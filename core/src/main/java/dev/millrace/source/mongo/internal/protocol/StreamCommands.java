@@ -1,0 +1,214 @@
+package dev.millrace.source.mongo.internal.protocol;
+
+import static dev.millrace.source.mongo.internal.protocol.SubsetStages.operator;
+
+import dev.millrace.model.Operation;
+import dev.millrace.model.Position;
+import dev.millrace.source.FullDocument;
+import dev.millrace.source.PreImage;
+import dev.millrace.source.mongo.MongoSourceOptions;
+import dev.millrace.source.mongo.Scope;
+import java.util.Collection;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.bson.BsonArray;
+import org.bson.BsonBoolean;
+import org.bson.BsonDocument;
+import org.bson.BsonInt32;
+import org.bson.BsonInt64;
+import org.bson.BsonString;
+import org.bson.BsonTimestamp;
+
+/** The commands of one change stream, as the server takes them. */
+public final class StreamCommands {
+  /** The field that marks an event from which {@link #slimming} took something. */
+  public static final String SLIMMED = "millraceSlimmed";
+
+  /**
+   * What an event may hold beside its images: the server's limit is 16 MiB and 16 KiB for the
+   * whole.
+   */
+  private static final int MOST_IMAGE_BYTES = 16_000_000;
+
+  /** Told whatever was asked for: a pipeline has to know of them. */
+  private static final Set<Operation> ALWAYS =
+      EnumSet.of(Operation.CREATE, Operation.DROP, Operation.RENAME, Operation.DROP_DATABASE);
+
+  private static final List<Operation> ON_DOCUMENTS =
+      Stream.of(Operation.values()).filter(Operation::isOnDocument).toList();
+
+  private final MongoSourceOptions options;
+  private final Scope scope;
+  private final Set<Operation> operations;
+  private final boolean split;
+
+  /**
+   * @param split whether the server can split events that are too large
+   */
+  public StreamCommands(MongoSourceOptions options, boolean split) {
+    this.options = options;
+    this.scope = options.scope();
+    this.operations = EnumSet.copyOf(options.operations());
+    this.operations.addAll(ALWAYS);
+    this.split = split;
+  }
+
+  /** Opens; the first batch is always empty, so that opening costs one round trip. */
+  public BsonDocument open(From from, boolean slim) {
+    BsonDocument stage = new BsonDocument();
+    if (scope.isDeployment()) {
+      stage.append("allChangesForCluster", BsonBoolean.TRUE);
+    }
+    if (options.fullDocument() != FullDocument.DELTA) {
+      stage.append("fullDocument", new BsonString(options.fullDocument().wireName()));
+    }
+    if (options.preImage() != PreImage.OFF) {
+      stage.append("fullDocumentBeforeChange", new BsonString(options.preImage().wireName()));
+    }
+    stage.append("showExpandedEvents", BsonBoolean.TRUE);
+    switch (from) {
+      // startAfter takes every token that resumeAfter takes, and an invalidate's too.
+      case From.After after -> stage.append("startAfter", after.position().token());
+      case From.Time at -> stage.append("startAtOperationTime", at.time());
+      case From.Opening opening -> {}
+    }
+    BsonArray pipeline = new BsonArray(List.of(new BsonDocument("$changeStream", stage)));
+    pipeline.add(new BsonDocument("$match", match()));
+    if (!options.rules().events().isEmpty()) {
+      pipeline.add(new BsonDocument("$match", delivered(options.rules().events())));
+    }
+    if (!options.range().isAll()) {
+      BsonDocument inRange = new BsonDocument("$expr", options.range().expression());
+      pipeline.add(new BsonDocument("$match", delivered(inRange)));
+    }
+    pipeline.addAll(SubsetStages.ofStream(options.subset()));
+    if (slim) {
+      pipeline.add(new BsonDocument("$set", slimming()));
+    }
+    if (split) {
+      pipeline.add(new BsonDocument("$changeStreamSplitLargeEvent", new BsonDocument()));
+    }
+    return aggregate(pipeline);
+  }
+
+  public static BsonDocument aggregate(BsonArray pipeline) {
+    return new BsonDocument("aggregate", new BsonInt32(1))
+        .append("pipeline", pipeline)
+        .append("cursor", new BsonDocument("batchSize", new BsonInt32(0)))
+        .append("readConcern", new BsonDocument("level", new BsonString("majority")));
+  }
+
+  /**
+   * Each predicate costs the server time for every entry of the oplog, so it leaves out only what
+   * can be much: other collections, and unwanted operations on documents. The client leaves out the
+   * rare rest, such as new indexes and our own collections. But where images are required, our own
+   * collections are left out here: the server asks for an image of whatever it is not told to leave
+   * out, and ends the stream where there is none.
+   */
+  private BsonDocument match() {
+    BsonDocument match = wanted();
+    BsonArray own = options.requiresImages() ? scope.ownOnes() : new BsonArray();
+    return own.isEmpty() ? match : match.append("$nor", own);
+  }
+
+  private BsonDocument wanted() {
+    BsonDocument names = NameFilter.of(scope, options.uri());
+    if (operations.containsAll(ON_DOCUMENTS)) {
+      return names.isEmpty() ? everyEvent() : names;
+    }
+    BsonArray kinds = wireNames(operations);
+    kinds.add(new BsonString("invalidate"));
+    kinds.add(new BsonString(CollectionEvent.RESHARD));
+    BsonDocument match = new BsonDocument("operationType", new BsonDocument("$in", kinds));
+    match.putAll(names);
+    return match;
+  }
+
+  /**
+   * True for every event. With any predicate that it can test on the oplog, the server sorts its
+   * own filter so that writes of documents come first, and has a tenth less to do (6.0.5).
+   */
+  private static BsonDocument everyEvent() {
+    return new BsonDocument("clusterTime", new BsonDocument("$exists", BsonBoolean.TRUE));
+  }
+
+  private static BsonArray wireNames(Collection<Operation> operations) {
+    BsonArray names = new BsonArray();
+    operations.forEach(operation -> names.add(new BsonString(operation.wireName())));
+    return names;
+  }
+
+  /** The events of documents that a query finds, and every other event. */
+  private static BsonDocument delivered(BsonDocument events) {
+    BsonArray onDocuments = wireNames(ON_DOCUMENTS);
+    BsonDocument others = new BsonDocument("operationType", new BsonDocument("$nin", onDocuments));
+    return operator("$or", others, events);
+  }
+
+  /**
+   * @param batchSize at most so many events; 0 lets the server fill 16 MB
+   * @param waitMillis at least 1: the server takes 0 for its own second
+   */
+  public static BsonDocument getMore(long cursor, int batchSize, long waitMillis) {
+    BsonDocument command =
+        new BsonDocument("getMore", new BsonInt64(cursor))
+            .append("collection", new BsonString("$cmd.aggregate"));
+    if (batchSize > 0) {
+      command.append("batchSize", new BsonInt32(batchSize));
+    }
+    return command.append("maxTimeMS", new BsonInt64(Math.max(1, waitMillis)));
+  }
+
+  /**
+   * Takes out of an event that would exceed 16 MB the images that are not the news: the pre-image,
+   * and where a full document is there, the description of the update. A document that alone is too
+   * large goes too, and is fetched by itself.
+   */
+  private BsonDocument slimming() {
+    BsonDocument tooLarge =
+        tooLarge(
+            operator(
+                "$sum",
+                size("fullDocumentBeforeChange"),
+                size("updateDescription"),
+                size("fullDocument")));
+    BsonDocument slimming =
+        new BsonDocument("fullDocumentBeforeChange", unless(tooLarge, "fullDocumentBeforeChange"));
+    if (options.fullDocument() != FullDocument.DELTA) {
+      slimming.append("updateDescription", unless(tooLarge, "updateDescription"));
+      BsonDocument withKey =
+          operator("$sum", size("fullDocument"), size("documentKey"), size("documentKey"));
+      // An insert comes whole from the oplog whatever its size; only a looked-up document is cut.
+      BsonDocument isUpdate =
+          operator("$eq", new BsonString("$operationType"), new BsonString("update"));
+      slimming.append(
+          "fullDocument", unless(operator("$and", tooLarge(withKey), isUpdate), "fullDocument"));
+    }
+    return slimming.append(
+        SLIMMED, operator("$cond", tooLarge, BsonBoolean.TRUE, new BsonString("$$REMOVE")));
+  }
+
+  private static BsonDocument size(String field) {
+    return new BsonDocument("$bsonSize", new BsonString("$" + field));
+  }
+
+  private static BsonDocument tooLarge(BsonDocument size) {
+    return operator("$gt", size, new BsonInt32(MOST_IMAGE_BYTES));
+  }
+
+  private static BsonDocument unless(BsonDocument condition, String field) {
+    return operator("$cond", condition, new BsonString("$$REMOVE"), new BsonString("$" + field));
+  }
+
+  /** Where to open. */
+  public sealed interface From {
+    record After(Position position) implements From {}
+
+    record Time(BsonTimestamp time) implements From {}
+
+    /** With the opening itself. */
+    record Opening() implements From {}
+  }
+}

@@ -1,0 +1,279 @@
+package dev.millrace.source.mongo.internal.snapshot;
+
+import com.mongodb.MongoCommandException;
+import com.mongodb.ReadPreference;
+import com.mongodb.client.ClientSession;
+import com.mongodb.client.MongoClient;
+import com.mongodb.connection.ClusterType;
+import dev.millrace.model.ClusterTime;
+import dev.millrace.model.Failure;
+import dev.millrace.model.Namespace;
+import dev.millrace.source.CopySource.Entry;
+import dev.millrace.source.CopySource.Listing;
+import dev.millrace.source.mongo.Scope;
+import dev.millrace.source.mongo.internal.connection.MongoFailures;
+import dev.millrace.source.mongo.internal.lookup.PositionCollections;
+import dev.millrace.source.mongo.internal.protocol.ReadCommands;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.bson.BsonArray;
+import org.bson.BsonBoolean;
+import org.bson.BsonDocument;
+import org.bson.BsonInt64;
+import org.bson.BsonString;
+import org.bson.BsonTimestamp;
+
+/** Looks at which collections of a scope there are; one object looks once. */
+final class CollectionList {
+  private static final long MAX_MILLIS = 30_000;
+
+  private final MongoClient client;
+  private final ClientSession session;
+  private final Scope scope;
+  private final PositionCollections positions;
+  private final long after;
+  private final Map<Namespace, Entry> found = new ConcurrentHashMap<>();
+  private volatile boolean hasDataSize;
+  private long time;
+
+  /**
+   * @param positions tells which collections are none of the user's
+   * @param after a server that has not come so far yet waits before it answers: one that was
+   *     primary before, and does not know, would otherwise miss what came to be since
+   */
+  CollectionList(
+      MongoClient client,
+      ClientSession session,
+      Scope scope,
+      PositionCollections positions,
+      long after) {
+    this.positions = positions;
+    this.client = client;
+    this.session = session;
+    this.scope = scope;
+    this.after = after;
+    this.time = after;
+    this.hasDataSize = client.getClusterDescription().getType() == ClusterType.REPLICA_SET;
+  }
+
+  Listing look() {
+    return look(Map.of());
+  }
+
+  /**
+   * @param copied collections that need no requests of their own, unless others have their names
+   */
+  Listing look(Map<Namespace, UUID> copied) {
+    List<Listed> unknown = new ArrayList<>();
+    for (String database : databases()) {
+      for (BsonDocument info : collections(database)) {
+        Namespace name = new Namespace(database, info.getString("name").getValue());
+        if (!scope.includes(name)) {
+          continue;
+        }
+        if (!isCollection(info)) {
+          found.put(name, notCopyable(info));
+        } else if (uuid(info).equals(copied.get(name))) {
+          found.put(name, copyable(info, -1, -1));
+        } else {
+          unknown.add(new Listed(name, info));
+        }
+      }
+    }
+    ParallelRequests.run(unknown, this::examine);
+    for (Namespace name : scope.named()) {
+      if (scope.includes(name)) {
+        found.putIfAbsent(
+            name,
+            new Entry.NotCopyable(
+                "does not exist yet: Millrace replicates it from its first document"));
+      }
+    }
+    return new Listing(Map.copyOf(found), time);
+  }
+
+  /** Their names alone, whether the scope includes them or not. */
+  Set<Namespace> names() {
+    Set<Namespace> names = new TreeSet<>();
+    for (String database : databases()) {
+      for (BsonDocument info : collections(database)) {
+        names.add(new Namespace(database, info.getString("name").getValue()));
+      }
+    }
+    return names;
+  }
+
+  /** A collection with what {@code listCollections} has of it. */
+  private record Listed(Namespace name, BsonDocument info) {}
+
+  /** On any thread, so without the session. */
+  private void examine(List<Listed> collections) {
+    Set<Namespace> candidates = new HashSet<>();
+    collections.stream()
+        .map(Listed::name)
+        .collect(Collectors.groupingBy(Namespace::database))
+        .values()
+        .forEach(ofDatabase -> candidates.addAll(positions.candidates(ofDatabase)));
+    for (Listed each : collections) {
+      if (!candidates.contains(each.name()) || !positions.isOne(each.name())) {
+        found.put(each.name(), measured(each.name(), each.info()));
+      }
+    }
+  }
+
+  private static boolean isCollection(BsonDocument info) {
+    return info.getString("type").getValue().equals("collection");
+  }
+
+  private static UUID uuid(BsonDocument info) {
+    return info.getDocument("info").getBinary("uuid").asUuid();
+  }
+
+  private List<String> databases() {
+    String database = scope.database();
+    if (database != null) {
+      return List.of(database);
+    }
+    BsonDocument command =
+        ReadCommands.listed("listDatabases", after, MAX_MILLIS)
+            .append("nameOnly", BsonBoolean.TRUE);
+    return run("admin", command).getArray("databases").stream()
+        .map(listed -> listed.asDocument().getString("name").getValue())
+        .filter(scope::includesDatabase)
+        .toList();
+  }
+
+  private List<BsonDocument> collections(String database) {
+    List<BsonDocument> infos = new ArrayList<>();
+    BsonDocument command =
+        ReadCommands.listed("listCollections", after, MAX_MILLIS)
+            .append("cursor", new BsonDocument());
+    BsonDocument cursor = listing(database, command);
+    add(cursor.getArray("firstBatch"), infos);
+    for (long id = id(cursor); id != 0; id = id(cursor)) {
+      cursor = run(database, ReadCommands.listedNext(id)).getDocument("cursor");
+      add(cursor.getArray("nextBatch"), infos);
+    }
+    return infos;
+  }
+
+  private BsonDocument listing(String database, BsonDocument command) {
+    try {
+      return run(database, command).getDocument("cursor");
+    } catch (MongoCommandException e) {
+      if (e.getErrorCode() != MongoFailures.UNAUTHORIZED) {
+        throw e;
+      }
+      throw Failure.fatal(
+          "MR-SOURCE-PRIVILEGE",
+          ("the MongoDB user may not list the collections of database %s (code 13), so Millrace cannot"
+                  + " take a snapshot: grant the role `read` on database %s, or the action"
+                  + " `listCollections`; or take no snapshot with `snapshot: never`")
+              .formatted(database, database),
+          e);
+    }
+  }
+
+  private static long id(BsonDocument cursor) {
+    return cursor.getInt64("id").getValue();
+  }
+
+  private static void add(BsonArray batch, List<BsonDocument> infos) {
+    batch.forEach(info -> infos.add(info.asDocument()));
+  }
+
+  private BsonDocument run(String database, BsonDocument command) {
+    BsonDocument reply =
+        client
+            .getDatabase(database)
+            .runCommand(session, command, ReadPreference.primary(), BsonDocument.class);
+    long told = reply.getTimestamp("operationTime", new BsonTimestamp(0)).getValue();
+    time = ClusterTime.later(time, told);
+    return reply;
+  }
+
+  private static Entry notCopyable(BsonDocument info) {
+    BsonDocument options = info.getDocument("options", new BsonDocument());
+    return switch (info.getString("type").getValue()) {
+      case "view" -> {
+        String behind = options.getString("viewOn", new BsonString("another")).getValue();
+        yield new Entry.NotCopyable(
+            "a view, and MongoDB has no change streams for views: replicate the collection that it reads, %s"
+                .formatted(behind));
+      }
+      case "timeseries" ->
+          new Entry.NotCopyable(
+              "a time-series collection, and MongoDB has no change streams for these");
+      default ->
+          new Entry.NotCopyable(
+              "has the type %s, which Millrace does not support"
+                  .formatted(info.getString("type").getValue()));
+    };
+  }
+
+  private Entry measured(Namespace name, BsonDocument info) {
+    long rows = 0;
+    long bytes = 0;
+    try {
+      for (BsonDocument shard : sizes(name)) {
+        rows += shard.getNumber("count", new BsonInt64(0)).longValue();
+        bytes += shard.getNumber("size", new BsonInt64(0)).longValue();
+      }
+    } catch (MongoCommandException e) {
+      // Known or not, it is copied; and if it is gone by now, the stream tells.
+      if (MongoFailures.isTransient(e)) {
+        throw e;
+      }
+      rows = -1;
+      bytes = -1;
+    }
+    return copyable(info, rows, bytes);
+  }
+
+  private static Entry copyable(BsonDocument info, long rows, long bytes) {
+    BsonDocument options = info.getDocument("options", new BsonDocument());
+    boolean capped = options.getBoolean("capped", BsonBoolean.FALSE).getValue();
+    return new Entry.Copyable(uuid(info), !capped, rows, bytes, options.containsKey("collation"));
+  }
+
+  /**
+   * Statistics of the storage take eight times as long, but shards and some services want those.
+   */
+  private List<BsonDocument> sizes(Namespace name) {
+    if (hasDataSize) {
+      try {
+        // Its time is later than that of the listing, which does not know of newer collections.
+        BsonDocument size =
+            client
+                .getDatabase(name.database())
+                .runCommand(
+                    ReadCommands.dataSize(name, MAX_MILLIS),
+                    ReadPreference.primary(),
+                    BsonDocument.class);
+        return List.of(size.append("count", size.getNumber("numObjects")));
+      } catch (MongoCommandException e) {
+        MongoFailures.throwIfWorthRetrying(e);
+        hasDataSize = e.getErrorCode() == MongoFailures.UNAUTHORIZED;
+      }
+    }
+    return statistics(name);
+  }
+
+  private List<BsonDocument> statistics(Namespace name) {
+    return client
+        .getDatabase(name.database())
+        .getCollection(name.collection(), BsonDocument.class)
+        .withReadPreference(ReadPreference.primary())
+        .aggregate(ReadCommands.size())
+        .maxTime(MAX_MILLIS, TimeUnit.MILLISECONDS)
+        .into(new ArrayList<>());
+  }
+}

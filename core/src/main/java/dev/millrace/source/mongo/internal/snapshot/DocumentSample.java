@@ -1,0 +1,96 @@
+package dev.millrace.source.mongo.internal.snapshot;
+
+import com.mongodb.client.MongoClient;
+import com.mongodb.client.MongoCollection;
+import com.mongodb.client.MongoCursor;
+import dev.millrace.model.Namespace;
+import dev.millrace.model.RawValue;
+import dev.millrace.source.Subset;
+import dev.millrace.source.mongo.MongoSourceOptions;
+import dev.millrace.source.mongo.internal.privacy.PrivateFieldRewriter;
+import dev.millrace.source.mongo.internal.protocol.SubsetStages;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.bson.BsonDocument;
+import org.bson.BsonInt32;
+import org.bson.RawBsonDocument;
+
+/** Reads random documents of a collection, as the pipeline would deliver them. */
+public final class DocumentSample {
+  private static final int FEWEST_DOCUMENTS = 200;
+  private static final int MOST_DOCUMENTS = 1_000;
+  private static final long MOST_BYTES = 2L << 20;
+
+  /** For one document in 20, or more, {@code $sample} reads the whole collection. */
+  private static final int ONE_IN = 21;
+
+  /** The target waits with an open transaction. */
+  private static final long MAX_SECONDS = 3;
+
+  private final long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(MAX_SECONDS);
+  private final MongoCollection<RawBsonDocument> collection;
+  private final List<RawValue> documents = new ArrayList<>();
+  private long bytes;
+
+  private DocumentSample(MongoCollection<RawBsonDocument> collection) {
+    this.collection = collection;
+  }
+
+  /** A small collection needs one request. Of a large one, a document can come twice. */
+  public static List<RawValue> read(
+      MongoClient client, MongoSourceOptions source, Namespace namespace) {
+    DocumentSample sample =
+        new DocumentSample(
+            client
+                .getDatabase(namespace.database())
+                .getCollection(namespace.collection(), RawBsonDocument.class));
+    Subset subset = source.subset();
+    sample.add(stages(subset, FEWEST_DOCUMENTS));
+    if (sample.bytes < MOST_BYTES
+        && (subset.isFiltering() || sample.documents.size() == FEWEST_DOCUMENTS)) {
+      int size =
+          Math.clamp(
+              sample.inTime().estimatedDocumentCount() / ONE_IN, FEWEST_DOCUMENTS, MOST_DOCUMENTS);
+      if (size > FEWEST_DOCUMENTS) {
+        sample.add(stages(subset, size - FEWEST_DOCUMENTS));
+      }
+    }
+    PrivateFieldRewriter privateFields = PrivateFieldRewriter.of(source);
+    if (privateFields != null) {
+      sample.documents.replaceAll(it -> privateFields.document(namespace, it));
+    }
+    return sample.documents;
+  }
+
+  /** For the driver, 0 means no limit. */
+  private MongoCollection<RawBsonDocument> inTime() {
+    long leftMillis = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime());
+    return collection.withTimeout(Math.max(1, leftMillis), TimeUnit.MILLISECONDS);
+  }
+
+  private void add(List<BsonDocument> stages) {
+    // With room for one more, the first reply also closes the cursor.
+    try (MongoCursor<RawBsonDocument> cursor =
+        inTime().aggregate(stages).batchSize(FEWEST_DOCUMENTS + 1).cursor()) {
+      while (bytes < MOST_BYTES && cursor.hasNext()) {
+        RawValue document = RawValue.of(cursor.next());
+        bytes += document.length();
+        documents.add(document);
+      }
+    }
+  }
+
+  /** The filter comes second: before {@code $sample}, it would test every document. */
+  private static List<BsonDocument> stages(Subset subset, int size) {
+    List<BsonDocument> stages = new ArrayList<>();
+    stages.add(new BsonDocument("$sample", new BsonDocument("size", new BsonInt32(size))));
+    if (subset.isFiltering()) {
+      stages.add(new BsonDocument("$match", subset.filter()));
+    }
+    if (subset.isProjecting()) {
+      stages.add(new BsonDocument("$project", SubsetStages.fields(subset)));
+    }
+    return stages;
+  }
+}

@@ -1,0 +1,148 @@
+package dev.millrace.source.mongo.internal.snapshot;
+
+import com.mongodb.MongoCommandException;
+import com.mongodb.ReadConcern;
+import com.mongodb.ReadPreference;
+import com.mongodb.client.ClientSession;
+import com.mongodb.client.MongoClient;
+import com.mongodb.client.MongoCollection;
+import com.mongodb.client.model.Projections;
+import com.mongodb.client.model.Sorts;
+import com.mongodb.connection.ClusterType;
+import dev.millrace.model.Namespace;
+import dev.millrace.source.CopySource.Span;
+import dev.millrace.source.mongo.internal.connection.MongoFailures;
+import dev.millrace.source.mongo.internal.protocol.ReadCommands;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.bson.BsonDocument;
+import org.bson.BsonInt64;
+import org.bson.BsonValue;
+
+/**
+ * Divides a collection into parts of about the same number of documents, by a sample of its ids:
+ * random ones, or the two at the ends of a range.
+ */
+final class IdSample {
+  /** So many ids for each part hold the parts within some ten percent of each other. */
+  private static final int PER_PART = 400;
+
+  /** So many hold them within some forty percent. Each id may be a read from the disk. */
+  private static final int PER_ROUGH_PART = 25;
+
+  /** For one document in so many, or more, {@code $sample} reads all of them. */
+  private static final int READS_ALL_FROM = 20;
+
+  /** To read a key of the index costs about as much as to read so many bytes of a document. */
+  private static final int KEY_BYTES = 1_000;
+
+  private static final long MAX_SECONDS = 30;
+
+  private final MongoClient client;
+  private final ClientSession session;
+  private final MongoCollection<BsonDocument> collection;
+
+  IdSample(MongoClient client, ClientSession session, Namespace namespace) {
+    this.client = client;
+    this.session = session;
+    this.collection =
+        client
+            .getDatabase(namespace.database())
+            .getCollection(namespace.collection(), BsonDocument.class)
+            .withReadPreference(ReadPreference.primary());
+  }
+
+  /** The first ids of all parts but the first one; fewer if the span has few documents. */
+  List<BsonValue> cuts(Span span, int parts) {
+    List<BsonValue> even = evenCuts(span, parts);
+    return even.isEmpty() ? sampledCuts(span, parts, PER_PART * parts) : even;
+  }
+
+  /** As {@link #cuts}, by a small sample. */
+  List<BsonValue> roughCuts(Span span, int parts) {
+    return sampledCuts(span, parts, PER_ROUGH_PART * parts);
+  }
+
+  /**
+   * For a range that is being read and takes longer than the others. Another sample would repeat
+   * the error of the first: {@code $sample} can miss most of a collection's newest documents.
+   */
+  private List<BsonValue> evenCuts(Span span, int parts) {
+    BsonValue after = span.after();
+    if (after == null || !EvenCuts.canDivideFrom(after)) {
+      return List.of();
+    }
+    BsonDocument bounds = new BsonDocument("$gt", after);
+    if (span.to() != null) {
+      bounds.append("$lt", span.to());
+    }
+    BsonDocument last =
+        collection
+            .find(session, new BsonDocument("_id", bounds))
+            .projection(Projections.include("_id"))
+            .sort(Sorts.descending("_id"))
+            .maxTime(MAX_SECONDS, TimeUnit.SECONDS)
+            .first();
+    BsonValue high = last == null ? null : last.get("_id");
+    return high == null ? List.of() : EvenCuts.between(after, high, parts);
+  }
+
+  private List<BsonValue> sampledCuts(Span span, int parts, int size) {
+    List<BsonDocument> ids =
+        collection
+            .withReadConcern(ReadConcern.MAJORITY)
+            .aggregate(session, ReadCommands.sample(span, size, isIndexCheaper(size)))
+            .allowDiskUse(true)
+            // In one reply: behind a load balancer, getMore may reach another mongos.
+            .batchSize(size + 1)
+            .maxTime(MAX_SECONDS, TimeUnit.SECONDS)
+            .into(new ArrayList<>());
+    List<BsonValue> cuts = new ArrayList<>();
+    int before = 0;
+    for (int part = 1; part < parts; part++) {
+      int at = (int) ((long) part * ids.size() / parts);
+      if (at > before) {
+        cuts.add(ids.get(at).get("_id"));
+        before = at;
+      }
+    }
+    return cuts;
+  }
+
+  /** Whether all keys are read sooner than so many random documents: if those are few or large. */
+  private boolean isIndexCheaper(long size) {
+    long count = 0;
+    long bytes = 0;
+    try {
+      if (!indexHasIds()) {
+        return false;
+      }
+      for (BsonDocument shard :
+          collection
+              .aggregate(session, ReadCommands.size())
+              .maxTime(MAX_SECONDS, TimeUnit.SECONDS)) {
+        count += shard.getNumber("count", new BsonInt64(0)).longValue();
+        bytes += shard.getNumber("size", new BsonInt64(0)).longValue();
+      }
+    } catch (MongoCommandException e) {
+      MongoFailures.throwIfWorthRetrying(e);
+      // The user may read documents, but no statistics.
+      return false;
+    }
+    return count <= READS_ALL_FROM * size || count * KEY_BYTES < size * (bytes / count);
+  }
+
+  /**
+   * Shards read documents to see whose they are, an index with a collation has only sort keys, and
+   * a clustered collection has no separate index.
+   */
+  private boolean indexHasIds() {
+    if (client.getClusterDescription().getType() == ClusterType.SHARDED) {
+      return false;
+    }
+    return collection.listIndexes(session, BsonDocument.class).into(new ArrayList<>()).stream()
+        .filter(index -> index.getString("name").getValue().equals("_id_"))
+        .anyMatch(index -> !index.containsKey("collation") && !index.containsKey("clustered"));
+  }
+}

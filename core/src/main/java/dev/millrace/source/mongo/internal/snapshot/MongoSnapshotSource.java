@@ -1,0 +1,497 @@
+package dev.millrace.source.mongo.internal.snapshot;
+
+import com.mongodb.MongoCommandException;
+import com.mongodb.MongoException;
+import com.mongodb.MongoExecutionTimeoutException;
+import com.mongodb.ReadPreference;
+import com.mongodb.client.ClientSession;
+import com.mongodb.client.MongoClient;
+import com.mongodb.client.MongoDatabase;
+import com.mongodb.connection.ClusterType;
+import dev.millrace.model.ClusterTime;
+import dev.millrace.model.Failure;
+import dev.millrace.model.Namespace;
+import dev.millrace.source.CopySource;
+import dev.millrace.source.CopySource.Entry;
+import dev.millrace.source.Subset;
+import dev.millrace.source.mongo.EventRules;
+import dev.millrace.source.mongo.MongoSourceOptions;
+import dev.millrace.source.mongo.Scope;
+import dev.millrace.source.mongo.internal.connection.MongoClients;
+import dev.millrace.source.mongo.internal.connection.MongoFailures;
+import dev.millrace.source.mongo.internal.connection.ServerFacts;
+import dev.millrace.source.mongo.internal.lookup.PositionCollections;
+import dev.millrace.source.mongo.internal.lookup.SharedIds;
+import dev.millrace.source.mongo.internal.privacy.PrivateFieldRewriter;
+import dev.millrace.source.mongo.internal.protocol.IdQuery;
+import dev.millrace.source.mongo.internal.protocol.RawReply;
+import dev.millrace.source.mongo.internal.protocol.ReadCommands;
+import dev.millrace.source.mongo.internal.protocol.ReplyRows;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import org.bson.BsonArray;
+import org.bson.BsonDocument;
+import org.bson.BsonInt32;
+import org.bson.BsonNull;
+import org.bson.BsonTimestamp;
+import org.bson.BsonValue;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads collections with raw commands, each call in a session of its own that is not causally
+ * consistent: the driver would add times to the reads that they are not to have.
+ */
+public final class MongoSnapshotSource implements CopySource {
+  private static final Logger LOG = LoggerFactory.getLogger(MongoSnapshotSource.class);
+
+  /** Well inside the five minutes that the server keeps its past for. */
+  private static final Duration READ = Duration.ofSeconds(60);
+
+  /** For a chunk of which a filter finds little: a read goes through all of its range then. */
+  private static final Duration SEARCH = Duration.ofMinutes(4);
+
+  private static final Duration CONFIRM = Duration.ofSeconds(10);
+
+  private static final Set<Integer> GONE =
+      Set.of(
+          361, // CollectionUUIDMismatch
+          175, // QueryPlanKilled: dropped or renamed while it was read
+          26); // NamespaceNotFound
+
+  /** The bounds of a span are one key, as where it begins behind the greatest of all. */
+  private static final int NOTHING_BETWEEN = 51175;
+
+  private final MongoClient client;
+  private final Scope scope;
+  private final MongoSourceOptions options;
+
+  /** How long a read may take. */
+  private final Duration patience;
+
+  private final Set<ClientSession> underWay = ConcurrentHashMap.newKeySet();
+
+  /** As the newest listing found them. */
+  private volatile Set<Namespace> positions = Set.of();
+
+  /**
+   * On a sharded cluster, when each collection was first listed. At an earlier time, {@code
+   * movePrimary} or resharding may still have been filling it, and no event brings the rest.
+   */
+  private volatile Map<UUID, Long> completeSince = Map.of();
+
+  private final SharedIds sharedIds = new SharedIds();
+
+  private volatile boolean closed;
+
+  /** Connects when first asked. */
+  public MongoSnapshotSource(MongoSourceOptions options) {
+    this.options = options;
+    this.patience =
+        options.subset().isFiltering() || options.rules().filtersSnapshots() ? SEARCH : READ;
+    this.client = MongoClients.connect(options.uri(), patience.plusSeconds(15));
+    this.scope = options.scope();
+  }
+
+  /**
+   * {@inheritDoc}
+   *
+   * <p>The server writes an entry into the oplog for such a read, and answers when a majority has
+   * it. All that anybody was told of before lies before that entry, so the time just before it
+   * serves, and the stream is past that as soon as it is at the entry.
+   */
+  @Override
+  public long now() {
+    return call(
+        "reading the current cluster time",
+        session -> {
+          RawReply reply = readingNothing(session, ReadCommands.confirmed(CONFIRM.toMillis()));
+          return ClusterTime.before(reply.operationTime().getValue());
+        });
+  }
+
+  /** Runs a read that need not find anything. */
+  private RawReply readingNothing(ClientSession session, BsonDocument command) {
+    String database = scope.database();
+    if (database != null) {
+      return RawReply.run(client.getDatabase(database), session, command);
+    }
+    try {
+      // This one always exists.
+      return RawReply.run(client.getDatabase("admin"), session, command);
+    } catch (MongoCommandException e) {
+      if (!MongoFailures.isRefusedByAtlas(e)) {
+        throw e;
+      }
+      // Atlas Free and Flex clusters are replica sets, and nobody may read their admin database.
+      return RawReply.run(client.getDatabase("millrace"), session, command);
+    }
+  }
+
+  @Override
+  public boolean follows(Namespace namespace) {
+    return scope.includes(namespace) && !positions.contains(namespace);
+  }
+
+  @Override
+  public Listing list(long after) {
+    return list(after, Map.of());
+  }
+
+  @Override
+  public Listing list(long after, Map<Namespace, UUID> copied) {
+    return call(
+        "listing the collections",
+        session -> {
+          BsonValue primary = primary(session);
+          Listing listing = listing(session, after, copied);
+          // What a primary shows may still be rolled back, until a majority has it too.
+          // That includes the documents of cloneCollectionAsCapped, whose end dataSize has waited
+          // for.
+          BsonTimestamp shown = ServerFacts.newest(client);
+          readingNothing(
+              session,
+              ReadCommands.kept(
+                  ClusterTime.later(listing.time(), shown.getValue()), CONFIRM.toMillis()));
+          if (!primary.equals(primary(session))) {
+            throw Failure.transientFailure(
+                "MR-SOURCE-ELECTION",
+                "another member became primary while Millrace listed the collections",
+                null);
+          }
+          return listing;
+        });
+  }
+
+  @Override
+  public Set<Namespace> existing() {
+    return call(
+        "listing the collections",
+        session ->
+            new CollectionList(
+                    client,
+                    session,
+                    scope,
+                    new PositionCollections(client, scope, true),
+                    ClusterTime.NONE)
+                .names());
+  }
+
+  private Listing listing(ClientSession session, long after, Map<Namespace, UUID> copied) {
+    try {
+      PositionCollections found = new PositionCollections(client, scope, true);
+      Listing listing = new CollectionList(client, session, scope, found, after).look(copied);
+      positions = found.all();
+      if (isSharded()) {
+        noteComplete(listing);
+      }
+      return listing;
+    } catch (MongoCommandException e) {
+      if (MongoFailures.isNotAtThatTime(e)) {
+        throw Failure.transientFailure(
+            "MR-SOURCE-BEHIND",
+            "the primary has not yet reached a cluster time that the change stream has already reported",
+            e);
+      }
+      throw e;
+    }
+  }
+
+  private boolean isSharded() {
+    ClusterType type = client.getClusterDescription().getType();
+    return type == ClusterType.SHARDED || type == ClusterType.LOAD_BALANCED;
+  }
+
+  private void noteComplete(Listing listing) {
+    Map<UUID, Long> since = new HashMap<>();
+    for (Entry entry : listing.collections().values()) {
+      if (entry instanceof Entry.Copyable it) {
+        since.put(it.uuid(), completeSince.getOrDefault(it.uuid(), listing.time()));
+      }
+    }
+    completeSince = since;
+  }
+
+  /** Which election made the primary that answers; nothing behind mongos. */
+  private BsonValue primary(ClientSession session) {
+    return client
+        .getDatabase("admin")
+        .runCommand(
+            session,
+            new BsonDocument("hello", new BsonInt32(1)),
+            ReadPreference.primary(),
+            BsonDocument.class)
+        .getOrDefault("electionId", BsonNull.VALUE);
+  }
+
+  /**
+   * {@inheritDoc}
+   *
+   * <p>None where the sample is refused or takes too long: {@link #read} says why, or gets by
+   * without.
+   */
+  @Override
+  public List<BsonValue> cuts(Namespace namespace, Span span, int parts) {
+    return sampled(namespace, sample -> sample.cuts(options.range().cut(span), parts));
+  }
+
+  @Override
+  public List<BsonValue> roughCuts(Namespace namespace, Span span, int parts) {
+    return sampled(namespace, sample -> sample.roughCuts(options.range().cut(span), parts));
+  }
+
+  private List<BsonValue> sampled(Namespace namespace, Function<IdSample, List<BsonValue>> cuts) {
+    String doing = "sampling " + namespace;
+    return call(
+        doing,
+        session -> {
+          try {
+            return cuts.apply(new IdSample(client, session, namespace));
+          } catch (MongoCommandException | MongoExecutionTimeoutException e) {
+            MongoFailures.throwIfWorthRetrying(e);
+            LOG.info(
+                "Millrace reads collection {} in one range, because it could not divide it: {}",
+                namespace,
+                MongoFailures.of(e, doing).failure().message());
+            return List.of();
+          }
+        });
+  }
+
+  @Override
+  public Outcome read(Chunk wanted) {
+    Chunk chunk =
+        new Chunk(
+            wanted.namespace(),
+            wanted.uuid(),
+            options.range().cut(wanted.span()),
+            ClusterTime.later(
+                wanted.at(), completeSince.getOrDefault(wanted.uuid(), ClusterTime.NONE)),
+            wanted.exact(),
+            wanted.rows());
+    BsonDocument later =
+        wanted.replaces()
+            ? options.rules().laterSnapshotOf().apply(chunk.namespace())
+            : new BsonDocument();
+    if (later.equals(EventRules.NO_DOCUMENT)
+        || options.rules().snapshotOf().apply(chunk.namespace()).equals(EventRules.NO_DOCUMENT)) {
+      return new Outcome.Rows(List.of(), 0, null, true, chunk.at(), 0);
+    }
+    Subset subset = options.rules().ofSnapshot(options.subset(), chunk.namespace(), later);
+    return call(
+        "reading " + chunk.namespace(),
+        session -> {
+          Outcome read =
+              rows(session, chunk, ReadCommands.read(chunk, subset, patience.toMillis()), false);
+          boolean greatestIsLeft =
+              read instanceof Outcome.Rows rows
+                  && rows.count() == 0
+                  && ReadCommands.endsBeforeGreatest(chunk.span());
+          return greatestIsLeft
+              ? rows(
+                  session, chunk, ReadCommands.greatest(chunk, subset, patience.toMillis()), true)
+              : read;
+        });
+  }
+
+  /**
+   * {@inheritDoc}
+   *
+   * <p>Without the collection's UUID: of a name that is another collection's by then the stream
+   * tells, and whoever asks for an exact time reads that of just that time.
+   */
+  @Override
+  public Outcome find(Wanted wanted) {
+    Namespace namespace = wanted.namespace();
+    Subset subset = options.rules().ofSnapshot(options.subset(), namespace);
+    return call(
+        "looking up documents of " + namespace,
+        session -> {
+          MongoDatabase database = client.getDatabase(namespace.database());
+          RawReply reply;
+          try {
+            boolean clustered = wanted.ids().size() > 1 && IdQuery.isClustered(client, namespace);
+            reply =
+                RawReply.run(
+                    database,
+                    session,
+                    ReadCommands.byIds(wanted, subset, clustered, patience.toMillis()));
+          } catch (MongoCommandException e) {
+            return refusal(namespace, wanted.at(), wanted.exact(), e);
+          }
+          if (reply.cursorId != 0) {
+            database.runCommand(session, ReadCommands.closing(namespace, reply.cursorId));
+          }
+          ReplyRows rows = rows(namespace, reply, wanted.ids().size() + 1, null);
+          // For a collection that was not there then a server answers with the present.
+          boolean asOf = wanted.exact() && reply.atClusterTime == wanted.at();
+          return new Outcome.Rows(
+              rows,
+              rows.count(),
+              null,
+              reply.cursorId == 0,
+              asOf ? wanted.at() : reply.operationTime().getValue(),
+              reply.bytes.length);
+        });
+  }
+
+  private Outcome rows(ClientSession session, Chunk chunk, BsonDocument command, boolean greatest) {
+    MongoDatabase database = client.getDatabase(chunk.namespace().database());
+    RawReply reply;
+    try {
+      reply = RawReply.run(database, session, command);
+    } catch (MongoCommandException e) {
+      return refusal(chunk.namespace(), chunk.at(), chunk.exact(), e);
+    }
+    if (chunk.exact() && reply.atClusterTime != chunk.at()) {
+      // So a server answers for a collection that is not there, instead of with an error.
+      return new Outcome.Gone(reply.operationTime().getValue());
+    }
+    ReplyRows rows = rows(chunk.namespace(), reply, ReadCommands.rows(chunk), chunk.span().after());
+    if (reply.cursorId != 0) {
+      database.runCommand(session, ReadCommands.closing(chunk.namespace(), reply.cursorId));
+    }
+    BsonValue after = chunk.span().after();
+    if (after != null
+        && rows.count() == 0
+        && rows.sent() > 0
+        && (reply.cursorId != 0 || rows.sent() == ReadCommands.rows(chunk))
+        && !greatest) {
+      // The row that the chunk begins behind, and the next one had no room beside it.
+      return rows(session, chunk, ReadCommands.without(after, command), false);
+    }
+    if (isSharded()) {
+      rows.leaveOutRepeats(id -> sharedIds.found(chunk.namespace(), id));
+    }
+    long told = reply.operationTime().getValue();
+    // A cursor still open has reached the size of a reply, not the end of the span.
+    boolean ended = reply.cursorId == 0 && rows.sent() < ReadCommands.rows(chunk);
+    return new Outcome.Rows(
+        rows,
+        rows.count(),
+        rows.last(),
+        greatest || (ended && !ReadCommands.endsBeforeGreatest(chunk.span())),
+        chunk.exact() ? chunk.at() : told,
+        reply.bytes.length);
+  }
+
+  private ReplyRows rows(Namespace namespace, RawReply reply, int most, @Nullable BsonValue after) {
+    PrivateFieldRewriter privateFields = PrivateFieldRewriter.of(options);
+    return new ReplyRows(
+        reply,
+        most,
+        after,
+        privateFields == null
+            ? UnaryOperator.identity()
+            : document -> privateFields.document(namespace, document));
+  }
+
+  private Outcome refusal(
+      Namespace namespace, long at, boolean exact, MongoCommandException refused) {
+    MongoCommandException e = options.shown(refused, namespace);
+    int code = e.getErrorCode();
+    if (MongoFailures.isNotAtThatTime(e)) {
+      return new Outcome.NotAtThatTime();
+    }
+    if (GONE.contains(code)) {
+      return new Outcome.Gone(told(e, at));
+    }
+    if (code == NOTHING_BETWEEN) {
+      long readAt = exact ? at : told(e, at);
+      return new Outcome.Rows(List.of(), 0, null, true, readAt, 0);
+    }
+    if (code == MongoFailures.UNAUTHORIZED) {
+      return new Outcome.Refused(
+          "the MongoDB user may not read this collection (code 13): grant the role `read` on database %s, or the action `find`"
+              .formatted(namespace.database()));
+    }
+    if (MongoFailures.isTransient(e)) {
+      throw e;
+    }
+    return new Outcome.Refused(MongoFailures.of(e, "reading " + namespace).failure().message());
+  }
+
+  private static long told(MongoCommandException e, long at) {
+    BsonTimestamp told = e.getResponse().getTimestamp("operationTime", new BsonTimestamp(0));
+    return ClusterTime.later(told.getValue(), at);
+  }
+
+  @Override
+  public Optional<Long> oldest() {
+    return call(
+        "reading the oldest entry of the oplog",
+        session -> {
+          try {
+            BsonDocument first =
+                client
+                    .getDatabase("local")
+                    .getCollection("oplog.rs", BsonDocument.class)
+                    .withReadPreference(ReadPreference.primary())
+                    .find(session)
+                    .sort(new BsonDocument("$natural", new BsonInt32(1)))
+                    .projection(new BsonDocument("ts", new BsonInt32(1)))
+                    .maxTime(CONFIRM.toMillis(), TimeUnit.MILLISECONDS)
+                    .first();
+            return first == null
+                ? Optional.<Long>empty()
+                : Optional.of(first.getTimestamp("ts").getValue());
+          } catch (MongoCommandException e) {
+            MongoFailures.throwIfWorthRetrying(e);
+            return Optional.empty();
+          }
+        });
+  }
+
+  private <T> T call(String doing, Function<ClientSession, T> body) {
+    try (ClientSession session = client.startSession(MongoClients.PLAIN_SESSION)) {
+      underWay.add(session);
+      try {
+        if (closed) {
+          throw MongoFailures.closed("reading documents", null);
+        }
+        return body.apply(session);
+      } finally {
+        underWay.remove(session);
+      }
+    } catch (MongoException e) {
+      throw closed ? MongoFailures.closed("reading documents", e) : MongoFailures.of(e, doing);
+    } catch (IllegalStateException e) {
+      throw MongoFailures.closed("reading documents", e);
+    }
+  }
+
+  /**
+   * {@inheritDoc}
+   *
+   * <p>A client that is closed lets the commands under way go on, so the server is asked to end
+   * them; one that does not answer keeps this waiting for some ten seconds.
+   */
+  @Override
+  public void close() {
+    if (closed) {
+      return;
+    }
+    closed = true;
+    try {
+      BsonArray sessions = new BsonArray();
+      underWay.forEach(session -> sessions.add(session.getServerSession().getIdentifier()));
+      if (!sessions.isEmpty()) {
+        client.getDatabase("admin").runCommand(new BsonDocument("killSessions", sessions));
+      }
+    } catch (MongoException | IllegalStateException e) {
+      LOG.debug("could not end the running reads; they end by themselves", e);
+    } finally {
+      client.close();
+    }
+  }
+}

@@ -1,0 +1,102 @@
+package dev.millrace.source.mongo.internal.stream;
+
+import dev.millrace.model.ClusterTime;
+import dev.millrace.source.mongo.internal.protocol.EventFields;
+import dev.millrace.source.mongo.internal.protocol.RawReply;
+import dev.millrace.source.mongo.internal.protocol.ReplyOffsets;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Estimates from the replies of a change stream whether it is far behind, and where a {@link
+ * SecondCursor} should begin. A wrong estimate costs time, never an event.
+ *
+ * <p>A cluster time is a second and a count of the writes in that second. Here it becomes one
+ * number of writes, as if each second had as many as the last whole one.
+ */
+public final class Backlog implements StreamCursors.Planner {
+  /**
+   * How far the second cursor is ahead. Its reply and a step of the first are together smaller than
+   * one full reply.
+   */
+  private static final int SHARE_BYTES = 12 << 20;
+
+  /** A smaller reply says too little about the events to come. */
+  private static final int FEWEST_BYTES = 512 << 10;
+
+  /** If events are larger, MongoDB makes them faster than they are sent. */
+  private static final int LARGEST_EVENT_BYTES = 16 << 10;
+
+  private static final int SAMPLE_EVERY = 32;
+  private static final long COUNT = 0xFFFF_FFFFL;
+
+  private long writesPerSecond = 1;
+  private long last = ClusterTime.NONE;
+
+  /**
+   * The part of the stream that the first cursor reads in one turn.
+   *
+   * @param from the cluster time where the second begins, about {@code events} after the last reply
+   */
+  public record Share(long from, int events) {}
+
+  @Override
+  public @Nullable Share after(RawReply reply) {
+    long first = ClusterTime.NONE;
+    int events = 0;
+    for (ReplyOffsets all = new ReplyOffsets(reply); all.hasNext(); events++) {
+      int event = all.next();
+      if (events % SAMPLE_EVERY == 0 || !all.hasNext()) {
+        reached(new EventFields(reply.bytes, event).clusterTime());
+        first = first == ClusterTime.NONE ? last : first;
+      }
+    }
+    return share(first, events, reply.bytes.length, reply.operationTime().getValue());
+  }
+
+  /** The stream has come to an event of this time. */
+  void reached(long time) {
+    if (time == ClusterTime.NONE) {
+      // A later fragment of a split event.
+      return;
+    }
+    if (ClusterTime.seconds(time) != ClusterTime.seconds(last)) {
+      writesPerSecond = Math.max(1, last & COUNT);
+    }
+    writesPerSecond = Math.max(writesPerSecond, time & COUNT);
+    last = time;
+  }
+
+  /**
+   * @param first the time of the first event of the reply that was read last
+   * @param newest the cluster time of the server
+   */
+  @Nullable Share share(long first, int events, long bytes, long newest) {
+    if (bytes < FEWEST_BYTES || bytes > (long) events * LARGEST_EVENT_BYTES) {
+      return null;
+    }
+    if (ClusterTime.seconds(newest) == ClusterTime.seconds(last)) {
+      writesPerSecond = Math.max(writesPerSecond, newest & COUNT);
+    }
+    long span = (writes(last) - writes(first)) * SHARE_BYTES / bytes;
+    long from = writes(last) + span;
+    long written = ClusterTime.seconds(newest) * writesPerSecond + (newest & COUNT);
+    // Nothing tells how many writes a busy second has. If it has too few, the cursor begins with
+    // the next second: too near, which costs less than too far.
+    long start = ClusterTime.seconds(first) == ClusterTime.seconds(last) ? last + span : time(from);
+    if (span <= 0 || from + span > written || ClusterTime.isAfter(start, newest)) {
+      return null;
+    }
+    return new Share(start, (int) ((long) events * SHARE_BYTES / bytes));
+  }
+
+  /** The count of a second begins with 1. */
+  private long writes(long time) {
+    return ClusterTime.seconds(time) * writesPerSecond
+        + Math.clamp(time & COUNT, 1, writesPerSecond)
+        - 1;
+  }
+
+  private long time(long writes) {
+    return (writes / writesPerSecond) << 32 | (writes % writesPerSecond + 1);
+  }
+}

@@ -1,0 +1,306 @@
+package dev.millrace.source.mongo.internal.stream;
+
+import dev.millrace.model.Change;
+import dev.millrace.model.Change.Created.Contents;
+import dev.millrace.model.Event;
+import dev.millrace.model.Namespace;
+import dev.millrace.model.Operation;
+import dev.millrace.model.Position;
+import dev.millrace.model.RawValue;
+import dev.millrace.source.FullDocument;
+import dev.millrace.source.mongo.EventRules;
+import dev.millrace.source.mongo.Scope;
+import dev.millrace.source.mongo.internal.lookup.DocumentLookup;
+import dev.millrace.source.mongo.internal.lookup.PositionCollections;
+import dev.millrace.source.mongo.internal.privacy.PrivateFieldRewriter;
+import dev.millrace.source.mongo.internal.protocol.CollectionEvent;
+import dev.millrace.source.mongo.internal.protocol.EventFields;
+import dev.millrace.source.mongo.internal.protocol.RawReply;
+import dev.millrace.source.mongo.internal.protocol.StreamCommands;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.bson.BsonType;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Turns the bytes of one change event into a {@link Change}, in one pass over its top-level fields
+ * and without copying. Joins fragments of large events on the way, so it remembers between events:
+ * one decoder per stream, used by one thread, events in order.
+ */
+public final class ChangeDecoder {
+  private static final Logger LOG = LoggerFactory.getLogger(ChangeDecoder.class);
+  private static final byte DOCUMENT = (byte) BsonType.DOCUMENT.getValue();
+
+  /** Collections may come and go for ever. */
+  private static final int MOST_REMEMBERED = 20_000;
+
+  private final Scope scope;
+  private final Set<Operation> operations;
+  private final FullDocument fullDocument;
+  private final @Nullable CollectionChanges collections;
+  private final @Nullable DocumentLookup lookup;
+  private final @Nullable PositionCollections positions;
+  private final @Nullable PrivateFieldRewriter privateFields;
+  private final boolean keepsUpdates;
+
+  /**
+   * Whether the document that outlives a delete is delivered in its place. Not if no documents are
+   * wanted, or only those of events that the server has tested.
+   */
+  private final boolean deliversSurvivors;
+
+  private final FragmentJoiner fragments = new FragmentJoiner();
+
+  /** The scope's answers, for each of which it goes through all its patterns. */
+  private final Map<Namespace, Boolean> included = new HashMap<>();
+
+  /** The namespace of the event before, which nearly always is this event's too. */
+  private byte[] lastNamespaceBytes = {};
+
+  private Namespace lastNamespace = new Namespace("", "");
+  private boolean lastInScope;
+
+  /** Without a server that could be asked. */
+  public ChangeDecoder(Scope scope, Set<Operation> operations, FullDocument fullDocument) {
+    this(scope, operations, fullDocument, null, null, null, null, EventRules.NONE);
+  }
+
+  /**
+   * @param operations those to let through
+   * @param collections null takes events of collections as they come
+   * @param lookup null takes events of documents as they come
+   * @param positions tells which collections are none of the user's; null leaves out none
+   * @param privateFields null if there are none
+   */
+  ChangeDecoder(
+      Scope scope,
+      Set<Operation> operations,
+      FullDocument fullDocument,
+      @Nullable CollectionChanges collections,
+      @Nullable DocumentLookup lookup,
+      @Nullable PositionCollections positions,
+      @Nullable PrivateFieldRewriter privateFields,
+      EventRules rules) {
+    this.scope = scope;
+    this.operations = Set.copyOf(operations);
+    this.fullDocument = fullDocument;
+    this.collections = collections;
+    this.lookup = lookup;
+    this.positions = positions;
+    this.privateFields = privateFields;
+    this.keepsUpdates = rules.keepsUpdates();
+    this.deliversSurvivors =
+        rules.events().isEmpty()
+            && Stream.of(Operation.INSERT, Operation.UPDATE, Operation.REPLACE)
+                .anyMatch(operations::contains);
+  }
+
+  /** Whether an event has begun whose last fragment has not come: no position lies here. */
+  public boolean isInsideEvent() {
+    return fragments.isOpen();
+  }
+
+  /** All events of this reply were decoded. */
+  void passed(RawReply reply) {
+    if (lookup != null) {
+      lookup.passed(reply);
+    }
+  }
+
+  /**
+   * Decodes the event at an offset.
+   *
+   * @return null where there is nothing to deliver: a fragment that is not the last, an event
+   *     outside the scope, an operation not asked for, an invalidate
+   */
+  public Change.@Nullable Streamed decode(byte[] bytes, int offset) {
+    EventFields f = new EventFields(bytes, offset);
+    if (f.splitAt != 0) {
+      byte[] whole =
+          fragments.add(f.raw, RawValue.document(bytes, f.splitAt, f.lengthAt(f.splitAt)));
+      if (whole == null) {
+        return null;
+      }
+      f = new EventFields(whole, 0);
+    }
+    Operation operation = f.operation();
+    if (operation == null || !operation.isOnDocument()) {
+      return onCollection(f, operation);
+    }
+    Namespace namespace = operations.contains(operation) ? namespaceInScope(f) : null;
+    return namespace == null ? null : onDocument(f, operation, namespace);
+  }
+
+  private Change.@Nullable Streamed onCollection(EventFields f, @Nullable Operation operation) {
+    CollectionEvent described = CollectionEvent.of(f);
+    if (collections != null) {
+      if (collections.isRepeated(described)) {
+        return null;
+      }
+      collections.note(described);
+    }
+    // The pipeline must be able to warn of documents that it misses, whichever operations it
+    // delivers.
+    if (operation == null
+        || !(operations.contains(operation)
+            || (collections != null && collections.hidesDocuments(described)))) {
+      return null;
+    }
+    Namespace namespace = described.namespace();
+    Event event = f.event(operation, namespace);
+    return switch (operation) {
+      case DROP_DATABASE ->
+          scope.includesDatabase(namespace.database()) ? new Change.DatabaseDropped(event) : null;
+      case RENAME -> renamed(f, event);
+      case DROP -> isDropped(namespace) ? dropped(event, described) : null;
+      default ->
+          scope.includes(namespace) && (positions == null || !positions.isOneToBe(namespace))
+              ? Change.Created.of(
+                  event,
+                  namespace,
+                  collections == null ? Contents.EMPTY : collections.contentsAfter(described))
+              : null;
+    };
+  }
+
+  private Change.@Nullable Streamed renamed(EventFields f, Event event) {
+    Namespace from = event.namespace();
+    Namespace to = f.namespace(f.toAt);
+    if (!scope.includes(from) && !scope.includes(to)) {
+      return null;
+    }
+    if (CollectionChanges.isBeingConverted(from)) {
+      return Change.Created.of(event, to, Contents.UNREPORTED);
+    }
+    if (privateFields != null && scope.includes(from) && scope.includes(to)) {
+      if (!privateFields.mayMove(from, to)) {
+        return new Change.Dropped(f.as(Operation.DROP).event(Operation.DROP, from));
+      }
+      if (!privateFields.hidesAllOf(to, from)) {
+        LOG.warn(
+            "MR-PRIVATE-RENAMED: further changes and snapshots will deliver the private fields of {} readable, because it was renamed to {}, which does not have them: add that name to `private.collections`",
+            from,
+            to);
+      }
+    }
+    return new Change.Renamed(event, to);
+  }
+
+  private Change.Streamed dropped(Event event, CollectionEvent drop) {
+    return collections != null && collections.survives(drop)
+        ? Change.Created.of(event, event.namespace(), Contents.UNREPORTED)
+        : new Change.Dropped(event);
+  }
+
+  private boolean isDropped(Namespace namespace) {
+    if (!scope.includes(namespace)) {
+      return false;
+    }
+    boolean isData = positions == null || !positions.isOne(namespace);
+    if (positions != null) {
+      positions.forget(namespace);
+      lastNamespaceBytes = new byte[0];
+    }
+    return isData;
+  }
+
+  private Change.@Nullable Streamed onDocument(
+      EventFields f, Operation operation, Namespace namespace) {
+    EventFields full = withoutPrivate(completed(f, namespace), namespace);
+    RawValue id = full.id();
+    if (full.fullType == DOCUMENT) {
+      Operation actual = operation == Operation.DELETE ? Operation.REPLACE : operation;
+      RawValue document = RawValue.document(full.bytes, full.fullAt, full.lengthAt(full.fullAt));
+      return actual == operation || deliversSurvivors
+          ? new Change.Upsert(full.event(actual, namespace), id, document)
+          : null;
+    }
+    if (operation == Operation.DELETE) {
+      return new Change.Delete(full.event(operation, namespace), id);
+    }
+    if (fullDocument == FullDocument.DELTA || keepsUpdates) {
+      return new Change.Patch(full.event(operation, namespace), id);
+    }
+    // The lookup found nothing, so the document is gone by now. Passing over it would leave the
+    // version before in the sink with nothing to say that it is old.
+    if (!operations.contains(Operation.DELETE)) {
+      return null;
+    }
+    return new Change.Delete(full.as(Operation.DELETE).event(Operation.DELETE, namespace), id);
+  }
+
+  /** Everything that leaves this class comes through here, pre-images and keys too. */
+  private EventFields withoutPrivate(EventFields f, Namespace namespace) {
+    if (privateFields == null) {
+      return f;
+    }
+    RawValue event = privateFields.event(namespace, f.raw);
+    return event.equals(f.raw) ? f : new EventFields(event.bytes(), event.offset());
+  }
+
+  /** The event with the document that it could not carry, as far as there still is one. */
+  private EventFields completed(EventFields event, Namespace namespace) {
+    EventFields f = lookup == null ? event : lookup.complete(event, namespace);
+    return f.slimmed ? f.without(StreamCommands.SLIMMED) : f;
+  }
+
+  /** Null when the event is out of scope. */
+  private @Nullable Namespace namespaceInScope(EventFields f) {
+    int length = f.nsAt == 0 ? 0 : f.lengthAt(f.nsAt);
+    if (length == 0) {
+      return null;
+    }
+    if (!Arrays.equals(
+        lastNamespaceBytes, 0, lastNamespaceBytes.length, f.bytes, f.nsAt, f.nsAt + length)) {
+      lastNamespaceBytes = Arrays.copyOfRange(f.bytes, f.nsAt, f.nsAt + length);
+      lastNamespace = f.namespace(f.nsAt);
+      lastInScope = isIncluded(lastNamespace);
+      if (lastInScope && positions != null) {
+        lastInScope =
+            positions.isOpen(lastNamespace)
+                ? !positions.isOne(lastNamespace, f.document())
+                : !positions.isOne(lastNamespace);
+        if (positions.isOpen(lastNamespace)) {
+          lastNamespaceBytes = new byte[0];
+        }
+      }
+    }
+    return lastInScope ? lastNamespace : null;
+  }
+
+  private boolean isIncluded(Namespace namespace) {
+    if (included.size() == MOST_REMEMBERED) {
+      included.clear();
+    }
+    return included.computeIfAbsent(namespace, scope::includes);
+  }
+
+  /** The token of an event, without decoding the rest. */
+  public static Position position(byte[] bytes, int offset) {
+    return new EventFields(bytes, offset).token();
+  }
+
+  /**
+   * Whether an event, or the event that a fragment is of, is at or before a position. The position
+   * may be the last fragment's of the same event, which the server then split into fewer.
+   */
+  static boolean isThrough(byte[] bytes, int offset, Position position) {
+    EventFields f = new EventFields(bytes, offset);
+    Position token = f.token();
+    if (token.compareTo(position) <= 0) {
+      return true;
+    }
+    return f.splitAt != 0
+        && position
+            .data()
+            .startsWith(
+                FragmentJoiner.withoutNumber(
+                    token.data(),
+                    RawValue.document(bytes, f.splitAt, f.lengthAt(f.splitAt)).toDocument()));
+  }
+}

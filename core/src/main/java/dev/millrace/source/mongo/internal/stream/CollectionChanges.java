@@ -1,0 +1,146 @@
+package dev.millrace.source.mongo.internal.stream;
+
+import com.mongodb.client.MongoClient;
+import com.mongodb.client.model.Filters;
+import dev.millrace.model.Change.Created.Contents;
+import dev.millrace.model.Namespace;
+import dev.millrace.source.mongo.internal.lookup.CollectionId;
+import dev.millrace.source.mongo.internal.lookup.CollectionLookahead;
+import dev.millrace.source.mongo.internal.protocol.CollectionEvent;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.UUID;
+import java.util.regex.Pattern;
+import org.bson.BsonDocument;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the events of collections mean for their documents. Not always what they seem to:
+ *
+ * <ul>
+ *   <li>{@code cloneCollectionAsCapped} reports {@code create}, and none of the documents.
+ *   <li>{@code convertToCapped} does the same under a temporary name, then reports a rename.
+ *   <li>{@code movePrimary} reports {@code create} for each collection that it moves, and before
+ *       8.0 then the {@code drop} of the old shard's copy (SERVER-69933). 8.3 reports neither.
+ *   <li>On 6.0, each shard reports the rename of a sharded collection.
+ * </ul>
+ *
+ * <p>One for each stream, used by the delivering thread, events in order.
+ */
+public final class CollectionChanges {
+  private static final Pattern BEING_CONVERTED =
+      Pattern.compile("(?s)tmp\\w{5}\\.convertToCapped\\..+");
+
+  private final MongoClient client;
+  private final @Nullable CollectionLookahead future;
+
+  /**
+   * On a sharded cluster, the UUID that each name has got by the last event that gave it one, if
+   * that was a {@code create}.
+   */
+  private final Map<Namespace, UUID> created = new HashMap<>();
+
+  /** The same, if that was a rename. */
+  private final Map<Namespace, UUID> renamed = new HashMap<>();
+
+  /**
+   * @param future null unless the source is a sharded cluster
+   */
+  CollectionChanges(MongoClient client, @Nullable CollectionLookahead future) {
+    this.client = client;
+    this.future = future;
+  }
+
+  /** Whether {@code convertToCapped} made this name up. Such a collection is not replicated. */
+  public static boolean isBeingConverted(Namespace namespace) {
+    return BEING_CONVERTED.matcher(namespace.collection()).matches();
+  }
+
+  /** Whether another shard has reported this rename already. */
+  boolean isRepeated(CollectionEvent event) {
+    UUID uuid = event.uuid();
+    return uuid != null && uuid.equals(renamed.get(event.renamedTo()));
+  }
+
+  /** Gets every event that is not of a document, delivered or not, before it is asked about. */
+  void note(CollectionEvent event) {
+    UUID uuid = event.uuid();
+    if (future == null || uuid == null) {
+      return;
+    }
+    switch (event.type()) {
+      case CollectionEvent.CREATE -> created.put(event.namespace(), uuid);
+      case CollectionEvent.DROP -> {
+        created.remove(event.namespace(), uuid);
+        renamed.remove(event.namespace(), uuid);
+      }
+      case CollectionEvent.RENAME, CollectionEvent.RESHARD -> {
+        created.remove(event.namespace());
+        renamed.remove(event.namespace());
+        Namespace to = event.renamedTo();
+        if (to != null) {
+          created.remove(to);
+          renamed.put(to, uuid);
+        }
+      }
+      default -> {}
+    }
+  }
+
+  Contents contentsAfter(CollectionEvent create) {
+    BsonDocument options = create.description();
+    if (options.containsKey("viewOn") || options.containsKey("timeseries")) {
+      return Contents.NOT_REPLICATED;
+    }
+    if (future != null) {
+      // mongos has no cloneCollectionAsCapped.
+      return Contents.EMPTY_OR_MOVED;
+    }
+    return options.containsKey("capped") ? Contents.UNREPORTED : Contents.EMPTY;
+  }
+
+  /** Whether a collection may have documents after this event that no event reports. */
+  boolean hidesDocuments(CollectionEvent event) {
+    return switch (event.type()) {
+      case CollectionEvent.CREATE ->
+          EnumSet.of(Contents.UNREPORTED, Contents.NOT_REPLICATED).contains(contentsAfter(event));
+      case CollectionEvent.RENAME -> isBeingConverted(event.namespace());
+      default -> false;
+    };
+  }
+
+  /** Whether a drop removed only one shard's copy of a collection that lives on. */
+  boolean survives(CollectionEvent drop) {
+    Namespace name = drop.namespace();
+    if (future == null || drop.uuid() == null) {
+      return false;
+    }
+    // Another UUID was created with this name: the new shard's copy, or on 8.3 the old shard's.
+    UUID other = created.get(name);
+    if (other != null
+        && (new CollectionId(name, other).isListed(client)
+            || future
+                .first(name.database(), drop.time(), event -> other.equals(event.uuid()))
+                .isPresent())) {
+      return true;
+    }
+    // The stream may have been opened after the create. If the name exists, and no later event has
+    // given it to a collection, it was never free. The second look is for a drop that was under
+    // way.
+    return exists(name)
+        && future.first(name.database(), drop.time(), event -> event.gives(name)).isEmpty()
+        && exists(name);
+  }
+
+  /** In this form the command needs no privilege beyond reading the collection. */
+  private boolean exists(Namespace name) {
+    return client
+            .getDatabase(name.database())
+            .listCollectionNames()
+            .authorizedCollections(true)
+            .filter(Filters.eq("name", name.collection()))
+            .first()
+        != null;
+  }
+}

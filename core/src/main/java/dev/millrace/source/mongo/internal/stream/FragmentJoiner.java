@@ -1,0 +1,98 @@
+package dev.millrace.source.mongo.internal.stream;
+
+import dev.millrace.json.BsonBytes;
+import dev.millrace.model.Failure;
+import dev.millrace.model.RawValue;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.bson.BsonDocument;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Joins the fragments into which a server's {@code $changeStreamSplitLargeEvent} cuts an event that
+ * exceeds 16 MB. Each fragment is a document of its own with some of the event's top-level fields,
+ * a token of its own, and {@code splitEvent: {fragment: n, of: m}}; fragments of one event come in
+ * order and with nothing between them. The joined event carries the last fragment's token: to
+ * resume at any other would begin in the middle.
+ */
+final class FragmentJoiner {
+  /** The event's fields so far, by their names; null between events. */
+  private @Nullable Map<String, Field> joined;
+
+  private int seen;
+
+  /** A field where it lies in the server's reply, from its type to the end of its value. */
+  @SuppressWarnings("ArrayRecordComponent") // a window, as RawValue
+  private record Field(byte[] bytes, int from, int to) {
+    int length() {
+      return to - from;
+    }
+  }
+
+  /**
+   * What the tokens of all fragments of an event begin with: the number at the end, counted from 0,
+   * is one byte for the first, and two for the others.
+   */
+  static String withoutNumber(String token, BsonDocument splitEvent) {
+    int bytes = splitEvent.getNumber("fragment").intValue() == 1 ? 2 : 3;
+    return token.substring(0, token.length() - 2 * bytes);
+  }
+
+  boolean isOpen() {
+    return joined != null;
+  }
+
+  /**
+   * Takes a fragment.
+   *
+   * @return the whole event with its last fragment, null before
+   */
+  byte @Nullable [] add(RawValue fragment, RawValue splitEvent) {
+    BsonDocument split = splitEvent.toDocument();
+    int number = split.getNumber("fragment").intValue();
+    int of = split.getNumber("of").intValue();
+    if (number == 1) {
+      joined = new LinkedHashMap<>();
+      seen = 0;
+    }
+    Map<String, Field> event = joined;
+    if (event == null || number != seen + 1) {
+      throw Failure.transientFailure(
+          "MR-SOURCE-FRAGMENT",
+          "MongoDB sent fragment %d of %d of a large change event after fragment %d"
+              .formatted(number, of, seen),
+          null);
+    }
+    seen = number;
+    collect(fragment, event);
+    if (number < of) {
+      return null;
+    }
+    joined = null;
+    event.remove("splitEvent");
+    return whole(event.values());
+  }
+
+  private static void collect(RawValue fragment, Map<String, Field> into) {
+    byte[] bytes = fragment.bytes();
+    for (int at = fragment.offset() + 4; bytes[at] != 0; ) {
+      int nameEnd = BsonBytes.cstringEnd(bytes, at + 1, bytes.length);
+      int end = BsonBytes.skipValue(bytes[at], bytes, nameEnd + 1);
+      String name = new String(bytes, at + 1, nameEnd - at - 1, StandardCharsets.UTF_8);
+      into.put(name, new Field(bytes, at, end));
+      at = end;
+    }
+  }
+
+  /** Copied field by field: as objects, an event of this size would take ten times its bytes. */
+  private static byte[] whole(Collection<Field> fields) {
+    int length = 4 + fields.stream().mapToInt(Field::length).sum() + 1;
+    ByteBuffer event = ByteBuffer.allocate(length).order(ByteOrder.LITTLE_ENDIAN).putInt(length);
+    fields.forEach(field -> event.put(field.bytes(), field.from(), field.length()));
+    return event.array();
+  }
+}

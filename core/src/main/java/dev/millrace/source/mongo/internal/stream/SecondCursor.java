@@ -1,0 +1,105 @@
+package dev.millrace.source.mongo.internal.stream;
+
+import com.mongodb.MongoException;
+import dev.millrace.model.Position;
+import dev.millrace.source.mongo.internal.protocol.RawReply;
+import dev.millrace.source.mongo.internal.protocol.ReplyOffsets;
+import dev.millrace.source.mongo.internal.protocol.StreamCommands;
+import dev.millrace.source.mongo.internal.protocol.StreamCommands.From;
+import dev.millrace.source.mongo.internal.stream.Backlog.Share;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import org.bson.BsonTimestamp;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Opens a change stream once more, at a later cluster time, and reads one reply on a thread of its
+ * own. It reports no failure: the first cursor reads these events then, and meets it by itself.
+ */
+final class SecondCursor {
+  private static final Logger LOG = LoggerFactory.getLogger(SecondCursor.class);
+  private static final Executor OWN_THREAD =
+      Executors.newThreadPerTaskExecutor(
+          Thread.ofPlatform().daemon().name("millrace-catch-up").factory());
+
+  /** It began when the first cursor did, with less to read. If it is later, it finds too little. */
+  private static final long MOST_SECONDS_LATE = 5;
+
+  private final Share share;
+  private final HandoverSteps approach;
+  private final CursorSession session;
+  private final CompletableFuture<Optional<RawReply>> reply;
+
+  /** Zero while none is open. */
+  private volatile long cursor;
+
+  /** Begins to read. */
+  SecondCursor(CursorSession session, StreamCommands commands, Share share) {
+    this.share = share;
+    this.approach = new HandoverSteps(share);
+    this.session = session;
+    this.reply =
+        CompletableFuture.supplyAsync(() -> Optional.of(read(commands)), OWN_THREAD)
+            .exceptionally(failure -> {
+              LOG.debug("the second cursor failed; the first one reads its events", failure);
+              return Optional.empty();
+            });
+  }
+
+  private RawReply read(StreamCommands commands) {
+    From from = new From.Time(new BsonTimestamp(share.from()));
+    cursor = session.run(commands.open(from, false)).cursorId;
+    // Less than the first cursor reads meanwhile, which is open already and sends in parts.
+    int most = Math.ceilDiv(share.events() * 3, 4);
+    RawReply events = session.run(StreamCommands.getMore(cursor, most, 1));
+    cursor = events.cursorId;
+    return events;
+  }
+
+  /** The first cursor's way to where this one begins. */
+  HandoverSteps approach() {
+    return approach;
+  }
+
+  /** Returns its session, and closes the first cursor; does not wait for that. */
+  CursorSession replace(CursorSession first, long firstCursor) {
+    OWN_THREAD.execute(() -> first.discard(firstCursor));
+    return session;
+  }
+
+  CursorSession session() {
+    return session;
+  }
+
+  /** Waits for its reply. Empty unless that begins with this event and the cursor is still open. */
+  Optional<RawReply> replyFrom(Position event) {
+    return reply
+        .copy()
+        .completeOnTimeout(Optional.empty(), MOST_SECONDS_LATE, TimeUnit.SECONDS)
+        .join()
+        .filter(it -> it.cursorId != 0 && it.hasDocuments())
+        .filter(it -> ChangeDecoder.position(it.bytes, new ReplyOffsets(it).next()).equals(event));
+  }
+
+  /** Refreshes its session if that is due; returns false if that fails. */
+  boolean staysAlive() {
+    try {
+      if (reply.isDone()) {
+        session.keepAlive();
+      }
+      return true;
+    } catch (MongoException e) {
+      LOG.debug("could not refresh the session of the second cursor", e);
+      return false;
+    }
+  }
+
+  /** Closes the cursor and its session as soon as it has read; does not wait for that. */
+  void discard() {
+    CompletableFuture<?> unused = reply.thenRun(() -> session.discard(cursor));
+  }
+}

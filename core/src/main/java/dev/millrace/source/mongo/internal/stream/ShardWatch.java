@@ -1,0 +1,68 @@
+package dev.millrace.source.mongo.internal.stream;
+
+import com.mongodb.MongoCommandException;
+import com.mongodb.MongoExecutionTimeoutException;
+import com.mongodb.client.MongoClient;
+import dev.millrace.model.Failure;
+import dev.millrace.model.Position;
+import dev.millrace.source.mongo.internal.connection.MongoFailures;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.bson.BsonDocument;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Notices a shard that hangs. mongos sorts the events of all shards, so it then reports no change
+ * of any shard, and no error. An idle cluster looks the same for up to 20 s; a command that needs
+ * every shard tells them apart.
+ */
+public final class ShardWatch implements StreamWatch {
+  private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+  /** Every user may run it. */
+  private static final String ASK_EVERY_SHARD =
+      "{listDatabases: 1, nameOnly: true, maxTimeMS: 5000}";
+
+  private final LongSupplier nanoClock;
+  private volatile boolean hangs;
+  private @Nullable Position quietAt;
+  private long quietSince;
+
+  public ShardWatch(LongSupplier nanoClock) {
+    this.nanoClock = nanoClock;
+  }
+
+  @Override
+  public void opening(MongoClient client) {
+    if (hangs) {
+      ask(client);
+    }
+  }
+
+  @Override
+  public void quiet(Position at, MongoClient client) {
+    long now = nanoClock.getAsLong();
+    if (!at.equals(quietAt)) {
+      quietAt = at;
+      quietSince = now;
+    } else if (now - quietSince >= QUIET_NANOS) {
+      quietSince = now;
+      ask(client);
+    }
+  }
+
+  private void ask(MongoClient client) {
+    try {
+      client.getDatabase("admin").runCommand(BsonDocument.parse(ASK_EVERY_SHARD));
+    } catch (MongoExecutionTimeoutException | MongoCommandException e) {
+      if (MongoFailures.isTransient(e)) {
+        hangs = true;
+        throw Failure.transientFailure(
+            "MR-SOURCE-SHARD-SILENT",
+            "a shard or the config server does not answer, so MongoDB reports no changes of any shard: check each of them with rs.status()",
+            e);
+      }
+    }
+    hangs = false;
+  }
+}

@@ -1,0 +1,161 @@
+package dev.millrace.source.mongo.internal.stream;
+
+import dev.millrace.model.Position;
+import dev.millrace.source.mongo.internal.protocol.EventFields;
+import dev.millrace.source.mongo.internal.protocol.RawReply;
+import dev.millrace.source.mongo.internal.protocol.ReplyOffsets;
+import dev.millrace.source.mongo.internal.protocol.StreamCommands;
+import dev.millrace.source.mongo.internal.protocol.StreamCommands.From;
+import dev.millrace.source.mongo.internal.stream.Backlog.Share;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The cursor of a change stream, and a {@link SecondCursor} while the stream is far behind and the
+ * target keeps up. MongoDB makes the events of a cursor on one core, and none while it sends them.
+ *
+ * <p>When the first cursor comes to the very event that the second one began with, it is closed,
+ * and the second takes its place. So the replies follow each other as those of one cursor do. If
+ * the second has anything else, or fails, the first reads on.
+ */
+public final class StreamCursors implements AutoCloseable {
+  /** More than the usual queue and a reply: the target has taken it as fast as it was read. */
+  private static final long BYTES_THAT_SHOW_A_FAST_TARGET = 64 << 20;
+
+  private final StreamCommands commands;
+  private final Planner planner;
+
+  private volatile CursorSession session;
+  private volatile @Nullable SecondCursor second;
+
+  /** Whether the cursor was opened to get past a large event; it is closed after that. */
+  private boolean isSlim;
+
+  /** How much is to be read without waiting for the target, before a second cursor may begin. */
+  private long bytesToReadAlone;
+
+  /** Where a second cursor would begin, by the last reply. */
+  private @Nullable Share planned;
+
+  /** What the second cursor read, once it has taken the place of the first. */
+  private @Nullable RawReply next;
+
+  /** Sees each reply, in order. */
+  @FunctionalInterface
+  public interface Planner {
+    Planner ONE_CURSOR = reply -> null;
+
+    /** Where a second cursor is to begin; null if one cursor is enough. */
+    @Nullable Share after(RawReply reply);
+  }
+
+  public StreamCursors(CursorSession session, StreamCommands commands, Planner planner) {
+    this.planner = planner;
+    this.session = session;
+    this.commands = commands;
+  }
+
+  public RawReply open(From from, boolean slim) {
+    discardSecond();
+    planned = null;
+    next = null;
+    isSlim = slim;
+    return session.run(commands.open(from, slim));
+  }
+
+  /**
+   * The next reply. It can name another cursor as the one to ask next.
+   *
+   * @param batchSize at most so many events; 0 for any number
+   */
+  public RawReply more(long cursor, int batchSize, long waitMillis) {
+    RawReply reply = next;
+    next = null;
+    if (reply == null) {
+      if (planned != null && second == null && bytesToReadAlone <= 0) {
+        second = new SecondCursor(session.another(), commands, planned);
+      }
+      SecondCursor ahead = second;
+      reply =
+          ahead == null
+              ? session.run(StreamCommands.getMore(cursor, batchSize, waitMillis))
+              : stepTowards(ahead, cursor, waitMillis);
+    }
+    bytesToReadAlone -= reply.bytes.length;
+    planned = isSlim ? null : planner.after(reply);
+    return reply;
+  }
+
+  private RawReply stepTowards(SecondCursor ahead, long cursor, long waitMillis) {
+    HandoverSteps approach = ahead.approach();
+    RawReply reply = session.run(StreamCommands.getMore(cursor, approach.step(), waitMillis));
+    if (!reply.hasDocuments() || reply.cursorId == 0) {
+      discardSecond();
+      return reply;
+    }
+    int before = 0;
+    for (ReplyOffsets events = new ReplyOffsets(reply); events.hasNext(); ) {
+      int at = events.next();
+      EventFields event = new EventFields(reply.bytes, at);
+      if (approach.arrivesWith(event.clusterTime())) {
+        return handOver(ahead, event.token(), reply, before);
+      }
+      before = at;
+    }
+    if (approach.isMuchTooLate()) {
+      discardSecond();
+    }
+    return reply;
+  }
+
+  /**
+   * @param met the first event of {@code reply} that the second cursor must have too
+   * @param before where the event before it begins; 0 if there is none
+   */
+  private RawReply handOver(SecondCursor ahead, Position met, RawReply reply, int before) {
+    RawReply rest = ahead.replyFrom(met).orElse(null);
+    if (rest == null) {
+      discardSecond();
+      return reply;
+    }
+    session = ahead.replace(session, reply.cursorId);
+    second = null;
+    if (before == 0) {
+      return rest;
+    }
+    next = rest;
+    reply.endWith(before, rest.cursorId);
+    return reply;
+  }
+
+  private void discardSecond() {
+    SecondCursor unused = second;
+    second = null;
+    if (unused != null) {
+      unused.discard();
+    }
+  }
+
+  public void kill(long cursor) {
+    session.kill(cursor);
+  }
+
+  /** The target is slower than the cursors, so no further one is begun for a while. */
+  public void keepAlive() {
+    bytesToReadAlone = BYTES_THAT_SHOW_A_FAST_TARGET;
+    session.keepAlive();
+    SecondCursor ahead = second;
+    if (ahead != null && !ahead.staysAlive()) {
+      discardSecond();
+    }
+  }
+
+  /** Any thread. */
+  @Override
+  public void close() {
+    SecondCursor ahead = second;
+    if (ahead != null) {
+      ahead.session().close();
+    }
+    session.close();
+  }
+}

@@ -1,0 +1,147 @@
+package dev.millrace.engine.internal.pipeline;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.millrace.engine.PipelineState;
+import dev.millrace.model.Failure;
+import dev.millrace.model.Position;
+import dev.millrace.model.Term;
+import java.time.Duration;
+import java.time.Instant;
+import org.bson.BsonTimestamp;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** The source's clock is an hour ahead of ours, so that no test passes by mixing the two. */
+class LagTest {
+  private static final Duration AHEAD = Duration.ofHours(1);
+  private static final PipelineState RUNNING = new PipelineState.Running(new Term(1));
+  private static final Failure AWAY = new Failure.Transient("MR-TEST", "the server is away");
+
+  private Instant now = Instant.ofEpochSecond(1_800_000_000);
+  private final Lag lag = new Lag(() -> now);
+
+  @BeforeEach
+  void run() {
+    lag.became(new PipelineState.Starting(1));
+    lag.became(RUNNING);
+  }
+
+  private void pass(int seconds) {
+    now = now.plusSeconds(seconds);
+  }
+
+  private int sourceSeconds() {
+    return (int) now.plus(AHEAD).getEpochSecond();
+  }
+
+  private void answer() {
+    lag.answered(new BsonTimestamp(sourceSeconds(), 1));
+  }
+
+  private Position ago(int seconds) {
+    return Position.of("82%08X000000012B0229".formatted(sourceSeconds() - seconds));
+  }
+
+  private void catchUp() {
+    answer();
+    lag.drained(ago(0));
+  }
+
+  @Test
+  void isZeroWhileNothingHappensInTheSource() {
+    Position last = ago(0);
+    BsonTimestamp time = new BsonTimestamp(sourceSeconds(), 1);
+    for (int second = 0; second < 30; second++) {
+      lag.answered(time);
+      lag.drained(last);
+      pass(1);
+      assertThat(lag.seconds()).isZero();
+    }
+  }
+
+  @Test
+  void isZeroWhenAChangeFollowsAfterAQuietTime() {
+    Position last = ago(0);
+    answer();
+    pass(9);
+    lag.answered(new BsonTimestamp(sourceSeconds() - 9, 1));
+    lag.drained(last);
+    answer();
+    lag.sending();
+    assertThat(lag.seconds()).isZero();
+  }
+
+  @Test
+  void growsWhileTheTargetDoesNotConfirm() {
+    catchUp();
+    lag.sending();
+    pass(70);
+    answer();
+    assertThat(lag.seconds()).isEqualTo(70);
+    lag.reached(ago(10));
+    assertThat(lag.seconds()).isEqualTo(10);
+  }
+
+  @Test
+  void growsWhileTheSourceDoesNotAnswer() {
+    catchUp();
+    pass(70);
+    lag.drained(ago(70));
+    assertThat(lag.seconds()).isEqualTo(70);
+    catchUp();
+    assertThat(lag.seconds()).isZero();
+  }
+
+  @Test
+  void growsWhileThePipelineRetriesUntilItHasCaughtUp() {
+    catchUp();
+    for (int attempt = 2; attempt < 9; attempt++) {
+      lag.became(new PipelineState.Retrying(AWAY, Duration.ofSeconds(5)));
+      pass(10);
+      lag.became(new PipelineState.Starting(attempt));
+      lag.became(RUNNING);
+      lag.drained(ago(10 * (attempt - 1)));
+      assertThat(lag.seconds()).isEqualTo(10L * (attempt - 1));
+    }
+    catchUp();
+    assertThat(lag.seconds()).isZero();
+  }
+
+  @Test
+  void growsWhileThePipelineIsStopped() {
+    catchUp();
+    lag.became(new PipelineState.Stopped(AWAY));
+    pass(600);
+    assertThat(lag.seconds()).isEqualTo(600);
+  }
+
+  @Test
+  void growsFromTheFirstAttemptIfNoPositionIsKnown() {
+    lag.became(new PipelineState.Retrying(AWAY, Duration.ofSeconds(5)));
+    pass(60);
+    assertThat(lag.seconds()).isEqualTo(60);
+  }
+
+  @Test
+  void countsFromThePositionWhereAStartResumes() {
+    lag.reached(Position.of("82%08X000000012B0229".formatted(now.getEpochSecond() - 7_200)));
+    lag.became(new PipelineState.Stopped(AWAY));
+    assertThat(lag.seconds()).isEqualTo(7_200);
+  }
+
+  @Test
+  void aSlowSourceWithManyOldChangesIsNotUpToDate() {
+    answer();
+    lag.drained(ago(3_600));
+    assertThat(lag.seconds()).isEqualTo(3_600);
+  }
+
+  @Test
+  void isUnknownWhileAnotherInstanceRunsThePipeline() {
+    catchUp();
+    lag.became(new PipelineState.Waiting(""));
+    pass(60);
+    assertThat(lag.seconds()).isEqualTo(-1);
+  }
+}

@@ -1,0 +1,66 @@
+package dev.millrace.engine.internal.pipeline;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.millrace.engine.CopyPlan;
+import dev.millrace.engine.CopyPlan.HistoryLost;
+import dev.millrace.engine.CopyPlan.Snapshot;
+import dev.millrace.engine.Fakes;
+import dev.millrace.engine.internal.pipeline.PipelineStart.Beginning;
+import dev.millrace.engine.internal.pipeline.RestartPolicy.Next;
+import dev.millrace.ha.SoloLeadership;
+import dev.millrace.model.Failure;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+/** What follows from an end: lost history is never passed over in silence. */
+class RestartPolicyTest {
+  private static final Failure LOST = new Failure.PositionLost("MR-HISTORY-LOST", "gone");
+
+  private final RestartPolicy attempts = new RestartPolicy(SoloLeadership.LEAD);
+
+  private static CopyPlan plan(Snapshot snapshot, HistoryLost then) {
+    return new CopyPlan(snapshot, 1, 1, true, then);
+  }
+
+  @Test
+  void takesANewSnapshotAfterHistoryWasLost() {
+    attempts.begun(Fakes.position(1));
+    assertThat(attempts.next(LOST, plan(Snapshot.INITIAL, HistoryLost.RESNAPSHOT), null))
+        .isInstanceOf(Next.After.class);
+    assertThat(attempts.beginning()).isEqualTo(Beginning.ANEW);
+  }
+
+  @Test
+  void stopsAfterHistoryWasLostIfConfiguredToFail() {
+    attempts.begun(Fakes.position(1));
+    assertThat(attempts.next(LOST, plan(Snapshot.INITIAL, HistoryLost.FAIL), null))
+        .isEqualTo(new Next.Stop(LOST));
+    assertThat(attempts.beginning()).isEqualTo(Beginning.STORED);
+  }
+
+  @Test
+  void stopsAfterHistoryWasLostIfItTakesNoSnapshots() {
+    attempts.begun(Fakes.position(1));
+    assertThat(attempts.next(LOST, plan(Snapshot.NEVER, HistoryLost.RESNAPSHOT), null))
+        .isEqualTo(new Next.Stop(LOST));
+    assertThat(attempts.beginning()).isEqualTo(Beginning.STORED);
+  }
+
+  /** As while a password is changed. */
+  @Test
+  void triesAgainIfThePipelineLosesItsAccess() {
+    Failure refused = new Failure.Fatal("MR-SOURCE-CREDENTIALS", "wrong password");
+    CopyPlan copy = plan(Snapshot.INITIAL, HistoryLost.RESNAPSHOT);
+    assertThat(attempts.next(refused, copy, null)).isEqualTo(new Next.Stop(refused));
+    attempts.ranBefore();
+    Next.After first = (Next.After) attempts.next(refused, copy, null);
+    Next.After second = (Next.After) attempts.next(refused, copy, null);
+    assertThat(second.pause()).isGreaterThan(first.pause());
+    DeliverStage.Reached delivered = new DeliverStage.Reached(Fakes.position(1), true);
+    assertThat(attempts.next(refused, copy, delivered))
+        .isEqualTo(new Next.After(Duration.ofMillis(100)));
+    Failure other = new Failure.Fatal("MR-SOURCE-STANDALONE", "no replica set");
+    assertThat(attempts.next(other, copy, null)).isEqualTo(new Next.Stop(other));
+  }
+}
