@@ -5,7 +5,12 @@ import dev.millrace.codes.CodeSection;
 import dev.millrace.codes.Reaction;
 import java.util.List;
 
-/** The codes of reading a MongoDB. */
+/**
+ * The codes of reading a MongoDB.
+ *
+ * @deprecated Public only for the service loader. Use {@link dev.millrace.codes.Codes#all}.
+ */
+@Deprecated
 public final class SourceCodes implements CodeSection {
   @Override
   public String title() {
