@@ -1,19 +1,11 @@
 package dev.millrace.targets;
 
-import dev.millrace.checkpoint.CheckpointStore;
-import dev.millrace.deadletters.DeadLetterStore;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Finding;
 import dev.millrace.model.MillraceException;
-import dev.millrace.model.Probe;
 import dev.millrace.sink.Sink;
 import dev.millrace.table.DeclaredTypes;
-import dev.millrace.table.TableUpgrade;
-import dev.millrace.table.TableView;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
 
 /**
  * The target of one pipeline, as it is configured. A record is the usual form: a reload restarts a
@@ -22,7 +14,7 @@ import java.util.Set;
  * <p>Methods that open something may be called from any thread, several times; the caller closes
  * what it gets. They fail with a {@link MillraceException} whose {@link Failure} says what to do.
  */
-public interface Target {
+public interface Target extends TargetDefaults {
   /** The {@link TargetType#name} of its type. */
   String type();
 
@@ -61,89 +53,6 @@ public interface Target {
   /** As {@link #check(Trial)}, with what the source knows about fields. The caller closes that. */
   default List<Finding> check(Trial trial, DeclaredTypes types) {
     return check(trial);
-  }
-
-  /**
-   * The names and patterns of collections in each of its settings: {@code millrace check} reports
-   * those that match nothing.
-   */
-  default Map<String, Set<String>> namedCollections() {
-    return Map.of();
-  }
-
-  /** Warns of data that the pipeline would delete at its first start. */
-  default Optional<Finding> existingRows(String pipeline) {
-    return Optional.empty();
-  }
-
-  /** Asks cheaply whether its server answers, for health checks. */
-  default Probe probe() {
-    return () -> true;
-  }
-
-  /** Whether it can store the resume position in the transaction that writes the changes. */
-  default boolean storesPosition() {
-    return false;
-  }
-
-  /** Opens the store over the position that its transactions write; see {@link #storesPosition}. */
-  default CheckpointStore positions(String pipeline) {
-    throw Failure.fatal(
-        "MR-CONFIG",
-        "`checkpoint: sink` requires a target that stores documents and resume position together");
-  }
-
-  /** Opens the documents that it rejected. Empty for a target that does not store them. */
-  default Optional<DeadLetterStore> deadLetters(String pipeline) {
-    return Optional.empty();
-  }
-
-  /** Opens the current documents, for {@code millrace verify}. Empty for a log of changes. */
-  default Optional<TableView> tables(String pipeline) {
-    return Optional.empty();
-  }
-
-  /** Opens what gives tables of documents columns. Empty for a target without such columns. */
-  default Optional<TableUpgrade> upgrade(String pipeline) {
-    return Optional.empty();
-  }
-
-  /** Whether it needs the whole document of an update, not only the changed fields. */
-  default boolean needsDocuments() {
-    return true;
-  }
-
-  /**
-   * Whether it records each state of some documents, so that post-images serve it better than
-   * lookups.
-   */
-  default boolean keepsHistory() {
-    return false;
-  }
-
-  /** Whether it applies changed fields to documents that it must have had from the beginning. */
-  default boolean appliesUpdates() {
-    return false;
-  }
-
-  /** Whether all documents come into one place, so that a pipeline can have one collection only. */
-  default boolean takesOneCollection() {
-    return false;
-  }
-
-  /** Whether the process may end with the pipeline, because whoever started it reads the output. */
-  default boolean endsWithItsReader() {
-    return false;
-  }
-
-  /** What no other pipeline may write to. */
-  default Optional<Exclusive> exclusive() {
-    return Optional.empty();
-  }
-
-  /** Why several instances of Millrace cannot share it. Empty if they can. */
-  default Optional<Obstacle> againstSeveralInstances() {
-    return Optional.empty();
   }
 
   /**

@@ -1,0 +1,71 @@
+package dev.millrace.sink;
+
+import dev.millrace.model.Change;
+import dev.millrace.model.Namespace;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.bson.BsonValue;
+
+/** What the engine assumes of a {@link Sink} that implements only the required methods. */
+public interface SinkDefaults {
+  /**
+   * Whether the target can receive the snapshot of a collection together with its changes. Return
+   * false only for an existing table without row versions. The stream then waits for the snapshot,
+   * and {@link Change.Reset} must empty the table. Called once for each collection, after {@link
+   * Sink#fence}, possibly while a batch is in flight.
+   */
+  default boolean copiesBeside(Namespace namespace) {
+    return true;
+  }
+
+  /**
+   * Returns the collections for which {@link #copiesBeside} is false. Override it to answer for
+   * thousands of collections with one request.
+   */
+  default Set<Namespace> copiesFirst(Set<Namespace> collections) {
+    return collections.stream().filter(it -> !copiesBeside(it)).collect(Collectors.toSet());
+  }
+
+  /**
+   * Whether every snapshot begins with {@link Change.Reset} and ends with {@link Change.Swept}. If
+   * false, only a snapshot that replaces existing rows does.
+   */
+  default boolean needsSnapshotMarkers() {
+    return false;
+  }
+
+  /**
+   * Whether the sink needs a batch even if it is empty, to store the checkpoint again or to report
+   * an error. Called at least once a second while no batch is in flight. Must not block.
+   */
+  default boolean needsParcel() {
+    return false;
+  }
+
+  /** See {@link TableSink}. */
+  default Set<Namespace> collections() {
+    return Set.of();
+  }
+
+  /** The number of values that did not fit their columns since the sink was opened. Thread-safe. */
+  default long mismatches() {
+    return 0;
+  }
+
+  /** See {@link DeadLetterSink}. */
+  default long deadLetters() {
+    return 0;
+  }
+
+  /** See {@link DeadLetterSink}. */
+  default Map<Namespace, List<BsonValue>> rejected() {
+    return Map.of();
+  }
+
+  /** See {@link SuspendingSink}. */
+  default Map<Namespace, String> suspended() {
+    return Map.of();
+  }
+}

@@ -1,0 +1,32 @@
+package dev.millrace.sink;
+
+import dev.millrace.model.Change;
+import dev.millrace.model.Namespace;
+import java.util.Map;
+
+/**
+ * A sink that skips a collection whose table rejects all writes, so that the others continue. The
+ * engine starts new snapshots of that collection, with growing pauses. The sink must follow these
+ * rules:
+ *
+ * <ul>
+ *   <li>Suspend only if the checkpoint shows that the pipeline takes snapshots.
+ *   <li>Store the suspension, with the position of the batch, no later than the checkpoint that
+ *       covers the first skipped change. Read it again in {@link #fence}.
+ *   <li>Skip everything of the collection until a {@link Change.Reset} arrives whose generation's
+ *       {@code since} is not before that position. Only such a snapshot covers all skipped changes.
+ *       End the suspension together with that reset.
+ *   <li>End the suspension if a drop removes the rows. Move it with a successful rename.
+ *   <li>Store a {@link Change.Committed} as not consistent while {@link
+ *       dev.millrace.model.CopyState#isMissingAny} is true: the engine may not know of the
+ *       suspension yet.
+ * </ul>
+ */
+public interface SuspendingSink extends Sink {
+  /**
+   * Returns the suspended collections, each with the reason and the remedy. Called after each
+   * batch. Thread-safe.
+   */
+  @Override
+  Map<Namespace, String> suspended();
+}

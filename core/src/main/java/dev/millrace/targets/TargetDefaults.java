@@ -1,0 +1,97 @@
+package dev.millrace.targets;
+
+import dev.millrace.checkpoint.CheckpointStore;
+import dev.millrace.deadletters.DeadLetterStore;
+import dev.millrace.model.Failure;
+import dev.millrace.model.Finding;
+import dev.millrace.model.Probe;
+import dev.millrace.table.TableUpgrade;
+import dev.millrace.table.TableView;
+import dev.millrace.targets.Target.Exclusive;
+import dev.millrace.targets.Target.Obstacle;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** What Millrace assumes of a {@link Target} that implements only the required methods. */
+public interface TargetDefaults {
+  /** Returns a cheap test of whether the server responds, for health checks. */
+  default Probe probe() {
+    return () -> true;
+  }
+
+  /**
+   * The collection names and patterns in each setting. {@code millrace check} reports those that
+   * match nothing.
+   */
+  default Map<String, Set<String>> namedCollections() {
+    return Map.of();
+  }
+
+  /** Returns a warning if the first start of the pipeline would delete existing data. */
+  default Optional<Finding> existingRows(String pipeline) {
+    return Optional.empty();
+  }
+
+  /** Whether the target needs the whole document of an update, not only the changed fields. */
+  default boolean needsDocuments() {
+    return true;
+  }
+
+  /** Whether the target records each state of some documents, and so prefers post-images. */
+  default boolean keepsHistory() {
+    return false;
+  }
+
+  /** Whether the target applies changed fields to documents that it must already have. */
+  default boolean appliesUpdates() {
+    return false;
+  }
+
+  /** Whether all documents go to one place, which limits the pipeline to one collection. */
+  default boolean takesOneCollection() {
+    return false;
+  }
+
+  /** Whether the process may exit when the pipeline ends, as in a shell pipe. */
+  default boolean endsWithItsReader() {
+    return false;
+  }
+
+  /** The place that no other pipeline may write to, if there is one. */
+  default Optional<Exclusive> exclusive() {
+    return Optional.empty();
+  }
+
+  /** The reason why several instances of Millrace cannot share the target; empty if they can. */
+  default Optional<Obstacle> againstSeveralInstances() {
+    return Optional.empty();
+  }
+
+  /** See {@link TransactionalTarget}. */
+  default boolean storesPosition() {
+    return false;
+  }
+
+  /** See {@link TransactionalTarget}. */
+  default CheckpointStore positions(String pipeline) {
+    throw Failure.fatal(
+        "MR-CONFIG",
+        "`checkpoint: sink` requires a target that stores documents and resume position together");
+  }
+
+  /** See {@link DeadLetterTarget}. */
+  default Optional<DeadLetterStore> deadLetters(String pipeline) {
+    return Optional.empty();
+  }
+
+  /** See {@link VerifiableTarget}. */
+  default Optional<TableView> tables(String pipeline) {
+    return Optional.empty();
+  }
+
+  /** See {@link ColumnTarget}. */
+  default Optional<TableUpgrade> upgrade(String pipeline) {
+    return Optional.empty();
+  }
+}
