@@ -7,49 +7,45 @@ import java.util.Optional;
 import org.bson.BsonTimestamp;
 
 /**
- * The third seam: where a pipeline's term and checkpoint are kept. One store object serves one
- * pipeline, one call at a time from changing threads; {@link #close} from any, beside a call: what
- * is asked of a store that is closed, or was meanwhile, fails with {@code Transient}. It is kept
- * open through failures that pass, for hours if need be, and connects again by itself.
+ * Stores the term and the checkpoint of one pipeline.
+ *
+ * <p>Calls come one at a time, but from different threads. Any thread may call {@link #close};
+ * running and later calls then fail with {@code Transient}. The engine keeps a store open after
+ * transient errors, so the store must reconnect by itself.
  */
 public interface CheckpointStore extends AutoCloseable {
-  /**
-   * Begins a new leadership: raises the term by one, in one compare-and-set, and returns it with
-   * the checkpoint as that same write found it.
-   */
+  /** Increments the term and reads the checkpoint, in one atomic operation. */
   Begun begin(Owner owner);
 
   /**
-   * Goes on within a leadership, on a fresh connection.
+   * Reads the checkpoint for a retry within the same term.
    *
-   * @throws MillraceException {@code Fenced} when the term is no longer the newest
+   * @throws MillraceException {@code Fenced} if a newer term exists
    */
   Begun resume(Term term);
 
   /**
-   * Saves a checkpoint if its term is still the newest. A store over a row that a sink writes as
-   * well never moves it back within a term: who saves here lags behind the sink.
+   * Saves a checkpoint if its term is still the newest. If the sink writes the same record, this
+   * must not move it back within a term, because the sink is usually ahead.
    *
-   * @return when the write happened, where it was a write to the source itself: the stream will
-   *     move by it, and that is no news
-   * @throws MillraceException {@code Fenced} when the term is no longer the newest; {@code
-   *     Transient} when it may be tried again
+   * @return the cluster time of the write if it went to the source, so that the engine can ignore
+   *     it
+   * @throws MillraceException {@code Fenced} if a newer term exists; {@code Transient} if a retry
+   *     may succeed
    */
   Optional<BsonTimestamp> save(Checkpoint checkpoint);
 
-  /** What is there, without taking or making anything; empty for a pipeline that never ran. */
+  /** Reads the state without changing or creating anything; empty if the pipeline never ran. */
   Optional<Stored> read();
 
   /**
-   * Tries whether a position could be saved, as far as that changes nothing.
+   * Tests, without changing anything, whether a position could be saved.
    *
-   * @throws MillraceException when it could not
+   * @throws MillraceException if not
    */
   default void rehearse() {}
 
-  /**
-   * Says that the owner of this term stopped in good order; nothing when the term is not its own.
-   */
+  /** Records that the owner of this term has shut down. Does nothing if a newer term exists. */
   void release(Term term);
 
   @Override
@@ -62,10 +58,10 @@ public interface CheckpointStore extends AutoCloseable {
   record Stored(Term term, Optional<Checkpoint> checkpoint, Optional<Owner> owner) {}
 
   /**
-   * Who runs the pipeline, so that `position set` can ask whether it still does.
+   * The process that runs the pipeline. {@code position set} checks whether it is still running.
    *
    * @param instance unique to one process
-   * @param address where its HTTP answers, as {@code host:port}; empty when nowhere
+   * @param address its HTTP server as {@code host:port}; empty if it has none
    */
   record Owner(String instance, String address) {}
 }

@@ -3,12 +3,12 @@ package dev.millrace.engine;
 import java.time.Duration;
 
 /**
- * Whether and how a pipeline copies what was there before it.
+ * Whether and how a pipeline takes snapshots of existing documents.
  *
- * @param parallelism how many read at once, over all collections
- * @param prefetchBytes most bytes of rows read ahead of the sink; one chunk is always let in
- * @param commitPoints whether the sink is told of them; they are in the status all the same
- * @param commitEvery how long there is between two of them at least
+ * @param parallelism the number of parallel reads, over all collections
+ * @param prefetchBytes the limit for rows that are read ahead; one chunk is always allowed
+ * @param commitPoints whether the target receives commit points; the status always shows them
+ * @param commitEvery the shortest interval between two commit points
  */
 public record CopyPlan(
     Snapshot snapshot,
@@ -30,16 +30,16 @@ public record CopyPlan(
     this(snapshot, parallelism, prefetchBytes, commitPoints, COMMIT_EVERY, historyLost);
   }
 
-  /** What is copied by itself. */
+  /** When a pipeline takes snapshots without a request. */
   public enum Snapshot {
-    /** All that is followed, before and beside the first changes; later nothing but what is new. */
+    /** Once for each followed collection, while changes are streamed. */
     INITIAL,
-    /** Nothing. */
+    /** The pipeline delivers only changes. */
     NEVER,
     /** As {@link #INITIAL}, and then the pipeline ends. */
     ONLY;
 
-    /** Who never copies cannot make good for what the source forgot. */
+    /** The default reaction: without snapshots, a pipeline cannot recover lost changes. */
     public HistoryLost usuallyOnHistoryLost() {
       return this == NEVER ? HistoryLost.FAIL : HistoryLost.RESNAPSHOT;
     }
@@ -47,13 +47,13 @@ public record CopyPlan(
 
   /** What to do when the source's history no longer reaches back to the position. */
   public enum HistoryLost {
-    /** Go on from the present, copy everything anew, and remove what is gone. */
+    /** Resume from the present, take new snapshots, and remove the rows of deleted documents. */
     RESNAPSHOT,
-    /** Stop and say so. */
+    /** Stop with an error. */
     FAIL
   }
 
-  /** The stream alone. */
+  /** A plan without snapshots. */
   public static CopyPlan none() {
     return new CopyPlan(Snapshot.NEVER, 1, 0, false, HistoryLost.FAIL);
   }

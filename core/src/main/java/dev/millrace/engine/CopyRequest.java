@@ -5,32 +5,31 @@ import java.util.List;
 import org.bson.BsonValue;
 
 /**
- * What an operator asks of a running pipeline. Names are of collections, as the configuration
- * spells them; only {@link Add} takes patterns too.
+ * An operator's request to a running pipeline. Collections are named as in the configuration; only
+ * {@link Add} accepts patterns.
  */
 public sealed interface CopyRequest {
   List<String> names();
 
-  /** Follow these as well; what is there of them is copied. */
+  /** Follows these collections too, and takes their snapshots. */
   record Add(List<String> names) implements CopyRequest {}
 
-  /** Follow these no longer; what is in the sink stays. */
+  /** Stops following these collections. Their rows stay in the target. */
   record Remove(List<String> names) implements CopyRequest {}
 
-  /** Copy these anew, and remove from the sink what is gone; none means all. */
+  /** Takes new snapshots, and removes the rows of deleted documents. No names means all. */
   record Again(List<String> names) implements CopyRequest {}
 
-  /** Let the copying of these wait; none means of all. The stream goes on. */
+  /** Pauses snapshots while the stream continues. No names means all. */
   record Pause(List<String> names) implements CopyRequest {}
 
-  /** Go on copying these; none means all. */
+  /** Resumes paused snapshots. No names means all. */
   record Resume(List<String> names) implements CopyRequest {}
 
   /**
-   * Tell the sink of these documents again, as they are: what it has of them is not as it should
-   * be. No commit point waits for it.
+   * Reads documents again and delivers their current state. Commit points do not wait for it.
    *
-   * @param ids their {@code _id}s, a thousand at most
+   * @param ids at most 1,000 {@code _id}s
    */
   record Renew(Namespace namespace, List<BsonValue> ids) implements CopyRequest {
     @Override
@@ -39,7 +38,7 @@ public sealed interface CopyRequest {
     }
   }
 
-  /** Forget all that {@link Add} and {@link Remove} changed: the configuration holds. */
+  /** Undoes every {@link Add} and {@link Remove}, so that the configuration applies again. */
   record Reload() implements CopyRequest {
     @Override
     public List<String> names() {

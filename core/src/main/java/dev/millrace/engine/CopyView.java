@@ -7,12 +7,12 @@ import dev.millrace.model.Namespace;
 import java.util.List;
 
 /**
- * Where copying stands, for people. A picture of one moment.
+ * The progress of a pipeline's snapshots at one moment, for display.
  *
- * @param active whether the pipeline copies at all
- * @param listed whether it knows yet what there is
- * @param commit the last commit point; its time 0 before the first
- * @param waitingFor what the next commit point waits for; empty when for nothing
+ * @param active whether the pipeline takes snapshots
+ * @param listed whether it has listed the collections
+ * @param commit the last commit point; its time is 0 before the first
+ * @param waitingFor what the next commit point waits for; empty if nothing
  */
 public record CopyView(
     boolean active,
@@ -30,7 +30,7 @@ public record CopyView(
     return collections.stream().filter(Collection::suspended).map(Collection::namespace).toList();
   }
 
-  /** Of a pipeline that does not run, or does not copy. */
+  /** The view of a pipeline that is not running or takes no snapshots. */
   public static final CopyView NONE =
       new CopyView(
           false,
@@ -41,11 +41,12 @@ public record CopyView(
           CopyState.Edits.NONE);
 
   /**
-   * @param copied rows read and delivered so far
-   * @param estimated rows when it began; -1 where not known
-   * @param reading how many chunks are read or waiting to be delivered
-   * @param suspended whether the target leaves it out because its table rejects writes; {@code
-   *     reason} then says why, and what mends it
+   * The progress of one collection.
+   *
+   * @param copied the rows delivered so far
+   * @param estimated the number of documents when the snapshot began; -1 if unknown
+   * @param reading the number of chunks that are being read or wait for delivery
+   * @param suspended whether its table rejects writes; {@code reason} then has cause and remedy
    */
   public record Collection(
       Namespace namespace,
@@ -58,7 +59,6 @@ public record CopyView(
       int reading,
       boolean paused,
       boolean suspended) {
-    /** Of one that is not suspended. */
     public Collection(
         Namespace namespace,
         CollectionCopy.Status status,

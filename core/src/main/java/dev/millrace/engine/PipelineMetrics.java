@@ -5,18 +5,18 @@ import dev.millrace.model.Position;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a pipeline counts, over all its restarts. Written by its threads, read by anybody: every
- * figure by itself is true, two of them may be a moment apart.
+ * The metrics of a pipeline, over all its restarts. Thread-safe, but two figures may be from
+ * slightly different moments.
  */
 public final class PipelineMetrics {
   final MetricsRecorder recorder = new MetricsRecorder();
 
-  /** Changes durable in the sink. */
+  /** The number of changes that the target has stored. */
   public long events() {
     return recorder.events.sum();
   }
 
-  /** Bytes of those changes in the sink's form. */
+  /** The size of the stored changes, in the target's format. */
   public long bytesOut() {
     return recorder.bytesOut.sum();
   }
@@ -26,17 +26,17 @@ public final class PipelineMetrics {
     return recorder.bytesIn.sum();
   }
 
-  /** Parcels durable in the sink. */
+  /** The number of batches that the target has stored. */
   public long parcels() {
-    return recorder.parcels.sum();
+    return recorder.batches.sum();
   }
 
-  /** Position writes tried again. */
+  /** The number of failed attempts to save the position. */
   public long retries() {
     return recorder.retries.sum();
   }
 
-  /** Parcels that ended in the midst of a transaction, for it was too large for one. */
+  /** The number of batches that ended inside a transaction, because it was too large. */
   public long inParts() {
     return recorder.inParts.sum();
   }
@@ -52,23 +52,22 @@ public final class PipelineMetrics {
   }
 
   /**
-   * How many seconds the sink is behind the source, which also grows while either is away and while
-   * the pipeline does not run; 0 when nothing is waiting, -1 while it is not known, as where
-   * another instance runs it.
+   * How far the target is behind the source. It also grows during outages. 0 if no change waits; -1
+   * if unknown, as on a follower.
    */
   public long lagSeconds() {
     return recorder.lagSeconds();
   }
 
   /**
-   * Seconds until, at the present rate, the source's history no longer reaches back to what is
-   * delivered; -1 while not known or not shrinking.
+   * The estimated time until the oplog no longer reaches back to the delivered position; -1 if
+   * unknown, or if the oplog is not being truncated.
    */
   public long historyLeftSeconds() {
     return recorder.historyLeftSeconds();
   }
 
-  /** Everything up to here is durable in the sink; null before the first. */
+  /** The position up to which the target has all changes; null until it is known. */
   public @Nullable Position deliveredPosition() {
     return recorder.deliveredPosition();
   }

@@ -10,16 +10,14 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * What a pipeline is made of. Each start opens all of it anew, so the suppliers give fresh
- * connections every time.
+ * The parts and limits of a pipeline. Each start calls the suppliers for new connections.
  *
  * @param name unique in this process and in the checkpoint store
- * @param operations which reach the sink, of those that the source tells of
- * @param readAheadBytes most bytes of the stream read ahead of the sink
- * @param transactionBytes transactions of the source up to this size reach the sink as one unit
- *     where it has units
- * @param saveEvery how often at most a position is written while changes flow
- * @param stopWithin how long a stop may take in all
+ * @param operations the operations that the target receives
+ * @param readAheadBytes the limit for events that wait for delivery
+ * @param transactionBytes transactions of the source up to this size stay in one batch
+ * @param saveEvery the shortest interval between two saves of the position
+ * @param stopWithin the time limit for a stop
  */
 public record PipelinePlan(
     String name,

@@ -6,15 +6,15 @@ import dev.millrace.model.Term;
 import java.time.Duration;
 import java.util.List;
 
-/** What a pipeline is doing, for people and for whoever waits for it. */
+/** The state of a pipeline, as the status shows it. */
 public sealed interface PipelineState {
-  /** All there are. */
+  /** The {@link #name} of every state. */
   List<String> NAMES = List.of("waiting", "starting", "running", "retrying", "stopped", "ended");
 
   /** One lower-case word, as status and metrics show it. */
   String name();
 
-  /** One sentence more; empty when the name says all. */
+  /** Details for display; may be empty. */
   default String detail() {
     return "";
   }
@@ -25,9 +25,9 @@ public sealed interface PipelineState {
   }
 
   /**
-   * Another instance leads, or none does yet.
+   * This instance is not the leader.
    *
-   * @param reason what is waited for; may be empty
+   * @param reason what it waits for; may be empty
    */
   record Waiting(String reason) implements PipelineState {
     @Override
@@ -76,7 +76,7 @@ public sealed interface PipelineState {
     }
   }
 
-  /** Something failed that passes; it starts again after the pause. */
+  /** An error occurred, and the pipeline starts again after the pause. */
   record Retrying(Failure failure, Duration pause) implements PipelineState {
     @Override
     public String name() {
@@ -99,7 +99,7 @@ public sealed interface PipelineState {
     }
   }
 
-  /** It will not start again by itself. */
+  /** An error occurred that an operator must resolve. */
   record Stopped(Failure failure) implements PipelineState {
     @Override
     public String name() {

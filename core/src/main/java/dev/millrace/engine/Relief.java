@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has another instance lead where none of this one's pipelines comes to run: it may be cut off from
- * what the others reach. Where they do not reach it either, the lead goes round, ever more slowly.
+ * Gives up leadership if no pipeline of this instance starts, because another instance may be able
+ * to reach the servers. If none can, leadership rotates at growing intervals.
  */
 public final class Relief implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Relief.class);
@@ -30,7 +30,7 @@ public final class Relief implements AutoCloseable {
 
   Relief() {}
 
-  /** Looks after these from now on, which are all that the instance runs. */
+  /** Starts watching. The list must contain all pipelines of this instance. */
   public static Relief of(Leadership leadership, List<Supervisor> pipelines) {
     Relief relief = new Relief();
     relief.clock.scheduleWithFixedDelay(
@@ -57,9 +57,8 @@ public final class Relief implements AutoCloseable {
   }
 
   /**
-   * Whether another instance is to try. Those that wait do not lead, and those that stopped wait
-   * for a person, here as there. Who is starting is left alone: that may take its time, as where a
-   * sweep is to be ended first.
+   * Whether to give up leadership now. Only retrying pipelines count: a stopped one needs an
+   * operator on any instance, and a start may be slow because it finishes a sweep.
    *
    * @param now as {@link System#nanoTime}
    */

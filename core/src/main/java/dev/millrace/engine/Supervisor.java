@@ -21,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps one pipeline running: waits until this instance leads, builds a fresh one per attempt while
- * it does, and does what a failure asks for. Its state changes in one place, with a reason, logged.
+ * Keeps one pipeline running. It waits until this instance is the leader, starts the pipeline, and
+ * restarts or stops it after an error. It logs each change of state.
  */
 public final class Supervisor implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Supervisor.class);
@@ -41,12 +41,12 @@ public final class Supervisor implements AutoCloseable {
   private volatile Instant since = Instant.now();
   private volatile @Nullable Pipeline running;
 
-  /** How far the last pipeline came with copying; nothing where another one may go on. */
+  /** The snapshot progress of the last run; cleared if another instance may continue. */
   private volatile CopyView copied = CopyView.NONE;
 
   private volatile boolean stopping;
 
-  /** Whether the pipeline ever ran, in any leadership; of the supervising thread. */
+  /** Whether the pipeline ever ran here. Only the supervising thread uses it. */
   private boolean ran;
 
   public Supervisor(PipelinePlan plan, Leadership leadership, Owner owner) {
@@ -62,10 +62,7 @@ public final class Supervisor implements AutoCloseable {
     this.thread = new Thread(this::run, "millrace-" + plan.name());
   }
 
-  /**
-   * One that takes this one's place once it is closed, as after a start of the whole process, but
-   * counts on.
-   */
+  /** Returns a supervisor to start after this one is closed. It continues the same metrics. */
   public Supervisor successor(PipelinePlan next) {
     metrics.recorder.restarts.increment();
     return new Supervisor(next, leadership, owner, metrics);
@@ -104,7 +101,7 @@ public final class Supervisor implements AutoCloseable {
     return pipeline == null ? 0 : pipeline.queueBytes();
   }
 
-  /** Documents that the sink could not take and keeps aside; 0 while it does not run. */
+  /** The number of dead letters; 0 while the pipeline is not running. */
   public long deadLetters() {
     Pipeline pipeline = running;
     return pipeline == null ? 0 : pipeline.deadLetters();
@@ -116,17 +113,16 @@ public final class Supervisor implements AutoCloseable {
     return pipeline == null ? 0 : pipeline.mismatches();
   }
 
-  /** Where copying stands now, or stood when the pipeline last ran in this leadership. */
+  /** The progress of the snapshots, or that of this leader's last run. */
   public CopyView copy() {
     Pipeline pipeline = running;
     return pipeline == null ? copied : pipeline.copy();
   }
 
   /**
-   * Asks something of the pipeline while it runs.
+   * Submits a request to the running pipeline.
    *
-   * @return completes once it is done and stored, so that a restart keeps it; exceptionally with
-   *     {@link MillraceException} where it cannot be
+   * @return completes when the effect is stored, or fails with a {@link MillraceException}
    */
   public CompletableFuture<Void> request(CopyRequest request) {
     Pipeline pipeline = running;
@@ -135,19 +131,21 @@ public final class Supervisor implements AutoCloseable {
         : pipeline.request(request);
   }
 
-  /** From its next start on, it runs by another plan of the same name. */
+  /** Sets the plan for the next start. It must have the same name. */
   public void replan(PipelinePlan next) {
     plan = next;
   }
 
-  /** Completes with the first state that says what came of the start: running, or why not. */
+  /**
+   * Completes with the outcome of the first start: {@code Running}, or the state after an error.
+   */
   public CompletableFuture<PipelineState> begun() {
     return begun;
   }
 
   /**
-   * Completes with {@code Stopped} or {@code Ended}, the first that there is: what stopped here is
-   * tried again when this instance leads anew.
+   * Completes with the first {@code Stopped} or {@code Ended}. A stopped pipeline still starts
+   * again if this instance is elected again.
    */
   public CompletableFuture<PipelineState> end() {
     return end;
@@ -156,7 +154,7 @@ public final class Supervisor implements AutoCloseable {
   private void run() {
     PipelineState last;
     try {
-      last = leadings();
+      last = supervise();
     } catch (InterruptedException e) {
       last = new PipelineState.Ended();
     } catch (MillraceException e) {
@@ -168,15 +166,15 @@ public final class Supervisor implements AutoCloseable {
     end.complete(last);
   }
 
-  /** One leadership after another, until it is told to stop or all is done. */
-  private PipelineState leadings() throws InterruptedException {
+  /** Runs the pipeline whenever this instance is the leader, until it is closed or done. */
+  private PipelineState supervise() throws InterruptedException {
     if (leadership.cluster().isPresent()) {
       rehearse();
     }
     PipelineState last = new PipelineState.Ended();
     while (!stopping) {
       Lead lead = leadership.await();
-      lead.onLoss(this::deposed);
+      lead.onLoss(this::onLeadershipLost);
       last = lead(lead);
       become(last);
       if (last instanceof PipelineState.Ended) {
@@ -185,7 +183,7 @@ public final class Supervisor implements AutoCloseable {
       if (last instanceof PipelineState.Stopped stopped) {
         end.complete(last);
         if (stopped.failure() instanceof Failure.Outdated) {
-          // In a while: where all are outdated, it goes round.
+          // Without a pause, leadership would rotate rapidly if all instances are outdated.
           pause(LEAVES_AFTER, lead);
           lead.leave();
         }
@@ -205,12 +203,12 @@ public final class Supervisor implements AutoCloseable {
         .start(() -> Rehearsal.of(now, () -> state instanceof PipelineState.Waiting));
   }
 
-  /** One leadership, from its first attempt to its end. */
+  /** Starts and restarts the pipeline during one leadership; returns the state after it. */
   private PipelineState lead(Lead lead) throws InterruptedException {
-    LeadershipTerm tenure = new LeadershipTerm(owner, lead);
-    RestartPolicy attempts = new RestartPolicy(lead);
+    LeadershipTerm leadershipTerm = new LeadershipTerm(owner, lead);
+    RestartPolicy policy = new RestartPolicy(lead);
     if (ran) {
-      attempts.ranBefore();
+      policy.ranBefore();
     }
     String lastError = "";
     for (int attempt = 1; lead.held() && !stopping; attempt++) {
@@ -219,12 +217,12 @@ public final class Supervisor implements AutoCloseable {
       MillraceException failure;
       Pipeline pipeline = null;
       try {
-        pipeline = Pipeline.start(now, tenure, metrics.recorder, attempts.beginning());
-        attempts.begun(pipeline.opened().start().position());
+        pipeline = Pipeline.start(now, leadershipTerm, metrics.recorder, policy.beginning());
+        policy.begun(pipeline.opened().start().position());
         ran = true;
         running = pipeline;
         if (!lead.held()) {
-          deposed();
+          onLeadershipLost();
         }
         become(new PipelineState.Running(pipeline.opened().term()));
         Optional<MillraceException> why = runUntilEnd(pipeline, lead);
@@ -235,7 +233,7 @@ public final class Supervisor implements AutoCloseable {
       } catch (MillraceException e) {
         failure = e;
       } catch (RuntimeException | Error e) {
-        // Also an Error: a pipeline that nobody runs any more must not be shown as running.
+        // Catch an Error too, or the status would show a dead pipeline as running.
         if (!stopping) {
           LOG.error("pipeline {}: internal error in Millrace", now.name(), e);
         }
@@ -246,11 +244,11 @@ public final class Supervisor implements AutoCloseable {
       }
       LOG.debug("pipeline {}: attempt {} failed", now.name(), attempt, failure);
       lastError = String.valueOf(failure.getMessage());
-      Reached came = pipeline == null ? null : pipeline.reached();
-      if (tenure.resumes()) {
-        attempts.ranBefore();
+      Reached progress = pipeline == null ? null : pipeline.reached();
+      if (leadershipTerm.resumes()) {
+        policy.ranBefore();
       }
-      switch (attempts.next(failure.failure(), now.copy(), came)) {
+      switch (policy.next(failure.failure(), now.copy(), progress)) {
         case RestartPolicy.Next.Stop stop -> {
           return lead.held()
               ? new PipelineState.Stopped(stop.failure())
@@ -258,7 +256,7 @@ public final class Supervisor implements AutoCloseable {
         }
         case RestartPolicy.Next.After after -> retry(failure, after.pause(), lead);
         case RestartPolicy.Next.TakeBack back -> {
-          tenure = new LeadershipTerm(owner, lead);
+          leadershipTerm = new LeadershipTerm(owner, lead);
           retry(failure, back.pause(), lead);
         }
       }
@@ -273,8 +271,8 @@ public final class Supervisor implements AutoCloseable {
     pause(pause, lead);
   }
 
-  /** Another instance leads, or will in a moment: whatever is under way here ends now. */
-  private void deposed() {
+  /** Ends the running pipeline, because this instance has lost leadership. */
+  private void onLeadershipLost() {
     Pipeline pipeline = running;
     if (pipeline != null) {
       pipeline.end(Failure.fenced("this instance is no longer the leader"));
@@ -282,7 +280,7 @@ public final class Supervisor implements AutoCloseable {
     wake();
   }
 
-  /** Why it ended; empty when it was told to stop, or was done. */
+  /** Returns the error that ended the pipeline; empty if it was closed or done. */
   private Optional<MillraceException> runUntilEnd(Pipeline pipeline, Lead lead)
       throws InterruptedException {
     boolean orderly = false;
@@ -301,7 +299,7 @@ public final class Supervisor implements AutoCloseable {
         if (lead.held()) {
           pipeline.stop(orderly);
         } else {
-          // What was read is another's to deliver.
+          // The new leader delivers the queued changes.
           pipeline.close();
         }
       } finally {
@@ -337,7 +335,7 @@ public final class Supervisor implements AutoCloseable {
   }
 
   private void become(PipelineState next) {
-    // Attempt after attempt is one trouble.
+    // Successive attempts count as one outage.
     if (!next.name().equals(state.name()) && !(isTrying(next) && isTrying(state))) {
       since = Instant.now();
     }
@@ -357,7 +355,7 @@ public final class Supervisor implements AutoCloseable {
       case PipelineState.Retrying r ->
           LOG.warn("pipeline {}: retrying: {}", plan.name(), r.detail());
       case PipelineState.Starting s ->
-          // The error is in the line before.
+          // The previous log line has the error.
           LOG.info(
               "pipeline {}: starting{}",
               plan.name(),
@@ -366,7 +364,7 @@ public final class Supervisor implements AutoCloseable {
     }
   }
 
-  /** Stops within the plan's time; returns when it has. Several threads may call it. */
+  /** Stops the pipeline within the plan's time limit, and waits for that. Thread-safe. */
   @Override
   public void close() {
     boolean first;
@@ -376,7 +374,7 @@ public final class Supervisor implements AutoCloseable {
       monitor.notifyAll();
     }
     if (first) {
-      // Once: a second interruption would cut short what is delivered and saved at the end.
+      // A second interrupt would abort the last delivery and save.
       thread.interrupt();
     }
     try {

@@ -4,55 +4,58 @@ import dev.millrace.model.MillraceException;
 import java.util.Optional;
 
 /**
- * The fourth seam: who may try to lead. It only says who may try; what keeps two from writing is
- * the {@link dev.millrace.model.Term} in the checkpoint store. One leadership serves all pipelines
- * of a process, each from a thread of its own.
+ * Elects the instance that may try to run the pipelines. The election alone does not exclude a
+ * second writer; the {@link dev.millrace.model.Term} does. All pipelines of a process share one
+ * object, so it must be thread-safe.
  */
 public interface Leadership extends AutoCloseable {
   /**
-   * Waits until this instance may lead. Asked again when a {@link Lead} was lost, and never gives
-   * out one that is.
+   * Waits until this instance is the leader. Never returns a {@link Lead} that is already lost.
    *
-   * @throws MillraceException when it never will
+   * @throws MillraceException if this instance can never become the leader
    */
   Lead await() throws InterruptedException;
 
-  /** What {@link #await} waits for, in words; empty where it does not wait. Any thread. */
+  /** Describes what {@link #await} waits for; empty if it does not wait. */
   String waitingFor();
 
-  /** All instances, as this one sees them now; empty where it is alone. Any thread. */
+  /** This instance's view of the cluster; empty for a single instance. */
   default Optional<ClusterView> cluster() {
     return Optional.empty();
   }
 
-  /** Leads no more, and lets another instance do so at once. Pipelines are stopped before. */
+  /** Resigns, so that another instance can take over at once. Stop the pipelines first. */
   @Override
   void close();
 
-  /** One leadership, from gaining it to losing it. Any thread. */
+  /** One period as the leader, from the election to its loss. Thread-safe. */
   interface Lead {
-    /** Whether it holds as far as is known here; once lost it is for good. */
+    /**
+     * Whether this instance is still the leader, as far as it knows. Once false, it stays false.
+     */
     boolean held();
 
     /**
-     * Returns while nobody else can have been elected, which costs nothing then. Where that is not
-     * sure, as when this process stood still, waits until it is known. Asked before everything that
-     * an instance which leads no more should not even try: some sinks can refuse nobody.
+     * Returns at once if no other leader can have been elected. Otherwise, as after a pause of the
+     * process, waits until that is known. Called before each batch, because some targets cannot
+     * fence.
      *
-     * @throws MillraceException {@code Fenced} when it is lost
+     * @throws MillraceException {@code Fenced} if leadership is lost
      */
     void confirm();
 
     /**
-     * Whether the pipelines' terms are this instance's to take back where another took one: asks
-     * the others, newly. Whoever was not elected by anybody cannot know, and has lost it.
+     * Asks the cluster whether this instance is still the leader, and so may take back a term from
+     * another process. Always false for a single instance.
      */
     boolean prevails();
 
-    /** Has another instance lead, where there is one; this one may again later. */
+    /** Hands leadership to another instance, if there is one. This one may be elected again. */
     void leave();
 
-    /** Runs once when it is lost, on a thread of the leadership's; at once when it is already. */
+    /**
+     * Runs the action once when leadership is lost, on any thread; at once if it is already lost.
+     */
     void onLoss(Runnable action);
   }
 }

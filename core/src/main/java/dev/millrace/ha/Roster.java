@@ -10,32 +10,30 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * The instances of one cluster as the checkpoint database has them: all that registered, and which
- * of them elect. One look at it; all times are the database's.
+ * The registered instances of a cluster and its voting group. All times are from the clock of the
+ * checkpoint database.
  *
  * @param instances by id
- * @param now when it was read
+ * @param now when the roster was read
  */
 public record Roster(Optional<Group> group, Map<String, Instance> instances, Instant now) {
-  /**
-   * Who was not heard of for so long is taken for gone: a few times the pause between two looks.
-   */
+  /** An instance counts as gone if it has not reported for this long. */
   public static final Duration FRESH = Duration.ofSeconds(5);
 
   /**
-   * Who elects.
+   * The instances that vote.
    *
-   * @param members the address of each for the others, by id
+   * @param members the election address of each, by id
    */
   public record Group(UUID id, Map<String, String> members) {}
 
   /**
    * One instance.
    *
-   * @param raft where the others reach it, {@code host:port}
-   * @param http where its HTTP answers, {@code host:port}
+   * @param raft its address for elections, {@code host:port}
+   * @param http its HTTP server, {@code host:port}
    * @param since when its process registered
-   * @param seen when it last said that it is there, which it does while anybody waits
+   * @param seen its last report; instances report while any of them waits
    */
   public record Instance(String id, String raft, String http, Instant since, Instant seen) {}
 
@@ -43,7 +41,7 @@ public record Roster(Optional<Group> group, Map<String, Instance> instances, Ins
     return group.filter(it -> it.members().containsKey(id)).isPresent();
   }
 
-  /** Those that are there and elect nobody yet, the longest waiting first. */
+  /** The live instances outside the voting group, the longest waiting first. */
   public List<Instance> waiting() {
     List<Instance> waiting = new ArrayList<>();
     for (Instance instance : instances.values()) {

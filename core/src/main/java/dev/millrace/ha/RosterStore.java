@@ -4,26 +4,26 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Where the instances of one cluster find each other. Belongs to one thread, but for {@link
- * #close}. What it throws is {@code Transient} where it may be tried again.
+ * The registry in which the instances of a cluster find each other. One thread uses it, but any
+ * thread may close it. Errors are {@code Transient} if a retry may succeed.
  */
 public interface RosterStore extends AutoCloseable {
-  /** Looks; empty where nobody ever registered. */
+  /** Returns the roster; empty if no instance has ever registered. */
   Optional<Roster> read();
 
   /**
-   * Says that an instance is there.
+   * Registers an instance, or records that it is still alive.
    *
-   * @param raft where the others reach it, {@code host:port}
-   * @param http where its HTTP answers, {@code host:port}
-   * @param first whether its process says so for the first time
+   * @param raft its address for elections, {@code host:port}
+   * @param http its HTTP server, {@code host:port}
+   * @param first whether this is the first call of its process
    */
   void seen(String instance, String raft, String http, boolean first);
 
   /**
-   * Has these elect from now on, unless somebody did that since the roster was read.
+   * Forms a new voting group, unless another instance has done so since the roster was read.
    *
-   * @param members the address of each by id
+   * @param members the address of each member, by id
    */
   void form(Roster roster, Map<String, String> members);
 

@@ -2,7 +2,7 @@ package dev.millrace.ha;
 
 /** A single instance: it always leads. */
 public final class SoloLeadership implements Leadership {
-  /** The lead of who asks nobody. */
+  /** A leadership that needs no election and is never lost. */
   public static final Lead LEAD =
       new Lead() {
         @Override

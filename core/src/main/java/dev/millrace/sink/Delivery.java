@@ -3,16 +3,16 @@ package dev.millrace.sink;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.MillraceException;
 
-/** A parcel under way. */
+/** A batch in flight. */
 @FunctionalInterface
 public interface Delivery {
   /**
-   * Returns once every change of the parcel is durable. Called once. An interrupt, and the closing
-   * of the sink, end it with a failure.
+   * Waits until the target has stored the whole batch. Called once. Fails if the thread is
+   * interrupted or the sink is closed.
    *
-   * @return the checkpoint that was sent along, with the sink's mark on it
-   * @throws MillraceException when it is not, or when nobody can know: whoever starts again asks
-   *     the sink by {@link Sink#fence}. The parcel is never sent a second time.
+   * @return the checkpoint of the batch, with the target's mark
+   * @throws MillraceException if the batch was not stored, or the outcome is unknown. The engine
+   *     never sends it again, but resumes from the result of {@link Sink#fence}.
    */
   Checkpoint await();
 }

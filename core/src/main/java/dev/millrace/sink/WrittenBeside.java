@@ -9,11 +9,11 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Function;
 
-/** What a sink writes on a thread of its own, so that the next parcel is converted meanwhile. */
+/** Helps a sink to write on a background thread, while the engine converts the next batch. */
 public final class WrittenBeside {
   private WrittenBeside() {}
 
-  /** The thread, which keeps no process alive. */
+  /** Returns an executor with one daemon thread. */
   public static ExecutorService thread(String name) {
     return Executors.newSingleThreadExecutor(work -> {
       Thread thread = new Thread(work, name);
@@ -23,11 +23,11 @@ public final class WrittenBeside {
   }
 
   /**
-   * Waits until it is written, as {@link Delivery#await} has it.
+   * Implements {@link Delivery#await} for a background write.
    *
-   * @param target what is waited for, in messages
-   * @param closed what to say where it was cancelled, for the sink was closed
-   * @throws MillraceException as the writing threw it; {@code Transient} when interrupted
+   * @param target the target's name in messages
+   * @param closed creates the error for a write that was cancelled because the sink was closed
+   * @throws MillraceException the error of the write; {@code Transient} after an interrupt
    */
   public static <T> T await(
       Future<T> written, String target, Function<RuntimeException, MillraceException> closed) {

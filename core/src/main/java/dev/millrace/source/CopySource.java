@@ -13,29 +13,26 @@ import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The first seam's other half: reads collections as they are, beside the stream. Any thread may
- * call; {@link #close} makes calls under way fail.
+ * Reads existing documents for snapshots. Thread-safe; {@link #close} makes running calls fail.
  *
- * <p>Times are cluster times as the server's 64 bits. A source that keeps none, a standalone
- * server, is read as it is, at {@link ClusterTime#NONE}. Every method throws {@link
- * MillraceException} as {@link Source#poll} does where the source cannot be reached; it may be
- * asked again then.
+ * <p>Times are 64-bit cluster times. A standalone server has none, and is read at {@link
+ * ClusterTime#NONE}. Every method throws {@link MillraceException} if the source cannot be reached,
+ * and may be called again afterwards.
  */
 public interface CopySource extends AutoCloseable {
   /**
-   * A time at or after every write that anybody was ever told of, by a read that the whole replica
-   * set stands behind. Moves the stream on: a stream that follows quiet collections passes this
-   * time soon after. Takes about as long as a write with majority.
+   * Returns a time at or after every acknowledged write, and makes even an idle stream pass that
+   * time soon. Takes about as long as a majority write.
    */
   long now();
 
-  /** Whether the collection of that name is followed, should there be one. */
+  /** Whether the pipeline follows this name. The collection need not exist. */
   boolean follows(Namespace namespace);
 
   /**
-   * The collections that are followed.
+   * Lists the followed collections.
    *
-   * @param after as they are at that time or later; a time that the source itself has told of
+   * @param after a time that the source has reported; the listing is not older
    */
   Listing list(long after);
 
@@ -54,17 +51,13 @@ public interface CopySource extends AutoCloseable {
   }
 
   /**
-   * Where to cut a range so that its parts hold about the same.
+   * Finds keys that split a range into parts of about equal size.
    *
-   * @return at most {@code parts - 1} keys, ascending, all within the range and behind its lower
-   *     bound; fewer, or none, where there is nothing to cut
+   * @return at most {@code parts - 1} ascending keys inside the range, above its lower bound
    */
   List<BsonValue> cuts(Namespace namespace, Span span, int parts);
 
-  /**
-   * Like {@link #cuts}, but sooner: one part may hold twice as much as another. That is enough for
-   * readers that take one part after the other.
-   */
+  /** As {@link #cuts}, but faster and less exact: one part may be twice as large as another. */
   default List<BsonValue> roughCuts(Namespace namespace, Span span, int parts) {
     return cuts(namespace, span, parts);
   }
@@ -73,24 +66,21 @@ public interface CopySource extends AutoCloseable {
   Outcome read(Chunk chunk);
 
   /**
-   * Reads documents by their {@code _id}s.
+   * Reads documents by their {@code _id}s. With a collation, other documents may match too.
    *
-   * @return {@code Rows} with those that there are, none where there is no such collection; where
-   *     they are not complete, with as many as one reply holds: ask for the others again. In a
-   *     collection whose own collation takes several texts for the same, others may be among them.
-   *     Or {@code NotAtThatTime}, or {@code Refused}
+   * @return {@code NotAtThatTime}, {@code Refused}, or {@code Rows} with the documents that exist.
+   *     If these are not complete, request the remaining ids again.
    */
   Outcome find(Wanted wanted);
 
-  /** The oldest time that the source's history reaches back to; empty where it will not say. */
+  /** The time of the oldest oplog entry; empty if it cannot be read. */
   Optional<Long> oldest();
 
   @Override
   void close();
 
   /**
-   * @param time every collection in it was there at that time or later, and what came to be or went
-   *     later still is told of by the stream
+   * @param time the listing is of this time or later; the stream reports all later changes
    */
   record Listing(Map<Namespace, Entry> collections, long time) {}
 
@@ -98,9 +88,9 @@ public interface CopySource extends AutoCloseable {
   sealed interface Entry {
     /**
      * @param exact whether it can be read as of a cluster time; capped collections cannot
-     * @param rows about how many; -1 where not known
-     * @param bytes about how large; -1 where not known
-     * @param hasCollation whether it has a collation of its own, and so orders texts by that
+     * @param rows an estimate; -1 if unknown
+     * @param bytes an estimate; -1 if unknown
+     * @param hasCollation whether a collation determines its order of strings
      */
     record Copyable(UUID uuid, boolean exact, long rows, long bytes, boolean hasCollation)
         implements Entry {
@@ -110,24 +100,26 @@ public interface CopySource extends AutoCloseable {
       }
     }
 
-    /** A view or the like, or a name that is asked for and is not there. */
+    /** A view, a time series, or a configured collection that does not exist. */
     record NotCopyable(String reason) implements Entry {}
   }
 
   /**
-   * Part of a collection.
+   * A range of {@code _id}s. A null bound does not limit it.
    *
-   * @param after rows at or before it are left out; null leaves out none
-   * @param from the first row, where {@code after} is null; null where there is no lower bound
-   * @param to rows at or behind it are left out; null leaves out none
+   * @param after the exclusive lower bound
+   * @param from the inclusive lower bound, if {@code after} is null
+   * @param to the exclusive upper bound
    */
   record Span(@Nullable BsonValue after, @Nullable BsonValue from, @Nullable BsonValue to) {}
 
   /**
-   * @param uuid the collection must still be this one
-   * @param at the time to read at, or where not {@code exact}, at or after. A sharded cluster is
-   *     not read before the listing that showed the collection
-   * @param rows most of them
+   * A request for the first rows of a span.
+   *
+   * @param uuid the UUID that the collection must still have
+   * @param at the time to read at, or the earliest time if not {@code exact}. A sharded cluster is
+   *     not read before the listing that showed the collection.
+   * @param rows the maximum number of rows
    * @param replaces whether the target may have rows from before this snapshot
    */
   record Chunk(
@@ -145,24 +137,22 @@ public interface CopySource extends AutoCloseable {
   }
 
   /**
-   * Some documents of a collection.
+   * A request for documents by {@code _id}.
    *
-   * @param ids of the documents, a few thousand at most
-   * @param at the time to read at, or where not {@code exact}, at or after
-   * @param idsAlone whether all else may be left out of them
+   * @param ids at most a few thousand
+   * @param at the time to read at, or the earliest time if not {@code exact}
+   * @param idsAlone whether the other fields may be omitted
    */
   record Wanted(
       Namespace namespace, List<BsonValue> ids, long at, boolean exact, boolean idsAlone) {}
 
-  /** What came of reading rows. */
   sealed interface Outcome {
     /**
-     * @param last the last row's {@code _id}; null where there are none, and in what was {@link
-     *     #find found}
-     * @param complete whether there is nothing more of what was asked for; where not, the next
-     *     chunk may be empty
-     * @param readAt nothing in it is later than this
-     * @param bytes held while these rows are
+     * @param last the last row's {@code _id}; null without rows, and for {@link #find}
+     * @param complete whether nothing remains to be read; if false, the next chunk may still be
+     *     empty
+     * @param readAt no row is newer than this time
+     * @param bytes the memory that the rows occupy
      */
     record Rows(
         Iterable<Row> rows,
@@ -173,20 +163,16 @@ public interface CopySource extends AutoCloseable {
         long bytes)
         implements Outcome {}
 
-    /** The time is no longer, or not yet, to be had: read anew. */
+    /** The server cannot read at the requested time. Try another. */
     record NotAtThatTime() implements Outcome {}
 
-    /**
-     * Another collection has the name, or none. The stream will tell, or has told.
-     *
-     * @param time it was so then
-     */
+    /** At this time, the collection was missing or had another UUID. The stream reports why. */
     record Gone(long time) implements Outcome {}
 
-    /** It may not be read, and trying again at once cannot help. */
+    /** The server denies the read, and an immediate retry cannot help. */
     record Refused(String reason) implements Outcome {}
   }
 
-  /** One row where it lies in the server's reply. */
+  /** One document, as a view of the bytes of the server's reply. */
   record Row(RawValue id, RawValue document) {}
 }

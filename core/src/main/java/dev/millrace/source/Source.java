@@ -5,35 +5,35 @@ import dev.millrace.model.MillraceException;
 import dev.millrace.model.Position;
 
 /**
- * The first seam: an open stream of changes. Belongs to one thread, but for {@link #close}, which
- * any thread may call and which makes a waiting {@link #poll} fail.
+ * An open change stream. One thread uses it, but any thread may call {@link #close}, which makes a
+ * waiting {@link #poll} fail. After an error, the engine closes it and opens a new one.
  */
 public interface Source extends AutoCloseable {
-  /** Where the stream was opened: everything later comes from {@link #poll}. */
+  /** The start position. {@link #poll} returns all changes after it, in order. */
   Position opened();
 
-  /** The id of the deployment that is read; empty when the server will not say. */
+  /** The id of the source deployment; empty if it cannot be read. */
   String deployment();
 
   /**
-   * What is followed, as a text that is equal when the scope is. Where it is not whole documents,
-   * or not all of them, it begins with a text that is equal when those are, and a blank; the names
-   * that follow have no blank before their first slash.
+   * A fingerprint of what the stream follows, which the checkpoint stores. If documents are
+   * filtered or altered, it begins with a fingerprint of those rules and a space. The rest names
+   * the collections, and has no space before its first slash.
    */
   String scope();
 
   /**
-   * Reads once: waits when nothing happens and then returns a batch without changes, whose position
-   * may have moved all the same.
+   * Returns the next changes. If none arrive in time, it returns an empty batch, whose position may
+   * still have advanced.
    *
-   * @param waitMillis how long at most; a move of the position alone does not end the waiting
-   * @throws MillraceException when the stream is over; the source is of no more use then
+   * @param waitMillis the longest wait; only a change ends it early
+   * @throws MillraceException if the stream cannot continue
    */
   Batch poll(long waitMillis);
 
   /**
-   * Keeps what is open at the server alive while the caller cannot take more. Cheap: talks to the
-   * server only when due. Call it at least every second while not polling.
+   * Keeps the cursor alive. Call it at least once a second while not polling; it contacts the
+   * server only when necessary.
    *
    * @throws MillraceException as {@link #poll}
    */

@@ -8,37 +8,34 @@ import java.util.Optional;
 /** Opens a {@link Source}, with connections of its own, each time one is needed. */
 public interface SourceOpener {
   /**
-   * Opens after the checkpoint's position or, where there is none, where {@code first} says.
+   * Opens the stream after the checkpoint or, without one, at {@code first}.
    *
-   * @param edits what was changed of the scope while running
-   * @throws MillraceException with {@code PositionLost} when the source's history no longer reaches
-   *     back so far; {@code Fatal} when the position is of another deployment or of the future, or
-   *     when the source cannot be followed at all
+   * @param edits the collections that operators have added or removed
+   * @throws MillraceException {@code PositionLost} if the oplog no longer has the position; {@code
+   *     Fatal} if the position is of another deployment or in the future, or if the source has no
+   *     change streams
    */
   Source open(Optional<Checkpoint> checkpoint, StartFrom first, CopyState.Edits edits);
 
-  /**
-   * Begins to connect, for a caller that has yet to find out where to open. It neither waits nor
-   * fails.
-   */
+  /** Starts connecting before the position is known. Neither blocks nor fails. */
   default Connecting connect() {
     return this::open;
   }
 
-  /** A connection in the making, for one source. For one thread. */
+  /** A pending connection for one source. Not thread-safe. */
   interface Connecting extends AutoCloseable {
     /** As {@link SourceOpener#open}; also throws what went wrong while connecting. */
     Source open(Optional<Checkpoint> checkpoint, StartFrom first, CopyState.Edits edits);
 
-    /** Gives the connection up, unless a source has it. Does not wait. */
+    /** Closes the connection, unless {@link #open} has passed it to a source. Does not block. */
     @Override
     default void close() {}
   }
 
   /**
-   * Opens what copies are read with.
+   * Opens the reader for snapshots.
    *
-   * @param edits what was changed of the scope while running
+   * @param edits the collections that operators have added or removed
    */
   CopySource copying(CopyState.Edits edits);
 }

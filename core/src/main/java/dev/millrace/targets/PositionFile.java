@@ -15,12 +15,10 @@ public interface PositionFile {
   /** Opens the store; the file is created by the first position. */
   CheckpointStore open(Path file, String pipeline);
 
-  /**
-   * @return what is wrong with the file; nothing stays in it
-   */
+  /** Tests the file without leaving data in it, and returns the problems. */
   List<Finding> check(Path file, Trial trial);
 
-  /** The one that there is. */
+  /** Returns the installed implementation. */
   static PositionFile format() {
     return Plugins.all(PositionFile.class).stream()
         .findFirst()

@@ -8,21 +8,25 @@ import dev.millrace.table.DeclaredTypes;
 import java.util.List;
 
 /**
- * The target of one pipeline, as it is configured. A record is the usual form: a reload restarts a
- * pipeline if its target no longer equals the configured one.
+ * The configured target of one pipeline. Implement it as a record: a reload restarts the pipeline
+ * if the new target does not equal the old one.
  *
- * <p>Methods that open something may be called from any thread, several times; the caller closes
- * what it gets. They fail with a {@link MillraceException} whose {@link Failure} says what to do.
+ * <p>Only {@link #type} and {@link #open(String)} are required. {@link TransactionalTarget}, {@link
+ * DeadLetterTarget}, {@link VerifiableTarget} and {@link ColumnTarget} add optional abilities.
+ * {@link TargetDefaults} has the remaining options.
+ *
+ * <p>Any thread may call the methods, repeatedly. The caller closes what they open. They report
+ * errors as a {@link MillraceException}, whose {@link Failure} decides whether Millrace retries.
  */
 public interface Target extends TargetDefaults {
   /** The {@link TargetType#name} of its type. */
   String type();
 
   /**
-   * Opens it for writing. Fails if its place does not exist or cannot be written to: else a person
-   * hears of that only with the first change.
+   * Opens a sink with new connections. It should fail if the destination is missing or not
+   * writable, so that users need not wait for the first change to find out.
    *
-   * @param pipeline the pipeline's name, under which the target stores what it has to remember
+   * @param pipeline the name under which the target stores the pipeline's state
    */
   Sink open(String pipeline);
 
@@ -36,10 +40,9 @@ public interface Target extends TargetDefaults {
   }
 
   /**
-   * Looks whether it would work, for {@code millrace check}, and leaves nothing behind.
+   * Tests the target for {@code millrace check}, and leaves no data in it.
    *
-   * @param trial what a first start would write; {@link Trial#run} writes it, if all of it can be
-   *     undone
+   * @param trial sample documents; call {@link Trial#run} only if the writes can be rolled back
    */
   default List<Finding> check(Trial trial) {
     try {
@@ -50,22 +53,22 @@ public interface Target extends TargetDefaults {
     }
   }
 
-  /** As {@link #check(Trial)}, with what the source knows about fields. The caller closes that. */
+  /** As {@link #check(Trial)}, with the source's field types, which the caller closes. */
   default List<Finding> check(Trial trial, DeclaredTypes types) {
     return check(trial);
   }
 
   /**
-   * Something that one pipeline alone may write to.
+   * A place that only one pipeline may write to.
    *
-   * @param setting the key that names it
-   * @param kind for messages: {@code stream}
-   * @param place equal for two pipelines that write to the same
+   * @param setting the configuration key that names it
+   * @param kind its word in messages, such as {@code stream}
+   * @param place equal for two pipelines that write to the same place
    */
   record Exclusive(String setting, String kind, String place) {}
 
   /**
-   * A reason, and what to configure instead.
+   * Why several instances cannot share a target.
    *
    * @param reason continues "pipeline X …": {@code writes to a local file}
    * @param instead what to configure, for messages

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The types of targets that there are. */
+/** Finds the built-in target types and those of plugins. */
 public final class TargetTypes {
   private TargetTypes() {}
 
@@ -21,7 +21,9 @@ public final class TargetTypes {
             .toList();
   }
 
-  /** In the form that words of a configuration have. Fails for a type of another version. */
+  /**
+   * Returns the normalized names. Fails for a plugin that was built for an incompatible version.
+   */
   private static List<String> names(TargetType type) {
     Objects.requireNonNull(type.title());
     type.settings().forEach(Setting::key);
@@ -30,7 +32,7 @@ public final class TargetTypes {
         .toList();
   }
 
-  /** All of them, by name. */
+  /** All types, sorted by name. */
   public static List<TargetType> all() {
     return Loaded.ALL;
   }

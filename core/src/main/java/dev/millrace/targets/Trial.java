@@ -17,17 +17,16 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * What a start would write, for a sink in which nothing stays.
+ * Sample writes with which {@code millrace check} tests a target. The target rolls them back.
  *
- * @param pipeline its name
- * @param stored what the checkpoint store has
+ * @param stored the state in the checkpoint store
  * @param documents one of each collection, as a snapshot would read it
  */
 public record Trial(String pipeline, Optional<Stored> stored, List<Change.Read> documents) {
-  /** Any place will do: no stream is opened there. */
+  /** An arbitrary position: no stream is opened at it. */
   private static final Position SOMEWHERE = Position.of("8200000001000000012B0229296E04");
 
-  /** Each costs a trial of its own. */
+  /** Each error requires a new sink. */
   private static final int MOST_FAULTS = 5;
 
   public Trial {
@@ -35,10 +34,10 @@ public record Trial(String pipeline, Optional<Stored> stored, List<Change.Read> 
   }
 
   /**
-   * Takes the pipeline over and writes the documents, each alone.
+   * Fences the target and writes each document in a batch of its own.
    *
-   * @param within opens a sink, hands it over, and undoes all that it wrote
-   * @return what is wrong; nothing where all of it was written
+   * @param within opens a sink, passes it to its argument, and rolls back all writes
+   * @return the problems; empty if all documents were written
    */
   public List<Finding> run(Consumer<Consumer<Sink>> within) {
     List<Finding> faults = new ArrayList<>();
@@ -51,7 +50,7 @@ public record Trial(String pipeline, Optional<Stored> stored, List<Change.Read> 
         again = false;
       } catch (MillraceException e) {
         faults.add(Finding.fault(e.failure()));
-        // One document failed, not the whole: the others may tell more.
+        // If only one document failed, the others may reveal further problems.
         again = left.size() < before && !left.isEmpty();
       }
     }

@@ -62,8 +62,8 @@ public record IdRange(@Nullable BsonValue from, @Nullable BsonValue to) {
   }
 
   /**
-   * The span without what is outside of the range. The bounds that a span has are inside: they come
-   * from snapshots of the same range.
+   * Fills the open bounds of a span with those of this range. Its other bounds are already inside,
+   * because they come from a snapshot of this range.
    */
   @Internal
   public Span cut(Span span) {

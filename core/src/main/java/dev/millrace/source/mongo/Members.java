@@ -25,8 +25,8 @@ import org.bson.BsonInt32;
 import org.bson.BsonString;
 
 /**
- * The servers that a URI names, each asked alone and directly: a set that was never initiated, or
- * that no longer knows its own host, is invisible to a client that looks for a primary.
+ * Diagnoses the servers of a URI over direct connections. A normal client cannot see a replica set
+ * that was never initiated, or whose configuration lacks the server's own host.
  */
 public final class Members {
   private static final int INVALID_CONFIG = 93;
@@ -37,13 +37,12 @@ public final class Members {
   private Members() {}
 
   /**
-   * One server's own account.
+   * The state that one server reports.
    *
-   * @param setName the set it was started for, or for a standalone should be; empty when it says
-   *     none
+   * @param setName its replica set, or the suggested name for a standalone; may be empty
    */
   public record Member(String uri, String address, Condition condition, String setName) {
-    /** What is wrong with it, and what to type; empty for a server in order. */
+    /** The server's problem with its remedy; empty if none was found. */
     public Optional<Failure> fault() {
       return switch (condition) {
         case HEALTHY, SILENT -> Optional.empty();
@@ -67,7 +66,7 @@ public final class Members {
       };
     }
 
-    /** Under the address that clients know it by, which need not be its own host name. */
+    /** Uses the address from the URI, which may differ from the server's own host name. */
     private String initiation() {
       return "rs.initiate({_id: \"%s\", members: [{_id: 0, host: \"%s\"}]})"
           .formatted(setName, address);
@@ -78,13 +77,12 @@ public final class Members {
     }
   }
 
-  /** What a server makes of itself. */
   public enum Condition {
     HEALTHY,
     STANDALONE,
     NEVER_INITIATED,
     NOT_IN_ITS_CONFIG,
-    /** The URI names a set that it is not of, and so no client selects it. */
+    /** The URI names another replica set, so no client selects this server. */
     OF_ANOTHER_SET,
     /** It did not answer. */
     SILENT
@@ -100,8 +98,7 @@ public final class Members {
   }
 
   /**
-   * The failure of a client in words that help: a server that no client selects may still say,
-   * asked alone, why it is of no use.
+   * Replaces a connection error by a more specific one, if a direct connection reveals the cause.
    */
   public static Failure explain(String uri, Failure failure) {
     if (!(failure instanceof Failure.Transient)
@@ -119,8 +116,8 @@ public final class Members {
   }
 
   /**
-   * As {@link #explain}, for who tries again by itself: a failure that passes stays one, for
-   * somebody may be about to initiate the set. Takes three seconds for each server that is silent.
+   * As {@link #explain}, but a transient error stays transient, because an operator may be about to
+   * initiate the set. Takes three seconds for each server that does not respond.
    */
   public static MillraceException withWhatToType(String uri, MillraceException e) {
     Failure failure = e.failure();
@@ -144,7 +141,7 @@ public final class Members {
     }
   }
 
-  /** The one server of a URI, which is known to be of no set. */
+  /** Describes the server of a URI that is already known to be a standalone. */
   static Member standalone(String uri) {
     ServerAddress address = new ServerAddress(new ConnectionString(uri).getHosts().getFirst());
     return new Member(uri, address.toString(), Condition.STANDALONE, DEFAULT_SET);

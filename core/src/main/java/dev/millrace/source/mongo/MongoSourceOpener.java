@@ -93,7 +93,7 @@ public final class MongoSourceOpener implements SourceOpener {
       return new Server(client, ServerFacts.probe(client));
     } catch (RuntimeException e) {
       client.close();
-      throw e instanceof MillraceException known ? told(known) : e;
+      throw e instanceof MillraceException known ? diagnosed(known) : e;
     }
   }
 
@@ -115,7 +115,7 @@ public final class MongoSourceOpener implements SourceOpener {
       Server server, Optional<Checkpoint> checkpoint, StartFrom first, CopyState.Edits edits) {
     MongoClient client = server.client();
     boolean sharded = server.facts().isSharded();
-    MongoClient ofCursor = client;
+    MongoClient cursorClient = client;
     ClientSession session = null;
     try {
       MongoSourceOptions edited = options.edited(edits);
@@ -128,26 +128,26 @@ public final class MongoSourceOpener implements SourceOpener {
         edited = edited.leavingOut(PositionCollections.withoutImages(client, edited.scope()));
       }
       if (sharded) {
-        ofCursor = MongoClients.forStreamOfShards(options.uri());
+        cursorClient = MongoClients.forStreamOfShards(options.uri());
       }
-      session = ofCursor.startSession(MongoClients.PLAIN_SESSION);
+      session = cursorClient.startSession(MongoClients.PLAIN_SESSION);
       MongoSource.Context context =
-          new MongoSource.Context(client, ofCursor, session, server.facts(), edited, watch);
+          new MongoSource.Context(client, cursorClient, session, server.facts(), edited, watch);
       return checkpoint.isPresent() ? resume(context, checkpoint.get()) : begin(context, first);
     } catch (MongoException e) {
-      close(client, ofCursor, session);
-      throw told(MongoFailures.ofStream(e, "opening the change stream"));
+      close(client, cursorClient, session);
+      throw diagnosed(MongoFailures.ofStream(e, "opening the change stream"));
     } catch (MillraceException e) {
-      close(client, ofCursor, session);
-      throw told(e);
+      close(client, cursorClient, session);
+      throw diagnosed(e);
     } catch (RuntimeException e) {
-      close(client, ofCursor, session);
+      close(client, cursorClient, session);
       throw e;
     }
   }
 
-  /** Whoever is away is not asked why: that takes its time, and a start is wanted soon. */
-  private MillraceException told(MillraceException e) {
+  /** Adds a diagnosis to a permanent error. For a transient one, that would delay the retry. */
+  private MillraceException diagnosed(MillraceException e) {
     return e.failure() instanceof Failure.Transient ? e : Members.withWhatToType(options.uri(), e);
   }
 
@@ -214,12 +214,12 @@ public final class MongoSourceOpener implements SourceOpener {
     return new MongoSource(context, time, position);
   }
 
-  /** The server accepts a time to come, and then delivers nothing until it has come. */
+  /** The server would accept a future time, and deliver nothing until then. */
   private static void refuseFuture(long time, MongoSource.Context context) {
     if (!isAfter(time, context.facts().now().getValue())) {
       return;
     }
-    // Any member may have said so, and one that lags, as after an election, knows no better.
+    // That time may be from a lagging member, so ask the primary.
     long newest = ServerFacts.newest(context.client()).getValue();
     if (isAfter(time, newest)) {
       throw Failure.fatal(
@@ -229,17 +229,17 @@ public final class MongoSourceOpener implements SourceOpener {
     }
   }
 
-  /** By the second, as far as anything is known of the newest. */
+  /** Compares whole seconds; false if the newest time is unknown. */
   private static boolean isAfter(long time, long newest) {
     return newest != ClusterTime.NONE && ClusterTime.seconds(time) > ClusterTime.seconds(newest);
   }
 
   private static void close(
-      MongoClient client, MongoClient ofCursor, @Nullable ClientSession session) {
+      MongoClient client, MongoClient cursorClient, @Nullable ClientSession session) {
     if (session != null) {
       session.close();
     }
-    ofCursor.close();
+    cursorClient.close();
     client.close();
   }
 }

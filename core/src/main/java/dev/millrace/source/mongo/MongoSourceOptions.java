@@ -18,16 +18,16 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * How a deployment is followed.
+ * What to read from a MongoDB deployment, and how.
  *
  * @param uri the connection string, with its secrets; never logged
- * @param subset which documents, and what of them
- * @param operations those that are delivered
- * @param batchSize most events in one reply; 0 leaves it to the server, which fills 16 MB
- * @param privateFields what is changed in documents before anything else gets them
+ * @param subset the filter and the projection
+ * @param operations the operations to deliver
+ * @param batchSize the maximum number of events in a reply; 0 lets the server fill 16 MB
+ * @param privateFields the fields to mask, hash or remove
  * @param rules how changes of documents are delivered
- * @param range which documents of each collection are followed. Events about whole collections come
- *     in any case. A pipeline that takes snapshots keeps its range
+ * @param range the ids to follow in each collection. It does not limit events about whole
+ *     collections, and must not change if the pipeline takes snapshots.
  */
 public record MongoSourceOptions(
     String uri,
@@ -104,7 +104,7 @@ public record MongoSourceOptions(
     this(uri, scope, subset, operations, fullDocument, preImage, batchSize, PrivateFields.NONE);
   }
 
-  /** With the scope as an operator's edits leave it. */
+  /** Applies the collections that operators have added or removed. */
   MongoSourceOptions edited(CopyState.Edits edits) {
     return with(scope.edited(edits), range);
   }
@@ -121,7 +121,7 @@ public record MongoSourceOptions(
     return with(next, fullDocument, documents);
   }
 
-  /** With updates as what they changed. */
+  /** Returns options with which updates have only their changed fields. */
   @Internal
   public MongoSourceOptions withoutLookup() {
     return with(scope, FullDocument.DELTA, range);
@@ -142,23 +142,22 @@ public record MongoSourceOptions(
   }
 
   /**
-   * What the server says, without the text if that may quote a private value: an expression of a
-   * filter that fails for a document names what it cannot convert. A target with rules hides fields
-   * by itself, so any value may be private.
+   * Removes the server's message if it may quote a private value, as the error of a filter
+   * expression does. With event rules the target hides fields itself, so any value may be private.
    */
   @Internal
-  public MongoCommandException shown(MongoCommandException e) {
+  public MongoCommandException redacted(MongoCommandException e) {
     boolean mayQuote =
         (!privateFields.isNone() && subset.isFiltering()) || EventRules.computes(rules.events());
     return mayQuote ? MongoFailures.withoutText(e) : e;
   }
 
-  /** The same, of a snapshot of this collection. */
+  /** As {@link #redacted(MongoCommandException)}, for the snapshot of a collection. */
   @Internal
-  public MongoCommandException shown(MongoCommandException e, Namespace collection) {
+  public MongoCommandException redacted(MongoCommandException e, Namespace collection) {
     return EventRules.computes(rules.ofSnapshot(Subset.ALL, collection).filter())
         ? MongoFailures.withoutText(e)
-        : shown(e);
+        : redacted(e);
   }
 
   /** Whether the server ends the stream at an event that it has no image of. */
@@ -167,14 +166,13 @@ public record MongoSourceOptions(
     return fullDocument == FullDocument.POST_IMAGE || preImage == PreImage.REQUIRED;
   }
 
-  /** The text that a stream's checkpoints have, with an operator's edits. */
+  /** The fingerprint that checkpoints store for these options and edits. */
   public String scopeOf(CopyState.Edits edits) {
     return edited(edits).fingerprint();
   }
 
   /**
-   * Equal when the same events come: kept beside a position. Where it is not all of the documents
-   * that come, which and what of them stands in front, and a blank behind that.
+   * Equal for options that deliver the same events; see {@link dev.millrace.source.Source#scope}.
    */
   @Internal
   public String fingerprint() {

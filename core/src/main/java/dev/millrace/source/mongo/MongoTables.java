@@ -34,14 +34,14 @@ import org.bson.BsonString;
 import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 
-/** Asks with the driver's own commands; one client for all of it. */
+/** Implements {@link Tables} for MongoDB, over one connection. */
 public final class MongoTables implements Tables {
   private static final Set<String> SYSTEM_DATABASES = Set.of("admin", "local", "config");
   private static final BsonDocument BY_ID_DOWN = new BsonDocument("_id", new BsonInt32(-1));
   private static final BsonDocument ID_ALONE = new BsonDocument("_id", new BsonInt32(1));
   private static final int NOT_ALLOWED = 13;
 
-  /** Each name once, of so many documents that the server need not read the whole collection. */
+  /** Lists the distinct top-level field names in a sample of documents. */
   private static final List<BsonDocument> FIELDS =
       Stream.of(
               "{$sample: {size: 1000}}",

@@ -10,8 +10,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A MongoDB connection string, judged without talking to anybody. What the driver says about a
- * string it cannot read may quote a part of the password, so that none of it is passed on.
+ * Validates a MongoDB connection string without network access. It never passes on the driver's
+ * messages, because they may quote the password.
  */
 public final class MongoUri {
   public static final String EXPECTED =
@@ -40,7 +40,7 @@ public final class MongoUri {
     return wrong.isEmpty();
   }
 
-  /** What is wrong with it, in words that hold nothing of it; empty when nothing is. */
+  /** Describes the problem without quoting the URI; empty if the URI is valid. */
   public static Optional<String> fault(String uri) {
     // For the driver, # is a character like any other.
     if ((uri.startsWith(SRV) || uri.startsWith(PLAIN))
@@ -48,7 +48,7 @@ public final class MongoUri {
       return Optional.of(INVALID);
     }
     if (uri.startsWith(SRV)) {
-      // The driver would ask the name server at once: that is for later, and may fail for a while.
+      // The driver's parser would query DNS, which may fail temporarily.
       return uri.length() > SRV.length()
           ? Optional.empty()
           : Optional.of("a connection string without a host");
@@ -67,12 +67,12 @@ public final class MongoUri {
     }
   }
 
-  /** Its hosts, for people; nothing else of it. Of one without a {@link #fault}. */
+  /** The hosts of a valid URI, for display. */
   public static String hosts(String uri) {
     String behind = uri.substring(uri.indexOf("://") + "://".length());
     int login = behind.indexOf('@') + 1;
     Matcher hosts = HOSTS.matcher(behind).region(login, behind.length());
-    // A second one may stand in a password that is not encoded as it should be.
+    // A second @ may be part of a password that is not encoded.
     return hosts.lookingAt() && behind.indexOf('@', login) < 0 ? hosts.group() : "a hidden address";
   }
 

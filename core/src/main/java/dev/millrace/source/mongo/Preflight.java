@@ -35,8 +35,8 @@ import org.bson.BsonInt32;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tries everything that following needs, without moving a document, and says in words what is wrong
- * and what to type.
+ * Checks the source for {@code millrace check}, without moving data. Each finding names a problem
+ * and its remedy.
  */
 public final class Preflight {
   private static final int MOST_NAMES = 10;
@@ -57,7 +57,7 @@ public final class Preflight {
     this.checkpoint = checkpoint;
   }
 
-  /** Looks at everything; what could not be asked because of an earlier fault is left out. */
+  /** Runs the checks, until an error prevents further ones. */
   public List<Finding> run() {
     return run(Map.of());
   }
@@ -146,9 +146,9 @@ public final class Preflight {
   }
 
   /**
-   * A misspelt database is no error to the server, and a pipeline would wait for it for ever. One
-   * that is still to be created looks the same; so it is an error only where others are there that
-   * can be meant, and the configuration does not name the collections that are to come.
+   * Detects a misspelt database, for which a pipeline would wait for ever. It may also be created
+   * later. So it is an error only if a similar name exists, or if other databases exist and the
+   * configuration names no collection.
    */
   private void database(MongoClient client) {
     String wanted = options.scope().database();
@@ -190,7 +190,7 @@ public final class Preflight {
         + (names.size() > MOST_NAMES ? " and others." : ".");
   }
 
-  /** Beside those in which positions are stored. */
+  /** Collections of resume positions do not count. */
   private boolean hasCollections(MongoClient client, String database) {
     PositionCollections positions = new PositionCollections(client, options.scope(), true);
     return client.getDatabase(database).listCollectionNames().into(new ArrayList<>()).stream()
@@ -198,7 +198,7 @@ public final class Preflight {
         .anyMatch(name ->
             !options.scope().own().contains(name)
                 && !checkpoint.equals(Optional.of(name))
-                && !positions.isOne(name));
+                && !positions.storesPositions(name));
   }
 
   private void collections(MongoClient client) {
@@ -219,7 +219,7 @@ public final class Preflight {
     known.forEach((name, info) -> {
       if (scope.includes(name)
           && info.getString("type").getValue().equals("collection")
-          && !positions.isOne(name)) {
+          && !positions.storesPositions(name)) {
         images(name, info);
       }
     });
@@ -357,15 +357,15 @@ public final class Preflight {
     }
   }
 
-  /** Whether a stored position can still be gone on from. */
+  /** Checks whether the stream can resume from a stored position. */
   public Finding position(Checkpoint stored) {
     return position(stored, false);
   }
 
   /**
-   * Whether a stored position can still be gone on from.
+   * Checks whether the stream can resume from a stored position.
    *
-   * @param snapshotAgain whether the pipeline mends a lost history by itself
+   * @param snapshotAgain whether the pipeline takes a new snapshot after lost history
    */
   public Finding position(Checkpoint stored, boolean snapshotAgain) {
     try (Source source =

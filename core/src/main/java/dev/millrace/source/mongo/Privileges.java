@@ -15,10 +15,7 @@ import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonValue;
 
-/**
- * Holds what the user may do against what Millrace needs, by the server's own list of privileges;
- * nothing is written to find out.
- */
+/** Compares the user's privileges, as the server lists them, with those that Millrace needs. */
 final class Privileges {
   private static final Set<String> TO_FOLLOW = Set.of("find", "changeStream");
   private static final Set<String> TO_SAVE = Set.of("find", "insert", "update");

@@ -17,15 +17,14 @@ import org.bson.BsonString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a pipeline follows: collections by name or by pattern ({@code orders_*}), all of a database,
- * or a whole deployment. The server filters by it as far as that pays; the client always does, so
- * the two may differ in effort and never in result.
+ * The collections that a pipeline follows: by name, by pattern ({@code orders_*}), or all of a
+ * database or deployment. The client tests every event; the server's filter only saves work.
  *
- * @param database the one database that is streamed; null streams the deployment, and patterns then
- *     read {@code database.collection}
+ * @param database null for the whole deployment; patterns then have the form {@code
+ *     database.collection}
  * @param patterns names and patterns; empty means all
- * @param own Millrace's own namespaces, never followed
- * @param removed names and patterns that are left out of those, in the same form
+ * @param own Millrace's own collections, which are never followed
+ * @param removed names and patterns to exclude
  */
 public record Scope(
     @Nullable String database, List<String> patterns, Set<Namespace> own, Set<String> removed) {
@@ -44,8 +43,8 @@ public record Scope(
   }
 
   /**
-   * As an operator changed it. What is both added and removed is left out; what already is, or
-   * already is not, followed changes nothing, so that equal scopes stay equal.
+   * Applies an operator's edits. A removal wins over an addition. Edits without effect are ignored,
+   * so that the fingerprint stays the same.
    */
   Scope edited(CopyState.Edits edits) {
     List<String> wanted = new ArrayList<>(patterns);
@@ -76,12 +75,12 @@ public record Scope(
     return database == null;
   }
 
-  /** Whether MongoDB keeps its own things in it. */
+  /** Whether this is one of MongoDB's own databases. */
   static boolean isOfTheSystem(String database) {
     return SYSTEM_DATABASES.contains(database);
   }
 
-  /** Whether a collection of that name is followed, should there be one. */
+  /** Whether this name is followed. The collection need not exist. */
   public boolean includes(Namespace namespace) {
     if (own.contains(namespace)
         || SYSTEM_DATABASES.contains(namespace.database())
@@ -110,7 +109,7 @@ public record Scope(
                 pattern -> NamePattern.matches(pattern.substring(0, pattern.indexOf('.')), name));
   }
 
-  /** The names that are no patterns, as namespaces: what `check` looks up. */
+  /** The collections that are named explicitly, not by a pattern. */
   @Internal
   public List<Namespace> named() {
     List<Namespace> names = new ArrayList<>();
@@ -140,7 +139,7 @@ public record Scope(
     return database != null ? new Namespace(database, pattern) : Namespace.parse(pattern);
   }
 
-  /** Equal for scopes that follow the same things: kept beside a position. */
+  /** Equal for scopes that follow the same collections. Checkpoints store it. */
   String fingerprint() {
     return (database == null ? "*" : database)
         + "/"
@@ -148,9 +147,9 @@ public record Scope(
         + (removed.isEmpty() ? "" : "/-" + String.join(",-", new TreeSet<>(removed)));
   }
 
-  /** Predicates for the events of our own collections, one each. */
+  /** A predicate on events for each of Millrace's own collections. */
   @Internal
-  public BsonArray ownOnes() {
+  public BsonArray ownCollectionFilters() {
     BsonArray ones = new BsonArray();
     for (Namespace each : own) {
       ones.add(

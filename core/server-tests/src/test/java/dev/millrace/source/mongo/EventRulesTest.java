@@ -79,7 +79,7 @@ class EventRulesTest {
       })
   void looksUpInBatchesUnlessTheServerTestsDocuments(String events, boolean inBatches) {
     r.rules(new EventRules(doc(events), doc("{}"), true)).full(FullDocument.LOOKUP);
-    assertThat(DocumentLookup.replacesThatOfServer(Lab.mongo().client(), r.options()))
+    assertThat(DocumentLookup.canReplaceServerLookup(Lab.mongo().client(), r.options()))
         .isEqualTo(inBatches);
   }
 }

@@ -14,75 +14,73 @@ import dev.millrace.sink.Sink;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns what the sequencer orders into parcels and sees each to its durable end. One parcel is
- * filled while the one before is under way, so that converting and the sink's work overlap; a
- * parcel leaves when it is full, or when nothing more is waiting, so that a quiet stream has small
- * parcels and low latency and a busy one large parcels and high throughput, with nothing to tune.
+ * Collects changes from the {@link Sequencer} into batches and sends them to the target. It fills
+ * one batch while the previous one is in flight, and sends it when it is full or nothing else
+ * waits. So latency is low under low load, and throughput is high under high load.
  *
- * <p>A parcel ends where no transaction of the source is in its midst, so that a sink whose parcels
- * become visible as one unit never shows half of one. One that is larger than the bound goes in
- * parts; the position moves with them, and the commit point only behind the last.
+ * <p>A transaction of the source stays in one batch, unless it exceeds the limit.
  *
- * <p>A position leaves this stage only behind durable work: that is the whole of the promise.
+ * <p>A position goes to the {@link SaveStage} only after the target has stored everything before
+ * it. This is why no change is lost.
  */
 public final class DeliverStage implements Stage {
-  /** A transaction of so many changes is whole in every sink that has units at all. */
+  /** A transaction starts a new batch unless the current one has room for this many changes. */
   private static final int WHOLE_CHANGES = 500;
 
   /**
-   * A parcel is full with so many until the first is durable: code is slow when it runs for the
-   * first time, and whoever waited for another instance to take over waits for this one.
+   * The batch size until the first delivery. A cold JVM is slow, and a small batch ends a failover
+   * sooner.
    */
   private static final int FIRST_CHANGES = 10;
 
   private final Lead lead;
   private final Sink sink;
-  private final EventQueue handoff;
+  private final EventQueue queue;
   private final Sequencer sequencer;
-  private final SnapshotCoordinator beside;
+  private final SnapshotCoordinator coordinator;
   private final SaveStage saver;
   private final MetricsRecorder metrics;
   private final long transactionBytes;
 
-  /** The checkpoint of the last thing known durable. */
+  /** The newest checkpoint whose changes the target has stored. */
   private volatile Checkpoint acknowledged;
 
-  /** Whether any change or row was. */
+  /** Whether the target has stored any change or row since this start. */
   private volatile boolean delivered;
 
   private Parcel filling;
 
-  /** How many bytes were in it when the transaction that it ends with began. */
+  /** The bytes in {@link #filling} before its last transaction began. */
   private long transactionFrom;
 
-  /** Changes and rows in it: announcements are none. */
+  /** The number of events and rows in {@link #filling}, without announcements. */
   private int counted;
 
-  /** The last one sent: what it says need not be said again. */
+  /** The checkpoint of the last batch that was sent. */
   private Checkpoint sent;
 
-  private @Nullable UnderWay underWay;
+  private @Nullable InFlight inFlight;
 
-  /** Why nothing more can be taken: thrown once all before it is durable. */
-  private @Nullable MillraceException refusal;
+  /** The error of the next change. It is thrown after the changes before it are stored. */
+  private @Nullable MillraceException failure;
 
   private boolean finished;
 
-  private record UnderWay(Delivery delivery, long covered, int counted) {}
+  private record InFlight(Delivery delivery, long covered, int counted) {}
 
   DeliverStage(
       PipelineStart opened,
-      EventQueue handoff,
+      EventQueue queue,
       Sequencer sequencer,
-      SnapshotCoordinator beside,
+      SnapshotCoordinator coordinator,
       SaveStage saver,
       MetricsRecorder metrics,
       long transactionBytes) {
     this.lead = opened.lead();
     this.sink = opened.sink();
-    this.handoff = handoff;
+    this.queue = queue;
     this.sequencer = sequencer;
-    this.beside = beside;
+    this.coordinator = coordinator;
     this.saver = saver;
     this.acknowledged = opened.start();
     this.sent = opened.start();
@@ -97,54 +95,54 @@ public final class DeliverStage implements Stage {
       return Progress.DONE;
     }
     fill();
-    boolean unfinished = filling.changes() > 0 && holdsOn() && !isRefused();
+    boolean unfinished = filling.changes() > 0 && continuesTransaction() && !hasPermanentFailure();
     if (filling.changes() > 0 && !unfinished) {
-      // What comes while the one before is on its way goes along.
-      boolean takesMore = underWay != null && refusal == null && !isFull();
-      if (underWay != null && !takesMore) {
+      // Changes that arrive while the previous batch is in flight can still join this one.
+      boolean takesMore = inFlight != null && failure == null && !isFull();
+      if (inFlight != null && !takesMore) {
         filling.sendAhead();
       }
-      settle();
+      awaitInFlight();
       if (!takesMore) {
         send();
       }
       return Progress.WORKED;
     }
-    if (underWay != null) {
-      settle();
+    if (inFlight != null) {
+      awaitInFlight();
       return Progress.WORKED;
     }
-    if (refusal != null) {
-      throw refusal;
+    if (failure != null) {
+      throw failure;
     }
     if (unfinished) {
       return awaitRest();
     }
     Checkpoint now = sequencer.checkpoint();
     if (now.copy().revision() != sent.copy().revision() || sink.needsParcel()) {
-      // The checkpoint has to reach the sink, and no change is there to carry it.
+      // An empty batch carries the checkpoint to the target.
       send();
       return Progress.WORKED;
     }
     if (now.position().compareTo(acknowledged.position()) > 0) {
       acknowledged = acknowledged.at(now.position());
-      beside.durable().moved(acknowledged, sequencer.covered());
-      saver.idle(acknowledged, waitsForStream() || beside.waitsForStore());
+      coordinator.durable().moved(acknowledged, sequencer.covered());
+      saver.idle(acknowledged, waitsForStream() || coordinator.waitsForStore());
     }
     metrics.applied(acknowledged.position());
-    if (beside.isFinished()) {
+    if (coordinator.isFinished()) {
       finished = true;
       return Progress.DONE;
     }
-    if (sequencer.isInside()) {
+    if (sequencer.hasUnfinishedRun()) {
       return Progress.WORKED;
     }
-    return handoff.isDrained() ? Progress.DONE : Progress.IDLE;
+    return queue.isDrained() ? Progress.DONE : Progress.IDLE;
   }
 
-  /** What has come of a transaction is not sent: where nothing more comes, the next start does. */
+  /** Waits for the rest of a transaction. On a stop, leaves all of it to the next start. */
   private Progress awaitRest() {
-    if (!handoff.isDrained()) {
+    if (!queue.isDrained()) {
       return Progress.IDLE;
     }
     filling = sink.newParcel();
@@ -152,22 +150,22 @@ public final class DeliverStage implements Stage {
     return Progress.DONE;
   }
 
-  /** Whether the parcel ends within a transaction, and more of that can be taken in. */
-  private boolean holdsOn() {
+  /** Whether the batch ends inside a transaction and has room for more of it. */
+  private boolean continuesTransaction() {
     return sequencer.isInsideTransaction()
         && filling.room() > 0
         && filling.bytes() - transactionFrom < transactionBytes;
   }
 
-  /** Something can never be taken: a person must be able to pass it, so all before it goes out. */
-  private boolean isRefused() {
-    MillraceException e = refusal;
+  /** An operator may skip a change that always fails, so all changes before it must be sent. */
+  private boolean hasPermanentFailure() {
+    MillraceException e = failure;
     return e != null && !(e.failure() instanceof Failure.Transient);
   }
 
-  /** Adds what is waiting until the parcel is full, must end, or nothing waits. */
+  /** Adds changes until the batch is full, must end, or no change waits. */
   private void fill() {
-    while (refusal == null && (!isFull() || holdsOn())) {
+    while (failure == null && (!isFull() || continuesTransaction())) {
       Change next;
       try {
         next = sequencer.next();
@@ -182,7 +180,7 @@ public final class DeliverStage implements Stage {
         }
         filling.add(next);
       } catch (MillraceException e) {
-        refusal = e;
+        failure = e;
         return;
       }
       counted += next instanceof Change.Streamed || next instanceof Change.OnDocument ? 1 : 0;
@@ -196,57 +194,57 @@ public final class DeliverStage implements Stage {
 
   private void send() {
     lead.confirm();
-    Parcel parcel = filling;
+    Parcel batch = filling;
     if (sequencer.isInsideTransaction()) {
       metrics.inParts.increment();
     }
-    metrics.sending(counted, parcel.bytes());
+    metrics.sending(counted, batch.bytes());
     Checkpoint through = sequencer.checkpoint();
     sent = through;
-    underWay = new UnderWay(parcel.send(through), sequencer.covered(), counted);
+    inFlight = new InFlight(batch.send(through), sequencer.covered(), counted);
     counted = 0;
     filling = sink.newParcel();
     transactionFrom = 0;
   }
 
-  /** Waits for the parcel under way. */
-  private void settle() {
-    UnderWay it = underWay;
+  /** Waits until the target has stored the batch in flight, if there is one. */
+  private void awaitInFlight() {
+    InFlight it = inFlight;
     if (it != null) {
-      underWay = null;
+      inFlight = null;
       acknowledged = it.delivery().await();
       sequencer.durable(acknowledged);
       delivered |= it.counted() > 0;
-      beside.acknowledged(acknowledged, it.covered());
+      coordinator.acknowledged(acknowledged, it.covered());
       metrics.delivered(acknowledged.position());
       saver.delivered(acknowledged);
     }
   }
 
   @Override
-  public void rest() throws InterruptedException {
-    handoff.awaitItem(waitsForStream() ? 20 : LONGEST_WAIT_MILLIS);
+  public void awaitWork() throws InterruptedException {
+    queue.awaitItem(waitsForStream() ? 20 : LONGEST_WAIT_MILLIS);
   }
 
   private boolean waitsForStream() {
-    return beside.waitsForStream(sequencer.covered());
+    return coordinator.waitsForStream(sequencer.covered());
   }
 
-  /** How far it came; any thread. */
+  /** Thread-safe. */
   Reached reached() {
     return new Reached(acknowledged.position(), delivered);
   }
 
   /**
-   * How far one start came.
+   * The progress of one start of a pipeline.
    *
-   * @param position everything up to here is in the sink
-   * @param delivered whether any of it got there since that start
+   * @param position the target has everything up to here
+   * @param delivered whether this start has delivered any change or row
    */
   public record Reached(Position position, boolean delivered) {}
 
-  /** Whether anything was taken from the source that is not known to be durable. */
+  /** Whether any change has left the queue, but is not acknowledged by the target. */
   boolean hasOpenWork() {
-    return underWay != null || filling.changes() > 0 || sequencer.isInside();
+    return inFlight != null || filling.changes() > 0 || sequencer.hasUnfinishedRun();
   }
 }

@@ -6,18 +6,15 @@ import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The queue between the thread that reads and the one that delivers, bounded in bytes. Full means
- * that reading stops, not that memory grows. One element larger than the whole bound is let into an
- * empty queue, or it could never pass. One producer, one consumer.
+ * The queue from the reading thread to the delivering thread, limited in bytes. While it is full,
+ * reading pauses. An empty queue accepts a batch of any size.
  */
 @SuppressWarnings("WaitNotInLoop") // The loop is in Pipeline.run.
 final class EventQueue implements StreamInput {
-  private static final long PATIENT_MILLIS = 1_000;
+  private static final long LONG_POLL_MILLIS = 1_000;
 
-  /**
-   * A waiting read does not see the stream come on, so it must end often; measured: 1 % of a core.
-   */
-  private static final long HURRIED_MILLIS = 50;
+  /** A poll reports a new position only when it ends. This interval costs about 1 % of a core. */
+  private static final long SHORT_POLL_MILLIS = 50;
 
   private final long limitBytes;
   private final ArrayDeque<Batch> queue = new ArrayDeque<>();
@@ -30,7 +27,7 @@ final class EventQueue implements StreamInput {
     this.limitBytes = limitBytes;
   }
 
-  /** Takes the batch in unless it is full or closed; never waits. */
+  /** Adds the batch, unless the queue is full or closed. Does not block. */
   synchronized boolean offer(Batch batch) {
     if (closed || (bytes + batch.bytes() > limitBytes && !queue.isEmpty())) {
       return false;
@@ -41,7 +38,6 @@ final class EventQueue implements StreamInput {
     return true;
   }
 
-  /** The oldest batch, or null when there is none; never waits. */
   @Override
   public synchronized @Nullable Batch poll() {
     Batch batch = queue.pollFirst();
@@ -52,31 +48,30 @@ final class EventQueue implements StreamInput {
     return batch;
   }
 
-  /** Waits until something was taken out, or for so long; may return early. */
+  /** Waits until a batch is removed. May return early. */
   synchronized void awaitSpace(long millis) throws InterruptedException {
     if (!closed) {
       wait(millis);
     }
   }
 
-  /** Ends the waiting for an item, now or when it next begins: something else is there to do. */
+  /** Ends the current or the next {@link #awaitItem}, because the consumer has other work. */
   synchronized void wake() {
     woken = true;
     notifyAll();
   }
 
-  /** How long a read may wait when nothing happens: asked by the reader, set by who delivers. */
-  long patienceMillis() {
-    return hurried ? HURRIED_MILLIS : PATIENT_MILLIS;
+  /** How long the reader's next poll may wait for an event. */
+  long pollMillis() {
+    return hurried ? SHORT_POLL_MILLIS : LONG_POLL_MILLIS;
   }
 
-  /** While something waits for the stream to come on, reads that bring nothing return soon. */
   @Override
   public void hurry(boolean now) {
     hurried = now;
   }
 
-  /** Waits until there is something, or it is closed or woken, or for so long. */
+  /** Waits for a batch, {@link #wake} or {@link #close}. May return early. */
   synchronized void awaitItem(long millis) throws InterruptedException {
     if (queue.isEmpty() && !closed && !woken) {
       wait(millis);
@@ -84,7 +79,7 @@ final class EventQueue implements StreamInput {
     woken = false;
   }
 
-  /** Lets nothing more in; what is in can still be taken. */
+  /** Rejects further batches. Queued batches can still be polled. */
   synchronized void close() {
     closed = true;
     notifyAll();

@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Watches how far the source's history reaches back behind what is delivered, so that somebody
- * hears of it long before a position is lost.
+ * Estimates when the oplog will no longer reach back to the delivered position, and warns hours
+ * before changes would be lost.
  */
 final class HistoryWatch implements Stage {
   private static final Logger LOG = LoggerFactory.getLogger(HistoryWatch.class);
@@ -37,7 +37,7 @@ final class HistoryWatch implements Stage {
   private long firstAt;
 
   /**
-   * @param opener asked once, when first needed, some seconds after the start
+   * @param opener called at the first check, some seconds after the start
    * @param nanoClock as {@link System#nanoTime}
    */
   HistoryWatch(
@@ -70,9 +70,9 @@ final class HistoryWatch implements Stage {
         source = history;
       }
       Optional<Long> oldest = history.oldest();
-      oldest.ifPresent(time -> look(time, delivered.clusterTime(), now));
+      oldest.ifPresent(time -> check(time, delivered.clusterTime(), now));
     } catch (MillraceException e) {
-      // The stream itself tells of a source that is away; this only looks.
+      // The stream reports an unavailable source, so this check need not.
       if (!(e.failure() instanceof Failure.Transient)) {
         LOG.debug("pipeline {}: cannot read how far the oplog reaches back", pipeline, e);
       }
@@ -80,7 +80,7 @@ final class HistoryWatch implements Stage {
     return Progress.IDLE;
   }
 
-  private void look(long oldest, long delivered, long now) {
+  private void check(long oldest, long delivered, long now) {
     Long first = firstOldest;
     if (first == null) {
       firstOldest = oldest;
@@ -90,7 +90,7 @@ final class HistoryWatch implements Stage {
     long gained = ClusterTime.seconds(oldest) - ClusterTime.seconds(first);
     long watched = TimeUnit.NANOSECONDS.toSeconds(now - firstAt);
     if (watched > RATE_OVER_SECONDS) {
-      // The rate of some time ago says little of now's.
+      // Start a new measurement, because the write rate changes.
       firstOldest = oldest;
       firstAt = now;
     }
@@ -116,7 +116,7 @@ final class HistoryWatch implements Stage {
 
   @Override
   @SuppressWarnings("WaitNotInLoop") // whoever steps and rests is the loop
-  public void rest() throws InterruptedException {
+  public void awaitWork() throws InterruptedException {
     synchronized (this) {
       if (!stopping) {
         wait(1_000);

@@ -9,45 +9,47 @@ import org.bson.BsonTimestamp;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far the target is behind the source: the source's time at present minus the time up to which
- * the target has everything. While the source does not answer, its time goes on by our clock, so
- * the lag grows whichever of the two is away. Any thread.
+ * Measures the lag: the source's current time minus the time up to which the target has all
+ * changes. The local clock stands in for a source that does not respond, so the lag grows during an
+ * outage of either side. Thread-safe.
  */
 final class Lag {
-  /** A source where nothing happens answers every second. */
+  /** Even an idle source responds every second. */
   private static final long SILENT_MILLIS = 5_000;
 
   /**
-   * Where nothing happens, MongoDB moves its time every 10 s, and a sharded cluster tells a stream
-   * of it once every shard has: positions that are so close to the source's time are at its end.
+   * A position this close to the source's time counts as current. An idle MongoDB advances its time
+   * every 10 s, and a sharded cluster waits for each shard to do so.
    */
   private static final long IDLE_SECONDS = 20;
 
   private final InstantSource clock;
 
-  /** The newest cluster time that the source told, in seconds; 0 before the first. */
+  /** The newest cluster time that the source reported; 0 before the first. */
   private long sourceSeconds;
 
-  /** What the source's clock shows minus what ours does. */
+  /** The source's clock minus the local clock. */
   private long aheadMillis;
 
-  /** When the source answered last, by our clock; null since the last start. */
+  /** The local time of the last reply; null if this start has had none. */
   private @Nullable Long answeredAt;
 
-  /** The target has everything up to this time of the source's; null while that is not known. */
+  /**
+   * The source's time, in milliseconds, up to which the target has all changes; null if unknown.
+   */
   private @Nullable Long reached;
 
-  /** Since when the pipeline is to run here, by our clock; null while it is not. */
+  /** The local time since which this instance should run the pipeline; null if it should not. */
   private @Nullable Long since;
 
-  /** Whether nothing was waiting when last looked. */
+  /** Whether no change was waiting at the last check. */
   private boolean upToDate;
 
   Lag(InstantSource clock) {
     this.clock = clock;
   }
 
-  /** The source answered, and this is its newest time. */
+  /** Records a reply of the source, with its newest cluster time. */
   synchronized void answered(BsonTimestamp time) {
     long now = clock.millis();
     answeredAt = now;
@@ -58,12 +60,11 @@ final class Lag {
     }
   }
 
-  /** Something is on its way to the target. */
   synchronized void sending() {
     upToDate = false;
   }
 
-  /** The target has everything up to here. */
+  /** Records that the target has all changes up to this position. */
   synchronized void reached(Position position) {
     reached(TimeUnit.SECONDS.toMillis(ClusterTime.seconds(position.clusterTime())));
   }
@@ -73,11 +74,11 @@ final class Lag {
     reached = before == null ? millis : Math.max(before, millis);
   }
 
-  /** The target has everything up to here, and nothing more was read. */
+  /** As {@link #reached(Position)}, when the queue is empty too. */
   synchronized void drained(Position position) {
     reached(position);
     Long at = answeredAt;
-    // A source that has much more to tell may only be slow.
+    // The queue is also empty if the source sends a backlog slowly.
     long behind = sourceSeconds - ClusterTime.seconds(position.clusterTime());
     upToDate = at != null && behind <= IDLE_SECONDS;
     if (at != null && upToDate) {
@@ -85,7 +86,6 @@ final class Lag {
     }
   }
 
-  /** The pipeline's state is another one. */
   synchronized void became(PipelineState state) {
     switch (state) {
       case PipelineState.Running running -> {}
@@ -96,7 +96,7 @@ final class Lag {
       case PipelineState.Starting again -> interrupted();
       case PipelineState.Retrying retrying -> interrupted();
       case PipelineState.Stopped stopped -> interrupted();
-      // Another instance may run it from now on, or nothing more is to come.
+      // This instance is no longer responsible for the pipeline.
       case PipelineState.Waiting waiting -> forget();
       case PipelineState.Ended ended -> forget();
     }
@@ -113,7 +113,7 @@ final class Lag {
     reached = null;
   }
 
-  /** 0 while nothing waits, -1 while it is not known. */
+  /** The lag: 0 if no change waits, -1 if unknown. */
   synchronized long seconds() {
     long now = clock.millis();
     Long answer = answeredAt;
@@ -124,7 +124,7 @@ final class Lag {
     if (from != null) {
       return seconds(now + aheadMillis - from);
     }
-    // Nothing of the source or the target is known yet, but it is to run since then.
+    // No position is known yet, so count from the first attempt to start.
     from = since;
     return from == null ? -1 : seconds(now - from);
   }

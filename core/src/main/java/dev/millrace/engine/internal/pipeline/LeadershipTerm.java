@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One leadership over one pipeline: its term is begun once and kept over every restart, so that a
- * server that is down for an hour does not raise it seven hundred times. Belongs to one thread.
+ * Acquires the term of one pipeline for a leader, and fences the target with it. Retries keep the
+ * term, so an outage does not increment it again and again. Not thread-safe.
  */
 public final class LeadershipTerm {
   private static final Logger LOG = LoggerFactory.getLogger(LeadershipTerm.class);
@@ -26,10 +26,9 @@ public final class LeadershipTerm {
   private final Lead lead;
   private @Nullable Term term;
 
-  /** Whether the sink's fence was ever taken in this term. */
+  /** Whether the target was fenced in this term. */
   private boolean fenced;
 
-  /** Whether a position was found: the pipeline ran before. */
   private boolean resumes;
 
   public LeadershipTerm(Owner owner, Lead lead) {
@@ -37,16 +36,13 @@ public final class LeadershipTerm {
     this.lead = lead;
   }
 
-  /** Whether the pipeline ran before, as far as that is known. */
+  /** Whether a stored position was found, which shows that the pipeline ran before. */
   public boolean resumes() {
     return resumes;
   }
 
-  /**
-   * Reads whether the pipeline ran before, after the sink could not be opened. A store that refuses
-   * too says nothing.
-   */
-  void look(CheckpointStore store) {
+  /** Updates {@link #resumes()} if the sink could not be opened. Ignores errors of the store. */
+  void check(CheckpointStore store) {
     if (resumes) {
       return;
     }
@@ -57,21 +53,19 @@ public final class LeadershipTerm {
     }
   }
 
-  /** Which leadership of this instance it belongs to. */
   Lead lead() {
     return lead;
   }
 
   /**
-   * Takes the term, or sees that it still holds, and then the sink's fence.
+   * Acquires the term, or checks that it is still the newest, and then fences the target.
    *
-   * <p>Where the sink knows a later term than the store when a leadership begins, the store was
-   * lost or put back: nobody can have begun that term in it. The leadership is then raised above
-   * it, and what the sink keeps decides.
+   * <p>If the first fence finds a term that the store never issued, the store was lost or restored
+   * from a backup. The term is then raised above the target's.
    *
-   * @param lost whether all is copied anew in any case, so that a sink made anew will do
-   * @return the term, and where to go on from
-   * @throws MillraceException {@code Fenced} when another leadership began since
+   * @param lost whether all collections get a new snapshot, so that the target may have lost data
+   * @return the term and the checkpoint to resume from
+   * @throws MillraceException {@code Fenced} if a newer leader has taken over
    */
   Begun take(CheckpointStore store, Sink sink, boolean lost) {
     lead.confirm();
@@ -92,7 +86,7 @@ public final class LeadershipTerm {
     return begun;
   }
 
-  /** A sink that lost what the stored checkpoint says is taken as it is, where that is wanted. */
+  /** Accepts a target that has lost data only if a new snapshot follows. */
   private static Optional<Checkpoint> fence(Sink sink, Begun begun, boolean lost) {
     try {
       return sink.fence(begun.term(), begun.checkpoint());

@@ -12,15 +12,15 @@ public final class MetricsRecorder {
   public final LongAdder events = new LongAdder();
   public final LongAdder bytesOut = new LongAdder();
   public final LongAdder bytesIn = new LongAdder();
-  public final LongAdder parcels = new LongAdder();
+  public final LongAdder batches = new LongAdder();
   public final LongAdder retries = new LongAdder();
   public final LongAdder inParts = new LongAdder();
   public final LongAdder restarts = new LongAdder();
   public final LongAdder saves = new LongAdder();
   private final InstantSource clock;
   private final Lag lag;
-  private volatile int changesUnderWay;
-  private volatile long bytesUnderWay;
+  private volatile int changesInFlight;
+  private volatile long bytesInFlight;
   private volatile long savedAt;
   private volatile long historyLeft = -1;
   private volatile @Nullable Position delivered;
@@ -51,14 +51,14 @@ public final class MetricsRecorder {
 
   void sending(int changes, long bytes) {
     lag.sending();
-    changesUnderWay = changes;
-    bytesUnderWay = bytes;
+    changesInFlight = changes;
+    bytesInFlight = bytes;
   }
 
   void delivered(Position through) {
-    events.add(changesUnderWay);
-    bytesOut.add(bytesUnderWay);
-    parcels.increment();
+    events.add(changesInFlight);
+    bytesOut.add(bytesInFlight);
+    batches.increment();
     delivered = through;
     lag.reached(through);
   }

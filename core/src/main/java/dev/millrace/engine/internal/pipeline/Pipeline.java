@@ -17,9 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One source, one sink, one term, running: it exists only while it does. It ends by the first
- * failure of any of its threads, by itself where all that was wanted is done, or by {@link #stop};
- * to recover is to {@link #start} another one.
+ * One run of a pipeline, with a thread for each {@link Stage}. It ends at the first error of any
+ * thread, when its work is done, or by {@link #stop}. Recovery starts a new instance.
  */
 public final class Pipeline implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Pipeline.class);
@@ -31,7 +30,7 @@ public final class Pipeline implements AutoCloseable {
   private final Thread saveThread;
   private final List<Thread> readThreads = new ArrayList<>();
 
-  /** Completed once: with the first failure of any thread, or with nothing where all is done. */
+  /** Completes with the first error, or empty if the work is done. */
   private final CompletableFuture<Optional<MillraceException>> ended = new CompletableFuture<>();
 
   private volatile boolean closing;
@@ -44,26 +43,26 @@ public final class Pipeline implements AutoCloseable {
     this.saveThread = thread("save", parts.saver());
     readThreads.add(thread("read", parts.reader()));
     readThreads.add(thread("watch", parts.watch()));
-    int copiers = 0;
-    for (SnapshotReadStage copier : parts.copiers()) {
-      readThreads.add(thread(copiers == 0 ? "list" : "copy-" + copiers, copier));
-      copiers++;
+    int snapshotReaders = 0;
+    for (SnapshotReadStage reader : parts.snapshotReaders()) {
+      readThreads.add(thread(snapshotReaders == 0 ? "list" : "copy-" + snapshotReaders, reader));
+      snapshotReaders++;
     }
   }
 
   /**
-   * Opens everything and begins.
+   * Opens the connections and starts the threads.
    *
-   * @param tenure the leadership it runs in, which it begins if this is its first start
-   * @throws MillraceException when any of it cannot be opened; nothing is left open then
+   * @throws MillraceException if that fails; nothing stays open
    */
   public static Pipeline start(
       PipelinePlan plan,
-      LeadershipTerm tenure,
+      LeadershipTerm leadershipTerm,
       MetricsRecorder metrics,
       PipelineStart.Beginning beginning) {
     PipelineParts parts =
-        PipelineParts.open(plan, tenure, metrics, beginning, new SnapshotRules(), System::nanoTime);
+        PipelineParts.open(
+            plan, leadershipTerm, metrics, beginning, new SnapshotRules(), System::nanoTime);
     Pipeline pipeline = new Pipeline(plan, parts);
     try {
       pipeline.readThreads.forEach(Thread::start);
@@ -71,24 +70,23 @@ public final class Pipeline implements AutoCloseable {
       pipeline.saveThread.start();
       return pipeline;
     } catch (Throwable e) {
-      // As where there can be no more threads.
+      // For example, the system allows no more threads.
       pipeline.close();
       throw e;
     }
   }
 
-  /** What it runs on. */
   public PipelineStart opened() {
     return parts.opened();
   }
 
-  /** How far it came; any thread. */
+  /** Thread-safe. */
   public DeliverStage.Reached reached() {
     return parts.deliverer().reached();
   }
 
   public long queueBytes() {
-    return parts.handoff().bytes();
+    return parts.queue().bytes();
   }
 
   public long deadLetters() {
@@ -100,19 +98,19 @@ public final class Pipeline implements AutoCloseable {
   }
 
   public CopyView copy() {
-    return parts.beside().view();
+    return parts.coordinator().view();
   }
 
   public CompletableFuture<Void> request(CopyRequest request) {
-    CompletableFuture<Void> answer = parts.beside().requests().ask(request);
-    parts.handoff().wake();
+    CompletableFuture<Void> answer = parts.coordinator().requests().ask(request);
+    parts.queue().wake();
     if (closing) {
-      parts.beside().requests().close();
+      parts.coordinator().requests().close();
     }
     return answer;
   }
 
-  /** Waits until it ended by itself, and says why; empty where it was done. */
+  /** Waits for the end, and returns the error that caused it, if any. */
   public Optional<MillraceException> awaitEnd() throws InterruptedException {
     try {
       return ended.get();
@@ -121,7 +119,7 @@ public final class Pipeline implements AutoCloseable {
     }
   }
 
-  /** Has it end for a reason that none of its threads knows; any thread. */
+  /** Makes {@link #awaitEnd} return this error. Thread-safe. */
   public void end(MillraceException why) {
     ended.complete(Optional.of(why));
   }
@@ -137,7 +135,7 @@ public final class Pipeline implements AutoCloseable {
       while (true) {
         switch (stage.step()) {
           case WORKED -> {}
-          case IDLE -> stage.rest();
+          case IDLE -> stage.awaitWork();
           case DONE -> {
             if (stage == parts.deliverer()) {
               ended.complete(Optional.empty());
@@ -161,11 +159,10 @@ public final class Pipeline implements AutoCloseable {
   }
 
   /**
-   * Stops in two stages: reads no more and delivers what was read, within three quarters of the
-   * time; then cuts, and says what may be delivered again. After a failure it is the same: what was
-   * read is delivered if it still can be.
+   * Stops reading, delivers the queued changes, and saves the position, also after an error.
+   * Delivery may take three quarters of the time limit and is then interrupted.
    *
-   * @param orderly whether the owner leaves, so that others may know at once
+   * @param orderly true for a shutdown, which releases the term; false before a retry
    */
   public void stop(boolean orderly) {
     closing = true;
@@ -200,7 +197,7 @@ public final class Pipeline implements AutoCloseable {
     close();
   }
 
-  /** Whether the target itself asked for the end, between two batches: nothing comes twice then. */
+  /** Whether a restart was requested between two batches, so that no change arrives twice. */
   private boolean endedOnRequest() {
     return ended
         .getNow(Optional.empty())

@@ -14,45 +14,40 @@ import java.util.List;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A pipeline's parts, opened and put together, with nothing running yet: one stage each for
- * reading, delivering, saving and watching, and those that read copies.
- */
+/** Creates and connects the stages of a pipeline, without threads, so that tests can step them. */
 final class PipelineParts implements AutoCloseable {
-  private final ResourceStack closer;
+  private final ResourceStack resources;
   private final PipelineStart opened;
-  private final EventQueue handoff;
-  private final ReadRequests desk;
-  private final SnapshotCoordinator beside;
+  private final EventQueue queue;
+  private final ReadRequests reads;
+  private final SnapshotCoordinator coordinator;
   private final ReadStage reader;
   private final SaveStage saver;
   private final DeliverStage deliverer;
   private final HistoryWatch watch;
-  private final List<SnapshotReadStage> copiers = new ArrayList<>();
+  private final List<SnapshotReadStage> snapshotReaders = new ArrayList<>();
 
   /**
-   * Opens everything.
+   * Opens all connections. If one fails, closes the others.
    *
-   * @param tenure the leadership it runs in, which it begins if this is its first start
    * @param nanoClock as {@link System#nanoTime}
-   * @throws dev.millrace.model.MillraceException when any of it cannot be opened; nothing is left
-   *     open then
    */
   static PipelineParts open(
       PipelinePlan plan,
-      LeadershipTerm tenure,
+      LeadershipTerm leadershipTerm,
       MetricsRecorder metrics,
       PipelineStart.Beginning beginning,
       SnapshotRules rules,
       LongSupplier nanoClock) {
-    ResourceStack closer = new ResourceStack();
+    ResourceStack resources = new ResourceStack();
     try {
-      PipelineStart opened = PipelineStart.open(plan, tenure, metrics, beginning, closer);
+      PipelineStart opened =
+          PipelineStart.open(plan, leadershipTerm, metrics, beginning, resources);
       SnapshotContext context =
           SnapshotContext.of(plan, opened.start(), opened.sink(), rules, nanoClock);
-      return new PipelineParts(plan, opened, context, metrics, closer);
+      return new PipelineParts(plan, opened, context, metrics, resources);
     } catch (RuntimeException | Error e) {
-      closer.close();
+      resources.close();
       throw e;
     }
   }
@@ -62,51 +57,46 @@ final class PipelineParts implements AutoCloseable {
       PipelineStart opened,
       SnapshotContext context,
       MetricsRecorder metrics,
-      ResourceStack closer) {
-    this.closer = closer;
+      ResourceStack resources) {
+    this.resources = resources;
     this.opened = opened;
     LongSupplier nanoClock = context.nanoClock();
     CopySource copySource = opened.copySource();
-    handoff = new EventQueue(plan.readAheadBytes());
-    desk = new ReadRequests(handoff::wake);
-    reader = new ReadStage(opened.source(), handoff, metrics);
+    queue = new EventQueue(plan.readAheadBytes());
+    reads = new ReadRequests(queue::wake);
+    reader = new ReadStage(opened.source(), queue, metrics);
     long saveEvery = plan.saveEvery().toMillis();
-    saver =
-        new SaveStage(plan.name(), opened.store(), metrics, nanoClock, saveEvery, handoff::wake);
+    saver = new SaveStage(plan.name(), opened.store(), metrics, nanoClock, saveEvery, queue::wake);
     DurableState durable = new DurableState(context.sink(), opened.start(), saver::saved);
-    beside =
+    coordinator =
         new SnapshotCoordinator(
-            context,
-            handoff,
-            desk,
-            durable,
-            name -> copySource != null && copySource.follows(name));
-    Sequencer sequencer = new Sequencer(opened.start(), handoff, beside, plan.operations());
+            context, queue, reads, durable, name -> copySource != null && copySource.follows(name));
+    Sequencer sequencer = new Sequencer(opened.start(), queue, coordinator, plan.operations());
     deliverer =
         new DeliverStage(
-            opened, handoff, sequencer, beside, saver, metrics, plan.transactionBytes());
+            opened, queue, sequencer, coordinator, saver, metrics, plan.transactionBytes());
     if (copySource != null) {
-      copiers.add(new SnapshotReadStage(copySource, desk, false));
+      snapshotReaders.add(new SnapshotReadStage(copySource, reads, false));
       for (int i = 0; i < plan.copy().parallelism(); i++) {
-        copiers.add(new SnapshotReadStage(copySource, desk, true));
+        snapshotReaders.add(new SnapshotReadStage(copySource, reads, true));
       }
     }
     watch = new HistoryWatch(plan.name(), () -> history(plan, copySource), metrics, nanoClock);
   }
 
-  /** Reads how far back the history goes; opened for that alone where nothing is copied. */
+  /** The source for {@link HistoryWatch}. A pipeline without snapshots opens one just for that. */
   private CopySource history(PipelinePlan plan, @Nullable CopySource copySource) {
     return copySource != null
         ? copySource
-        : closer.keep(plan.source().copying(CopyState.Edits.NONE));
+        : resources.keep(plan.source().copying(CopyState.Edits.NONE));
   }
 
   PipelineStart opened() {
     return opened;
   }
 
-  EventQueue handoff() {
-    return handoff;
+  EventQueue queue() {
+    return queue;
   }
 
   ReadStage reader() {
@@ -121,30 +111,29 @@ final class PipelineParts implements AutoCloseable {
     return saver;
   }
 
-  /** One for all but chunks, first; then those that read chunks. Empty where nothing is copied. */
-  List<SnapshotReadStage> copiers() {
-    return copiers;
+  /** The stage for short requests, followed by those for chunks. Empty without snapshots. */
+  List<SnapshotReadStage> snapshotReaders() {
+    return snapshotReaders;
   }
 
   HistoryWatch watch() {
     return watch;
   }
 
-  SnapshotCoordinator beside() {
-    return beside;
+  SnapshotCoordinator coordinator() {
+    return coordinator;
   }
 
-  /** Reads nothing more; what was read can still be delivered. */
+  /** Stops all readers. Queued changes can still be delivered. */
   void stopReading() {
     reader.stop();
-    desk.close();
+    reads.close();
     watch.stop();
   }
 
-  /** Closes in reverse. */
   @Override
   public void close() {
-    closer.close();
-    beside.requests().close();
+    resources.close();
+    coordinator.requests().close();
   }
 }

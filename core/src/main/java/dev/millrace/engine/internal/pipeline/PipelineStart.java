@@ -20,15 +20,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The four seams of one start, open, and where it begins.
+ * The open connections and the first checkpoint of one start of a pipeline.
  *
- * <p>The order of opening is what keeps two writers apart: take the term and use only state that
- * was read with it or after it; take the sink's fence together with the sink's state; make the
- * start position durable; only then read and deliver.
+ * <p>The order of opening keeps two writers apart: acquire the term, fence the target and read its
+ * checkpoint, save the start position, and only then deliver.
  *
- * @param lead asked before anything is sent to the sink
- * @param copySource what copies are read with; null where nothing is copied
- * @param start everything before it is in the sink
+ * @param lead confirmed before each batch
+ * @param copySource null if the pipeline takes no snapshots
+ * @param start the target has everything up to this checkpoint
  */
 public record PipelineStart(
     Lead lead,
@@ -40,49 +39,46 @@ public record PipelineStart(
     Checkpoint start) {
   private static final Logger LOG = LoggerFactory.getLogger(PipelineStart.class);
 
-  /** How a pipeline begins. */
   public enum Beginning {
-    /** Where it was, or where the plan says. */
+    /** Resume from the stored position or, without one, as the plan specifies. */
     STORED,
-    /** At the present, and everything is copied anew: what was in between is lost. */
-    ANEW
+    /** Changes were lost: start at the present, with new snapshots of all collections. */
+    AFTER_LOST_HISTORY
   }
 
   /**
-   * @param tenure the leadership it runs in, which it begins if this is its first start
-   * @param closer gets all that is opened, also where not everything can be
-   * @throws dev.millrace.model.MillraceException when any of it cannot be opened
+   * @param resources receives each connection, so that the caller can close it after an error
    */
   static PipelineStart open(
       PipelinePlan plan,
-      LeadershipTerm tenure,
+      LeadershipTerm leadershipTerm,
       MetricsRecorder metrics,
       Beginning beginning,
-      ResourceStack closer) {
+      ResourceStack resources) {
     // Connecting reads no change, so it need not wait for the term and the fence.
     try (Connecting connecting = plan.source().connect()) {
-      return open(plan, connecting, tenure, metrics, beginning, closer);
+      return open(plan, connecting, leadershipTerm, metrics, beginning, resources);
     }
   }
 
   private static PipelineStart open(
       PipelinePlan plan,
       Connecting connecting,
-      LeadershipTerm tenure,
+      LeadershipTerm leadershipTerm,
       MetricsRecorder metrics,
       Beginning beginning,
-      ResourceStack closer) {
-    CheckpointStore store = closer.keep(plan.store().get());
-    Sink sink = closer.keep(openSink(plan, tenure, store));
-    boolean anew = beginning == Beginning.ANEW;
-    Begun begun = tenure.take(store, sink, anew);
+      ResourceStack resources) {
+    CheckpointStore store = resources.keep(plan.store().get());
+    Sink sink = resources.keep(openSink(plan, leadershipTerm, store));
+    boolean historyLost = beginning == Beginning.AFTER_LOST_HISTORY;
+    Begun begun = leadershipTerm.take(store, sink, historyLost);
     Optional<Checkpoint> stored = begun.checkpoint();
-    // Before the source is opened, which may refuse: people see where it stands all the same.
+    // The status shows the position even if the source cannot be opened.
     stored.ifPresent(checkpoint -> metrics.resumes(checkpoint.position()));
-    CopyState copy = copyState(plan, stored, sink, anew);
+    CopyState copy = copyState(plan, stored, sink, historyLost);
     Source source =
-        closer.keep(
-            anew
+        resources.keep(
+            historyLost
                 ? connecting.open(Optional.empty(), new StartFrom.Now(), copy.edits())
                 : connecting.open(stored, plan.startFrom(), copy.edits()));
     if (stored.isPresent() && !stored.get().scope().equals(source.scope())) {
@@ -98,7 +94,7 @@ public record PipelineStart(
             copy);
     metrics.resumes(start.position());
     if (stored.isEmpty() || !stored.get().equals(start)) {
-      // Killed before its first parcel, a pipeline must find where it began.
+      // After a crash before the first batch, the next start must resume from here.
       store.save(start);
       metrics.saved(start.position());
     }
@@ -107,29 +103,29 @@ public record PipelineStart(
         plan.name(),
         begun.term(),
         source.opened(),
-        anew
+        historyLost
             ? "changes were lost, new snapshot of all collections"
             : stored.isPresent() ? "stored position" : "first start");
-    CopySource rows = copy.active() ? closer.keep(plan.source().copying(copy.edits())) : null;
-    return new PipelineStart(tenure.lead(), begun.term(), store, sink, source, rows, start);
+    CopySource rows = copy.active() ? resources.keep(plan.source().copying(copy.edits())) : null;
+    return new PipelineStart(leadershipTerm.lead(), begun.term(), store, sink, source, rows, start);
   }
 
-  private static Sink openSink(PipelinePlan plan, LeadershipTerm tenure, CheckpointStore store) {
+  private static Sink openSink(
+      PipelinePlan plan, LeadershipTerm leadershipTerm, CheckpointStore store) {
     try {
       return plan.sink().get();
     } catch (MillraceException e) {
       if (e.failure() instanceof Failure.Fatal) {
-        // What follows depends on whether the sink ever let this pipeline in.
-        tenure.look(store);
+        // RestartPolicy retries a denied access only if the pipeline ran before.
+        leadershipTerm.check(store);
       }
       throw e;
     }
   }
 
   /**
-   * Names that are followed now are copied as they are found. Where it is other documents of them,
-   * or more of each, or less, all that was copied is copied again, and what is no longer followed
-   * goes from the sink as what was deleted does.
+   * Adapts the snapshot progress to a changed scope. Other collections require only a new listing.
+   * Another filter, projection or set of private fields requires new snapshots of all collections.
    */
   private static CopyState followingChanged(
       PipelinePlan plan, CopyState copy, String before, String now) {
@@ -148,15 +144,15 @@ public record PipelineStart(
     return sameDocuments ? copy.unlisted() : copy.lost();
   }
 
-  /** The part of a scope that says which documents, and what of them ({@link Source#scope}). */
+  /** The part of a {@link Source#scope} that identifies filter, projection and private fields. */
   private static String documents(String scope) {
     int blank = scope.substring(0, Math.max(0, scope.indexOf('/'))).indexOf(' ');
     return blank < 0 ? "" : scope.substring(0, blank);
   }
 
-  /** A position without a word of copies is of a pipeline that never copied: it begins to now. */
+  /** If the checkpoint has no snapshot progress, the first snapshot begins with this start. */
   private static CopyState copyState(
-      PipelinePlan plan, Optional<Checkpoint> stored, Sink sink, boolean anew) {
+      PipelinePlan plan, Optional<Checkpoint> stored, Sink sink, boolean historyLost) {
     if (!plan.copy().isOn()) {
       return CopyState.NONE;
     }
@@ -165,6 +161,6 @@ public record PipelineStart(
             .map(Checkpoint::copy)
             .filter(CopyState::active)
             .orElseGet(() -> CopyState.over(sink.collections()));
-    return anew ? copy.lost() : copy;
+    return historyLost ? copy.lost() : copy;
   }
 }

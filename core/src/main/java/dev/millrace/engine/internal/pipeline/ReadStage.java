@@ -5,19 +5,19 @@ import dev.millrace.source.Source;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads ahead into the handoff. While that is full it holds one batch, reads nothing, and keeps the
- * source's session alive.
+ * Reads the change stream into the {@link EventQueue}. While the queue is full, it holds one batch
+ * and keeps the source's session alive.
  */
 final class ReadStage implements Stage {
   private final Source source;
-  private final EventQueue handoff;
+  private final EventQueue queue;
   private final MetricsRecorder metrics;
   private @Nullable Batch held;
   private volatile boolean stopping;
 
-  ReadStage(Source source, EventQueue handoff, MetricsRecorder metrics) {
+  ReadStage(Source source, EventQueue queue, MetricsRecorder metrics) {
     this.source = source;
-    this.handoff = handoff;
+    this.queue = queue;
     this.metrics = metrics;
   }
 
@@ -28,10 +28,10 @@ final class ReadStage implements Stage {
     }
     Batch batch = held;
     if (batch == null) {
-      batch = source.poll(handoff.patienceMillis());
+      batch = source.poll(queue.pollMillis());
       metrics.read(batch.bytes(), batch.sourceTime());
     }
-    if (handoff.offer(batch)) {
+    if (queue.offer(batch)) {
       held = null;
       return Progress.WORKED;
     }
@@ -41,13 +41,13 @@ final class ReadStage implements Stage {
   }
 
   @Override
-  public void rest() throws InterruptedException {
-    handoff.awaitSpace(LONGEST_WAIT_MILLIS);
+  public void awaitWork() throws InterruptedException {
+    queue.awaitSpace(LONGEST_WAIT_MILLIS);
   }
 
-  /** From now on nothing more is read; a poll under way may still end as it likes. */
+  /** Prevents further polls, but does not interrupt a running one. */
   void stop() {
     stopping = true;
-    handoff.close();
+    queue.close();
   }
 }

@@ -16,43 +16,41 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a start will do, tried while another instance leads: connects, reads the stored position and
- * the stream behind it, converts what it finds, and takes, sends and saves nothing. The first start
- * of a process takes a second longer than a later one, for code is loaded and slow at first; and
- * who could not take over is told of while there is time.
+ * A follower's trial start: it connects, reads the stream from the stored position and converts the
+ * changes, but writes nothing. This warms up the JVM, which shortens a failover by about a second,
+ * and warns early if the follower could not take over.
  */
 public final class Rehearsal {
   private static final Logger LOG = LoggerFactory.getLogger(Rehearsal.class);
 
-  /** So often does code have to run until the JVM compiles what counts. */
+  /** Enough runs for the JVM to compile the important code. */
   private static final int TIMES = 15;
 
   private Rehearsal() {}
 
   /**
-   * @param waits whether this instance still waits to lead; it starts in earnest otherwise, and
-   *     rehearsing would take from that
+   * @param waits whether this instance is still a follower; a trial must not slow a real start
    */
   public static void of(PipelinePlan plan, BooleanSupplier waits) {
     for (int i = 0; i < TIMES && waits.getAsBoolean() && once(plan); i++) {
-      // The next is faster.
+      // The condition does the work.
     }
   }
 
   private static boolean once(PipelinePlan plan) {
-    ResourceStack closer = new ResourceStack();
+    ResourceStack resources = new ResourceStack();
     try {
-      CheckpointStore store = closer.keep(plan.store().get());
+      CheckpointStore store = resources.keep(plan.store().get());
       Optional<Stored> state = store.read();
       Optional<Checkpoint> stored = state.flatMap(Stored::checkpoint);
-      Sink sink = closer.keep(plan.sink().get());
+      Sink sink = resources.keep(plan.sink().get());
       CopyState.Edits edits = stored.map(it -> it.copy().edits()).orElse(CopyState.Edits.NONE);
-      Source source = closer.keep(plan.source().open(stored, plan.startFrom(), edits));
+      Source source = resources.keep(plan.source().open(stored, plan.startFrom(), edits));
       sink.rehearse(state.map(Stored::term).orElse(Term.NONE), stored, source.poll(0).changes());
       return true;
     } catch (MillraceException e) {
       if (e.failure() instanceof Failure.Fenced) {
-        // Another has taken the pipeline since it was looked at.
+        // The leader has changed since the term was read.
         return true;
       }
       LOG.warn(
@@ -64,7 +62,7 @@ public final class Rehearsal {
       LOG.debug("pipeline {}: trial start of the follower", plan.name(), e);
       return false;
     } finally {
-      closer.close();
+      resources.close();
     }
   }
 }

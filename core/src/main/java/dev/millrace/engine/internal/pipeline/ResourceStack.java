@@ -5,10 +5,7 @@ import java.util.Deque;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * What is open, closed in reverse, each whatever becomes of the others. Any thread may keep and
- * close: what is opened too late is closed at once.
- */
+/** Closes resources in reverse order, even if some of them fail to close. Thread-safe. */
 final class ResourceStack implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ResourceStack.class);
 
@@ -16,7 +13,7 @@ final class ResourceStack implements AutoCloseable {
   private boolean closed;
 
   /**
-   * @throws IllegalStateException when it is closed already; the resource is then closed too
+   * @throws IllegalStateException if this stack is closed; it then closes the resource too
    */
   <T extends AutoCloseable> T keep(T resource) {
     synchronized (this) {
@@ -44,7 +41,7 @@ final class ResourceStack implements AutoCloseable {
     try {
       resource.close();
     } catch (Exception e) {
-      // Whatever was to be durable is; nothing follows from how it ends.
+      // No stored data depends on a clean close.
       LOG.debug("error while closing a connection", e);
     }
   }

@@ -13,8 +13,8 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What to do after each end of a pipeline: the one switch over {@link Failure}. Says how long to
- * wait, how to begin, and when to give up. Belongs to one thread.
+ * Decides after each {@link Failure} whether the pipeline starts again, when, and from which
+ * position. Not thread-safe.
  */
 public final class RestartPolicy {
   private static final Duration FIRST_PAUSE = Duration.ofMillis(100);
@@ -34,24 +34,23 @@ public final class RestartPolicy {
   /** Whether the pipeline ever had the access that it needs. */
   private boolean hadAccess;
 
-  /** How often the term was taken from it, with nothing delivered in between. */
+  /** How often another process took the term since the last delivery. */
   private int contests;
 
-  /** Where the last pipeline began that could be opened; null before the first. */
+  /** The position of the last successful start; null before the first. */
   private @Nullable Position began;
 
-  /** Everything up to here is in the sink; null while none was opened. */
+  /** The target has everything up to here; null before the first successful start. */
   private @Nullable Position reached;
 
-  /** What comes next. */
   public sealed interface Next {
     /** Start again, in the same term. */
     record After(Duration pause) implements Next {}
 
-    /** Start again, in a new term: this instance leads, whoever took the last one. */
+    /** Start again in a new term, because another process took the term from the elected leader. */
     record TakeBack(Duration pause) implements Next {}
 
-    /** Stay down, visibly, until a person acts. */
+    /** Stay stopped until an operator acts. */
     record Stop(Failure failure) implements Next {}
   }
 
@@ -63,29 +62,28 @@ public final class RestartPolicy {
     return beginning;
   }
 
-  /** A pipeline was opened, and what it begins with is stored. */
+  /** Records a successful start, whose position is saved. */
   public void begun(Position at) {
     beginning = Beginning.STORED;
     began = at;
     hadAccess = true;
   }
 
-  /** The pipeline ran before, here or in another process: it had the access that it needs. */
+  /** Records that the pipeline ran before, possibly in another process, and so had access. */
   public void ranBefore() {
     hadAccess = true;
   }
 
   /**
-   * A pipeline ended, or could not be opened.
-   *
-   * @param came how far; null where it could not be opened
+   * @param progress how far the failed run got; null if it could not start
    */
-  public Next next(Failure failure, CopyPlan copy, @Nullable Reached came) {
-    reached = came == null ? reached : came.position();
-    contests = came != null && came.delivered() ? 0 : contests;
+  public Next next(Failure failure, CopyPlan copy, @Nullable Reached progress) {
+    reached = progress == null ? reached : progress.position();
+    contests = progress != null && progress.delivered() ? 0 : contests;
     return switch (failure) {
       case Failure.Transient passes -> {
-        pause = came != null && came.delivered() ? FIRST_PAUSE : longer(pause, LONGEST_PAUSE);
+        pause =
+            progress != null && progress.delivered() ? FIRST_PAUSE : longer(pause, LONGEST_PAUSE);
         yield new Next.After(pause);
       }
       case Failure.Again wanted -> {
@@ -94,14 +92,16 @@ public final class RestartPolicy {
       }
       case Failure.PositionLost lost ->
           copy.isOn() && copy.historyLost() == HistoryLost.RESNAPSHOT
-              ? copyAnew(lost)
+              ? snapshotAgain(lost)
               : new Next.Stop(lost);
       case Failure.Fenced fenced -> lead.prevails() ? takeBack(fenced) : new Next.Stop(fenced);
       case Failure.Outdated outdated -> new Next.Stop(outdated);
       case Failure.Fatal fatal when hadAccess && isAboutAccess(fatal) -> {
-        // Passwords are changed and rights granted while services run.
+        // A change of passwords or privileges may be in progress.
         pause =
-            came != null && came.delivered() ? FIRST_PAUSE : longer(pause, LONGEST_WITHOUT_ACCESS);
+            progress != null && progress.delivered()
+                ? FIRST_PAUSE
+                : longer(pause, LONGEST_WITHOUT_ACCESS);
         yield new Next.After(pause);
       }
       case Failure.Fatal fatal -> new Next.Stop(fatal);
@@ -109,8 +109,8 @@ public final class RestartPolicy {
   }
 
   /**
-   * A predecessor that was slow to begin took the term from its successor, once. Who does it again
-   * and again is somebody that no instance here knows of.
+   * A slow former leader can take the term once. If that happens repeatedly, the other process is
+   * outside the cluster.
    */
   private Next takeBack(Failure.Fenced fenced) {
     contests++;
@@ -124,13 +124,13 @@ public final class RestartPolicy {
                 fenced.by()));
   }
 
-  private Next copyAnew(Failure.PositionLost lost) {
+  private Next snapshotAgain(Failure.PositionLost lost) {
     Position from = began;
     Position to = reached;
-    boolean cameOn = from != null && to != null && to.compareTo(from) > 0;
-    losses = cameOn ? 1 : losses + 1;
+    boolean advanced = from != null && to != null && to.compareTo(from) > 0;
+    losses = advanced ? 1 : losses + 1;
     began = to;
-    beginning = Beginning.ANEW;
+    beginning = Beginning.AFTER_LOST_HISTORY;
     return losses >= MOST_LOSSES
         ? new Next.Stop(
             new Failure.PositionLost(

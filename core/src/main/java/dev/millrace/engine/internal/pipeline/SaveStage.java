@@ -13,13 +13,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Saves the newest durable checkpoint, a few times a second at most and beside the delivering: a
- * store that is slow or refuses for a while delays positions, never changes.
+ * Saves the newest acknowledged checkpoint, at most a few times a second. It has its own thread, so
+ * a slow or unavailable store does not delay changes.
  *
- * <p>An idle move, with nothing delivered, is saved at most every ten seconds, so that a quiet
- * collection on a busy deployment does not fall off the oplog; and not while it only shows the
- * store's own last write coming back through the stream, or an idle pipeline would keep itself busy
- * for ever.
+ * <p>A position that advances without changes is saved at most every ten seconds, to keep it within
+ * the oplog. It is not saved if only the store's own write advanced it: each save would cause the
+ * next.
  */
 final class SaveStage implements Stage {
   private static final Logger LOG = LoggerFactory.getLogger(SaveStage.class);
@@ -45,24 +44,23 @@ final class SaveStage implements Stage {
   private long ownWrite;
 
   /**
-   * The position moved and nothing was delivered.
+   * A position that advanced without a batch.
    *
-   * @param awaited whether somebody waits for it to be stored
+   * @param awaited whether a commit point or a snapshot waits for it
    */
   private record Move(Checkpoint to, boolean awaited) {}
 
-  /** Whether what is durable is saved at once, and there is nothing more to do then. */
+  /** Whether the stage saves the last checkpoint at once and then ends. */
   private enum Draining {
     NO,
-    /** A store that refuses is not asked again. */
+    /** Gives up if the store fails. */
     IF_IT_CAN_BE,
     UNTIL_SAVED
   }
 
   /**
    * @param nanoClock as {@link System#nanoTime}
-   * @param whenSaved called after each save, by the thread that saves: a commit point may wait for
-   *     it
+   * @param whenSaved called on the saving thread after each save
    */
   SaveStage(
       String pipeline,
@@ -80,10 +78,10 @@ final class SaveStage implements Stage {
     this.savedAt = nanoClock.getAsLong() - everyNanos;
   }
 
-  /** A parcel became durable with this. Called by the delivering thread. */
+  /** Receives the checkpoint of a stored batch from the delivering thread. */
   void delivered(Checkpoint checkpoint) {
     synchronized (monitor) {
-      // If an earlier one waits, the saver already knows when to wake.
+      // If an earlier checkpoint waits, the saving thread has already set its timeout.
       if (delivered == null) {
         monitor.notifyAll();
       }
@@ -92,11 +90,7 @@ final class SaveStage implements Stage {
     }
   }
 
-  /**
-   * The position moved and nothing was delivered. Called by the delivering thread.
-   *
-   * @param awaited whether somebody waits for it to be stored
-   */
+  /** Receives a {@link Move} from the delivering thread. */
   void idle(Checkpoint checkpoint, boolean awaited) {
     synchronized (monitor) {
       idle = new Move(checkpoint, awaited);
@@ -106,7 +100,7 @@ final class SaveStage implements Stage {
     }
   }
 
-  /** What was saved last; null before the first. Any thread. */
+  /** The last saved checkpoint; null before the first. Thread-safe. */
   @Nullable Checkpoint saved() {
     return saved;
   }
@@ -145,9 +139,8 @@ final class SaveStage implements Stage {
   }
 
   /**
-   * A high-water token one tick behind our own write as good as only tells of that write: what
-   * others wrote just before it is told with the next move. Where somebody waits for it, or the
-   * pipeline ends, it is stored all the same: nothing else may ever come.
+   * A position at most one tick after the store's own write is not worth a save. An awaited one is
+   * saved anyway, because no other write may ever follow.
    */
   private boolean isNews(Move move) {
     return move.awaited() || ClusterTime.isAfter(move.to().position().clusterTime(), ownWrite + 1);
@@ -192,7 +185,7 @@ final class SaveStage implements Stage {
 
   @Override
   @SuppressWarnings("WaitNotInLoop") // whoever steps and rests is the loop
-  public void rest() throws InterruptedException {
+  public void awaitWork() throws InterruptedException {
     synchronized (monitor) {
       if (drained()) {
         return;
@@ -222,10 +215,9 @@ final class SaveStage implements Stage {
   }
 
   /**
-   * What is durable is saved at once; then there is nothing more to do.
+   * Makes the stage save the last checkpoint at once and then end.
    *
-   * @param untilSaved whether to try again where the store refuses; a pipeline that only starts
-   *     anew has better things to wait for
+   * @param untilSaved whether to retry if the store fails
    */
   void drain(boolean untilSaved) {
     synchronized (monitor) {

@@ -1,36 +1,39 @@
 package dev.millrace.engine.internal.pipeline;
 
 import dev.millrace.engine.internal.snapshot.ReadRequests;
-import dev.millrace.engine.internal.snapshot.ReadRequests.Errand;
+import dev.millrace.engine.internal.snapshot.ReadRequests.Request;
 import dev.millrace.source.CopySource;
 
-/** Reads what the desk asks for: several beside each other for chunks, one for all the rest. */
+/**
+ * Executes {@link ReadRequests} on the source. A pipeline has several of these stages for snapshot
+ * chunks, and one for all other requests.
+ */
 final class SnapshotReadStage implements Stage {
   private final CopySource source;
-  private final ReadRequests desk;
+  private final ReadRequests reads;
   private final boolean ofChunks;
 
-  SnapshotReadStage(CopySource source, ReadRequests desk, boolean ofChunks) {
+  SnapshotReadStage(CopySource source, ReadRequests reads, boolean ofChunks) {
     this.source = source;
-    this.desk = desk;
+    this.reads = reads;
     this.ofChunks = ofChunks;
   }
 
   @Override
   public Progress step() {
-    if (desk.isClosed()) {
+    if (reads.isClosed()) {
       return Progress.DONE;
     }
-    Errand<?> errand = desk.take(ofChunks);
-    if (errand == null) {
+    Request<?> request = reads.take(ofChunks);
+    if (request == null) {
       return Progress.IDLE;
     }
-    desk.lay(errand.run(source));
+    reads.complete(request.run(source));
     return Progress.WORKED;
   }
 
   @Override
-  public void rest() throws InterruptedException {
-    desk.await(ofChunks, LONGEST_WAIT_MILLIS);
+  public void awaitWork() throws InterruptedException {
+    reads.await(ofChunks, LONGEST_WAIT_MILLIS);
   }
 }

@@ -1,23 +1,22 @@
 package dev.millrace.engine.internal.pipeline;
 
 /**
- * One part of a running pipeline, in steps: a thread in production calls {@link #step} and, when it
- * was idle, {@link #rest}; a test calls {@code step} in whatever order a seed decides.
+ * A part of a pipeline that works in steps. In production its thread calls {@link #step}, and
+ * {@link #awaitWork} after an idle step. Tests call the steps of all stages in random order.
  */
 interface Stage {
   long LONGEST_WAIT_MILLIS = 1_000;
 
-  /** Does one bounded piece of work; waits only inside a seam. */
+  /** Does a limited amount of work. Blocks only in calls of source, sink, store or leadership. */
   Progress step();
 
-  /** Waits until another step may find work, or a second. */
-  void rest() throws InterruptedException;
+  /** Waits until another step may find work. */
+  void awaitWork() throws InterruptedException;
 
-  /** What a step came to. */
   enum Progress {
     WORKED,
     IDLE,
-    /** There will never be work again. */
+    /** The stage has ended. */
     DONE
   }
 }

@@ -5,32 +5,30 @@ import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the sink is to be told between events, in order: a table begins anew, is swept, is
- * consistent as of a time. What an announcement means holds from the moment it is in a parcel, so
- * that no checkpoint says so before the sink was told. All of them are taken before the stream or a
- * copy goes on.
+ * Queues the markers that the target receives between events: the start and the end of a snapshot,
+ * and commit points. The stream and the snapshots wait until this queue is empty. A marker changes
+ * the engine's state only when it enters a batch, so no checkpoint is ahead of the target.
  */
 final class Announcements {
   private final ArrayDeque<Announcement> waiting = new ArrayDeque<>();
 
-  private record Announcement(Change change, Runnable meaning) {}
+  private record Announcement(Change change, Runnable onEmitted) {}
 
-  void say(Change change, Runnable meaning) {
-    waiting.addLast(new Announcement(change, meaning));
+  void add(Change change, Runnable onEmitted) {
+    waiting.addLast(new Announcement(change, onEmitted));
   }
 
   boolean isEmpty() {
     return waiting.isEmpty();
   }
 
-  /** The first one; null when there is none. */
   @Nullable Change next() {
     Announcement first = waiting.peekFirst();
     return first == null ? null : first.change();
   }
 
-  /** The first one is in a parcel. */
+  /** Removes the first marker, which has entered a batch, and applies its effect. */
   void taken() {
-    waiting.removeFirst().meaning().run();
+    waiting.removeFirst().onEmitted().run();
   }
 }

@@ -5,23 +5,21 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The documents of one collection that events changed while windows are open, by canonical key,
- * with the time of the newest such event: what rows give way to ({@link SnapshotRules}). By key and
- * not by the {@code _id}'s bytes, for a document's id may change its spelling ({@code 1} becomes
- * {@code 1.0}) and is still the same. One set serves all windows of the collection; each asks only
- * for what is later than its own opening, so a key is forgotten once no open window is that old.
+ * Records which documents of a collection changed while a snapshot window was open, and when.
+ * Snapshot rows of these documents are skipped ({@link SnapshotRules}). Keys are canonical, because
+ * the ids {@code 1} and {@code 1.0} name the same document.
  */
 final class ChangedKeys {
   private static final int WORTH_PRUNING = 10_000;
 
   private final Map<String, Long> times = new HashMap<>();
-  private int keptAtLast;
+  private int sizeAfterPruning;
 
   void note(String key, long time) {
     times.put(key, time);
   }
 
-  /** When it was last changed; {@link ClusterTime#NONE} for a document that was not. */
+  /** The time of the document's newest event; {@link ClusterTime#NONE} if it has none. */
   long changedAt(String key) {
     return times.getOrDefault(key, ClusterTime.NONE);
   }
@@ -30,16 +28,16 @@ final class ChangedKeys {
     return times.isEmpty();
   }
 
-  /** Forgets what no window opened at this time or later asks for. */
+  /** Removes the changes that precede all open windows, once there are many entries. */
   void prune(long oldestWindow) {
-    if (times.size() >= WORTH_PRUNING && times.size() >= 2 * keptAtLast) {
+    if (times.size() >= WORTH_PRUNING && times.size() >= 2 * sizeAfterPruning) {
       times.values().removeIf(time -> !ClusterTime.isAfter(time, oldestWindow));
-      keptAtLast = times.size();
+      sizeAfterPruning = times.size();
     }
   }
 
   void clear() {
     times.clear();
-    keptAtLast = 0;
+    sizeAfterPruning = 0;
   }
 }

@@ -6,8 +6,9 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One chunk on its way: opened before it is read, so that every event which the read may or may not
- * have seen is noted; emitted once the stream has passed the read. Belongs to the sequencer.
+ * One chunk of a snapshot, from its request to its delivery. The window opens before the read, so
+ * that all concurrent events are recorded. Its rows are emitted when the stream has passed the time
+ * of the read.
  */
 final class ChunkWindow {
   final CollectionSnapshot collection;
@@ -15,24 +16,21 @@ final class ChunkWindow {
   final UUID uuid;
   final Generation generation;
 
-  /** The L of {@link SnapshotRules}: read at or after this time; events after it are noted. */
+  /** L in {@link SnapshotRules}: the chunk is read at this cluster time or later. */
   final long openedAt;
 
   final boolean exact;
 
-  /** What it is to come to, until it is read. */
+  /** Counts against the prefetch limit until the rows arrive. */
   final int expectedBytes;
 
-  /** Set when it is thrown away: what comes for it later is nothing. */
+  /** If true, the result of the read is ignored. */
   boolean cancelled;
 
-  /** What was read; null until then. */
+  /** Null until the chunk was read. */
   @Nullable Rows rows;
 
-  /**
-   * The newest event emitted when the rows arrived: a rule that goes by it is wrong, and tested to
-   * be.
-   */
+  /** The time of the newest event when the rows arrived. Only a test's faulty rule reads it. */
   long arrivedAt;
 
   ChunkWindow(

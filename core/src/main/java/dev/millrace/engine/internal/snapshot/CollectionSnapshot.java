@@ -11,15 +11,15 @@ import java.util.List;
 import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 
-/** One collection's copy as it runs: what is stored of it, and its open windows. */
+/** The snapshot of one collection: its stored progress, its ranges and their open windows. */
 final class CollectionSnapshot {
   /**
-   * What a chunk is to come to. A little below a whole number of megabytes: G1 gives an array that
-   * large regions of its own, of one megabyte in a small heap, and four and a bit take five.
+   * The intended size of a chunk. It is just under 4 MiB, because G1 rounds a large array up to
+   * whole regions, which have 1 MiB in a small heap.
    */
   static final int CHUNK_BYTES = (4 << 20) - (96 << 10);
 
-  /** A collection of less is read at once, together with many others. */
+  /** A smaller collection is read in one chunk, in parallel with many others. */
   private static final int SMALL_BYTES = 32 << 10;
 
   private static final int FIRST_ROWS = 1_000;
@@ -27,34 +27,33 @@ final class CollectionSnapshot {
   private static final int MOST_ROWS = 20_000;
 
   final Namespace namespace;
-  final ChangedKeys dirty = new ChangedKeys();
+  final ChangedKeys changedKeys = new ChangedKeys();
   private CollectionCopy copy;
   private List<RangeSnapshot> ranges = new ArrayList<>();
 
-  private Presence presence = new Presence.Unasked();
+  private Presence presence = new Presence.Unknown();
 
-  /** Nothing is opened before the clock, in nanoseconds, shows this; null is at once. */
-  @Nullable Long restsUntilNanos;
+  /** No chunk is read before this time; null if there is no delay. */
+  @Nullable Long notBeforeNanos;
 
-  /** Whether its ranges were cut, or need not be. */
+  /** Whether the initial split into ranges was requested, or found unnecessary. */
   boolean cut;
 
-  /** Chunks emitted since ranges were last cut. */
   int chunksSinceCut;
 
   private int rows = FIRST_ROWS;
 
-  /** What is known of the collection at the source. */
+  /** Whether the collection exists in the source. */
   sealed interface Presence {
-    /** Nothing: it is to be asked. */
-    record Unasked() implements Presence {}
+    /** The next listing will show. */
+    record Unknown() implements Presence {}
 
-    /** It was there, and is until somebody says otherwise; its UUID is that of what is copied. */
-    record There(Entry.Copyable facts) implements Presence {}
+    /** The collection exists, with the UUID of this snapshot. */
+    record Present(Entry.Copyable facts) implements Presence {}
 
     /**
-     * Another collection has its name, or none. The stream is to tell what became of it, which it
-     * may have done once the frontier has passed this time; then it is to be asked again.
+     * At this time, the name was free or had another UUID. If the stream passes this time without
+     * an event that explains it, the collections are listed again.
      */
     record Missing(long at) implements Presence {}
   }
@@ -73,15 +72,12 @@ final class CollectionSnapshot {
     return ranges;
   }
 
-  /**
-   * Begins another generation, or ends one. What is under way belongs to the old one from now on,
-   * and {@link SnapshotRules#isCurrent} knows it.
-   */
+  /** Begins or ends a generation. Chunks that are still being read become obsolete. */
   void become(CollectionCopy next) {
-    dirty.clear();
+    changedKeys.clear();
     copy = next;
-    presence = new Presence.Unasked();
-    restsUntilNanos = null;
+    presence = new Presence.Unknown();
+    notBeforeNanos = null;
     cut = false;
     adoptRanges();
   }
@@ -90,16 +86,16 @@ final class CollectionSnapshot {
     return presence;
   }
 
-  /** What a listing says of it; null where none did, or it went since. */
+  /** The collection's entry in the listing; null unless it is known to exist. */
   Entry.@Nullable Copyable facts() {
-    return presence instanceof Presence.There(Entry.Copyable facts) ? facts : null;
+    return presence instanceof Presence.Present(Entry.Copyable facts) ? facts : null;
   }
 
   void found(Entry.Copyable facts) {
-    presence = new Presence.There(facts);
+    presence = new Presence.Present(facts);
   }
 
-  /** It was not there at that time, or another one was. */
+  /** Records that the collection was missing or replaced at this time. */
   void missed(long at) {
     long before = presence instanceof Presence.Missing(long earlier) ? earlier : ClusterTime.NONE;
     presence = new Presence.Missing(ClusterTime.later(before, at));
@@ -109,7 +105,7 @@ final class CollectionSnapshot {
     return presence instanceof Presence.Missing;
   }
 
-  /** Changes what is said of it, but not whether it is pending, and nothing that is under way. */
+  /** Updates status or estimate within the same generation. Open windows stay valid. */
   void note(CollectionCopy next) {
     copy = next;
   }
@@ -123,7 +119,7 @@ final class CollectionSnapshot {
 
   void cancel() {
     ranges.forEach(RangeSnapshot::rewind);
-    dirty.clear();
+    changedKeys.clear();
   }
 
   boolean hasWindows() {
@@ -139,7 +135,7 @@ final class CollectionSnapshot {
     return ranges.stream().mapToInt(range -> range.windows.size()).sum();
   }
 
-  /** The time that the oldest open window was opened at; {@code otherwise} where none is. */
+  /** The opening time of the oldest open window; {@code otherwise} if none is open. */
   long oldestWindow(long otherwise) {
     long oldest = otherwise;
     for (RangeSnapshot range : ranges) {
@@ -150,7 +146,7 @@ final class CollectionSnapshot {
     return oldest;
   }
 
-  /** Not once some of it was copied: then it has more than was known. */
+  /** A collection that needs a second chunk is not small, whatever the listing reported. */
   private boolean isSmall(Entry.@Nullable Copyable known) {
     return known != null
         && known.bytes() >= 0
@@ -159,16 +155,15 @@ final class CollectionSnapshot {
         && copy.copied() == 0;
   }
 
-  /** What the next chunk comes to, as far as that is known. */
+  /** The estimated size of the next chunk. */
   int chunkBytes() {
     return isSmall(facts()) ? 2 * SMALL_BYTES : CHUNK_BYTES;
   }
 
-  /** How many rows to ask for. */
   int chunkRows() {
     Entry.Copyable known = facts();
     if (known != null && isSmall(known)) {
-      // It may have grown since it was counted, and then the next chunk has the rest.
+      // If the collection has grown further, the next chunk reads the rest.
       return (int) known.rows() + FEWEST_ROWS;
     }
     if (rows == FIRST_ROWS && known != null && known.rows() > 0 && known.bytes() > 0) {
@@ -191,16 +186,16 @@ final class CollectionSnapshot {
     return (int) Math.max(FEWEST_ROWS, Math.min(MOST_ROWS, wanted));
   }
 
-  /** Some of a window's rows were emitted. */
+  /** Records the progress of a window whose rows were emitted up to this {@code _id}. */
   void emittedThrough(ChunkWindow window, BsonValue last) {
     window.range.range = window.range.range.through(last, false);
     copy = copy.withRanges(stored(), copy.copied());
   }
 
   /**
-   * All of a window's rows were emitted: its range is copied so far.
+   * Closes a window and records its progress.
    *
-   * @param count those of them that did not give way
+   * @param count the rows that were emitted, without those that events superseded
    */
   void emitted(ChunkWindow window, Rows rows, int count) {
     RangeSnapshot range = window.range;
@@ -209,7 +204,7 @@ final class CollectionSnapshot {
     copy = copy.withRanges(stored(), copy.copied() + count);
     chunksSinceCut++;
     if (!hasWindows()) {
-      dirty.clear();
+      changedKeys.clear();
     }
   }
 
@@ -225,7 +220,7 @@ final class CollectionSnapshot {
     return completeRanges() == ranges.size();
   }
 
-  /** Cuts a range behind what is done of it. */
+  /** Splits the unread part of a range at these keys. */
   void cut(RangeSnapshot range, List<BsonValue> keys) {
     List<RangeSnapshot> next = new ArrayList<>();
     for (RangeSnapshot each : ranges) {
@@ -247,7 +242,7 @@ final class CollectionSnapshot {
     copy = copy.withRanges(stored(), copy.copied());
   }
 
-  /** Neighbours that are complete are stored as one. */
+  /** The ranges for the checkpoint. Adjacent complete ranges are merged. */
   private List<KeyRange> stored() {
     List<KeyRange> stored = new ArrayList<>();
     for (RangeSnapshot each : ranges) {

@@ -10,83 +10,82 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says when the sink is consistent as of a cluster time, and when that no longer holds. They keep
- * the plan's distance, and there is none while nothing was delivered since the last.
+ * Publishes commit points, the cluster times at which the target equals the source, and withdraws
+ * them before a snapshot. A further point requires new data and the configured interval.
  */
 final class CommitPoints {
   private final SnapshotContext context;
-  private final SnapshotProgress ledger;
+  private final SnapshotProgress progress;
   private final Announcements announcements;
   private final DurableState durable;
   private final long everyNanos;
 
-  /** Whether an earlier start may have told the sink of a point that no checkpoint knows of. */
-  private boolean unsure;
+  /** Whether an earlier start may have published a point that no checkpoint contains. */
+  private boolean mayHaveUnknownPoint;
 
-  /** Whether that the last point no longer holds is said, and not taken yet. */
+  /** Whether a withdrawal is queued, but not in a batch yet. */
   private boolean withdrawing;
 
   private String withdrawnFor = "";
-  private boolean anything = true;
+  private boolean hasNewData = true;
   private long newest;
 
-  /** When the last one was said, by the clock; null before the first. */
-  private @Nullable Long saidAt;
+  /** When the last point was published, in nanoseconds; null before the first. */
+  private @Nullable Long publishedAt;
 
   CommitPoints(SnapshotContext context, DurableState durable) {
     this.context = context;
-    this.ledger = context.ledger();
+    this.progress = context.progress();
     this.announcements = context.announcements();
     this.durable = durable;
     this.everyNanos = context.plan().commitEvery().toNanos();
-    this.unsure = !context.sink().keepsCheckpoint() && ledger.barrier() != ClusterTime.NONE;
+    this.mayHaveUnknownPoint =
+        !context.sink().keepsCheckpoint() && progress.barrier() != ClusterTime.NONE;
   }
 
-  /** Whether the sink is told; the checkpoint and the status are in any case. */
-  private boolean isSinkTold() {
+  /** Whether the target receives commit points. The checkpoint and the status always have them. */
+  private boolean publishesToTarget() {
     return context.plan().commitPoints();
   }
 
-  /** A row was delivered. */
   void delivered() {
-    anything = true;
+    hasNewData = true;
   }
 
-  /** An event of this time was delivered. */
   void delivered(long time) {
-    anything = true;
+    hasNewData = true;
     newest = ClusterTime.later(newest, time);
   }
 
-  /** Before anything becomes pending: the last point no longer holds. */
+  /** Withdraws the last point. Call it before a collection becomes incomplete. */
   void withdraw(String reason) {
-    if (withdrawing || !(ledger.isConsistent() || unsure)) {
+    if (withdrawing || !(progress.isConsistent() || mayHaveUnknownPoint)) {
       return;
     }
-    unsure = false;
+    mayHaveUnknownPoint = false;
     withdrawnFor = reason;
-    if (!isSinkTold()) {
-      ledger.withdraw();
+    if (!publishesToTarget()) {
+      progress.withdraw();
       return;
     }
     withdrawing = true;
-    CommitPoint point = new CommitPoint(ledger.committed(), false, reason, excluded());
-    announcements.say(
+    CommitPoint point = new CommitPoint(progress.committed(), false, reason, excluded());
+    announcements.add(
         new Change.Committed(point),
         () -> {
           withdrawing = false;
-          ledger.withdraw();
+          progress.withdraw();
         });
   }
 
   /**
-   * Publishes where it may.
+   * Publishes a point if one is due.
    *
-   * @param covered the position that would be stored along lies behind every event of this time
+   * @param covered the next checkpoint covers all events up to this time
    */
-  void turn(long covered, long now) {
-    boolean news = anything || !ledger.isConsistent();
-    boolean early = saidAt != null && now - saidAt < everyNanos;
+  void advance(long covered, long now) {
+    boolean news = hasNewData || !progress.isConsistent();
+    boolean early = publishedAt != null && now - publishedAt < everyNanos;
     if (!announcements.isEmpty() || !news || early) {
       return;
     }
@@ -94,48 +93,48 @@ final class CommitPoints {
     if (time == ClusterTime.NONE) {
       return;
     }
-    saidAt = now;
-    // What was delivered already and is later is for the next one.
-    anything = ClusterTime.isAfter(newest, time);
-    if (!isSinkTold()) {
-      ledger.commit(time);
+    publishedAt = now;
+    // Events after this point were delivered already, so they need another point.
+    hasNewData = ClusterTime.isAfter(newest, time);
+    if (!publishesToTarget()) {
+      progress.commit(time);
       return;
     }
-    announcements.say(
+    announcements.add(
         new Change.Committed(new CommitPoint(time, true, "", excluded())),
-        () -> ledger.commit(time));
+        () -> progress.commit(time));
   }
 
   private long nextPoint(long covered) {
-    // Where the sink keeps the checkpoint, the point and the position that covers it are one unit.
+    // A target that keeps the checkpoint stores the point and its position atomically.
     SnapshotRules rules = context.rules();
-    if (!rules.mayCommit(ledger.isAnyPending())) {
+    if (!rules.mayCommit(progress.isAnyPending())) {
       return ClusterTime.NONE;
     }
     return context.sink().keepsCheckpoint()
-        ? rules.commitPoint(ledger.state(), ledger.state(), covered)
-        : rules.commitPoint(ledger.state(), durable.copy(), durable.covered());
+        ? rules.commitPoint(progress.state(), progress.state(), covered)
+        : rules.commitPoint(progress.state(), durable.copy(), durable.covered());
   }
 
-  /** Whether there is one to be said, as soon as what was delivered is covered and stored. */
+  /** Whether a point follows as soon as a stored position covers the delivered data. */
   private boolean isDue() {
-    return !ledger.isAnyPending() && (!ledger.isConsistent() || anything);
+    return !progress.isAnyPending() && (!progress.isConsistent() || hasNewData);
   }
 
-  /** Whether only the stream's coming on is waited for. */
+  /** Whether the next point waits for the stream to advance. */
   boolean waitsForStream(long covered) {
-    return isDue() && ClusterTime.isAfter(ClusterTime.later(newest, ledger.barrier()), covered);
+    return isDue() && ClusterTime.isAfter(ClusterTime.later(newest, progress.barrier()), covered);
   }
 
-  /** Whether one is due that may only be said once the store has what was delivered. */
+  /** Whether the next point waits for the checkpoint store to save the position. */
   boolean waitsForStore() {
     return !context.sink().keepsCheckpoint() && isDue();
   }
 
-  /** As {@code status} and the page show it: what the sink has, also while nothing is delivered. */
+  /** The point for the status. Unlike the published one, it advances while the source is idle. */
   CommitPoint shown() {
     CopyState stored = durable.copy();
-    if (!stored.consistent() || !ledger.isConsistent() || withdrawing) {
+    if (!stored.consistent() || !progress.isConsistent() || withdrawing) {
       return new CommitPoint(stored.committed(), false, withdrawnFor, excluded());
     }
     long reached = context.rules().commitPoint(stored, stored, durable.covered());
@@ -143,19 +142,19 @@ final class CommitPoints {
   }
 
   private List<String> excluded() {
-    return ledger.edits().removed().stream().toList();
+    return progress.edits().removed().stream().toList();
   }
 
-  /** What the next point waits for; empty when for nothing. */
+  /** Describes what the next point waits for; empty if nothing. */
   String waitingFor() {
-    if (!ledger.isActive()) {
+    if (!progress.isActive()) {
       return "";
     }
-    if (!ledger.isListed()) {
+    if (!progress.isListed()) {
       return "the list of collections";
     }
     List<String> unreadable =
-        ledger.pending().stream()
+        progress.pending().stream()
             .filter(each -> each.copy().status() == Status.UNREADABLE)
             .map(each -> each.namespace + " (" + each.copy().reason() + ")")
             .toList();
@@ -163,7 +162,7 @@ final class CommitPoints {
       return "collections that Millrace may not read: " + String.join(", ", unreadable);
     }
     List<String> suspended =
-        ledger.pending().stream()
+        progress.pending().stream()
             .map(each -> each.namespace)
             .filter(name -> !context.suspended().reason(name).isEmpty())
             .map(Namespace::toString)
@@ -171,10 +170,10 @@ final class CommitPoints {
     if (!suspended.isEmpty()) {
       return "suspended collections: " + String.join(", ", suspended);
     }
-    int pending = ledger.pending().size();
+    int pending = progress.pending().size();
     if (pending > 0) {
       return "the snapshot of " + (pending == 1 ? "one collection" : pending + " collections");
     }
-    return ledger.isConsistent() ? "" : "the change stream to reach the time of the snapshot";
+    return progress.isConsistent() ? "" : "the change stream to reach the time of the snapshot";
   }
 }

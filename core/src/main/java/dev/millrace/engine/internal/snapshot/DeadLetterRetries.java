@@ -9,9 +9,8 @@ import java.util.function.BiFunction;
 import org.bson.BsonValue;
 
 /**
- * Sends rejected documents again as they are now ({@link dev.millrace.sink.Sink#rejected}): the
- * target may accept them since a person changed the table, or another document. The pause doubles
- * while it accepts none. Belongs to the delivering thread.
+ * Periodically delivers the current documents of dead letters again. The target may accept them
+ * after its table or a conflicting document has changed. The pause doubles while it accepts none.
  */
 final class DeadLetterRetries {
   private static final long FIRST_PAUSE = TimeUnit.SECONDS.toNanos(5);
@@ -21,17 +20,17 @@ final class DeadLetterRetries {
   private final BiFunction<Namespace, List<BsonValue>, CompletableFuture<Void>> sending;
   private long pause = FIRST_PAUSE;
 
-  /** How many there were when they were last looked at. */
+  /** The number of dead letters at the last check. */
   private long count;
 
-  /** The next attempt is due then, by the clock. */
+  /** The time of the next attempt, in nanoseconds. */
   private long dueAt;
 
-  /** Completes when what was sent last is durable. */
-  private CompletableFuture<Void> underWay = CompletableFuture.completedFuture(null);
+  /** Completes when the target has stored the last attempt. */
+  private CompletableFuture<Void> inFlight = CompletableFuture.completedFuture(null);
 
   /**
-   * @param sending has documents of a collection read and sent again
+   * @param sending reads documents of a collection again and delivers them
    */
   DeadLetterRetries(
       SinkTraits sink, BiFunction<Namespace, List<BsonValue>, CompletableFuture<Void>> sending) {
@@ -39,21 +38,20 @@ final class DeadLetterRetries {
     this.sending = sending;
   }
 
-  /** Between changes only. */
-  void turn(long now) {
-    if (!underWay.isDone()) {
+  /** Starts an attempt if one is due. Call it only between changes. */
+  void advance(long now) {
+    if (!inFlight.isDone()) {
       return;
     }
-    long there = sink.deadLetters();
-    if (there != count) {
-      // Where some were accepted the others may be as well, and new ones may be due to a short
-      // state of affairs.
-      boolean isLess = there < count;
-      count = there;
+    long current = sink.deadLetters();
+    if (current != count) {
+      // If some were accepted, try the others at once. The cause of new ones may pass soon.
+      boolean isLess = current < count;
+      count = current;
       pause = FIRST_PAUSE;
       dueAt = isLess ? now : now + pause;
     }
-    if (there > 0 && now - dueAt >= 0) {
+    if (current > 0 && now - dueAt >= 0) {
       pause = Math.min(LONGEST_PAUSE, 2 * pause);
       dueAt = now + pause;
       send(sink.rejected());
@@ -61,7 +59,7 @@ final class DeadLetterRetries {
   }
 
   private void send(Map<Namespace, List<BsonValue>> documents) {
-    underWay =
+    inFlight =
         CompletableFuture.allOf(
             documents.entrySet().stream()
                 .map(entry -> sending.apply(entry.getKey(), entry.getValue()))

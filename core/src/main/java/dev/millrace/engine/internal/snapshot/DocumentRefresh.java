@@ -17,21 +17,21 @@ import java.util.concurrent.CompletableFuture;
 import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 
-/** Some documents of a collection on their way to be told again. */
+/** One request to read documents of a collection again and deliver their current state. */
 final class DocumentRefresh {
   private final Namespace namespace;
 
-  /** Those that are not told of yet. */
+  /** The ids that are not delivered yet, by canonical key. */
   private final Map<String, BsonValue> wanted = new LinkedHashMap<>();
 
   private final CompletableFuture<Void> answer;
 
-  /** Those of them that events changed since it was opened, with the time of the newest. */
+  /** The time of each wanted document's newest event since {@link #open}. */
   private final Map<String, Long> changed = new HashMap<>();
 
   private long openedAt;
 
-  /** What was read; null until then. */
+  /** Null until the documents were read. */
   Outcome.@Nullable Rows rows;
 
   DocumentRefresh(Namespace namespace, List<BsonValue> ids, CompletableFuture<Void> answer) {
@@ -52,7 +52,7 @@ final class DocumentRefresh {
     return answer;
   }
 
-  /** From now on events are noted; what is read is of this time or later. */
+  /** Opens a window. The documents must be read at this cluster time or later. */
   void open(long at) {
     openedAt = at;
     changed.clear();
@@ -63,14 +63,14 @@ final class DocumentRefresh {
     return openedAt;
   }
 
-  /** An event of this key was emitted. */
+  /** Records an emitted event. */
   void note(String key, long time) {
     if (wanted.containsKey(key)) {
       changed.put(key, time);
     }
   }
 
-  /** Whether the read brought nothing on: neither a document that was asked for, nor an end. */
+  /** Whether an incomplete reply has no wanted document, so that repeating the read cannot help. */
   boolean isStuck(Outcome.Rows read) {
     if (read.complete()) {
       return false;
@@ -84,19 +84,19 @@ final class DocumentRefresh {
   }
 
   /**
-   * What is to be told now; of what an event changed meanwhile the event has told. What the read
-   * did not come to stays wanted.
+   * Returns the changes to emit, without the documents that an event has superseded. Ids that the
+   * reply did not reach remain wanted.
    *
-   * <p>It says that it is of the time before the frontier, which it is, and not only of when it was
-   * opened: a copy that began since would take it for what was deleted before, and sweep it.
+   * <p>The changes get the time just before the frontier. With the window's older time, a snapshot
+   * that began meanwhile would sweep them.
    */
-  List<Change.Renewed> tell(SnapshotRules rules, long frontier) {
+  List<Change.Renewed> takeChanges(SnapshotRules rules, long frontier) {
     Outcome.Rows read = Objects.requireNonNull(rows);
-    wanted.keySet().removeIf(key -> givesWay(rules, key));
+    wanted.keySet().removeIf(key -> isSuperseded(rules, key));
     long at = ClusterTime.before(frontier);
     List<Change.Renewed> changes = new ArrayList<>();
     for (Row row : read.rows()) {
-      // By a collation of its own a collection may bring more than was asked for.
+      // With a collation, the reply can contain other documents too.
       if (wanted.remove(CanonicalKey.of(row.id())) != null) {
         changes.add(new Change.Renewed(namespace, row.id(), row.document(), at));
       }
@@ -110,7 +110,7 @@ final class DocumentRefresh {
     return changes;
   }
 
-  private boolean givesWay(SnapshotRules rules, String key) {
-    return rules.givesWay(openedAt, changed.getOrDefault(key, ClusterTime.NONE));
+  private boolean isSuperseded(SnapshotRules rules, String key) {
+    return rules.isSuperseded(openedAt, changed.getOrDefault(key, ClusterTime.NONE));
   }
 }

@@ -1,7 +1,7 @@
 package dev.millrace.engine.internal.snapshot;
 
 import dev.millrace.engine.CopyRequest;
-import dev.millrace.engine.internal.snapshot.ReadRequests.Errand;
+import dev.millrace.engine.internal.snapshot.ReadRequests.Request;
 import dev.millrace.json.CanonicalKey;
 import dev.millrace.model.Change;
 import dev.millrace.model.Failure;
@@ -19,35 +19,33 @@ import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Documents that are told again on request, one request after another. Each is a window like that
- * of a chunk, and right by the same argument ({@link SnapshotRules}): opened before it is read, and
- * emitted once the stream has passed the read, but for what an event changed meanwhile. A document
- * that was looked for and not found is told of as well. What one reply of the source does not hold
- * is another window. Belongs to the delivering thread.
+ * Executes requests to refresh documents, one at a time. Each read has a window and follows the
+ * {@link SnapshotRules}, so it never replaces a newer change. A document that is not found is
+ * delivered as deleted.
  */
 final class DocumentRefreshes {
   static final int MOST_IDS = 1_000;
 
   private final SnapshotRules rules;
   private final Watermarks watermarks;
-  private final ReadRequests desk;
+  private final ReadRequests reads;
   private final Predicate<Namespace> followed;
   private final Consumer<CompletableFuture<Void>> emitted;
   private final ArrayDeque<DocumentRefresh> waiting = new ArrayDeque<>();
   private @Nullable DocumentRefresh open;
 
   /**
-   * @param followed whether a collection of that name is, should there be one
-   * @param emitted is given the answer to complete once what was emitted is durable
+   * @param emitted receives the future of a finished request, to complete it when the batch is
+   *     stored
    */
   DocumentRefreshes(
       SnapshotContext context,
-      ReadRequests desk,
+      ReadRequests reads,
       Predicate<Namespace> followed,
       Consumer<CompletableFuture<Void>> emitted) {
     this.rules = context.rules();
     this.watermarks = context.watermarks();
-    this.desk = desk;
+    this.reads = reads;
     this.followed = followed;
     this.emitted = emitted;
   }
@@ -69,8 +67,8 @@ final class DocumentRefreshes {
     }
   }
 
-  /** Orders what is to be read next. Between changes only. */
-  void turn() {
+  /** Starts the next request if none is running. Call it only between changes. */
+  void advance() {
     if (open == null && watermarks.isAnchored() && !waiting.isEmpty()) {
       DocumentRefresh next = waiting.remove();
       open = next;
@@ -82,8 +80,8 @@ final class DocumentRefreshes {
     it.open(rules.readFrom(watermarks));
     long at = it.openedAt();
     List<BsonValue> ids = it.ids();
-    desk.order(
-        new Errand<>(
+    reads.submit(
+        new Request<>(
             source -> source.find(new Wanted(it.namespace(), ids, at, exact, false)),
             outcome -> wasRead(it, outcome),
             failure -> end(it, failure)));
@@ -123,14 +121,14 @@ final class DocumentRefreshes {
     }
   }
 
-  /** What is to be emitted now; null when there is nothing. */
+  /** Returns the refresh whose documents may be emitted, or null. */
   @Nullable DocumentRefresh ready() {
     DocumentRefresh it = open;
     Outcome.Rows rows = it == null ? null : it.rows;
     return rows != null && rules.mayEmit(rows.readAt(), watermarks.frontier()) ? it : null;
   }
 
-  /** All that was to be told of it now is in the parcel. */
+  /** Finishes the request, or reads the documents that did not fit into the last reply. */
   void emitted(DocumentRefresh it) {
     if (it.ids().isEmpty()) {
       open = null;
@@ -140,14 +138,14 @@ final class DocumentRefreshes {
     }
   }
 
-  /** Whether something is read that only waits for the stream to come on. */
+  /** Whether documents were read and wait for the stream to pass them. */
   boolean waitsForStream() {
     DocumentRefresh it = open;
     return it != null && it.rows != null && ready() == null;
   }
 
-  /** A change of the stream was emitted. */
-  void happened(Change.Streamed change) {
+  /** Called after each event is emitted. */
+  void afterEvent(Change.Streamed change) {
     DocumentRefresh it = open;
     if (it == null) {
       return;
@@ -170,7 +168,7 @@ final class DocumentRefreshes {
             && change.namespace().database().equals(namespace.database()));
   }
 
-  /** The pipeline ends: who still waits is told. */
+  /** Fails all open requests. */
   void close() {
     DocumentRefresh it = open;
     if (it != null) {

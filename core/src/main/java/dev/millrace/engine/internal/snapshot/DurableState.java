@@ -8,8 +8,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The newest checkpoint that a start would find, and how much of the stream it covers: the sink's
- * own where it keeps them, else what the store has saved.
+ * Tracks the checkpoint from which a restart would resume. That is the last acknowledged one if the
+ * target keeps checkpoints, and otherwise the last one that the checkpoint store saved.
  */
 public final class DurableState {
   private static final int MOST_UNSAVED = 64;
@@ -19,13 +19,12 @@ public final class DurableState {
   private final ArrayDeque<Point> unsaved = new ArrayDeque<>();
   private Point newest;
 
-  /** What the checkpoint says that the sink acknowledged last, stored or not. */
   private CopyState delivered;
 
   private record Point(Checkpoint checkpoint, long covered, boolean idle) {}
 
   /**
-   * @param saved what the store saved last; null before the first
+   * @param saved returns the checkpoint that the store saved last, or null
    */
   public DurableState(SinkTraits sink, Checkpoint start, Supplier<@Nullable Checkpoint> saved) {
     this.sink = sink;
@@ -35,9 +34,9 @@ public final class DurableState {
   }
 
   /**
-   * The sink has all that this says.
+   * Records that the target has stored a batch.
    *
-   * @param covered its position lies behind every event of this time and earlier
+   * @param covered the checkpoint covers all events up to this time
    */
   void acknowledged(Checkpoint checkpoint, long covered) {
     delivered = checkpoint.copy();
@@ -52,7 +51,7 @@ public final class DurableState {
     unsaved.addLast(point);
   }
 
-  /** Nothing was delivered, and the position moved all the same. */
+  /** Records that the position advanced without a batch. */
   public void moved(Checkpoint checkpoint, long covered) {
     if (sink.keepsCheckpoint()) {
       newest = new Point(newest.checkpoint(), covered, true);
@@ -75,7 +74,7 @@ public final class DurableState {
     return newest;
   }
 
-  /** Where copying stands for someone who reads the sink. */
+  /** The snapshot progress that the target has acknowledged, whether or not it is saved. */
   CopyState delivered() {
     return delivered;
   }

@@ -1,7 +1,7 @@
 package dev.millrace.engine.internal.snapshot;
 
 import dev.millrace.engine.CopyRequest;
-import dev.millrace.engine.internal.snapshot.ReadRequests.Errand;
+import dev.millrace.engine.internal.snapshot.ReadRequests.Request;
 import dev.millrace.model.CollectionCopy.Status;
 import dev.millrace.model.CopyState.Edits;
 import dev.millrace.model.Failure;
@@ -25,61 +25,62 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What operators ask of a running pipeline. Any thread asks; the delivering thread answers, once
- * what was asked is stored. What is followed can only change by starting anew.
+ * Executes {@link CopyRequest}s. Any thread may submit one. The delivering thread executes it, and
+ * completes its future when the effect is stored. A change of the followed collections restarts the
+ * pipeline.
  */
 public final class OperatorRequests {
-  private final SnapshotProgress ledger;
+  private final SnapshotProgress progress;
   private final SnapshotCatalog catalog;
-  private final Queue<Asked> asked = new ConcurrentLinkedQueue<>();
+  private final Queue<Submission> submitted = new ConcurrentLinkedQueue<>();
   private final Deque<Pending> unstored = new ConcurrentLinkedDeque<>();
-  private final ReadRequests desk;
-  private final DocumentRefreshes renewals;
+  private final ReadRequests reads;
+  private final DocumentRefreshes refreshes;
 
-  /** Their collections are looked for in the source. */
-  private final Queue<Asked> lookedFor = new ConcurrentLinkedQueue<>();
+  /** Requests that wait for the source to confirm that their collections exist. */
+  private final Queue<Submission> awaitingListing = new ConcurrentLinkedQueue<>();
 
   private @Nullable Pending restart;
 
-  private record Asked(CopyRequest request, CompletableFuture<Void> answer) {}
+  private record Submission(CopyRequest request, CompletableFuture<Void> answer) {}
 
   private record Pending(long revision, CompletableFuture<Void> answer) {}
 
   OperatorRequests(
       SnapshotContext context,
       SnapshotCatalog catalog,
-      ReadRequests desk,
+      ReadRequests reads,
       Predicate<Namespace> followed) {
-    this.ledger = context.ledger();
+    this.progress = context.progress();
     this.catalog = catalog;
-    this.desk = desk;
-    this.renewals = new DocumentRefreshes(context, desk, followed, this::emitted);
+    this.reads = reads;
+    this.refreshes = new DocumentRefreshes(context, reads, followed, this::emitted);
   }
 
-  DocumentRefreshes renewals() {
-    return renewals;
+  DocumentRefreshes refreshes() {
+    return refreshes;
   }
 
-  /** The next checkpoint is the first that says so, and goes with the documents. */
+  /** Raises the revision, to recognize the checkpoint that covers the refreshed documents. */
   private void emitted(CompletableFuture<Void> answer) {
-    ledger.changed();
-    unstored.addLast(new Pending(ledger.revision(), answer));
+    progress.changed();
+    unstored.addLast(new Pending(progress.revision(), answer));
   }
 
   public CompletableFuture<Void> ask(CopyRequest request) {
     CompletableFuture<Void> answer = new CompletableFuture<>();
-    asked.add(new Asked(request, answer));
+    submitted.add(new Submission(request, answer));
     return answer;
   }
 
-  /** Whether what is followed is about to change: no commit point before that. */
+  /** Whether a restart with other collections is pending. No commit point may precede it. */
   boolean isScopeChanging() {
     return restart != null;
   }
 
-  /** Does what was asked, and answers what is stored by now. */
-  void turn(DurableState durable) {
-    for (Asked next = asked.poll(); next != null; next = asked.poll()) {
+  /** Executes new requests, and completes those whose effect is stored. */
+  void advance(DurableState durable) {
+    for (Submission next = submitted.poll(); next != null; next = submitted.poll()) {
       take(next);
     }
     long stored = unstored.isEmpty() ? 0 : durable.copy().revision();
@@ -96,13 +97,13 @@ public final class OperatorRequests {
     }
   }
 
-  private void take(Asked it) {
-    if (!ledger.isActive() && it.request() instanceof CopyRequest.Reload) {
+  private void take(Submission it) {
+    if (!progress.isActive() && it.request() instanceof CopyRequest.Reload) {
       it.answer().complete(null);
       restart = new Pending(0, it.answer());
       return;
     }
-    if (!ledger.isActive()) {
+    if (!progress.isActive()) {
       it.answer()
           .completeExceptionally(
               Failure.fatal(
@@ -110,7 +111,7 @@ public final class OperatorRequests {
                   "this pipeline takes no snapshots, because it has `snapshot: never`"));
       return;
     }
-    Edits edits = ledger.edits();
+    Edits edits = progress.edits();
     List<String> names = it.request().names();
     switch (it.request()) {
       case CopyRequest.Add add -> {
@@ -133,16 +134,16 @@ public final class OperatorRequests {
       case CopyRequest.Pause pause -> ifAllExist(it, () -> pause(it));
       case CopyRequest.Resume resume -> ifAllExist(it, () -> resume(it));
       case CopyRequest.Again again -> again(names, it);
-      case CopyRequest.Renew renew -> renewals.ask(renew, it.answer());
+      case CopyRequest.Renew renew -> refreshes.ask(renew, it.answer());
     }
   }
 
   /**
-   * Collections that were removed come back. The stream left out their changes, also where no
-   * listing has noticed that they were not followed.
+   * Requests snapshots of removed collections that are added again. The stream has skipped their
+   * changes, even if no listing has noticed the removal.
    */
   private void snapshotAgain(Collection<String> removed, Collection<String> back) {
-    for (CollectionSnapshot each : List.copyOf(ledger.all())) {
+    for (CollectionSnapshot each : List.copyOf(progress.all())) {
       String name = each.namespace.toString();
       boolean isCopied = each.copy().isPending() || each.copy().status() == Status.DONE;
       if (isCopied && removed.contains(name) && back.contains(name)) {
@@ -151,14 +152,14 @@ public final class OperatorRequests {
     }
   }
 
-  private void pause(Asked it) {
-    Edits edits = ledger.edits();
+  private void pause(Submission it) {
+    Edits edits = progress.edits();
     List<String> names = it.request().names();
     edit(new Edits(edits.added(), edits.removed(), with(edits.paused(), orAll(names))), it, false);
   }
 
-  private void resume(Asked it) {
-    Edits edits = ledger.edits();
+  private void resume(Submission it) {
+    Edits edits = progress.edits();
     List<String> names = it.request().names();
     NavigableSet<String> paused =
         names.isEmpty() ? new TreeSet<>() : without(edits.paused(), names);
@@ -166,24 +167,24 @@ public final class OperatorRequests {
   }
 
   /**
-   * Refuses names of collections that do not exist. One that is not followed may be paused, so that
-   * its snapshot waits when it is added.
+   * Rejects names of collections that do not exist. A collection that is not followed may be
+   * paused, so that its snapshot waits when it is added.
    */
-  private void ifAllExist(Asked it, Runnable then) {
+  private void ifAllExist(Submission it, Runnable then) {
     Set<Namespace> followed = new HashSet<>();
-    ledger.all().forEach(each -> followed.add(each.namespace));
+    progress.all().forEach(each -> followed.add(each.namespace));
     if (unknown(it, followed).isEmpty()) {
       then.run();
       return;
     }
-    lookedFor.add(it);
-    desk.order(
-        new Errand<>(
+    awaitingListing.add(it);
+    reads.submit(
+        new Request<>(
             source -> existing(source, it),
             existing -> {
               followed.addAll(existing);
               List<String> unknown = unknown(it, followed);
-              if (lookedFor.remove(it) && !it.answer().isDone()) {
+              if (awaitingListing.remove(it) && !it.answer().isDone()) {
                 if (unknown.isEmpty()) {
                   then.run();
                 } else {
@@ -194,8 +195,8 @@ public final class OperatorRequests {
             failure -> {}));
   }
 
-  /** Answers by itself if that fails: the pipeline goes on, also without the privilege to list. */
-  private static Set<Namespace> existing(CopySource source, Asked it) {
+  /** An error, such as a missing privilege, fails only the request and not the pipeline. */
+  private static Set<Namespace> existing(CopySource source, Submission it) {
     try {
       return source.existing();
     } catch (MillraceException e) {
@@ -204,9 +205,9 @@ public final class OperatorRequests {
     }
   }
 
-  private List<String> unknown(Asked it, Set<Namespace> known) {
+  private List<String> unknown(Submission it, Set<Namespace> known) {
     return it.request().names().stream()
-        .filter(name -> !ledger.edits().paused().contains(name))
+        .filter(name -> !progress.edits().paused().contains(name))
         .filter(name -> known.stream().noneMatch(one -> isNamed(one, name)))
         .toList();
   }
@@ -232,27 +233,27 @@ public final class OperatorRequests {
             .formatted(String.join(", ", shown)));
   }
 
-  private void edit(Edits next, Asked it, boolean restarts) {
-    if (next.equals(ledger.edits()) && !(it.request() instanceof CopyRequest.Reload)) {
+  private void edit(Edits next, Submission it, boolean restarts) {
+    if (next.equals(progress.edits()) && !(it.request() instanceof CopyRequest.Reload)) {
       it.answer().complete(null);
       return;
     }
-    ledger.edit(next);
+    progress.edit(next);
     Pending pending = store(it);
     if (restarts) {
       restart = pending;
     }
   }
 
-  private Pending store(Asked it) {
-    Pending pending = new Pending(ledger.revision(), it.answer());
+  private Pending store(Submission it) {
+    Pending pending = new Pending(progress.revision(), it.answer());
     unstored.addLast(pending);
     return pending;
   }
 
-  private void again(List<String> names, Asked it) {
+  private void again(List<String> names, Submission it) {
     List<CollectionSnapshot> chosen = new ArrayList<>();
-    for (CollectionSnapshot each : ledger.all()) {
+    for (CollectionSnapshot each : progress.all()) {
       boolean meant =
           names.isEmpty() || names.stream().anyMatch(name -> isNamed(each.namespace, name));
       if (meant && (each.copy().isPending() || each.copy().status() == Status.DONE)) {
@@ -269,7 +270,7 @@ public final class OperatorRequests {
       return;
     }
     chosen.forEach(catalog::again);
-    ledger.changed();
+    progress.changed();
     store(it);
   }
 
@@ -289,14 +290,14 @@ public final class OperatorRequests {
     return names.isEmpty() ? List.of("*") : names;
   }
 
-  /** The pipeline ends: who still waits is told. */
+  /** Fails all open requests. */
   public void close() {
-    for (Asked next = asked.poll(); next != null; next = asked.poll()) {
+    for (Submission next = submitted.poll(); next != null; next = submitted.poll()) {
       next.answer().completeExceptionally(ended());
     }
-    lookedFor.forEach(each -> each.answer().completeExceptionally(ended()));
+    awaitingListing.forEach(each -> each.answer().completeExceptionally(ended()));
     unstored.forEach(pending -> pending.answer().completeExceptionally(ended()));
-    renewals.close();
+    refreshes.close();
   }
 
   public static MillraceException ended() {

@@ -2,7 +2,7 @@ package dev.millrace.engine.internal.snapshot;
 
 import dev.millrace.engine.CopyPlan;
 import dev.millrace.engine.internal.snapshot.RangeSnapshot.Cut;
-import dev.millrace.engine.internal.snapshot.ReadRequests.Errand;
+import dev.millrace.engine.internal.snapshot.ReadRequests.Request;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CollectionCopy.Status;
 import dev.millrace.model.MillraceException;
@@ -22,58 +22,58 @@ import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has chunks read ahead of the sink, within a bound of bytes: which is read next, where a range is
- * cut so that every reader has work, and what is tried again. Belongs to the delivering thread.
+ * Reads snapshot chunks ahead of the target, up to a limit in bytes. It chooses the next chunk,
+ * splits ranges so that every reader has work, and retries failed reads.
  */
 final class Prefetch {
   private static final long TRY_UNREADABLE_EVERY = TimeUnit.SECONDS.toNanos(30);
-  private static final long SHORT_REST = TimeUnit.MILLISECONDS.toNanos(100);
+  private static final long SHORT_DELAY = TimeUnit.MILLISECONDS.toNanos(100);
   private static final int MOST_FAILURES = 3;
   private static final int CHUNKS_BEFORE_CUT = 8;
 
-  /** Below this, cutting costs more than it brings. */
+  /** A smaller range is not worth a split. */
   private static final long BYTES_PER_RANGE = 16L << 20;
 
-  /** So many chunks of small collections may take the place of a full one. */
+  /** This many chunks of small collections count as one full chunk. */
   private static final int SMALL_IN_ONE = 32;
 
   private final SnapshotContext context;
   private final CopyPlan plan;
   private final SnapshotRules rules;
-  private final SnapshotProgress ledger;
+  private final SnapshotProgress progress;
   private final Watermarks watermarks;
-  private final ReadRequests desk;
+  private final ReadRequests reads;
 
-  /** Read, and not emitted yet; in the order of their arrival. */
+  /** The chunks that were read but not emitted, in order of arrival. */
   private final List<ChunkWindow> arrived = new ArrayList<>();
 
   private int reading;
 
-  /** What those chunks come to that are being read. */
+  /** The estimated size of the chunks that are being read. */
   private long readingBytes;
 
   private int failures;
   private Namespace openedLast = Namespace.NONE;
 
-  Prefetch(SnapshotContext context, ReadRequests desk) {
+  Prefetch(SnapshotContext context, ReadRequests reads) {
     this.context = context;
     this.plan = context.plan();
     this.rules = context.rules();
-    this.ledger = context.ledger();
+    this.progress = context.progress();
     this.watermarks = context.watermarks();
-    this.desk = desk;
+    this.reads = reads;
   }
 
-  /** Orders what is to be read next. */
-  void turn() {
+  /** Submits the next reads. */
+  void advance() {
     cutWhatLags();
     open(context.nanoClock().getAsLong());
   }
 
   /**
-   * A window whose rows are to be emitted now; null when there is none.
+   * Returns a window whose rows may be emitted, or null.
    *
-   * @param early which need not wait for the stream to pass them
+   * @param early selects windows that need not wait for the stream to pass them
    */
   @Nullable ChunkWindow ready(Predicate<ChunkWindow> early) {
     arrived.removeIf(window -> !isWanted(window));
@@ -87,7 +87,6 @@ final class Prefetch {
     return null;
   }
 
-  /** All rows of a window were emitted, or it is of no use any more. */
   void forget(ChunkWindow window) {
     arrived.remove(window);
   }
@@ -120,7 +119,7 @@ final class Prefetch {
         if (window.exact) {
           range.inexact = true;
         } else {
-          rest(collection, SHORT_REST);
+          delay(collection, SHORT_DELAY);
         }
       }
       case Outcome.Gone gone -> {
@@ -129,7 +128,7 @@ final class Prefetch {
       }
       case Outcome.Refused refused -> {
         collection.cancel();
-        rest(collection, TRY_UNREADABLE_EVERY);
+        delay(collection, TRY_UNREADABLE_EVERY);
         status(collection, Status.UNREADABLE, refused.reason());
       }
     }
@@ -139,21 +138,21 @@ final class Prefetch {
     CollectionCopy copy = collection.copy();
     if (copy.isPending() && (copy.status() != status || !copy.reason().equals(reason))) {
       collection.note(copy.withStatus(status, reason));
-      ledger.changed();
+      progress.changed();
     }
   }
 
-  private void rest(CollectionSnapshot collection, long nanos) {
-    collection.restsUntilNanos = context.nanoClock().getAsLong() + nanos;
+  private void delay(CollectionSnapshot collection, long nanos) {
+    collection.notBeforeNanos = context.nanoClock().getAsLong() + nanos;
   }
 
-  /** What passes by itself is tried again with less, and then with everything anew. */
+  /** Retries with a smaller chunk. Several errors in a row restart the pipeline. */
   private void failed(ChunkWindow window, MillraceException failure) {
     read(window);
     if (isWanted(window)) {
       window.range.rewind();
       window.collection.readLess();
-      rest(window.collection, SHORT_REST);
+      delay(window.collection, SHORT_DELAY);
     }
     if (++failures >= MOST_FAILURES) {
       throw failure;
@@ -166,8 +165,8 @@ final class Prefetch {
   }
 
   /**
-   * Two chunks for each reader, or so many of small collections that they come to as much: each
-   * waits for the stream to pass it, and thousands are not to wait one after the other.
+   * Requests two chunks for each reader, and more if they are small. Each chunk waits for the
+   * stream to pass it, so thousands of small collections must not be read one by one.
    */
   private void open(long now) {
     int most = 2 * plan.parallelism();
@@ -176,9 +175,9 @@ final class Prefetch {
         && openNext(now)) {}
   }
 
-  /** By turns over the collections, so that a large one does not hold up the small. */
+  /** Takes the collections in turn, so that a large one does not delay the small ones. */
   private boolean openNext(long now) {
-    for (Collection<CollectionSnapshot> part : ledger.pendingAfter(openedLast)) {
+    for (Collection<CollectionSnapshot> part : progress.pendingAfter(openedLast)) {
       for (CollectionSnapshot each : part) {
         Entry.Copyable facts = each.facts();
         if (facts == null || !mayRead(each, facts, now)) {
@@ -194,22 +193,22 @@ final class Prefetch {
     return false;
   }
 
-  /** One chunk at a time there is always room for, however small the bound. */
+  /** One chunk is always allowed, however low the limit is. */
   private boolean hasRoom(long bytes) {
     long held = heldBytes();
     return held == 0 || held + bytes <= plan.prefetchBytes();
   }
 
   private boolean mayRead(CollectionSnapshot it, Entry.Copyable facts, long now) {
-    Long rests = it.restsUntilNanos;
-    if (ledger.isPaused(it.namespace) || (rests != null && now - rests < 0)) {
+    Long notBefore = it.notBeforeNanos;
+    if (progress.isPaused(it.namespace) || (notBefore != null && now - notBefore < 0)) {
       return false;
     }
-    it.restsUntilNanos = null;
+    it.notBeforeNanos = null;
     return it.cut || !beginsWithCut(it, facts);
   }
 
-  /** A large collection is cut into ranges before anything of it is read. */
+  /** Requests the split of a large collection before its first read; returns whether it did. */
   private boolean beginsWithCut(CollectionSnapshot it, Entry.Copyable facts) {
     it.cut = true;
     long ranges = facts.bytes() < 0 ? plan.parallelism() : 1 + facts.bytes() / BYTES_PER_RANGE;
@@ -218,44 +217,44 @@ final class Prefetch {
       return false;
     }
     RangeSnapshot all = it.ranges().getFirst();
-    Span span = all.rest();
-    orderCut(it, all, source -> source.roughCuts(it.namespace, span, parts));
+    Span span = all.unread();
+    requestCut(it, all, source -> source.roughCuts(it.namespace, span, parts));
     return true;
   }
 
-  private void orderCut(
+  private void requestCut(
       CollectionSnapshot it, RangeSnapshot range, Function<CopySource, List<BsonValue>> cuts) {
-    range.cut = Cut.ORDERED;
+    range.cut = Cut.REQUESTED;
     it.chunksSinceCut = 0;
-    desk.order(
-        new Errand<>(cuts, keys -> wereFound(it, range, keys), failure -> range.cut = Cut.NONE));
+    reads.submit(
+        new Request<>(cuts, keys -> applyCuts(it, range, keys), failure -> range.cut = Cut.NONE));
   }
 
-  private void wereFound(CollectionSnapshot it, RangeSnapshot range, List<BsonValue> keys) {
+  private void applyCuts(CollectionSnapshot it, RangeSnapshot range, List<BsonValue> keys) {
     range.cut = Cut.NONE;
     if (it.ranges().contains(range)) {
       it.cut(range, keys);
-      ledger.changed();
+      progress.changed();
     }
   }
 
-  /** While readers have nothing to do, a range that others wait for is cut again. */
+  /** Splits a remaining range again if readers are idle. */
   private void cutWhatLags() {
     if (reading >= plan.parallelism()) {
       return;
     }
-    for (CollectionSnapshot each : ledger.pending()) {
+    for (CollectionSnapshot each : progress.pending()) {
       boolean cutting = false;
       for (RangeSnapshot range : each.ranges()) {
         if (range.cut == Cut.WANTED && range.readAll) {
-          // The chunk that was under way was its last.
+          // The last read has finished the range.
           range.cut = Cut.NONE;
         }
         cutting |= range.cut != Cut.NONE;
         if (range.cut == Cut.WANTED && range.windows.isEmpty()) {
-          Span rest = range.rest();
-          orderCut(
-              each, range, source -> source.cuts(each.namespace, rest, 2 * plan.parallelism()));
+          Span unread = range.unread();
+          requestCut(
+              each, range, source -> source.cuts(each.namespace, unread, 2 * plan.parallelism()));
         }
       }
       if (!cutting && each.chunksSinceCut >= CHUNKS_BEFORE_CUT) {
@@ -285,7 +284,7 @@ final class Prefetch {
         new CopySource.Chunk(
             collection.namespace,
             facts.uuid(),
-            range.rest(),
+            range.unread(),
             openedAt,
             exact,
             collection.chunkRows(),
@@ -294,8 +293,8 @@ final class Prefetch {
     openedLast = collection.namespace;
     reading++;
     readingBytes += bytes;
-    desk.orderChunk(
-        new Errand<>(
+    reads.submitChunk(
+        new Request<>(
             source -> source.read(chunk),
             outcome -> wasRead(window, outcome),
             failure -> failed(window, failure)));

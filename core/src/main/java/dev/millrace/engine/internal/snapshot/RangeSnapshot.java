@@ -7,33 +7,32 @@ import java.util.Deque;
 import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 
-/** A range being copied: how far it is read ahead of how far it is done. */
+/** The snapshot of one range of {@code _id}s: how far it was read, and how far emitted. */
 final class RangeSnapshot {
-  /** As it is stored: what was emitted. */
+  /** The bounds and the last emitted key, as the checkpoint stores them. */
   KeyRange range;
 
-  /** The last key read, by a window that is open still or was emitted. */
+  /** The last key that was read. */
   @Nullable BsonValue readTo;
 
-  /** Whether the last window read all that was left. */
   boolean readAll;
 
-  /** In the order of their keys; all but the last are read. */
+  /** The open windows in key order. Only the last one can still be reading. */
   final Deque<ChunkWindow> windows = new ArrayDeque<>();
 
-  /** Unless it is {@link Cut#NONE}, nothing is opened. */
+  /** No window opens while a split is pending. */
   Cut cut = Cut.NONE;
 
-  /** The next chunk is read at some later time, for the exact one was not to be had. */
+  /** Whether the next read may use a later time, because the server no longer had the exact one. */
   boolean inexact;
 
-  /** Whether it is to be cut into several. */
+  /** The state of a split of this range. */
   enum Cut {
     NONE,
-    /** As soon as what is read of it is emitted. */
+    /** The split waits until the open windows are emitted. */
     WANTED,
-    /** The keys to cut at were asked for. */
-    ORDERED
+    /** The split keys were requested from the source. */
+    REQUESTED
   }
 
   RangeSnapshot(KeyRange range) {
@@ -51,12 +50,12 @@ final class RangeSnapshot {
     return !readAll && cut == Cut.NONE && !isReading();
   }
 
-  /** What is not read yet. */
-  Span rest() {
+  /** The unread part of the range. */
+  Span unread() {
     return new Span(readTo, range.from(), range.to());
   }
 
-  /** Forgets what was read ahead. */
+  /** Discards the chunks that were not emitted, so that they are read again. */
   void rewind() {
     for (ChunkWindow window : windows) {
       window.cancelled = true;

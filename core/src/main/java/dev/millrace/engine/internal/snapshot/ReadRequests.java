@@ -12,36 +12,36 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the delivering thread lays down what is to be read, and finds what came of it. It bounds
- * what lies here; readers take one errand at a time.
+ * Passes read requests from the delivering thread to the reader threads, and their results back.
+ * Chunks have a queue of their own, so that they do not delay short requests. The delivering thread
+ * limits the number of requests.
  */
 public final class ReadRequests {
   // Each of these two queues is its own lock.
-  private final Queue<Errand<?>> chunks = new ArrayDeque<>();
-  private final Queue<Errand<?>> others = new ArrayDeque<>();
+  private final Queue<Request<?>> chunks = new ArrayDeque<>();
+  private final Queue<Request<?>> others = new ArrayDeque<>();
   private final Queue<Runnable> done = new ConcurrentLinkedQueue<>();
   private final Runnable whenDone;
   private volatile boolean closed;
 
   /**
-   * @param whenDone called by a reader when something can be {@link #collect}ed
+   * @param whenDone called on a reader thread when a result is ready to {@link #collect}
    */
   public ReadRequests(Runnable whenDone) {
     this.whenDone = whenDone;
   }
 
   /**
-   * Something to be read, by a reader's thread, and what the delivering thread does then.
+   * A read for a reader thread, with callbacks for the delivering thread.
    *
-   * @param failed what it does where reading failed by something that passes
+   * @param failed called after a transient error
    */
-  public record Errand<T>(
+  public record Request<T>(
       Function<CopySource, T> read, Consumer<T> done, Consumer<MillraceException> failed) {
     /**
-     * Reads.
+     * Reads, and returns the callback to run.
      *
-     * @return what the delivering thread is to do
-     * @throws MillraceException where reading failed by something that does not pass
+     * @throws MillraceException if the error is not transient
      */
     public Runnable run(CopySource source) {
       try {
@@ -56,39 +56,34 @@ public final class ReadRequests {
     }
   }
 
-  /** Has a chunk read, by any of several readers. */
-  void orderChunk(Errand<?> errand) {
-    order(errand, chunks);
+  void submitChunk(Request<?> request) {
+    submit(request, chunks);
   }
 
-  /** Has something else read, by the one reader for all that. */
-  void order(Errand<?> errand) {
-    order(errand, others);
+  /** Submits a request other than a chunk. One reader executes these in order. */
+  void submit(Request<?> request) {
+    submit(request, others);
   }
 
-  private void order(Errand<?> errand, Queue<Errand<?>> lane) {
+  private void submit(Request<?> request, Queue<Request<?>> lane) {
     synchronized (lane) {
-      lane.add(errand);
+      lane.add(request);
       lane.notifyAll();
     }
   }
 
-  /**
-   * The next errand; null when there is none. Never waits.
-   *
-   * @param ofChunks whether chunks are wanted, or all the rest
-   */
-  public @Nullable Errand<?> take(boolean ofChunks) {
-    Queue<Errand<?>> lane = ofChunks ? chunks : others;
+  /** Returns the next request of one of the two queues, or null. Does not block. */
+  public @Nullable Request<?> take(boolean ofChunks) {
+    Queue<Request<?>> lane = ofChunks ? chunks : others;
     synchronized (lane) {
       return lane.poll();
     }
   }
 
-  /** Waits until there may be an errand, or it is closed, or for so long. */
+  /** Waits for a request. May return early. */
   @SuppressWarnings("WaitNotInLoop") // The loop is in Pipeline.run.
   public void await(boolean ofChunks, long millis) throws InterruptedException {
-    Queue<Errand<?>> lane = ofChunks ? chunks : others;
+    Queue<Request<?>> lane = ofChunks ? chunks : others;
     synchronized (lane) {
       if (lane.isEmpty() && !closed) {
         lane.wait(millis);
@@ -96,19 +91,19 @@ public final class ReadRequests {
     }
   }
 
-  public void lay(Runnable result) {
+  public void complete(Runnable result) {
     done.add(result);
     whenDone.run();
   }
 
-  /** What is to be done next with what was read; null when there is nothing. Never waits. */
+  /** Returns the callback of the next finished request, or null. Does not block. */
   @Nullable Runnable collect() {
     return done.poll();
   }
 
   public void close() {
     closed = true;
-    for (Queue<Errand<?>> lane : List.of(chunks, others)) {
+    for (Queue<Request<?>> lane : List.of(chunks, others)) {
       synchronized (lane) {
         lane.notifyAll();
       }

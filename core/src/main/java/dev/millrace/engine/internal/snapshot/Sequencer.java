@@ -13,59 +13,54 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one place where everything gets its order: batches of the stream, chunks of copies, and
- * announcements between them. A run, be it a batch or a chunk, is handed out whole before the next
- * begins. Says at every moment which checkpoint is right for what was taken so far. Belongs to the
- * delivering thread.
+ * Merges stream events, snapshot rows and announcements into one order, and provides the checkpoint
+ * for each point in it. It finishes a run, such as a reply of the stream or a chunk, before it
+ * begins the next.
  *
- * <p>{@link #next} shows a change and {@link #taken} says that it is in the parcel; all that this
- * engine says of what is "emitted" counts from then. A parcel is durable as a whole or not at all,
- * and the {@link #checkpoint} that goes with it is asked for behind its last change. Behind an
- * announcement, and behind a change of a collection, also one that the sink is not told of, nothing
- * more is shown until that is asked for: what a start finds must stand right there.
+ * <p>{@link #next} returns a change, and {@link #taken} confirms that it is in the batch: the
+ * change is then <em>emitted</em>. After an announcement or an event about a whole collection,
+ * {@link #next} returns null until {@link #checkpoint} is called. So the batch ends there, and a
+ * restart resumes exactly after it.
  */
 public final class Sequencer {
   /**
-   * Transactions over several shards can overlap without end. After so long the parcel ends all the
-   * same, or snapshots and requests would never get a turn.
+   * Transactions over several shards can overlap endlessly. The batch ends after this time anyway,
+   * or snapshots and requests would starve.
    */
   private static final int MOST_OVERLAP_SECONDS = 4;
 
-  private final StreamInput handoff;
-  private final SnapshotCoordinator beside;
-  private final Snapshotter copier;
-  private final DocumentRefreshes renewals;
-  private final SnapshotProgress ledger;
+  private final StreamInput queue;
+  private final SnapshotCoordinator coordinator;
+  private final Snapshotter snapshotter;
+  private final DocumentRefreshes refreshes;
+  private final SnapshotProgress progress;
   private final CommitPoints commits;
   private final Watermarks watermarks;
   private final Announcements announcements;
-  private final Set<Operation> told;
+  private final Set<Operation> operations;
 
-  /** What the next checkpoint differs from in position, mark and copy. */
+  /** Supplies the other fields of each checkpoint, besides position and snapshot progress. */
   private Checkpoint base;
 
-  /** Everything up to here was taken. */
+  /** All events up to this position were emitted. */
   private Position takenThrough;
 
-  /** {@link #takenThrough} lies behind every event of this time and earlier. */
+  /** {@link #takenThrough} covers all events up to this time. */
   private long covered;
 
-  /** The newest event taken since {@link #takenThrough} was set. */
+  /** The newest emitted event that {@link #takenThrough} does not include yet. */
   private Change.@Nullable Streamed last;
 
-  /** What is being handed out; null in between. */
+  /** Null between two runs. */
   private @Nullable Run run;
 
-  /** Whether the checkpoint must be asked for before anything more is shown. */
-  private boolean cut;
+  /** Whether {@link #next} returns null until {@link #checkpoint} is called. */
+  private boolean batchMustEnd;
 
-  /**
-   * The time at which the transactions end that the newest event taken is among; {@link
-   * ClusterTime#NONE} where there is none.
-   */
+  /** The cluster time at which the open transactions end; {@link ClusterTime#NONE} without any. */
   private long transaction = ClusterTime.NONE;
 
-  /** The time of the first event of those transactions. */
+  /** The time of the first event of the open transactions. */
   private long transactionBegan;
 
   private boolean chunkIsNext;
@@ -73,91 +68,94 @@ public final class Sequencer {
   /** Bytes of the stream since the last chunk. */
   private long streamed;
 
-  /** Shown by {@link #next} and not taken yet. */
-  private @Nullable Change shown;
+  /** The change that {@link #next} returned, until it is taken. */
+  private @Nullable Change offered;
 
-  /** An event that waits for announcements that belong before it. */
-  private Change.@Nullable Streamed behindAnnouncements;
+  /** An event that waits for the announcements that must precede it. */
+  private Change.@Nullable Streamed deferred;
 
   private sealed interface Run {}
 
-  private record OfStream(Batch batch, Iterator<Change.Streamed> changes) implements Run {}
+  private record StreamRun(Batch batch, Iterator<Change.Streamed> changes) implements Run {}
 
-  private record OfRenewal(DocumentRefresh renewal, Iterator<Change.Renewed> changes)
+  private record RefreshRun(DocumentRefresh refresh, Iterator<Change.Renewed> changes)
       implements Run {}
 
-  private static final class OfCopy implements Run {
+  private static final class ChunkRun implements Run {
     final ChunkWindow window;
     final Iterator<Row> rows;
     int taken;
 
-    /** The last row looked at, in the parcel or given way. */
+    /** The last row that was offered or skipped. */
     @Nullable Row last;
 
-    /** Such a row that the ledger was not told of yet; set where one was taken. */
-    @Nullable Row untold;
+    /** The last emitted row, until the progress includes it. */
+    @Nullable Row unrecorded;
 
-    OfCopy(ChunkWindow window) {
+    ChunkRun(ChunkWindow window) {
       this.window = window;
       this.rows = Objects.requireNonNull(window.rows).rows().iterator();
     }
   }
 
   /**
-   * @param told which operations on collections reach the sink; of documents all do that come
+   * @param operations filters events about whole collections; the source filters the others
    */
   public Sequencer(
-      Checkpoint start, StreamInput handoff, SnapshotCoordinator beside, Set<Operation> told) {
-    this.handoff = handoff;
-    this.beside = beside;
-    this.copier = beside.copier();
-    this.renewals = beside.requests().renewals();
-    this.commits = beside.commits();
-    this.ledger = beside.context().ledger();
-    this.watermarks = beside.context().watermarks();
-    this.announcements = beside.context().announcements();
-    this.told = told;
+      Checkpoint start,
+      StreamInput queue,
+      SnapshotCoordinator coordinator,
+      Set<Operation> operations) {
+    this.queue = queue;
+    this.coordinator = coordinator;
+    this.snapshotter = coordinator.snapshotter();
+    this.refreshes = coordinator.requests().refreshes();
+    this.commits = coordinator.commits();
+    this.progress = coordinator.context().progress();
+    this.watermarks = coordinator.context().watermarks();
+    this.announcements = coordinator.context().announcements();
+    this.operations = operations;
     this.base = start;
     this.takenThrough = start.position();
     this.covered = ClusterTime.before(start.position().clusterTime());
   }
 
   /**
-   * The change that comes next, until it is {@link #taken}; null while nothing waits, and behind
-   * what the checkpoint must be asked for first.
+   * Returns the next change, and the same one again until it is {@link #taken}. Returns null if no
+   * change waits or the batch must end.
    *
-   * @throws dev.millrace.model.MillraceException when what comes next cannot be read, or the
-   *     pipeline has to start anew; what was taken before stays right
+   * @throws dev.millrace.model.MillraceException if the next change cannot be read, or the pipeline
+   *     must restart; earlier changes stay valid
    */
   public @Nullable Change next() {
-    while (shown == null && !cut) {
-      Change.Streamed behind = behindAnnouncements;
+    while (offered == null && !batchMustEnd) {
+      Change.Streamed event = deferred;
       Run now = run;
       if (!announcements.isEmpty()) {
-        shown = announcements.next();
-      } else if (behind != null) {
-        behindAnnouncements = null;
-        shown = behind;
-      } else if (now instanceof OfCopy chunk) {
-        shown = nextRow(chunk);
-      } else if (now instanceof OfRenewal again) {
-        shown = nextRenewed(again);
-      } else if (now instanceof OfStream batch && batch.changes().hasNext()) {
-        shown = nextEvent(batch.changes().next());
+        offered = announcements.next();
+      } else if (event != null) {
+        deferred = null;
+        offered = event;
+      } else if (now instanceof ChunkRun chunk) {
+        offered = nextRow(chunk);
+      } else if (now instanceof RefreshRun again) {
+        offered = nextRenewed(again);
+      } else if (now instanceof StreamRun batch && batch.changes().hasNext()) {
+        offered = nextEvent(batch.changes().next());
       } else if (!beginNext()) {
         return null;
       }
     }
-    return shown;
+    return offered;
   }
 
-  private @Nullable Change nextRow(OfCopy chunk) {
+  private @Nullable Change nextRow(ChunkRun chunk) {
     ChunkWindow window = chunk.window;
-    ChangedKeys dirty = window.collection.dirty;
+    ChangedKeys changedKeys = window.collection.changedKeys;
     while (chunk.rows.hasNext()) {
       Row row = chunk.rows.next();
       chunk.last = row;
-      if (dirty.isEmpty() || !copier.givesWay(window, row.id())) {
+      if (changedKeys.isEmpty() || !snapshotter.isSuperseded(window, row.id())) {
         return new Change.Read(
             window.collection.namespace,
             row.id(),
@@ -167,16 +165,16 @@ public final class Sequencer {
       }
     }
     run = null;
-    copier.emitted(window, chunk.taken);
+    snapshotter.emitted(window, chunk.taken);
     return null;
   }
 
-  private @Nullable Change nextRenewed(OfRenewal again) {
+  private @Nullable Change nextRenewed(RefreshRun again) {
     if (again.changes().hasNext()) {
       return again.changes().next();
     }
     run = null;
-    renewals.emitted(again.renewal());
+    refreshes.emitted(again.refresh());
     return null;
   }
 
@@ -184,27 +182,25 @@ public final class Sequencer {
     if (event instanceof Change.OnDocument) {
       return event;
     }
-    copier.beforehand(event);
+    snapshotter.beforeEvent(event);
     boolean getsNoTable =
         event instanceof Change.Created created
             && created.contents() == Change.Created.Contents.NOT_REPLICATED;
-    if (getsNoTable || !told.contains(event.event().operation())) {
+    if (getsNoTable || !operations.contains(event.event().operation())) {
       taken(event);
       return null;
     }
-    behindAnnouncements = event;
+    deferred = event;
     return null;
   }
 
   /**
-   * All that the stream has and then a chunk, for the stream never waits for a copy: one batch in
-   * turn with one chunk would have it wait, as batches are small where little is written. But a
-   * chunk after so many bytes in any case, so that a stream without a pause lets the copy come on.
-   *
-   * @return whether there is anything to hand out
+   * Chooses the next run, and returns false if there is none. The stream has priority, to keep its
+   * latency low. After a chunk's worth of events a chunk comes first, so that a busy stream does
+   * not starve the snapshot.
    */
   private boolean beginNext() {
-    if (run instanceof OfStream ended) {
+    if (run instanceof StreamRun ended) {
       run = null;
       passed(ended.batch());
     }
@@ -215,47 +211,48 @@ public final class Sequencer {
       }
       transaction = ClusterTime.NONE;
       chunkIsNext = true;
-      cut = true;
+      batchMustEnd = true;
     }
-    beside.turn(covered());
+    coordinator.advance(covered());
     if (!announcements.isEmpty()) {
       return true;
     }
-    DocumentRefresh renewal = renewals.ready();
-    if (renewal != null) {
+    DocumentRefresh refresh = refreshes.ready();
+    if (refresh != null) {
       run =
-          new OfRenewal(
-              renewal, renewal.tell(beside.context().rules(), watermarks.frontier()).iterator());
+          new RefreshRun(
+              refresh,
+              refresh.takeChanges(coordinator.context().rules(), watermarks.frontier()).iterator());
       return true;
     }
-    ChunkWindow ready = chunkIsNext ? copier.ready() : null;
+    ChunkWindow ready = chunkIsNext ? snapshotter.ready() : null;
     chunkIsNext = false;
-    if (ready == null && !copier.holdsStream() && beginBatch()) {
+    if (ready == null && !snapshotter.holdsStream() && beginBatch()) {
       return true;
     }
     if (ready == null) {
-      ready = copier.ready();
+      ready = snapshotter.ready();
     }
     if (ready == null) {
       return false;
     }
     streamed = 0;
-    run = new OfCopy(ready);
+    run = new ChunkRun(ready);
     return true;
   }
 
   private boolean beginBatch() {
-    Batch batch = handoff.poll();
+    Batch batch = queue.poll();
     if (batch == null) {
       return false;
     }
-    run = new OfStream(batch, batch.changes());
+    run = new StreamRun(batch, batch.changes());
     streamed += batch.bytes();
     chunkIsNext = streamed >= CollectionSnapshot.CHUNK_BYTES;
     return true;
   }
 
-  /** A batch's own token lies behind its last event's, and is known only when all of it is out. */
+  /** Advances to the reply's own resume token, which is known only after its last event. */
   private void passed(Batch batch) {
     Position through = batch.through();
     if (through == null) {
@@ -268,19 +265,19 @@ public final class Sequencer {
     covered = ClusterTime.later(covered, ClusterTime.before(frontier));
   }
 
-  /** What {@link #next} showed is in the parcel. */
+  /** Confirms that the change from {@link #next} is in the batch. */
   public void taken() {
-    Change change = Objects.requireNonNull(shown);
-    shown = null;
+    Change change = Objects.requireNonNull(offered);
+    offered = null;
     switch (change) {
       case Change.Streamed event -> taken(event);
       case Change.Read row -> {
-        OfCopy chunk = (OfCopy) Objects.requireNonNull(run);
+        ChunkRun chunk = (ChunkRun) Objects.requireNonNull(run);
         chunk.taken++;
-        chunk.untold = chunk.last;
+        chunk.unrecorded = chunk.last;
         commits.delivered();
         if (!chunk.rows.hasNext()) {
-          // So that the checkpoint of a parcel that ends here has the chunk's end in it.
+          // Finish the chunk now, in case the batch and its checkpoint end here.
           nextRow(chunk);
         }
       }
@@ -293,21 +290,21 @@ public final class Sequencer {
 
   private void announced() {
     announcements.taken();
-    cut = true;
+    batchMustEnd = true;
   }
 
   private void taken(Change.Streamed event) {
     last = event;
     watermarks.emitted(event.event().clusterTime());
     commits.delivered(event.event().clusterTime());
-    copier.happened(event);
-    renewals.happened(event);
-    cut = ledger.isActive() && !(event instanceof Change.OnDocument);
+    snapshotter.afterEvent(event);
+    refreshes.afterEvent(event);
+    batchMustEnd = progress.isActive() && !(event instanceof Change.OnDocument);
     if (isAfterTransaction(event)) {
       transactionBegan = event.event().clusterTime();
       transaction = ClusterTime.NONE;
     }
-    if (event.event().inTransaction() && run instanceof OfStream stream) {
+    if (event.event().inTransaction() && run instanceof StreamRun stream) {
       transaction = ClusterTime.later(transaction, stream.batch().transactionEnd(event.event()));
     }
   }
@@ -317,17 +314,17 @@ public final class Sequencer {
   }
 
   /**
-   * Whether the newest event taken is of a transaction of which more may come. Not behind what the
-   * checkpoint must be asked for: a transaction that makes a collection is cut there.
+   * Whether more events of the current transaction may follow in this batch. A transaction that
+   * creates a collection is split at that event.
    */
   public boolean isInsideTransaction() {
     return transaction != ClusterTime.NONE
-        && !cut
+        && !batchMustEnd
         && ClusterTime.isAfter(transaction, covered)
-        && !(shown instanceof Change.Streamed next && isAfterTransaction(next));
+        && !(offered instanceof Change.Streamed next && isAfterTransaction(next));
   }
 
-  /** Whether this is the first of a transaction. */
+  /** Whether this change is the first event of a transaction. */
   public boolean beginsTransaction(Change change) {
     return change instanceof Change.Streamed event
         && event.event().inTransaction()
@@ -344,31 +341,31 @@ public final class Sequencer {
     }
   }
 
-  /** Right for all that was taken. */
+  /** Returns the checkpoint that covers all emitted changes, and lets {@link #next} continue. */
   public Checkpoint checkpoint() {
-    cut = false;
+    batchMustEnd = false;
     settleTaken();
-    if (run instanceof OfCopy chunk && chunk.untold != null) {
-      // A chunk need not fit into one parcel, and what is in this one is not to be sent again.
-      copier.emittedThrough(chunk.window, chunk.untold.id());
-      chunk.untold = null;
+    if (run instanceof ChunkRun chunk && chunk.unrecorded != null) {
+      // A chunk can span batches. A restart must not repeat the rows of this batch.
+      snapshotter.emittedThrough(chunk.window, chunk.unrecorded.id());
+      chunk.unrecorded = null;
     }
-    return base.at(takenThrough).with(ledger.state());
+    return base.at(takenThrough).with(progress.state());
   }
 
-  /** The checkpoint's position lies behind every event of this time and earlier. */
+  /** The checkpoint covers all events up to this cluster time. */
   public long covered() {
     settleTaken();
     return covered;
   }
 
-  /** The sink's mark goes into what follows. */
+  /** Copies the target's mark from an acknowledged checkpoint into the following ones. */
   public void durable(Checkpoint checkpoint) {
     base = base.marked(checkpoint.mark());
   }
 
-  /** Whether anything was begun that is not taken to its end. */
-  public boolean isInside() {
-    return run != null || shown != null || !announcements.isEmpty();
+  /** Whether a run, a change or an announcement is not completely emitted. */
+  public boolean hasUnfinishedRun() {
+    return run != null || offered != null || !announcements.isEmpty();
   }
 }

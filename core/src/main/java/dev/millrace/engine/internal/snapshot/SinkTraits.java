@@ -10,68 +10,58 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.bson.BsonValue;
 
-/** What the order of things depends on in the sink. Belongs to the delivering thread. */
+/** A read-only view of a fenced {@link Sink}, which caches answers for one start. */
 public final class SinkTraits {
   private final Sink sink;
   private final boolean movesRenamed;
 
-  /** Asked again and again, and the answer may wait for the sink. It holds for one start. */
-  private final Map<Namespace, Boolean> beside = new HashMap<>();
+  /** Caches {@link Sink#copiesBeside}, which may query the target. */
+  private final Map<Namespace, Boolean> copiesBeside = new HashMap<>();
 
   /**
-   * @param sink fenced
-   * @param toldOfRenames whether renames reach it
+   * @param receivesRenames whether the pipeline delivers rename events
    */
-  SinkTraits(Sink sink, boolean toldOfRenames) {
+  SinkTraits(Sink sink, boolean receivesRenames) {
     this.sink = sink;
-    this.movesRenamed = sink.movesRenamed() && toldOfRenames;
+    this.movesRenamed = sink.movesRenamed() && receivesRenames;
   }
 
-  /** As {@link Sink#keepsCheckpoint}. */
   boolean keepsCheckpoint() {
     return sink.keepsCheckpoint();
   }
 
-  /**
-   * Whether rows move with a rename: it is told of it, and once, for moving what was moved before
-   * leaves nothing.
-   */
+  /** Whether the sink receives renames and moves the rows. */
   boolean movesRenamed() {
     return movesRenamed;
   }
 
-  /** As {@link Sink#needsSnapshotMarkers}. */
   boolean needsSnapshotMarkers() {
     return sink.needsSnapshotMarkers();
   }
 
-  /** As {@link Sink#suspended}. */
   Map<Namespace, String> suspended() {
     return sink.suspended();
   }
 
-  /** As {@link Sink#deadLetters}. */
   long deadLetters() {
     return sink.deadLetters();
   }
 
-  /** As {@link Sink#rejected}. */
   Map<Namespace, List<BsonValue>> rejected() {
     return sink.rejected();
   }
 
-  /** Asks at once what {@link #copiesBeside} is going to be asked about these collections. */
+  /** Fills the cache of {@link #copiesBeside} with one request. */
   void askAhead(Stream<Namespace> collections) {
     Set<Namespace> unknown =
-        collections.filter(it -> !beside.containsKey(it)).collect(Collectors.toSet());
+        collections.filter(it -> !copiesBeside.containsKey(it)).collect(Collectors.toSet());
     if (!unknown.isEmpty()) {
       Set<Namespace> first = sink.copiesFirst(unknown);
-      unknown.forEach(it -> beside.put(it, !first.contains(it)));
+      unknown.forEach(it -> copiesBeside.put(it, !first.contains(it)));
     }
   }
 
-  /** As {@link Sink#copiesBeside}. */
   boolean copiesBeside(Namespace namespace) {
-    return beside.computeIfAbsent(namespace, sink::copiesBeside);
+    return copiesBeside.computeIfAbsent(namespace, sink::copiesBeside);
   }
 }

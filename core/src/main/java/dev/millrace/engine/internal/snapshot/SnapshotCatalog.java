@@ -20,24 +20,18 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which collections there are and which of them are to be copied: by what a listing says and by
- * what the stream tells. Every beginning of a copy, and every end before its time, is here:
+ * Decides from listings and events when the snapshot of a collection begins or is cancelled.
  *
  * <ul>
- *   <li>created: events tell all of it from the first document on, so it counts as copied. If it
- *       may have documents that no event reports, it is copied;
- *   <li>dropped, or its database: whatever was being copied is over. Made again before the copy
- *       knew of the drop: its copy begins anew, under the event's generation;
- *   <li>renamed, and all of it is in a sink that is told of renames: it moves, and counts as
- *       copied; in every other case the new name is copied anew, over what the sink may have of it;
- *   <li>first seen in a listing: copied. In an event, with no word of how it came to be: listed,
- *       then copied;
- *   <li>in the listing under another UUID, or not at all, while it is to be copied: the stream is
- *       to tell why. Where it has passed that time and did not, it is copied anew, or swept away.
- *       Where it tells of a new one instead: listed again, then copied;
- *   <li>no longer followed: left as it is. Followed again: copied anew, and swept;
- *   <li>found in the sink by a pipeline that knows of no copy: as if followed again, once it is
- *       there. While it is not, its rows stay.
+ *   <li>Found in the first listing, or unknown when its first event arrives: gets a snapshot.
+ *   <li>Created: needs no snapshot, unless it may have documents that no event reports.
+ *   <li>Dropped: its snapshot is cancelled. If that snapshot already reads a newer collection of
+ *       the same name, it starts again.
+ *   <li>Renamed: gets a snapshot, unless the target has all its rows and moves them.
+ *   <li>Missing or replaced during its snapshot: waits for the event that explains this. Without
+ *       such an event, it gets a new snapshot, or its rows are removed if it no longer exists.
+ *   <li>No longer followed: its rows stay. If it is followed again, a snapshot replaces them.
+ *   <li>Found only in the target: its rows stay until the source has such a collection.
  * </ul>
  */
 final class SnapshotCatalog {
@@ -45,59 +39,58 @@ final class SnapshotCatalog {
       "a view or a time-series collection, and MongoDB has no change streams for these";
 
   private final SnapshotContext context;
-  private final SnapshotProgress ledger;
+  private final SnapshotProgress progress;
   private final Watermarks watermarks;
   private final Announcements announcements;
   private final CommitPoints commits;
   private final Predicate<Namespace> followed;
 
-  /** Whether an earlier start copied, so that rows of any name may be in the sink. */
+  /**
+   * Whether an earlier start took snapshots, so that the target may have rows of any collection.
+   */
   private final boolean copiedBefore;
 
   private boolean listingWanted = true;
   private int begun;
 
-  /**
-   * @param followed whether a collection of that name is to be copied, should there be one
-   */
   SnapshotCatalog(SnapshotContext context, CommitPoints commits, Predicate<Namespace> followed) {
     this.context = context;
-    this.ledger = context.ledger();
+    this.progress = context.progress();
     this.watermarks = context.watermarks();
     this.announcements = context.announcements();
     this.commits = commits;
     this.followed = followed;
-    this.copiedBefore = ledger.barrier() != ClusterTime.NONE;
-    // They may be followed again before a listing, and the stream leaves out their changes by then.
-    List.copyOf(ledger.all()).stream()
+    this.copiedBefore = progress.barrier() != ClusterTime.NONE;
+    // Do not wait for a listing: they could be added again before it, with changes missed.
+    List.copyOf(progress.all()).stream()
         .filter(each -> !followed.test(each.namespace))
         .forEach(this::leave);
   }
 
-  /** Whether to list again; once is enough. */
+  /** Returns whether a listing is needed, and clears the request for it. */
   boolean takeListingWanted() {
-    boolean wanted = listingWanted || ledger.pending().stream().anyMatch(this::isToBeLookedUp);
+    boolean wanted = listingWanted || progress.pending().stream().anyMatch(this::isToBeLookedUp);
     listingWanted = false;
     return wanted;
   }
 
-  /** What it is now must be asked, and the stream has come far enough to be sure of the answer. */
+  /** Whether a listing could now decide if this collection exists. */
   private boolean isToBeLookedUp(CollectionSnapshot it) {
     if (context.suspended().isWaiting(it.namespace)) {
       return false;
     }
     return switch (it.presence()) {
-      case Presence.Unasked no -> true;
-      case Presence.There there -> false;
+      case Presence.Unknown no -> true;
+      case Presence.Present there -> false;
       case Presence.Missing(long at) -> ClusterTime.isAfter(watermarks.frontier(), at);
     };
   }
 
   void listed(Listing listing) {
-    if (!ledger.isListed()) {
+    if (!progress.isListed()) {
       context.sink().askAhead(newIn(listing));
     }
-    List<CollectionSnapshot> before = new ArrayList<>(ledger.all());
+    List<CollectionSnapshot> before = new ArrayList<>(progress.all());
     listing
         .collections()
         .forEach((name, entry) -> {
@@ -113,36 +106,36 @@ final class SnapshotCatalog {
         absent(each, listing.time());
       }
     }
-    ledger.raiseBarrier(listing.time());
-    ledger.listed();
-    for (CollectionSnapshot each : List.copyOf(ledger.all())) {
+    progress.raiseBarrier(listing.time());
+    progress.listed();
+    for (CollectionSnapshot each : List.copyOf(progress.all())) {
       if (each.copy().status() == Status.DONE && each.copy().uuid() == null) {
-        ledger.forget(each.namespace);
+        progress.forget(each.namespace);
       }
     }
   }
 
   private Stream<Namespace> newIn(Listing listing) {
     return listing.collections().entrySet().stream()
-        .filter(it -> it.getValue() instanceof Entry.Copyable && ledger.find(it.getKey()) == null)
+        .filter(it -> it.getValue() instanceof Entry.Copyable && progress.find(it.getKey()) == null)
         .map(Map.Entry::getKey);
   }
 
-  /** Should it be followed again, rows that went meanwhile are to be found. */
+  /** Marks a collection as no longer followed, so that a later snapshot sweeps its stale rows. */
   private void leave(CollectionSnapshot it) {
     if (it.copy().status() == Status.NOT_COPYABLE || it.copy().isFound()) {
-      ledger.forget(it.namespace);
+      progress.forget(it.namespace);
     } else if (it.copy().status() != Status.LEFT) {
-      ledger.become(it.namespace, CollectionCopy.left(it.copy().generation()));
+      progress.become(it.namespace, CollectionCopy.left(it.copy().generation()));
     }
   }
 
   private void notCopyable(Namespace name, String reason) {
-    CollectionSnapshot it = ledger.find(name);
+    CollectionSnapshot it = progress.find(name);
     if (it == null || it.copy().uuid() == null) {
       Generation none = it == null ? Generation.NONE : it.copy().generation();
       if (it == null || it.copy().status() != Status.NOT_COPYABLE) {
-        ledger.become(
+        progress.become(
             name,
             new CollectionCopy(null, none, Status.NOT_COPYABLE, false, reason, List.of(), 0, 0));
       }
@@ -150,10 +143,10 @@ final class SnapshotCatalog {
   }
 
   private void copyable(Namespace name, Entry.Copyable entry, long time) {
-    CollectionSnapshot it = ledger.find(name);
+    CollectionSnapshot it = progress.find(name);
     if (it == null) {
-      // What came to be since the first listing is told of by the stream.
-      if (!ledger.isListed()) {
+      // The stream reports collections that were created after the first listing.
+      if (!progress.isListed()) {
         begin(name, entry, copiedBefore);
       }
       return;
@@ -170,11 +163,11 @@ final class SnapshotCatalog {
       it.found(entry);
       if (copy.estimated() < 0) {
         it.note(copy.withEstimate(entry.rows()));
-        ledger.changed();
+        progress.changed();
       }
     } else if (copy.isPending()) {
-      // Another one has the name: the stream tells, unless it has passed and did not.
-      if (streamDidNotTell(it, time)) {
+      // Another collection has the name. Wait for the event, unless the stream has passed it.
+      if (isMissingWithoutEvent(it, time)) {
         begin(name, entry, true);
       } else {
         it.missed(time);
@@ -184,7 +177,7 @@ final class SnapshotCatalog {
 
   private void absent(CollectionSnapshot it, long time) {
     if (it.copy().isFound()) {
-      // It may be of another deployment, whose pipeline writes to the same sink.
+      // The rows may belong to another pipeline that writes to the same target.
       return;
     }
     if (it.copy().status() == Status.LEFT) {
@@ -194,24 +187,23 @@ final class SnapshotCatalog {
     if (!it.copy().isPending() || context.suspended().isWaiting(it.namespace)) {
       return;
     }
-    // The stream tells of how it went, and until then it may have gone to another name.
-    if (streamDidNotTell(it, time)) {
+    // The collection may have been renamed, so wait for the event before removing rows.
+    if (isMissingWithoutEvent(it, time)) {
       sweepAway(it.namespace);
     } else {
       it.missed(time);
     }
   }
 
-  /** Whether it was missing before, and the stream passed that time without a word of it. */
-  private boolean streamDidNotTell(CollectionSnapshot it, long listedAt) {
+  /** Whether the stream has passed the time when the collection was missing, without an event. */
+  private boolean isMissingWithoutEvent(CollectionSnapshot it, long listedAt) {
     return it.presence() instanceof Presence.Missing(long at)
         && ClusterTime.isAfter(watermarks.frontier(), at)
         && ClusterTime.isAfter(listedAt, at);
   }
 
-  /** Begins to copy a collection that is there. */
   private void begin(Namespace name, Entry.Copyable entry, boolean replacesRows) {
-    // A table that is copied before it is streamed has no version to sweep by: it begins empty.
+    // A table without row versions cannot be swept, so a reset must empty it first.
     boolean replaces =
         replacesRows || context.sink().needsSnapshotMarkers() || !context.sink().copiesBeside(name);
     commits.withdraw("collection " + name + " needs a snapshot");
@@ -220,87 +212,82 @@ final class SnapshotCatalog {
         () -> {
           CollectionCopy copy =
               CollectionCopy.pending(entry.uuid(), generation, replaces).withEstimate(entry.rows());
-          ledger.become(name, copy).found(entry);
+          progress.become(name, copy).found(entry);
         };
     if (replaces) {
-      if (ledger.find(name) == null) {
-        // The announcement may wait for a parcel, and no checkpoint before it may forget the name.
-        ledger.become(name, CollectionCopy.pending(null, generation, true));
+      if (progress.find(name) == null) {
+        // The reset may enter a later batch. Checkpoints before it must already list the name.
+        progress.become(name, CollectionCopy.pending(null, generation, true));
       }
-      announcements.say(new Change.Reset(name, generation), start);
+      announcements.add(new Change.Reset(name, generation), start);
     } else {
       start.run();
     }
   }
 
-  /**
-   * Removes what a sink may have of a collection that is no more, and of which no drop will tell.
-   */
+  /** Removes the rows of a collection that no longer exists, if no drop event will do so. */
   private void sweepAway(Namespace name) {
     commits.withdraw("collection " + name + " no longer exists");
     Generation generation = newGeneration();
-    announcements.say(new Change.Reset(name, generation), () -> {});
-    announcements.say(new Change.Swept(name, generation), () -> ledger.forget(name));
+    announcements.add(new Change.Reset(name, generation), () -> {});
+    announcements.add(new Change.Swept(name, generation), () -> progress.forget(name));
   }
 
-  /**
-   * Whether the target must have all of a collection, should there be one of that name: not where
-   * it is no longer followed, or is a view.
-   */
+  /** Whether the target must have this collection: it is followed, and is not a view. */
   boolean concerns(Namespace name) {
-    CollectionSnapshot it = ledger.find(name);
+    CollectionSnapshot it = progress.find(name);
     return followed.test(name)
         && (it == null || it.copy().isPending() || it.copy().status() == Status.DONE);
   }
 
-  /** The target left changes of a collection out. */
+  /** Records that the target has skipped changes of a collection. */
   void leftOut(Namespace name) {
     if (concerns(name)) {
       commits.withdraw("collection " + name + " is suspended");
-    } else if (ledger.find(name) == null) {
-      ledger.become(name, CollectionCopy.left(newGeneration()));
+    } else if (progress.find(name) == null) {
+      progress.become(name, CollectionCopy.left(newGeneration()));
     }
   }
 
-  /** Has a collection copied again, or removed, when it is no longer suspended. */
+  /** Marks a suspended collection as needing a new snapshot. */
   void suspend(Namespace name) {
-    CollectionSnapshot it = ledger.find(name);
+    CollectionSnapshot it = progress.find(name);
     if (!isToBegin(name)) {
       Generation last = it == null ? newGeneration() : it.copy().generation();
-      ledger.become(name, CollectionCopy.pending(null, last, true));
+      progress.become(name, CollectionCopy.pending(null, last, true));
     }
   }
 
-  /** Whether a copy is due that the target was not told of yet. */
+  /** Whether a snapshot is needed, but its start was not announced to the target yet. */
   boolean isToBegin(Namespace name) {
-    CollectionSnapshot it = ledger.find(name);
+    CollectionSnapshot it = progress.find(name);
     return it != null && it.copy().isPending() && it.copy().uuid() == null;
   }
 
-  /** Copies again what is there already. */
+  /** Requests a new snapshot that replaces the collection's rows. */
   void again(CollectionSnapshot it) {
     context.suspended().tryNow(it.namespace);
     CollectionCopy copy = it.copy();
     if (copy.isPending() && copy.uuid() == null) {
       return;
     }
-    ledger.become(it.namespace, CollectionCopy.pending(null, copy.generation(), true));
+    progress.become(it.namespace, CollectionCopy.pending(null, copy.generation(), true));
     listingWanted = true;
   }
 
   private Generation newGeneration() {
     long since = context.rules().readFrom(watermarks);
-    // Rows may be read at that very time: what is swept is older than all of them.
+    // Rows may be read at exactly this time, and the sweep must not remove them.
     return new Generation(
-        "%016X.%d.%d".formatted(since, ledger.revision(), begun++), ClusterTime.before(since));
+        "%016X.%d.%d".formatted(since, progress.revision(), begun++), ClusterTime.before(since));
   }
 
   private static Generation generationOf(Event event) {
     return new Generation(event.position().data(), event.clusterTime());
   }
 
-  /** Before a change of a collection is emitted: says what belongs before it. */
-  void beforehand(Change.Streamed change) {
+  /** Withdraws the commit point before an event that makes a collection incomplete. */
+  void beforeEvent(Change.Streamed change) {
     if (change instanceof Change.Dropped dropped) {
       dropped
           .renamedTo()
@@ -318,12 +305,11 @@ final class SnapshotCatalog {
   }
 
   /**
-   * Whether all that has the new name is in the sink under the old one, and moves there. Not where
-   * the old name is known to be another collection's by now, as where a position was set back
-   * before the rename: its rows would move.
+   * Whether the target has all rows under the old name and moves them. False if that name already
+   * belongs to another collection, as when the position was set back before the rename.
    */
   private boolean movesWhole(Change.Renamed renamed) {
-    CollectionSnapshot from = ledger.find(renamed.namespace());
+    CollectionSnapshot from = progress.find(renamed.namespace());
     UUID moved = renamed.event().collectionUuid().orElse(null);
     return context.sink().movesRenamed()
         && from != null
@@ -332,8 +318,8 @@ final class SnapshotCatalog {
         && followed.test(renamed.namespace());
   }
 
-  /** A change of a collection was emitted. */
-  void happened(Change.Streamed change) {
+  /** Updates the catalog after an event about a whole collection was emitted. */
+  void afterEvent(Change.Streamed change) {
     Namespace name = change.namespace();
     Event event = change.event();
     switch (change) {
@@ -350,11 +336,11 @@ final class SnapshotCatalog {
         if (followed.test(renamed.to())) {
           arrived(renamed.to(), event, whole);
         } else {
-          ledger.become(renamed.to(), CollectionCopy.left(generationOf(event)));
+          progress.become(renamed.to(), CollectionCopy.left(generationOf(event)));
         }
       }
       case Change.DatabaseDropped gone -> {
-        for (CollectionSnapshot each : List.copyOf(ledger.all())) {
+        for (CollectionSnapshot each : List.copyOf(progress.all())) {
           if (each.namespace.database().equals(name.database())) {
             end(each.namespace, event, null);
           }
@@ -369,7 +355,7 @@ final class SnapshotCatalog {
         && switch (created.contents()) {
           case UNREPORTED -> true;
           // Before the first listing, an unknown name may be that of an old collection.
-          case EMPTY_OR_MOVED -> !ledger.isListed() && ledger.find(created.namespace()) == null;
+          case EMPTY_OR_MOVED -> !progress.isListed() && progress.find(created.namespace()) == null;
           case EMPTY, NOT_REPLICATED -> false;
         };
   }
@@ -380,19 +366,19 @@ final class SnapshotCatalog {
       arrived(name, created.event(), false);
     } else if (created.contents() != Change.Created.Contents.NOT_REPLICATED) {
       createdEmpty(name, created.event());
-    } else if (followed.test(name) && ledger.find(name) == null) {
+    } else if (followed.test(name) && progress.find(name) == null) {
       notCopyable(name, NO_STREAM);
     }
   }
 
   private void createdEmpty(Namespace name, Event event) {
     UUID uuid = event.collectionUuid().orElse(null);
-    CollectionSnapshot it = ledger.find(name);
+    CollectionSnapshot it = progress.find(name);
     if (uuid == null || !followed.test(name)) {
       return;
     }
     if (it != null && (it.copy().status() == Status.LEFT || isLookedFor(it))) {
-      ledger.become(name, CollectionCopy.pending(null, generationOf(event), true));
+      progress.become(name, CollectionCopy.pending(null, generationOf(event), true));
       listingWanted = true;
     } else if (it == null || !it.copy().isPending()) {
       end(name, event, uuid);
@@ -402,15 +388,15 @@ final class SnapshotCatalog {
   }
 
   /**
-   * Whether it was not there when asked, and nobody knows what became of the one before, as where
-   * the history was lost. A listing that is under way may not know yet that there is one again.
+   * Whether the collection was missing for an unknown reason, as after lost history. A running
+   * listing may not show yet that it exists again.
    */
   private static boolean isLookedFor(CollectionSnapshot it) {
     return it.copy().isPending() && it.copy().uuid() == null && it.isMissing();
   }
 
   private void dropped(Namespace name, Event event) {
-    CollectionSnapshot it = ledger.find(name);
+    CollectionSnapshot it = progress.find(name);
     UUID gone = event.collectionUuid().orElse(null);
     boolean another =
         it != null
@@ -419,22 +405,22 @@ final class SnapshotCatalog {
             && gone != null
             && !gone.equals(it.copy().uuid());
     if (it != null && another) {
-      // It has been made again already, and that one is being copied: this drop empties the table
-      // in the sink, the rows of the new one with it.
+      // The snapshot already reads a newer collection of this name, and this drop removes its rows
+      // from the target too.
       restart(it, it.copy().uuid(), event);
     } else if (followed.test(name)) {
       end(name, event, null);
     }
   }
 
-  /** Whatever was being copied of that name is over; what it is from now on, events tell whole. */
+  /** Cancels any snapshot of this name: from here on, events deliver all its documents. */
   private void end(Namespace name, Event event, @Nullable UUID uuid) {
-    if (uuid == null && ledger.isListed()) {
-      ledger.forget(name);
+    if (uuid == null && progress.isListed()) {
+      progress.forget(name);
     } else {
-      ledger.become(name, CollectionCopy.empty(uuid, generationOf(event)));
+      progress.become(name, CollectionCopy.empty(uuid, generationOf(event)));
     }
-    ledger.raiseBarrier(event.clusterTime());
+    progress.raiseBarrier(event.clusterTime());
   }
 
   private void restart(CollectionSnapshot it, @Nullable UUID uuid, Event event) {
@@ -449,11 +435,11 @@ final class SnapshotCatalog {
             List.of(KeyRange.ALL),
             0,
             it.copy().estimated());
-    CollectionSnapshot now = ledger.become(it.namespace, next);
+    CollectionSnapshot now = progress.become(it.namespace, next);
     if (facts != null && facts.uuid().equals(uuid)) {
       now.found(facts);
     }
-    ledger.raiseBarrier(event.clusterTime());
+    progress.raiseBarrier(event.clusterTime());
   }
 
   private void arrived(Namespace name, Event event, boolean whole) {
@@ -462,17 +448,17 @@ final class SnapshotCatalog {
       end(name, event, uuid);
       return;
     }
-    // Rows may be in the sink under the old name, and those that went since would stay.
-    ledger.become(name, CollectionCopy.pending(null, generationOf(event), true));
-    ledger.raiseBarrier(event.clusterTime());
+    // The target may have stale rows, so the snapshot ends with a sweep.
+    progress.become(name, CollectionCopy.pending(null, generationOf(event), true));
+    progress.raiseBarrier(event.clusterTime());
     listingWanted = true;
   }
 
-  /** An event of a name that nobody told of. */
+  /** Requests a snapshot of a collection that has an event, but is not in the catalog. */
   void unknown(Namespace name) {
     if (followed.test(name)) {
       commits.withdraw("collection " + name + " needs a snapshot");
-      ledger.become(name, CollectionCopy.pending(null, newGeneration(), copiedBefore));
+      progress.become(name, CollectionCopy.pending(null, newGeneration(), copiedBefore));
       listingWanted = true;
     }
   }

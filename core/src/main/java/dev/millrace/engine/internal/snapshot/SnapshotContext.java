@@ -8,14 +8,14 @@ import dev.millrace.sink.Sink;
 import java.util.function.LongSupplier;
 
 /**
- * What all that goes on beside the stream shares, for one start. Belongs to the delivering thread.
+ * The state that the classes of this package share during one start of a pipeline.
  *
  * @param nanoClock as {@link System#nanoTime}
  */
 public record SnapshotContext(
     CopyPlan plan,
     SnapshotRules rules,
-    SnapshotProgress ledger,
+    SnapshotProgress progress,
     Watermarks watermarks,
     Announcements announcements,
     SinkTraits sink,
@@ -24,7 +24,7 @@ public record SnapshotContext(
   SnapshotContext(
       CopyPlan plan,
       SnapshotRules rules,
-      SnapshotProgress ledger,
+      SnapshotProgress progress,
       Watermarks watermarks,
       Announcements announcements,
       SinkTraits sink,
@@ -32,15 +32,14 @@ public record SnapshotContext(
     this(
         plan,
         rules,
-        ledger,
+        progress,
         watermarks,
         announcements,
         sink,
-        new SuspendedCollections(rules, ledger, watermarks, sink, nanoClock),
+        new SuspendedCollections(rules, progress, watermarks, sink, nanoClock),
         nanoClock);
   }
 
-  /** As a start begins. */
   public static SnapshotContext of(
       PipelinePlan plan, Checkpoint start, Sink sink, SnapshotRules rules, LongSupplier nanoClock) {
     return new SnapshotContext(

@@ -15,62 +15,59 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that goes on beside the stream, seen to between its batches by the delivering thread: copies,
- * commit points, and what operators ask for.
+ * Drives the work that the delivering thread does between two replies of the stream: snapshots,
+ * commit points, retries of dead letters and operators' requests. It also publishes their status.
  */
 public final class SnapshotCoordinator {
-  private static final long SHOWN_EVERY = TimeUnit.MILLISECONDS.toNanos(200);
+  private static final long UPDATE_VIEW_EVERY = TimeUnit.MILLISECONDS.toNanos(200);
 
-  /** Longer than a hurried read: an answer without events mostly says enough. */
-  private static final long PATIENCE = TimeUnit.MILLISECONDS.toNanos(75);
+  /** Longer than a short poll, which usually advances the stream far enough without a write. */
+  private static final long FORCE_ADVANCE_AFTER = TimeUnit.MILLISECONDS.toNanos(75);
 
   private final SnapshotContext context;
-  private final SnapshotProgress ledger;
-  private final StreamInput handoff;
+  private final SnapshotProgress progress;
+  private final StreamInput queue;
   private final DurableState durable;
   private final CommitPoints commits;
   private final SnapshotCatalog catalog;
-  private final Snapshotter copier;
+  private final Snapshotter snapshotter;
   private final OperatorRequests requests;
   private final DeadLetterRetries retries;
 
-  /** Since when the stream's coming on is waited for, by the clock; null while it is not. */
+  /** Since when work has waited for the stream to advance, in nanoseconds; null if none waits. */
   private @Nullable Long waitingSince;
 
   private volatile CopyView view = CopyView.NONE;
-  private long shownAt;
+  private long viewUpdatedAt;
 
-  /**
-   * @param followed whether a collection of that name is to be copied, should there be one
-   */
   public SnapshotCoordinator(
       SnapshotContext context,
-      StreamInput handoff,
-      ReadRequests desk,
+      StreamInput queue,
+      ReadRequests reads,
       DurableState durable,
       Predicate<Namespace> followed) {
     this.context = context;
-    this.ledger = context.ledger();
-    this.handoff = handoff;
+    this.progress = context.progress();
+    this.queue = queue;
     this.durable = durable;
     commits = new CommitPoints(context, durable);
     catalog = new SnapshotCatalog(context, commits, followed);
-    copier = new Snapshotter(context, catalog, desk);
-    requests = new OperatorRequests(context, catalog, desk, followed);
+    snapshotter = new Snapshotter(context, catalog, reads);
+    requests = new OperatorRequests(context, catalog, reads, followed);
     retries =
         new DeadLetterRetries(
             context.sink(), (name, ids) -> requests.ask(new CopyRequest.Renew(name, ids)));
-    // The first copied row waits until the stream has passed the time of this start.
-    handoff.hurry(ledger.isActive());
-    show(context.nanoClock().getAsLong());
+    // The first snapshot row waits until the stream has passed the time of this start.
+    queue.hurry(progress.isActive());
+    updateView(context.nanoClock().getAsLong());
   }
 
   SnapshotContext context() {
     return context;
   }
 
-  Snapshotter copier() {
-    return copier;
+  Snapshotter snapshotter() {
+    return snapshotter;
   }
 
   CommitPoints commits() {
@@ -82,39 +79,39 @@ public final class SnapshotCoordinator {
   }
 
   /**
-   * A parcel is durable, and no other is under way.
+   * Records that the target has stored a batch. No other batch may be in flight.
    *
-   * @param covered its position lies behind every event of this time and earlier
+   * @param covered the checkpoint covers all events up to this time
    */
   public void acknowledged(Checkpoint checkpoint, long covered) {
     durable.acknowledged(checkpoint, covered);
-    if (ledger.isActive()) {
+    if (progress.isActive()) {
       context.suspended().acknowledged(checkpoint.copy().revision());
     }
   }
 
   /**
-   * @param covered what was taken lies behind every event of this time and earlier
+   * @param covered all events up to this time were emitted
    */
-  void turn(long covered) {
+  void advance(long covered) {
     if (!context.announcements().isEmpty()) {
-      // What was announced holds from when it is taken: to go on before would say it twice.
+      // An announcement takes effect when it is emitted. Continuing now would queue it twice.
       throw new IllegalStateException("an announcement has not been delivered yet");
     }
-    requests.turn(durable);
-    if (!ledger.isActive()) {
+    requests.advance(durable);
+    if (!progress.isActive()) {
       return;
     }
     long now = context.nanoClock().getAsLong();
-    context.suspended().turn(catalog);
-    copier.turn();
-    retries.turn(now);
-    requests.renewals().turn();
-    if (ledger.isAnyPending()) {
+    context.suspended().advance(catalog);
+    snapshotter.advance();
+    retries.advance(now);
+    requests.refreshes().advance();
+    if (progress.isAnyPending()) {
       commits.withdraw("a snapshot is not complete");
     }
-    if (copier.isSettled() && !requests.isScopeChanging()) {
-      commits.turn(covered, now);
+    if (snapshotter.isSettled() && !requests.isScopeChanging()) {
+      commits.advance(covered, now);
     }
     boolean waits = waitsForStream(covered);
     Long since = waitingSince;
@@ -122,35 +119,36 @@ public final class SnapshotCoordinator {
       waitingSince = null;
     } else if (since == null) {
       waitingSince = now;
-    } else if (now - since >= PATIENCE) {
-      copier.nudge(now);
+    } else if (now - since >= FORCE_ADVANCE_AFTER) {
+      snapshotter.forceStreamAdvance(now);
     }
-    // What a listing tells is waited for too, and a patient read must not be under way by then.
-    handoff.hurry(waits || !copier.isSettled());
-    if (now - shownAt >= SHOWN_EVERY || ledger.isConsistent() != view.commit().consistent()) {
-      show(now);
+    // Work will wait for the stream after the listing, so no long poll may be running then.
+    queue.hurry(waits || !snapshotter.isSettled());
+    if (now - viewUpdatedAt >= UPDATE_VIEW_EVERY
+        || progress.isConsistent() != view.commit().consistent()) {
+      updateView(now);
     }
   }
 
-  /** Whether something is held up by nothing but that the stream has not come far enough. */
+  /** Whether a snapshot, a refresh or a commit point waits for the stream to advance. */
   public boolean waitsForStream(long covered) {
-    return ledger.isActive()
-        && (copier.waitsForStream()
-            || requests.renewals().waitsForStream()
+    return progress.isActive()
+        && (snapshotter.waitsForStream()
+            || requests.refreshes().waitsForStream()
             || commits.waitsForStream(covered));
   }
 
-  /** Whether a commit point is due that may only be said once the store has what was delivered. */
+  /** Whether a commit point waits for the checkpoint store to save the position. */
   public boolean waitsForStore() {
-    return ledger.isActive() && commits.waitsForStore();
+    return progress.isActive() && commits.waitsForStore();
   }
 
-  /** Whether all that was to be copied is, and that is all that was wanted. */
+  /** Whether a pipeline that only takes a snapshot has completed it. */
   public boolean isFinished() {
     return context.plan().snapshot() == CopyPlan.Snapshot.ONLY
-        && ledger.isActive()
-        && ledger.isConsistent()
-        && !ledger.isAnyPending();
+        && progress.isActive()
+        && progress.isConsistent()
+        && !progress.isAnyPending();
   }
 
   public OperatorRequests requests() {
@@ -161,30 +159,30 @@ public final class SnapshotCoordinator {
     return view;
   }
 
-  private void show(long now) {
-    shownAt = now;
+  private void updateView(long now) {
+    viewUpdatedAt = now;
     Map<Namespace, CollectionCopy> delivered = durable.delivered().collections();
     List<CopyView.Collection> collections = new ArrayList<>();
-    for (CollectionSnapshot each : ledger.all()) {
+    for (CollectionSnapshot each : progress.all()) {
       if (each.copy().status() != Status.LEFT) {
         collections.add(shown(each, delivered.get(each.namespace)));
       }
     }
     view =
         new CopyView(
-            ledger.isActive(),
-            ledger.isListed(),
+            progress.isActive(),
+            progress.isListed(),
             collections,
             commits.shown(),
             commits.waitingFor(),
-            ledger.edits());
+            progress.edits());
   }
 
   /**
-   * One collection for people, who take "done" to mean that its rows can be read. The ledger says
-   * so once they are handed to the sink, which may still wait for a lock then.
+   * The status of one collection. It counts only acknowledged rows, because users expect that they
+   * can query a collection that is "done".
    *
-   * @param delivered what the sink acknowledged of it; null where nothing
+   * @param delivered the progress that the target has acknowledged; null if none
    */
   private CopyView.Collection shown(CollectionSnapshot it, @Nullable CollectionCopy delivered) {
     CollectionCopy copy = it.copy();
@@ -201,7 +199,7 @@ public final class SnapshotCoordinator {
         it.completeRanges(),
         copy.status() == Status.DONE ? 0 : it.ranges().size(),
         it.windows(),
-        ledger.isPaused(it.namespace),
+        progress.isPaused(it.namespace),
         !suspended.isEmpty());
   }
 }

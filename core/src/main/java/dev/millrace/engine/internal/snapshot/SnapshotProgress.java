@@ -14,23 +14,19 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What every checkpoint says of the copy, kept as it changes. Right for what was taken by the
- * sequencer, at any moment.
+ * The mutable form of the snapshot progress that each checkpoint stores. It always matches what the
+ * {@link Sequencer} has emitted.
  */
 final class SnapshotProgress {
   private final boolean active;
   private final Map<Namespace, CollectionSnapshot> collections = new TreeMap<>();
 
-  /** Those of them that are to be copied: asked for at every turn, and mostly few or none. */
+  /** The collections with an incomplete snapshot. Kept apart, because each step looks at them. */
   private final NavigableMap<Namespace, CollectionSnapshot> pending = new TreeMap<>();
 
-  /** As {@link #mayHoldStream()}. */
   private final Map<Namespace, CollectionSnapshot> mayHoldStream = new TreeMap<>();
 
-  /**
-   * The revisions in which collections last began or ended a copy, for those that no acknowledged
-   * checkpoint has.
-   */
+  /** The revision in which each snapshot began or ended, until the target has acknowledged it. */
   private final Map<Namespace, Long> redefined = new HashMap<>();
 
   private boolean listed;
@@ -42,7 +38,9 @@ final class SnapshotProgress {
   private CopyState state;
   private boolean collectionChanged;
 
-  /** The one asked for last, which nearly always is asked for next. */
+  /**
+   * Caches the last result of {@link #find}: successive events usually have the same collection.
+   */
   private @Nullable CollectionSnapshot lastFound;
 
   SnapshotProgress(CopyState start) {
@@ -70,7 +68,7 @@ final class SnapshotProgress {
     return state;
   }
 
-  /** The same map as long as possible: it keeps its stored form. */
+  /** Reuses the map if no collection has changed, because it caches its JSON. */
   private Map<Namespace, CollectionCopy> copies() {
     if (!collectionChanged) {
       return state.collections();
@@ -84,7 +82,7 @@ final class SnapshotProgress {
     return revision;
   }
 
-  /** A collection is otherwise than the last state says. */
+  /** Call it after changing a collection, so that the next checkpoint includes the change. */
   void changed() {
     revision++;
     collectionChanged = true;
@@ -110,17 +108,19 @@ final class SnapshotProgress {
     return pending.values();
   }
 
-  /** All pending ones in two parts: those after this name, then the others. */
+  /** The pending collections in round-robin order: those after this name, then the others. */
   List<Collection<CollectionSnapshot>> pendingAfter(Namespace name) {
     return List.of(pending.tailMap(name, false).values(), pending.headMap(name, true).values());
   }
 
-  /** The pending ones that the stream may have to wait for; the caller removes the others. */
+  /**
+   * The pending collections that the stream may have to wait for. The caller removes the others.
+   */
   Collection<CollectionSnapshot> mayHoldStream() {
     return mayHoldStream.values();
   }
 
-  /** The UUIDs of the collections whose documents were copied; none after a change of the scope. */
+  /** The UUIDs of non-empty collections with a complete snapshot; none after the scope changed. */
   Map<Namespace, UUID> copied() {
     Map<Namespace, UUID> copied = new HashMap<>();
     collections.forEach((name, windows) -> {
@@ -147,7 +147,7 @@ final class SnapshotProgress {
     }
   }
 
-  /** Has the collection be copied, or not, as this says. */
+  /** Begins or ends the snapshot of a collection. */
   CollectionSnapshot become(Namespace namespace, CollectionCopy copy) {
     CollectionSnapshot windows = collections.get(namespace);
     if (windows == null) {
@@ -173,14 +173,16 @@ final class SnapshotProgress {
     }
   }
 
-  /** All that a checkpoint of this revision says is durable. */
+  /** Records that the target has acknowledged the checkpoint of this revision. */
   void acknowledged(long durable) {
     if (!redefined.isEmpty()) {
       redefined.values().removeIf(since -> since <= durable);
     }
   }
 
-  /** The revision in which a collection last began or ended a copy; 0 once that is durable. */
+  /**
+   * The revision in which the collection's snapshot began or ended; 0 once that is acknowledged.
+   */
   long redefinedAt(Namespace namespace) {
     return redefined.getOrDefault(namespace, 0L);
   }
@@ -196,7 +198,7 @@ final class SnapshotProgress {
     }
   }
 
-  /** No commit point before this. */
+  /** Prevents commit points before this time. */
   void raiseBarrier(long time) {
     if (ClusterTime.isAfter(time, barrier)) {
       barrier = time;

@@ -1,6 +1,6 @@
 package dev.millrace.engine.internal.snapshot;
 
-import dev.millrace.engine.internal.snapshot.ReadRequests.Errand;
+import dev.millrace.engine.internal.snapshot.ReadRequests.Request;
 import dev.millrace.json.CanonicalKey;
 import dev.millrace.model.Change;
 import dev.millrace.model.ClusterTime;
@@ -23,93 +23,90 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Copies collections beside the stream: takes in what was read, says which rows are emitted and
- * when, and notes the events that rows give way to. The sequencer tells it of every change and asks
- * it between them; both belong to the delivering thread. {@link SnapshotRules} has the argument.
+ * Takes snapshots while the stream continues. It requests listings and chunks, records the events
+ * that supersede rows, and decides by the {@link SnapshotRules} when the {@link Sequencer} may emit
+ * a chunk.
  */
 final class Snapshotter {
   private static final Logger LOG = LoggerFactory.getLogger(Snapshotter.class);
-  private static final long NUDGE_EVERY = TimeUnit.MILLISECONDS.toNanos(100);
+  private static final long FORCE_ADVANCE_EVERY = TimeUnit.MILLISECONDS.toNanos(100);
 
   private final SnapshotRules rules;
-  private final SnapshotProgress ledger;
+  private final SnapshotProgress progress;
   private final Watermarks watermarks;
   private final Announcements announcements;
   private final SinkTraits sink;
   private final SuspendedCollections suspended;
   private final LongSupplier nanoClock;
   private final SnapshotCatalog catalog;
-  private final ReadRequests desk;
+  private final ReadRequests reads;
   private final Prefetch prefetch;
 
   private Listing listing = Listing.UNKNOWN;
-  private boolean nudging;
-  private long nudgedAt;
+  private boolean forcingAdvance;
+  private long forcedAt;
 
-  /** Whether it is known what there is to copy. */
   private enum Listing {
-    /** Not since the start. */
     UNKNOWN,
-    ORDERED,
+    REQUESTED,
     KNOWN
   }
 
-  Snapshotter(SnapshotContext context, SnapshotCatalog catalog, ReadRequests desk) {
+  Snapshotter(SnapshotContext context, SnapshotCatalog catalog, ReadRequests reads) {
     this.rules = context.rules();
-    this.ledger = context.ledger();
+    this.progress = context.progress();
     this.watermarks = context.watermarks();
     this.announcements = context.announcements();
     this.sink = context.sink();
     this.suspended = context.suspended();
     this.nanoClock = context.nanoClock();
     this.catalog = catalog;
-    this.desk = desk;
-    this.prefetch = new Prefetch(context, desk);
-    this.nudgedAt = nanoClock.getAsLong() - NUDGE_EVERY;
+    this.reads = reads;
+    this.prefetch = new Prefetch(context, reads);
+    this.forcedAt = nanoClock.getAsLong() - FORCE_ADVANCE_EVERY;
   }
 
-  /** Takes in what was read and orders what is to be read next. Between changes only. */
-  void turn() {
-    for (Runnable done = desk.collect(); done != null; done = desk.collect()) {
+  /** Processes finished reads and submits the next ones. Call it only between changes. */
+  void advance() {
+    for (Runnable done = reads.collect(); done != null; done = reads.collect()) {
       done.run();
     }
     if (!watermarks.isAnchored()) {
-      nudge(nanoClock.getAsLong());
+      forceStreamAdvance(nanoClock.getAsLong());
       return;
     }
-    if (listing != Listing.ORDERED && announcements.isEmpty() && catalog.takeListingWanted()) {
-      listing = Listing.ORDERED;
+    if (listing != Listing.REQUESTED && announcements.isEmpty() && catalog.takeListingWanted()) {
+      listing = Listing.REQUESTED;
       long after = rules.readFrom(watermarks);
-      Map<Namespace, UUID> copied = ledger.copied();
-      desk.order(
-          new Errand<>(source -> source.list(after, copied), this::listed, Snapshotter::startAnew));
+      Map<Namespace, UUID> copied = progress.copied();
+      reads.submit(
+          new Request<>(
+              source -> source.list(after, copied), this::listed, Snapshotter::restartPipeline));
     }
-    if (ledger.isListed()) {
-      finishWhatIsCopied();
-      prefetch.turn();
+    if (progress.isListed()) {
+      finishCompleteSnapshots();
+      prefetch.advance();
     }
   }
 
-  /** Whether what there is was asked since the start, and the answer is taken in. */
+  /** Whether the collections were listed since the start, and no further listing is running. */
   boolean isSettled() {
     return listing == Listing.KNOWN;
   }
 
   /**
-   * Whether something only waits for the stream to come on. That is known before it is read: until
-   * the stream has passed the time of this start, nothing that is read can be emitted, and until it
-   * has passed the barrier, no commit point can follow. A read of the stream that waits for an
-   * event for a second must not be under way by then.
+   * Whether a snapshot waits for the stream to advance, or is about to. It is true before the first
+   * chunk arrives, so that no long poll of the stream delays that chunk.
    */
   boolean waitsForStream() {
     if (!watermarks.isAnchored() || suspended.waitsForStream()) {
       return true;
     }
-    long ahead = ClusterTime.later(watermarks.anchor(), ledger.barrier());
-    if (ledger.isAnyPending() && !rules.mayEmit(ahead, watermarks.frontier())) {
+    long ahead = ClusterTime.later(watermarks.anchor(), progress.barrier());
+    if (progress.isAnyPending() && !rules.mayEmit(ahead, watermarks.frontier())) {
       return true;
     }
-    for (CollectionSnapshot each : ledger.pending()) {
+    for (CollectionSnapshot each : progress.pending()) {
       if (each.isMissing()) {
         return true;
       }
@@ -125,17 +122,18 @@ final class Snapshotter {
     return false;
   }
 
-  /** Moves the stream on, one at a time: a source where nothing happens tells of nothing. */
-  void nudge(long now) {
-    if (!nudging && now - nudgedAt >= NUDGE_EVERY) {
-      nudging = true;
-      desk.order(new Errand<>(CopySource::now, this::nudged, Snapshotter::startAnew));
+  /** Causes an oplog entry, because the stream of an idle source does not advance by itself. */
+  void forceStreamAdvance(long now) {
+    if (!forcingAdvance && now - forcedAt >= FORCE_ADVANCE_EVERY) {
+      forcingAdvance = true;
+      reads.submit(
+          new Request<>(CopySource::now, this::onClusterTime, Snapshotter::restartPipeline));
     }
   }
 
-  private void nudged(long time) {
-    nudging = false;
-    nudgedAt = nanoClock.getAsLong();
+  private void onClusterTime(long time) {
+    forcingAdvance = false;
+    forcedAt = nanoClock.getAsLong();
     if (!watermarks.isAnchored()) {
       watermarks.anchored(time);
     }
@@ -146,72 +144,74 @@ final class Snapshotter {
     catalog.listed(it);
   }
 
-  private static void startAnew(MillraceException failure) {
+  private static void restartPipeline(MillraceException failure) {
     throw failure;
   }
 
-  /** A window whose rows are to be emitted now; null when there is none. */
+  /** Returns a window whose rows may be emitted, or null. */
   @Nullable ChunkWindow ready() {
     boolean holds = holdsStream();
     return prefetch.ready(window -> holds && !sink.copiesBeside(window.collection.namespace));
   }
 
-  /** Whether a row of this window is left out, for an event of its key came out meanwhile. */
-  boolean givesWay(ChunkWindow window, RawValue id) {
-    return rules.givesWay(window, window.collection.dirty.changedAt(CanonicalKey.of(id)));
+  /** Whether to skip this row, because its document changed after the window was opened. */
+  boolean isSuperseded(ChunkWindow window, RawValue id) {
+    return rules.isSuperseded(window, window.collection.changedKeys.changedAt(CanonicalKey.of(id)));
   }
 
-  /** The rows of a window up to this one are in the parcel, or had to give way. */
+  /** Records that the rows of a window up to this {@code _id} were emitted or skipped. */
   void emittedThrough(ChunkWindow window, RawValue id) {
     window.collection.emittedThrough(window, id.toValue());
-    ledger.changed();
-    ledger.raiseBarrier(Objects.requireNonNull(window.rows).readAt());
+    progress.changed();
+    progress.raiseBarrier(Objects.requireNonNull(window.rows).readAt());
   }
 
-  /** All rows of a window are in the parcel, or had to give way. */
+  /** Records that all rows of a window were emitted or skipped. */
   void emitted(ChunkWindow window, int rows) {
     prefetch.forget(window);
     CollectionSnapshot collection = window.collection;
     Outcome.Rows read = Objects.requireNonNull(window.rows);
     collection.emitted(window, read, rows);
-    ledger.changed();
-    ledger.raiseBarrier(read.readAt());
-    collection.dirty.prune(collection.oldestWindow(watermarks.emitted()));
+    progress.changed();
+    progress.raiseBarrier(read.readAt());
+    collection.changedKeys.prune(collection.oldestWindow(watermarks.emitted()));
     if (collection.isAllCopied()) {
       finish(collection);
     }
   }
 
-  /** After a start, whose state may hold a copy that lacks nothing but its end. */
-  private void finishWhatIsCopied() {
-    for (CollectionSnapshot each : List.copyOf(ledger.pending())) {
+  /** After a restart, all ranges of a snapshot may be complete while its sweep is still missing. */
+  private void finishCompleteSnapshots() {
+    for (CollectionSnapshot each : List.copyOf(progress.pending())) {
       if (each.isAllCopied()) {
         finish(each);
       }
     }
   }
 
-  /** Said once: it is pending no longer when it is taken, and nothing is asked before that. */
+  /**
+   * Completes a snapshot. If it replaces older rows, it is complete once its sweep is in a batch.
+   */
   private void finish(CollectionSnapshot collection) {
     CollectionCopy copy = collection.copy();
-    Runnable done = () -> ledger.become(collection.namespace, copy.done());
+    Runnable done = () -> progress.become(collection.namespace, copy.done());
     if (copy.replaces()) {
-      announcements.say(new Change.Swept(collection.namespace, copy.generation()), done);
+      announcements.add(new Change.Swept(collection.namespace, copy.generation()), done);
     } else {
       done.run();
     }
   }
 
   /**
-   * Whether the stream waits, for a target that cannot take copy and stream side by side. It never
-   * waits for a copy that itself waits: for the stream to tell, or for a person.
+   * Whether the stream must wait, because a table needs its whole snapshot before any change. It
+   * never waits for a snapshot that is itself waiting for the stream or for an operator.
    */
   boolean holdsStream() {
-    for (Iterator<CollectionSnapshot> all = ledger.mayHoldStream().iterator(); all.hasNext(); ) {
+    for (Iterator<CollectionSnapshot> all = progress.mayHoldStream().iterator(); all.hasNext(); ) {
       CollectionSnapshot each = all.next();
       if (each.copy().status() == Status.PENDING
           && !each.isMissing()
-          && !ledger.isPaused(each.namespace)
+          && !progress.isPaused(each.namespace)
           && !suspended.isWaiting(each.namespace)) {
         if (!sink.copiesBeside(each.namespace)) {
           return true;
@@ -222,14 +222,14 @@ final class Snapshotter {
     return false;
   }
 
-  /** A change of the stream is about to be emitted. */
-  void beforehand(Change.Streamed change) {
-    if (ledger.isActive()) {
-      catalog.beforehand(change);
+  /** Called before an event about a whole collection is emitted. */
+  void beforeEvent(Change.Streamed change) {
+    if (progress.isActive()) {
+      catalog.beforeEvent(change);
     }
     if (change instanceof Change.Created created) {
       reportWhatIsLeftOut(created);
-    } else if (change instanceof Change.Dropped dropped && !ledger.isActive()) {
+    } else if (change instanceof Change.Dropped dropped && !progress.isActive()) {
       dropped
           .renamedTo()
           .ifPresent(to ->
@@ -247,27 +247,27 @@ final class Snapshotter {
           "MR-SOURCE-NO-STREAM: Millrace does not replicate {}, because it is {}",
           created.namespace(),
           SnapshotCatalog.NO_STREAM);
-    } else if (contents == Change.Created.Contents.UNREPORTED && !ledger.isActive()) {
+    } else if (contents == Change.Created.Contents.UNREPORTED && !progress.isActive()) {
       LOG.warn(
           "MR-SOURCE-UNREPORTED: the target may differ from collection {}: it is a new capped collection or was moved to another shard, and MongoDB does not report the documents that it copies into such a collection. To deliver them, set `snapshot: initial`",
           created.namespace());
     }
   }
 
-  /** A change of the stream was emitted. */
-  void happened(Change.Streamed change) {
-    if (!ledger.isActive()) {
+  /** Called after each event is emitted. */
+  void afterEvent(Change.Streamed change) {
+    if (!progress.isActive()) {
       return;
     }
     if (!(change instanceof Change.OnDocument one)) {
-      catalog.happened(change);
+      catalog.afterEvent(change);
       return;
     }
-    CollectionSnapshot collection = ledger.find(change.namespace());
+    CollectionSnapshot collection = progress.find(change.namespace());
     if (collection == null) {
       catalog.unknown(change.namespace());
     } else if (collection.hasWindows()) {
-      collection.dirty.note(CanonicalKey.of(one.id()), change.event().clusterTime());
+      collection.changedKeys.note(CanonicalKey.of(one.id()), change.event().clusterTime());
     }
   }
 }

@@ -11,96 +11,89 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * The collections that the target leaves out because their tables reject writes ({@link
- * dev.millrace.sink.Sink#suspended}). Each is pending again, and its snapshot waits. After a pause,
- * which doubles with every rejection, the snapshot begins: that is the trial, and where it
- * completes, nothing is missing any more.
+ * Schedules new snapshots for the collections that a {@link dev.millrace.sink.SuspendingSink}
+ * skips. Each snapshot tests whether the table accepts writes again. The pause before it doubles
+ * with every rejection.
  *
- * <p>What the target says holds for the parcels that are durable. So it is read when a parcel is
- * acknowledged, and is no news of a collection whose copy began or ended in a parcel after that.
- * Belongs to the delivering thread.
+ * <p>The target's report describes acknowledged batches only. So it is ignored for a collection
+ * whose snapshot began or ended in a later batch.
  */
 final class SuspendedCollections {
   private static final long FIRST_PAUSE = TimeUnit.SECONDS.toNanos(5);
   private static final long LONGEST_PAUSE = TimeUnit.MINUTES.toNanos(5);
 
   private final SnapshotRules rules;
-  private final SnapshotProgress ledger;
+  private final SnapshotProgress progress;
   private final Watermarks watermarks;
   private final SinkTraits sink;
   private final LongSupplier nanoClock;
   private final Map<Namespace, State> states = new TreeMap<>();
 
-  /** As of the newest acknowledged parcel. */
+  /** The suspended collections and the reasons, as of the last acknowledged batch. */
   private Map<Namespace, String> reported;
 
-  /** The revision of the copy's state in that parcel's checkpoint. */
+  /** The revision of the snapshot progress in that batch. */
   private long revision;
 
-  /** All that were reported since the last turn: commit points did not count meanwhile. */
-  private final Set<Namespace> news = new HashSet<>();
+  /** The collections reported since the last {@link #advance}. They invalidate the commit point. */
+  private final Set<Namespace> newlyReported = new HashSet<>();
 
-  /** A start tries at once: a person may have mended the table and restarted. */
+  /** A start tries at once, because an operator may have repaired the table. */
   private boolean starting = true;
 
-  /** Where a collection stands that was suspended. */
   private sealed interface State {
     long pause();
   }
 
   /**
-   * Its snapshot waits.
+   * The snapshot has not begun.
    *
-   * @param until by the clock
-   * @param behind the time of the newest change that can be in its table: a sweep must reach it
+   * @param until the end of the pause, in nanoseconds
+   * @param behind the cluster time of the table's newest possible row, which the sweep must reach
    */
   private record Waiting(long pause, long until, long behind) implements State {}
 
-  /** Its snapshot begins, or is under way. */
+  /** The snapshot is starting or running. */
   private record Trying(long pause) implements State {}
 
-  /** Its snapshot is complete; if it is suspended soon after, the pause goes on growing. */
+  /** The snapshot is complete. If another suspension follows soon, the pause keeps growing. */
   private record Recovered(long pause, long since) implements State {}
 
   SuspendedCollections(
       SnapshotRules rules,
-      SnapshotProgress ledger,
+      SnapshotProgress progress,
       Watermarks watermarks,
       SinkTraits sink,
       LongSupplier nanoClock) {
     this.rules = rules;
-    this.ledger = ledger;
+    this.progress = progress;
     this.watermarks = watermarks;
     this.sink = sink;
     this.nanoClock = nanoClock;
     this.reported = sink.suspended();
-    this.revision = ledger.revision();
-    this.news.addAll(reported.keySet());
+    this.revision = progress.revision();
+    this.newlyReported.addAll(reported.keySet());
   }
 
-  /**
-   * A parcel is durable, and no other is under way.
-   *
-   * @param copyRevision of its checkpoint
-   */
+  /** Reads the target's report after a batch was stored. No other batch may be in flight. */
   void acknowledged(long copyRevision) {
     reported = sink.suspended();
     revision = copyRevision;
-    news.addAll(reported.keySet());
-    ledger.acknowledged(copyRevision);
+    newlyReported.addAll(reported.keySet());
+    progress.acknowledged(copyRevision);
   }
 
-  /** Has what was suspended copied again, once its pause is over. Between changes only. */
-  void turn(SnapshotCatalog catalog) {
-    if (news.isEmpty() && states.isEmpty()) {
+  /** Releases the snapshots whose pause is over. Call it only between changes. */
+  void advance(SnapshotCatalog catalog) {
+    if (newlyReported.isEmpty() && states.isEmpty()) {
       starting = false;
       return;
     }
-    news.forEach(catalog::leftOut);
-    news.clear();
+    newlyReported.forEach(catalog::leftOut);
+    newlyReported.clear();
     long now = nanoClock.getAsLong();
     for (Namespace name : reported.keySet()) {
-      if (isKnown(name) && catalog.concerns(name)) {
+      if (isReportCurrent(name) && catalog.concerns(name)) {
         rejected(name, catalog, now);
       }
     }
@@ -111,9 +104,11 @@ final class SuspendedCollections {
     starting = false;
   }
 
-  /** Whether what the target reports of a collection is newer than what began or ended its copy. */
-  private boolean isKnown(Namespace name) {
-    return ledger.redefinedAt(name) <= revision;
+  /**
+   * Whether the target's report is newer than the last start or end of the collection's snapshot.
+   */
+  private boolean isReportCurrent(Namespace name) {
+    return progress.redefinedAt(name) <= revision;
   }
 
   private void rejected(Namespace name, SnapshotCatalog catalog, long now) {
@@ -130,7 +125,7 @@ final class SuspendedCollections {
   }
 
   private State after(Namespace name, State state, long now) {
-    boolean isLeftOut = reported.containsKey(name) || !isKnown(name);
+    boolean isLeftOut = reported.containsKey(name) || !isReportCurrent(name);
     return switch (state) {
       case Waiting waiting when !isLeftOut || (isOver(waiting, now) && isPassed(waiting)) ->
           new Trying(waiting.pause());
@@ -143,14 +138,14 @@ final class SuspendedCollections {
     return now - waiting.until() >= 0;
   }
 
-  /** Whether the sweep of a copy that begins now finds every row that was deleted meanwhile. */
+  /** Whether the sweep of a snapshot that begins now would reach every stale row. */
   private boolean isPassed(Waiting waiting) {
     long since = ClusterTime.before(rules.readFrom(watermarks));
     return watermarks.isAnchored() && !ClusterTime.isAfter(waiting.behind(), since);
   }
 
   private boolean isPending(Namespace name) {
-    CollectionSnapshot it = ledger.find(name);
+    CollectionSnapshot it = progress.find(name);
     return it != null && it.copy().isPending();
   }
 
@@ -158,19 +153,19 @@ final class SuspendedCollections {
     return state instanceof Recovered recovered && now - recovered.since() > recovered.pause();
   }
 
-  /** Has it tried without a further pause, as a person asks for it. */
+  /** Ends the pause, on an operator's request. */
   void tryNow(Namespace name) {
     if (states.get(name) instanceof Waiting waiting) {
       states.put(name, new Waiting(waiting.pause(), nanoClock.getAsLong(), waiting.behind()));
     }
   }
 
-  /** Whether its snapshot must not begin yet. */
+  /** Whether the collection's snapshot must not begin yet. */
   boolean isWaiting(Namespace name) {
     return states.get(name) instanceof Waiting;
   }
 
-  /** Whether only the stream's coming on is waited for. */
+  /** Whether a snapshot waits only for the stream to advance. */
   boolean waitsForStream() {
     long now = nanoClock.getAsLong();
     for (State state : states.values()) {
@@ -181,7 +176,7 @@ final class SuspendedCollections {
     return false;
   }
 
-  /** Why the target leaves a collection out, and what mends that; empty where it does not. */
+  /** The cause of a suspension and its remedy; empty if the collection is not suspended. */
   String reason(Namespace name) {
     return reported.getOrDefault(name, "");
   }

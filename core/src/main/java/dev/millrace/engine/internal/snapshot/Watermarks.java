@@ -4,26 +4,23 @@ import dev.millrace.model.ClusterTime;
 import dev.millrace.model.Position;
 
 /**
- * How far the stream has come, in the order of what was handed to the sink: the E, F and Z of
- * docs/ARCHITECTURE.md. "Emitted" means taken into a parcel: what the sink makes of it comes in
- * that order, so nothing here waits for it to be durable.
+ * The cluster times that show how far the stream was emitted, that is, put into batches. They are
+ * E, F and Z in {@link SnapshotRules} and docs/ARCHITECTURE.md.
  */
 final class Watermarks {
   /** E: the time of the newest event emitted. */
   private long emitted;
 
   /**
-   * F: before it nothing will come any more. Of that very time something may still come, for a
-   * transaction's events share one.
+   * F: all events before this time were emitted. Events of F itself may follow, because the events
+   * of a transaction share one time.
    */
   private long frontier;
 
   /**
-   * Z: at or after everything that an earlier start can have delivered; none until it is known. The
-   * sink may have events behind the position that was saved. A row read before one of them would
-   * stand before it in our order and behind it in the sink's, which has it already. So Z is asked
-   * for after the sink's fence was taken, at every start: nobody can have been told of anything
-   * later then, and where the sink can fence, nobody adds to it any more.
+   * Z: at or after everything that an earlier start can have delivered. The target may have events
+   * after the saved position, and an older row must not replace them. Each start reads Z after
+   * fencing.
    */
   private long anchor = ClusterTime.NONE;
 
@@ -34,7 +31,7 @@ final class Watermarks {
 
   void emitted(long time) {
     emitted = ClusterTime.later(emitted, time);
-    // The stream is in order of time, so everything earlier is out.
+    // The stream is ordered by time, so all earlier events were emitted.
     frontier = ClusterTime.later(frontier, time);
   }
 

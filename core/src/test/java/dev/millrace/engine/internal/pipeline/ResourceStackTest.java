@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class ResourceStackTest {
   private final List<String> closed = new ArrayList<>();
-  private final ResourceStack closer = new ResourceStack();
+  private final ResourceStack resources = new ResourceStack();
 
   private AutoCloseable named(String name) {
     return () -> {
@@ -20,19 +20,19 @@ class ResourceStackTest {
 
   @Test
   void closesEverythingInReverseOrderDespiteErrors() {
-    closer.keep(named("store"));
-    closer.keep(named("sink"));
-    closer.keep(named("source"));
-    closer.close();
+    resources.keep(named("store"));
+    resources.keep(named("sink"));
+    resources.keep(named("source"));
+    resources.close();
     assertThat(closed).containsExactly("source", "sink", "store");
-    closer.close();
+    resources.close();
     assertThat(closed).hasSize(3);
   }
 
   @Test
   void closesAResourceThatIsOpenedTooLate() {
-    closer.close();
-    assertThatThrownBy(() -> closer.keep(named("source")))
+    resources.close();
+    assertThatThrownBy(() -> resources.keep(named("source")))
         .isInstanceOf(IllegalStateException.class)
         .hasMessageContaining("after the pipeline was closed");
     assertThat(closed).containsExactly("source");

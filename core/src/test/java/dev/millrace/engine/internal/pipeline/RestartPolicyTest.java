@@ -28,7 +28,7 @@ class RestartPolicyTest {
     attempts.begun(Fakes.position(1));
     assertThat(attempts.next(LOST, plan(Snapshot.INITIAL, HistoryLost.RESNAPSHOT), null))
         .isInstanceOf(Next.After.class);
-    assertThat(attempts.beginning()).isEqualTo(Beginning.ANEW);
+    assertThat(attempts.beginning()).isEqualTo(Beginning.AFTER_LOST_HISTORY);
   }
 
   @Test

@@ -27,7 +27,7 @@ public final class SimulatedPipeline {
   private final Lead lead;
   private final RestartPolicy attempts;
   private final MetricsRecorder metrics = new MetricsRecorder();
-  private LeadershipTerm tenure;
+  private LeadershipTerm leadershipTerm;
   private @Nullable PipelineParts parts;
 
   /** What a stage's step came to. */
@@ -59,7 +59,7 @@ public final class SimulatedPipeline {
     this.fault = fault;
     this.nanoClock = nanoClock;
     this.attempts = new RestartPolicy(lead);
-    this.tenure = new LeadershipTerm(owner, lead);
+    this.leadershipTerm = new LeadershipTerm(owner, lead);
   }
 
   /** It ran in an earlier leadership of this process. */
@@ -77,7 +77,8 @@ public final class SimulatedPipeline {
   public Map<String, Steps> open() {
     parts = null;
     PipelineParts opened =
-        PipelineParts.open(plan, tenure, metrics, attempts.beginning(), fault.rules(), nanoClock);
+        PipelineParts.open(
+            plan, leadershipTerm, metrics, attempts.beginning(), fault.rules(), nanoClock);
     attempts.begun(opened.opened().start().position());
     parts = opened;
     Map<String, Steps> stages = new LinkedHashMap<>();
@@ -85,10 +86,10 @@ public final class SimulatedPipeline {
     stages.put("save", steps(opened.saver()));
     stages.put("read", steps(opened.reader()));
     stages.put("watch", steps(opened.watch()));
-    int copiers = 0;
-    for (SnapshotReadStage copier : opened.copiers()) {
-      stages.put(copiers == 0 ? "errands" : "copy" + copiers, steps(copier));
-      copiers++;
+    int snapshotReaders = 0;
+    for (SnapshotReadStage snapshotter : opened.snapshotReaders()) {
+      stages.put(snapshotReaders == 0 ? "errands" : "copy" + snapshotReaders, steps(snapshotter));
+      snapshotReaders++;
     }
     return stages;
   }
@@ -127,7 +128,7 @@ public final class SimulatedPipeline {
   public Next failed(Failure failure) {
     PipelineParts opened = parts;
     DeliverStage.Reached came = opened == null ? null : opened.deliverer().reached();
-    if (tenure.resumes()) {
+    if (leadershipTerm.resumes()) {
       ranBefore();
     }
     if (fault.stopsFor(failure)) {
@@ -136,7 +137,7 @@ public final class SimulatedPipeline {
     return switch (attempts.next(failure, plan.copy(), came)) {
       case RestartPolicy.Next.After after -> new Next.After(after.pause());
       case RestartPolicy.Next.TakeBack back -> {
-        tenure = new LeadershipTerm(owner, lead);
+        leadershipTerm = new LeadershipTerm(owner, lead);
         yield new Next.After(back.pause());
       }
       case RestartPolicy.Next.Stop stop -> new Next.Stop(stop.failure());
@@ -144,13 +145,13 @@ public final class SimulatedPipeline {
   }
 
   public CompletableFuture<Void> request(CopyRequest request) {
-    CompletableFuture<Void> answer = parts().beside().requests().ask(request);
-    parts().handoff().wake();
+    CompletableFuture<Void> answer = parts().coordinator().requests().ask(request);
+    parts().queue().wake();
     return answer;
   }
 
   public CopyView view() {
     PipelineParts opened = parts;
-    return opened == null ? CopyView.NONE : opened.beside().view();
+    return opened == null ? CopyView.NONE : opened.coordinator().view();
   }
 }

@@ -68,7 +68,7 @@ class DeadLetterRetriesTest {
 
   private void until(long end) {
     for (; seconds < end; seconds++) {
-      retries.turn(TimeUnit.SECONDS.toNanos(seconds));
+      retries.advance(TimeUnit.SECONDS.toNanos(seconds));
     }
   }
 

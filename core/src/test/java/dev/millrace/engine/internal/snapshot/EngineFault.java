@@ -12,7 +12,7 @@ public enum EngineFault {
   NO_DIRTY_SET(
       new SnapshotRules() {
         @Override
-        boolean givesWay(ChunkWindow window, long changedAt) {
+        boolean isSuperseded(ChunkWindow window, long changedAt) {
           return false;
         }
       }),
@@ -20,7 +20,7 @@ public enum EngineFault {
   DIRTY_FROM_THE_READ_ON(
       new SnapshotRules() {
         @Override
-        boolean givesWay(ChunkWindow window, long changedAt) {
+        boolean isSuperseded(ChunkWindow window, long changedAt) {
           return ClusterTime.isAfter(changedAt, window.arrivedAt);
         }
       }),
@@ -28,12 +28,12 @@ public enum EngineFault {
   RENEWALS_NEVER_GIVE_WAY(
       new SnapshotRules() {
         @Override
-        boolean givesWay(ChunkWindow window, long changedAt) {
+        boolean isSuperseded(ChunkWindow window, long changedAt) {
           return ClusterTime.isAfter(changedAt, window.openedAt);
         }
 
         @Override
-        boolean givesWay(long openedAt, long changedAt) {
+        boolean isSuperseded(long openedAt, long changedAt) {
           return false;
         }
       }),

@@ -28,8 +28,8 @@ class SnapshotterTest {
   private static final UUID UUID_OF_IT = new UUID(0, 1);
 
   private final SnapshotContext context = context();
-  private final CollectionSnapshot collection = context.ledger().pending().iterator().next();
-  private final Snapshotter copier = copier(context);
+  private final CollectionSnapshot collection = context.progress().pending().iterator().next();
+  private final Snapshotter snapshotter = snapshotter(context);
 
   /** One collection in two ranges. */
   private static CopyState copying() {
@@ -56,7 +56,7 @@ class SnapshotterTest {
         System::nanoTime);
   }
 
-  private static Snapshotter copier(SnapshotContext context) {
+  private static Snapshotter snapshotter(SnapshotContext context) {
     Checkpoint start = new Checkpoint(Fakes.position(0), new Term(1), "", "", "", copying());
     CommitPoints commits =
         new CommitPoints(context, new DurableState(context.sink(), start, () -> null));
@@ -78,7 +78,7 @@ class SnapshotterTest {
     for (int n = first; n <= last; n++) {
       Change.Streamed change = Fakes.change(n);
       context.watermarks().emitted(change.event().clusterTime());
-      copier.happened(change);
+      snapshotter.afterEvent(change);
     }
   }
 
@@ -91,9 +91,9 @@ class SnapshotterTest {
     ChunkWindow slow = window(0);
     happen(1, MANY);
     ChunkWindow fast = window(1);
-    copier.emitted(fast, 0);
-    assertThat(copier.givesWay(slow, id(1))).isTrue();
-    assertThat(copier.givesWay(slow, id(MANY))).isTrue();
+    snapshotter.emitted(fast, 0);
+    assertThat(snapshotter.isSuperseded(slow, id(1))).isTrue();
+    assertThat(snapshotter.isSuperseded(slow, id(MANY))).isTrue();
   }
 
   @Test
@@ -102,9 +102,9 @@ class SnapshotterTest {
     happen(1, MANY);
     ChunkWindow next = window(1);
     happen(MANY + 1, MANY + 1);
-    copier.emitted(slow, 0);
-    assertThat(collection.dirty.changedAt(CanonicalKey.of(id(1)))).isZero();
-    assertThat(copier.givesWay(next, id(MANY))).isFalse();
-    assertThat(copier.givesWay(next, id(MANY + 1))).isTrue();
+    snapshotter.emitted(slow, 0);
+    assertThat(collection.changedKeys.changedAt(CanonicalKey.of(id(1)))).isZero();
+    assertThat(snapshotter.isSuperseded(next, id(MANY))).isFalse();
+    assertThat(snapshotter.isSuperseded(next, id(MANY + 1))).isTrue();
   }
 }

@@ -11,8 +11,8 @@ import org.slf4j.LoggerFactory;
 import org.xerial.snappy.Snappy;
 
 /**
- * The compressors of a URI that work on this machine. Two need native code, which is there for the
- * usual systems; the server then takes the next one of the list, or none.
+ * Removes the compressors of a URI whose native library does not load on this machine. The
+ * connection then uses the next one in the list, or none.
  */
 final class Compressors {
   private static final Logger LOG = LoggerFactory.getLogger(Compressors.class);

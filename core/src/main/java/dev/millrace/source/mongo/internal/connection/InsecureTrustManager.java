@@ -8,7 +8,7 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/** TLS with whoever answers, as {@code tlsInsecure} asks for. */
+/** Accepts every TLS certificate, for the URI option {@code tlsInsecure}. */
 final class InsecureTrustManager extends X509ExtendedTrustManager {
   private InsecureTrustManager() {}
 

@@ -8,9 +8,8 @@ import org.bson.BsonArray;
 import org.bson.BsonDocument;
 
 /**
- * Refreshes the session in which a cursor lives, while nobody reads from it. A cursor in a session
- * that the server forgets dies with it, whatever its own options; {@code refreshSessions} needs no
- * privilege and keeps both.
+ * Refreshes the session of an idle cursor. The server closes a cursor when its session expires,
+ * whatever the cursor's options are. {@code refreshSessions} needs no privilege.
  */
 public final class KeepAlive {
   private final MongoClient client;

@@ -14,9 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes the driver's clients for reading and for checkpoints; probes and demos make their own. They
- * read from the primary whatever the URI prefers: a secondary may be behind what the change stream
- * has told, and behind a position that was saved.
+ * Creates MongoDB clients with Millrace's timeouts. They always read from the primary, because a
+ * secondary may be behind the change stream or a saved position.
  */
 public final class MongoClients {
   private static final Logger LOG = LoggerFactory.getLogger(MongoClients.class);
@@ -24,7 +23,7 @@ public final class MongoClients {
   private static final Pattern TIMEOUT = Pattern.compile("(?i)([?&])timeoutMS=(\\d*)&?");
   private static final AtomicBoolean REPORTED = new AtomicBoolean();
 
-  /** Not causally consistent: the driver would add times to reads that they are not to have. */
+  /** Without causal consistency, so that the driver adds no cluster time to a read concern. */
   public static final ClientSessionOptions PLAIN_SESSION =
       ClientSessionOptions.builder().causallyConsistent(false).build();
 
@@ -33,11 +32,9 @@ public final class MongoClients {
   private MongoClients() {}
 
   /**
-   * The option {@code timeoutMS}, which Millrace applies by itself: to finding a server and to each
-   * answer. The driver would add it to commands that have a limit of their own, and the server
-   * refuses two (40413).
-   *
-   * @return null where there is none, or where it is 0: no limit but Millrace's own
+   * Returns the URI's {@code timeoutMS}, or null if it is missing or 0. Millrace applies it to
+   * server selection and to each reply. The driver would add it to commands that already have a
+   * limit, which the server rejects (40413).
    */
   private static @Nullable Integer timeoutMillis(String uri) {
     Long millis = new ConnectionString(uri).getTimeout();
@@ -60,9 +57,9 @@ public final class MongoClients {
   }
 
   /**
-   * A client of its own for whoever asks; it connects when first used.
+   * Creates a client, which the caller closes. It connects when first used.
    *
-   * @throws IllegalArgumentException where the URI cannot be read
+   * @throws IllegalArgumentException if the URI is invalid
    */
   public static MongoClient connect(String uri) {
     return connect(uri, SILENCE);
@@ -76,7 +73,9 @@ public final class MongoClients {
     return com.mongodb.client.MongoClients.create(oneConnection(uri).build());
   }
 
-  /** As {@link #withOneConnection}, which it keeps whatever the URI says: a stream never ends. */
+  /**
+   * As {@link #withOneConnection}, but the connection never expires, whatever the URI specifies.
+   */
   public static MongoClient forStreamOfShards(String uri) {
     return com.mongodb.client.MongoClients.create(
         oneConnection(uri)
@@ -91,9 +90,9 @@ public final class MongoClients {
   }
 
   /**
-   * As {@link #connect(String)}, for commands that may take longer.
+   * As {@link #connect(String)}, for slow commands.
    *
-   * @param silence how long the server may take over one answer, where the URI does not say
+   * @param silence the read timeout, unless the URI has one
    */
   public static MongoClient connect(String uri, Duration silence) {
     return com.mongodb.client.MongoClients.create(settings(uri, silence).build());
@@ -120,7 +119,7 @@ public final class MongoClients {
               limit == null ? SELECTION_MILLIS : limit, TimeUnit.MILLISECONDS));
     }
     if (Integer.valueOf(1).equals(connection.getMaxConnectionPoolSize())) {
-      // The change stream has one for itself; documents are looked up meanwhile.
+      // The change stream occupies one connection, and lookups need another.
       settings.applyToConnectionPoolSettings(p -> p.maxSize(2));
     }
     if (connection.getHeartbeatFrequency() == null) {
@@ -130,13 +129,13 @@ public final class MongoClients {
       if (connection.getConnectTimeout() == null) {
         s.connectTimeout(5, TimeUnit.SECONDS);
       }
-      // A server that is stopped, not gone, answers nothing and closes nothing.
+      // A frozen server neither responds nor closes the connection.
       if (connection.getSocketTimeout() == null) {
         s.readTimeout(limit == null ? silence.toMillis() : limit, TimeUnit.MILLISECONDS);
       }
     });
     if (uri.matches("(?i).*[?&]tlsInsecure=true.*")) {
-      // The driver takes it for host names alone.
+      // For this option, the driver skips only the check of the host name.
       settings.applyToSslSettings(tls -> tls.context(InsecureTrustManager.context()));
     }
     return settings;

@@ -25,8 +25,8 @@ import org.bson.BsonString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The only table from the driver's exceptions and the server's codes to a {@link Failure}. By code,
- * never by message text: texts change between versions.
+ * Maps the driver's exceptions and the server's error codes to {@link Failure}s. Codes decide the
+ * reaction, because message texts change between versions.
  */
 public final class MongoFailures {
   private static final String NO_SUCH_COMMAND = "the server has no such command";
@@ -34,9 +34,9 @@ public final class MongoFailures {
       "the Stable API version of the user or the URI excludes a command that Millrace needs";
 
   /**
-   * What is known to pass: opening again from the position helps. The codes of the drivers'
-   * specifications (retryable reads, change streams) and those that the server's own list,
-   * error_codes.yml, calls retriable, an interruption, a shutdown, an overload, or a lost cursor.
+   * Errors that a restart from the resume position can overcome. They come from the driver
+   * specifications (retryable reads, change streams) and from the server's error_codes.yml:
+   * retriable, interruption, shutdown, overload and lost cursor.
    */
   private static final Set<Integer> TRANSIENT =
       Set.of(
@@ -66,7 +66,7 @@ public final class MongoFailures {
           134,
           187,
           308,
-          // Too much to do, or too little time.
+          // An overload or a timeout.
           50,
           262,
           290,
@@ -107,8 +107,8 @@ public final class MongoFailures {
   private static final Set<Integer> NOT_PRIMARY = Set.of(10058, 10107, 13435);
 
   /**
-   * What no time mends, and why. Every code that is neither here nor named below is tried again: a
-   * newer server has others, and most of them pass.
+   * Permanent errors, with their reasons. Unknown codes are retried, because most new codes of
+   * newer servers are transient.
    */
   private static final Map<Integer, String> FATAL =
       Map.ofEntries(
@@ -127,7 +127,7 @@ public final class MongoFailures {
           Map.entry(376, "change streams are switched off on this deployment"),
           Map.entry(40324, "the server does not know a stage that Millrace needs"));
 
-  /** Of errors that are in no list here. */
+  /** Millrace's code for an error that this class does not know. */
   public static final String UNKNOWN = "MR-SOURCE-ERROR";
 
   public static final int UNAUTHORIZED = 13;
@@ -160,13 +160,15 @@ public final class MongoFailures {
 
   private MongoFailures() {}
 
-  /** Our own client was closed under way; the driver says so in several ways. */
+  /** The error for a client that Millrace closed during an operation. */
   public static MillraceException closed(String doing, @Nullable RuntimeException cause) {
     return Failure.transientFailure(
         "MR-SOURCE-CLOSED", "the connection to MongoDB was closed while " + doing, cause);
   }
 
-  /** What a driver's exception asks for. */
+  /**
+   * @param doing the failed activity, which follows "while" in the message
+   */
   public static MillraceException of(MongoException e, String doing) {
     return switch (e) {
       case MongoInterruptedException i ->
@@ -204,7 +206,7 @@ public final class MongoFailures {
     return NOT_AT_THAT_TIME.contains(e.getErrorCode());
   }
 
-  /** The same error, of which the server's own text is left out. */
+  /** Returns the same error without the server's message. */
   public static MongoCommandException withoutText(MongoCommandException e) {
     BsonDocument response = e.getResponse().clone();
     response.put(
@@ -213,7 +215,7 @@ public final class MongoFailures {
     return new MongoCommandException(response, e.getServerAddress());
   }
 
-  /** Whether it is known to pass by itself; what is unknown is not. */
+  /** Whether the error is known to be transient; false for unknown errors. */
   public static boolean isTransient(MongoException e) {
     MillraceException failure = of(e, "");
     return failure.failure() instanceof Failure.Transient
@@ -221,10 +223,7 @@ public final class MongoFailures {
         && !isRefusedByAtlas(e);
   }
 
-  /**
-   * For a command that a caller can do without: throws the error if it passes by itself. A command
-   * that has run out of time would do so again.
-   */
+  /** Rethrows a transient error of an optional command, except a timeout, which would recur. */
   public static void throwIfWorthRetrying(MongoException e) {
     if (!(e instanceof MongoExecutionTimeoutException) && isTransient(e)) {
       throw e;
@@ -236,7 +235,7 @@ public final class MongoFailures {
     return e.getCode() == ATLAS_REFUSED;
   }
 
-  /** A login fails for its user, or for what any command fails for. */
+  /** Distinguishes wrong credentials from other errors during a login. */
   private static MillraceException ofLogin(MongoSecurityException e, String doing) {
     return switch (e.getCause()) {
       case MongoCommandException refused
@@ -319,15 +318,13 @@ public final class MongoFailures {
         UNKNOWN, "MongoDB returned error %d while %s: %s".formatted(code, doing, firstLine(e)), e);
   }
 
-  /** What a standalone server is told; `check` says the same. */
+  /** The message for a standalone server. */
   static String standalone() {
     return standalone("rs0", "rs.initiate()");
   }
 
   /**
-   * The same, with more of what to type.
-   *
-   * @param initiation for mongosh
+   * @param initiation the mongosh command that initiates the replica set
    */
   public static String standalone(String setName, String initiation) {
     return "this MongoDB server is a standalone (code 40573), which has no oplog and no change"
@@ -342,7 +339,7 @@ public final class MongoFailures {
         "MR-SOURCE-CREDENTIALS", "MongoDB rejected the user name or the password", e);
   }
 
-  /** In our own words: the driver's are its classes' names and its view of the cluster. */
+  /** Replaces the driver's message, which is full of class names and cluster state. */
   private static MillraceException unreachable(MongoException e, String doing) {
     String how =
         switch (e) {
@@ -384,7 +381,7 @@ public final class MongoFailures {
     return line.length() > 300 ? line.substring(0, 300) + "…" : line;
   }
 
-  /** The driver throws its own exceptions while a client is made, as when a name is not found. */
+  /** Calls a factory of a client, and converts its errors, such as a failed DNS lookup. */
   public static <T> T opened(String what, Supplier<T> maker) {
     try {
       return maker.get();

@@ -17,15 +17,14 @@ import org.bson.BsonValue;
 import org.bson.types.ObjectId;
 
 /**
- * What the server is, asked once before anything is built on it.
+ * The version and the topology of a MongoDB server, read once after connecting.
  *
  * @param version as {@code major.minor.patch}
- * @param standalone whether it is of no replica set, and so keeps neither times nor changes
- * @param setName the replica set's name; empty behind mongos
- * @param deployment the id of the replica set or sharded cluster; {@code setName} if it may not be
- *     read
- * @param sessionTimeout after which the server forgets a session nobody uses
- * @param now the newest cluster time it knew
+ * @param standalone whether it is outside a replica set, and so has no change streams
+ * @param setName the replica set's name; empty on mongos
+ * @param deployment the id of the replica set or cluster; {@code setName} if it may not be read
+ * @param sessionTimeout the time after which an unused session expires
+ * @param now the server's newest cluster time
  */
 public record ServerFacts(
     String version,
@@ -35,15 +34,10 @@ public record ServerFacts(
     Duration sessionTimeout,
     BsonTimestamp now) {
 
-  /** The first that shows expanded events, which carry the collection's UUID. */
+  /** The first version with expanded events, which carry the collection's UUID. */
   private static final int OLDEST_MAJOR = 6;
 
-  /**
-   * Asks a server that can be followed.
-   *
-   * @throws MillraceException {@code Fatal} in words for a standalone and for a member that was
-   *     never initiated
-   */
+  /** As {@link #ask}, but also rejects a standalone server. */
   public static ServerFacts probe(MongoClient client) {
     ServerFacts facts = ask(client);
     if (facts.standalone()) {
@@ -53,9 +47,10 @@ public record ServerFacts(
   }
 
   /**
-   * Asks a server that can be read from, be it a standalone.
+   * Reads the facts.
    *
-   * @throws MillraceException {@code Fatal} in words for a member that was never initiated
+   * @throws MillraceException {@code Fatal} if the server is too old or its replica set was never
+   *     initiated
    */
   public static ServerFacts ask(MongoClient client) {
     try {
@@ -85,7 +80,7 @@ public record ServerFacts(
     }
   }
 
-  /** What a member is told that was started with --replSet and never initiated. */
+  /** The message for a replica set that was never initiated. */
   static String uninitiated() {
     return "this mongod was started with --replSet but its replica set was never initiated (its log"
         + " may contain \"Failed to refresh key cache\"): run `millrace check --initiate`, or in"
@@ -117,7 +112,7 @@ public record ServerFacts(
         && ObjectId.isValid(one) == ObjectId.isValid(other);
   }
 
-  /** Whether the server proves that it is not the deployment that was stored so. */
+  /** Whether this is certainly another deployment than the stored one. */
   public boolean isAnotherThan(String stored) {
     boolean isNameOfSet = !stored.isEmpty() && !ObjectId.isValid(stored);
     return (isNameOfSet && isSharded())
@@ -125,7 +120,7 @@ public record ServerFacts(
         || areDifferent(stored, setName);
   }
 
-  /** With the id that is stored, if the user may no longer read it: it says more than a name. */
+  /** Keeps the stored deployment id if the user may no longer read it from the server. */
   public ServerFacts remembering(String stored) {
     boolean betterKnown = ObjectId.isValid(stored) && !ObjectId.isValid(deployment);
     return betterKnown
@@ -174,7 +169,7 @@ public record ServerFacts(
     }
   }
 
-  /** The primary's newest time, which is no earlier than anything a majority ever had. */
+  /** The primary's newest cluster time, which is at or after every majority-committed write. */
   public static BsonTimestamp newest(MongoClient client) {
     return admin(client, "hello", ReadPreference.primary())
         .getTimestamp("operationTime", new BsonTimestamp(0));

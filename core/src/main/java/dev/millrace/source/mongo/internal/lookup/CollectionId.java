@@ -32,7 +32,7 @@ public record CollectionId(Namespace namespace, @Nullable UUID uuid) {
             || (event.renamedTo() != null && event.namespace().equals(namespace));
   }
 
-  /** Where its documents are after an event that changes it; only a name if it has ended. */
+  /** The collection that has the documents after this event; without a UUID if it was dropped. */
   CollectionId after(CollectionEvent event) {
     Namespace renamedTo = event.renamedTo();
     if (renamedTo != null) {

@@ -29,10 +29,9 @@ import org.bson.BsonDocument;
 import org.bson.BsonTimestamp;
 
 /**
- * What happened to the collections of a sharded cluster after the event that is being delivered. A
- * second change stream reads ahead for it, without the events of documents. It is open only during
- * a question, and reads each part of a backlog once. For the delivering thread, but for {@link
- * #close}.
+ * Finds out what happened to a collection of a sharded cluster after the event that is being
+ * delivered. It briefly opens a second change stream without the events of documents, and caches
+ * the result. The delivering thread uses it, but any thread may close it.
  */
 public final class CollectionLookahead implements AutoCloseable {
   private static final int WAIT_MILLIS = 200;
@@ -42,7 +41,7 @@ public final class CollectionLookahead implements AutoCloseable {
   private final Map<String, Known> byDatabase = new HashMap<>();
   private volatile boolean closed;
 
-  /** All events of a database from one time up to, but without, another. */
+  /** The collection events of a database from {@code from} to {@code until}, exclusive. */
   private static final class Known {
     final List<CollectionEvent> events = new ArrayList<>();
     final long from;
@@ -55,7 +54,7 @@ public final class CollectionLookahead implements AutoCloseable {
   }
 
   /**
-   * @param client whatever it has seen of the cluster is included in the answers
+   * @param client results cover at least the newest cluster time that this client has seen
    */
   public CollectionLookahead(MongoClient client, String uri) {
     this.client = client;

@@ -26,50 +26,48 @@ import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the documents of a collection that a change event names, as they are now on the primary.
+ * Reads the current documents of the collection that a change event names.
  *
- * <p>The collection may have another name by then, so it is found by its UUID. With the old name
- * alone, as servers from 6.0.9 on look documents up, an update before a rename would seem to be of
- * a document that is gone. On a sharded cluster it may have another UUID too, which later events
- * show. If it has ended, the name decides: a collection that was dropped and created again is read
- * too early then, but its drop and its inserts follow.
+ * <p>It finds the collection by UUID, because after a rename the old name would make the documents
+ * look deleted. On a sharded cluster the UUID can change too, which later events show. After a drop
+ * it reads by name. That may read a newer collection too early, but the drop and the inserts follow
+ * in the stream.
  */
 public final class CollectionReader {
   private static final int COLLECTION_UUID_MISMATCH = 361;
   private static final int IS_A_VIEW = 166;
 
-  /** Collections may come and go for ever. */
+  /** Limits the cache, because an application may create new collections endlessly. */
   private static final int MOST_REMEMBERED = 20_000;
 
   private final MongoClient client;
   private final MongoSourceOptions options;
   private final BsonDocument projection;
-  private final @Nullable CollectionLookahead future;
+  private final @Nullable CollectionLookahead lookahead;
   private final @Nullable PrivateFieldRewriter privateFields;
   private final Map<CollectionId, Boolean> clustered = new HashMap<>();
 
   /**
-   * @param future null unless the source is a sharded cluster
+   * @param lookahead null unless the source is a sharded cluster
    */
   public CollectionReader(
-      MongoClient client, MongoSourceOptions options, @Nullable CollectionLookahead future) {
+      MongoClient client, MongoSourceOptions options, @Nullable CollectionLookahead lookahead) {
     this.client = client;
     this.options = options;
     this.projection = SubsetStages.fields(options.subset());
-    this.future = future;
+    this.lookahead = lookahead;
     this.privateFields = PrivateFieldRewriter.of(options);
   }
 
   boolean isSharded() {
-    return future != null;
+    return lookahead != null;
   }
 
   /**
-   * Reads one reply with the followed documents of some ids; it holds 16 MB, and the rest is not
-   * read.
+   * Reads the documents with these ids that match the filter, as many as fit into one reply.
    *
-   * @param namedAt the time of an event that names the collection so
-   * @param time no document is older
+   * @param namedAt the time of the event that names the collection
+   * @param time the documents are read at this time or later
    */
   RawReply find(CollectionId collection, long namedAt, List<BsonValue> ids, long time) {
     CollectionId current = collection;
@@ -78,14 +76,14 @@ public final class CollectionReader {
     while (true) {
       if (privateFields != null
           && !privateFields.hidesAllOf(collection.namespace(), current.namespace())) {
-        // What was written under the new name is private there. That name gets a snapshot.
+        // The new name has further private fields, so do not read it. It gets a snapshot.
         current = new CollectionId(collection.namespace(), null);
       }
       try {
         return newest(current, ids, time);
       } catch (MongoCommandException e) {
         if (current.uuid() == null || !isElsewhere(e)) {
-          throw options.shown(e);
+          throw options.redacted(e);
         }
         String database = current.namespace().database();
         if (e.getResponse().get("actualCollection") instanceof BsonString name) {
@@ -93,9 +91,9 @@ public final class CollectionReader {
           continue;
         }
         Optional<CollectionEvent> next =
-            future == null
+            lookahead == null
                 ? Optional.empty()
-                : future.first(database, tracedAt, traced::isChangedBy);
+                : lookahead.first(database, tracedAt, traced::isChangedBy);
         traced = next.map(traced::after).orElse(new CollectionId(traced.namespace(), null));
         tracedAt = next.map(CollectionEvent::time).orElse(tracedAt);
         current = traced;
@@ -111,7 +109,7 @@ public final class CollectionReader {
       if (isElsewhere(e) || MongoFailures.isNotAtThatTime(e)) {
         return null;
       }
-      throw options.shown(e);
+      throw options.redacted(e);
     }
   }
 
@@ -138,7 +136,7 @@ public final class CollectionReader {
     }
   }
 
-  /** Shards are read as of one time: otherwise each could miss a document that just moves. */
+  /** Reads all shards at one time; otherwise each could miss a document that is moving. */
   private RawReply newest(CollectionId collection, List<BsonValue> ids, long time) {
     if (isSharded()) {
       try {
@@ -166,7 +164,7 @@ public final class CollectionReader {
       database.runCommand(ReadCommands.closing(namespace, reply.cursorId));
     }
     if (oneByOne) {
-      // Those queries go by name. This one fails if the collection has lost the name meanwhile.
+      // $lookup reads by name. This read fails if the collection was renamed meanwhile.
       read(collection, ids.subList(0, 1), concern);
     }
     return reply;

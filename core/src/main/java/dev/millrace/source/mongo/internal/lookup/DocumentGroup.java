@@ -17,10 +17,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Documents of one collection that are looked up together by their {@code _id}s. */
 final class DocumentGroup {
-  /** By their canonical texts. */
+  /** By canonical key. */
   private final Map<String, BsonValue> ids = new HashMap<>();
 
-  /** Null until they were read. */
+  /** The documents by canonical key; null until they were read. */
   private @Nullable Map<String, RawValue> found;
 
   /** Further documents with an {@code _id} that was found: different shards can have the same. */
@@ -49,7 +49,7 @@ final class DocumentGroup {
     return found != null;
   }
 
-  /** Takes the documents that the filter found; returns how many. */
+  /** Stores the documents of a reply, and returns their number. */
   int read(RawReply reply) {
     found = HashMap.newHashMap(ids.size());
     isComplete = reply.cursorId == 0;
@@ -66,12 +66,12 @@ final class DocumentGroup {
     return count;
   }
 
-  /** Whether it is known if a document has this {@code _id}. */
+  /** Whether the reply shows for certain if this document exists. */
   boolean isCertain(String id) {
     return found != null && (isComplete || found.containsKey(id));
   }
 
-  /** Whether several documents have it. */
+  /** Whether several shards have a document with this {@code _id}. */
   boolean isShared(String id) {
     return others.containsKey(id);
   }

@@ -25,24 +25,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks up the documents that events lack, with one query for the events of a collection that were
- * read ahead. It is the only evidence that the document of an update no longer exists: the server's
- * own lookup ({@code updateLookup}) also finds nothing after a rename or a change of the shard key.
- * On a sharded cluster, deletes need that evidence too.
+ * Looks up the documents that events lack, with one query for all queued events of a collection. No
+ * document is older than its event.
  *
- * <p>Belongs to the thread that delivers, but for {@link #wasRead}. No document is older than an
- * event that gets it.
+ * <p>Only this lookup proves that an updated document no longer exists. The server's {@code
+ * updateLookup} also finds nothing after a rename or a change of the shard key. On a sharded
+ * cluster, deletes need this proof too.
+ *
+ * <p>The reading thread calls {@link #wasRead}, and the delivering thread all other methods.
  */
 public final class DocumentLookup {
   private static final Logger LOG = LoggerFactory.getLogger(DocumentLookup.class);
 
-  /** Few, so that the first document need not wait long for the others. */
+  /** The limit of ids in one query, so that the first event does not wait long. */
   private static final int MOST_OF_COLLECTION = 1_000;
 
-  /** Many, because each collection of them needs a query. */
+  /** The limit of ids over all collections. It is higher, because each collection costs a query. */
   private static final int MOST_KEYS = 10_000;
 
-  /** While so much is held, nothing more is looked up ahead; the last reply may go beyond it. */
+  /** The limit for documents that are looked up ahead. The last reply may exceed it. */
   private static final long MOST_BYTES = 16 << 20;
 
   private final CollectionReader reader;
@@ -50,22 +51,22 @@ public final class DocumentLookup {
   private final boolean keepsUpdates;
   private final boolean confirmsDeletes;
 
-  /** Whether an event has no {@code fullDocument} if that is gone; otherwise it has null. */
+  /** Whether {@code fullDocument} is omitted for a deleted document, instead of being null. */
   private final boolean omitsNull;
 
   private final ReadAhead ahead = new ReadAhead();
   private final SharedIds sharedIds = new SharedIds();
 
-  /** The events last looked ahead at, by their collections. */
+  /** The ids of the upcoming events, by collection. */
   private Map<CollectionId, DocumentGroup> groups = Map.of();
 
-  /** As {@link CollectionReader#hasUniqueIds}, for as long as the groups. */
+  /** Caches {@link CollectionReader#hasUniqueIds} until the groups are replaced. */
   private final Map<CollectionId, Boolean> uniqueIds = new HashMap<>();
 
-  /** The cluster time of the newest of them: events after it need newer documents. */
+  /** The time of the newest event in the groups. Later events need a new query. */
   private long through = ClusterTime.NONE;
 
-  /** How many documents of them are held, and the bytes of their replies. */
+  /** The number of documents in the groups. */
   private long documents;
 
   private long bytes;
@@ -75,16 +76,16 @@ public final class DocumentLookup {
     this.mode = options.fullDocument();
     this.keepsUpdates = options.rules().keepsUpdates();
     this.confirmsDeletes = reader.isSharded() && !options.rules().keepsDeletes();
-    // A projection that names what it takes finds none of that in null.
+    // The server's inclusion projection drops a null document too.
     this.omitsNull = options.subset().isProjecting() && !options.subset().isExcluding();
   }
 
   /**
-   * Whether the stream can do without the server's lookup, which needs one query for each event and
-   * reads no further events meanwhile. Not if the server tests the events with their documents, or
-   * does not let this user read documents otherwise.
+   * Whether this class can replace the server's slower lookup, which runs one query for each event.
+   * It cannot if the server filters events by their documents, or the user may not run {@code
+   * find}.
    */
-  public static boolean replacesThatOfServer(MongoClient client, MongoSourceOptions options) {
+  public static boolean canReplaceServerLookup(MongoClient client, MongoSourceOptions options) {
     if (options.fullDocument() != FullDocument.LOOKUP
         || options.rules().testsDocuments()
         || (options.subset().isFiltering() && options.rules().keepsUpdates())) {
@@ -109,12 +110,12 @@ public final class DocumentLookup {
     }
   }
 
-  /** The events of this reply will be delivered, after those of the earlier ones. */
+  /** Registers a reply, in stream order, so that its documents can be looked up ahead. */
   public void wasRead(RawReply reply) {
     ahead.add(reply);
   }
 
-  /** All events of this reply were delivered. */
+  /** Releases a reply after all its events were delivered. */
   public void passed(RawReply reply) {
     ahead.passed(reply);
     if (ahead.isEmpty()) {
@@ -123,8 +124,8 @@ public final class DocumentLookup {
   }
 
   /**
-   * An update with its document, in the form that the server gives it. A delete as a replace, if
-   * its {@code _id} lives on. Any other event as it is.
+   * Adds the document to an update. Turns a delete into a replace if its {@code _id} still exists.
+   * Returns other events unchanged.
    */
   public EventFields complete(EventFields event, Namespace namespace) {
     if (!isNeededFor(event)) {
@@ -156,9 +157,9 @@ public final class DocumentLookup {
   }
 
   /**
-   * The document that has the {@code _id} of a delete; null if the target is to delete it. A delete
-   * is one shard's. If the document has moved, the other shard's insert may have come first. And
-   * another shard may have had a document with the same {@code _id} all along.
+   * Returns the document that still has the deleted {@code _id}, or null if the delete applies. A
+   * delete concerns only one shard: the document may have moved, with the insert reported first, or
+   * another shard may have the same {@code _id}.
    */
   private @Nullable RawValue survivor(EventFields delete, Namespace namespace) {
     RawValue current = withIdOf(delete, find(delete, namespace));
@@ -184,9 +185,9 @@ public final class DocumentLookup {
   }
 
   /**
-   * Whether the document stands just where the deleted one stood, so that a later event brings it.
-   * Documents move in transactions only. A key without further fields may be that of a document
-   * that lacks its shard key.
+   * Whether the document was inserted again with the same shard key, so that a later event delivers
+   * it. Documents move only in transactions. A key with only an {@code _id} is ambiguous, because a
+   * document may lack its shard key.
    */
   private boolean wasInsertedAgain(EventFields delete, RawValue document) {
     return delete.key().toDocument().size() > 1
@@ -229,7 +230,7 @@ public final class DocumentLookup {
     return group != null && group.includes(id) ? group : null;
   }
 
-  /** Notes the keys of this event and of those that follow it. */
+  /** Groups the ids of this event and of the following ones. */
   private void lookAhead(EventFields first) {
     long fitting = documents == 0 ? MOST_KEYS : MOST_BYTES / 2 * documents / bytes;
     long most = Math.clamp(fitting, 1, MOST_KEYS);

@@ -30,10 +30,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the collections in which other processes of Millrace, or mongodb-nats-connector, store
- * positions. They are never data: two processes that deliver each other's positions never come to
- * rest. A collection is one if every document in it has the form of a position, whatever its name;
- * one that the configuration names is delivered all the same.
+ * Detects collections in which Millrace or mongodb-nats-connector store resume positions. They are
+ * not replicated, because two processes would deliver each other's positions endlessly. The form of
+ * the documents decides, not the name. A collection that the configuration names is always
+ * replicated.
  *
  * <p>Threads may ask about different collections at the same time.
  */
@@ -57,7 +57,7 @@ public final class PositionCollections {
   private final Map<Namespace, Boolean> known = new ConcurrentHashMap<>();
 
   /**
-   * @param whole whether events have whole documents, and not what a projection leaves of them
+   * @param whole whether events have whole documents, without a projection
    */
   public PositionCollections(MongoClient client, Scope scope, boolean whole) {
     this.client = client;
@@ -65,15 +65,15 @@ public final class PositionCollections {
     this.whole = whole;
   }
 
-  /** Whether positions are stored there; false for a collection without documents. */
-  public boolean isOne(Namespace name) {
-    return look(name).orElse(false);
+  /** False for an empty collection. */
+  public boolean storesPositions(Namespace name) {
+    return inspect(name).orElse(false);
   }
 
   /**
-   * Those of these collections that {@link #isOne} may be true for, by one request.
+   * Finds with one request which of these collections may store positions.
    *
-   * @param names of one database; a pipeline has room for some hundreds
+   * @param names at most a few hundred collections of one database
    */
   public Set<Namespace> candidates(List<Namespace> names) {
     List<Namespace> open = names.stream().filter(name -> !named.contains(name)).toList();
@@ -113,34 +113,32 @@ public final class PositionCollections {
         new BsonDocument("$replaceWith", new BsonDocument("$literal", found)));
   }
 
-  /**
-   * As {@link #isOne}, when the collection was created and its first document may be on its way.
-   */
-  public boolean isOneToBe(Namespace name) {
-    return look(name).orElse(name.collection().equals(USUAL_NAME));
+  /** As {@link #storesPositions}, for a new collection. If it is still empty, its name decides. */
+  public boolean willStorePositions(Namespace name) {
+    return inspect(name).orElse(name.collection().equals(USUAL_NAME));
   }
 
   /**
-   * As {@link #isOne}, for the collection of an event.
+   * As {@link #storesPositions}, for the collection of an event.
    *
-   * @param document of the event; null where it has none. Mostly it tells, and nobody is asked.
+   * @param document the event's document, if any; it usually makes a query unnecessary
    */
-  public boolean isOne(Namespace name, @Nullable BsonDocument document) {
-    BsonDocument telling = whole ? document : null;
-    if (telling != null && !known.containsKey(name) && !isPosition(telling)) {
+  public boolean storesPositions(Namespace name, @Nullable BsonDocument document) {
+    BsonDocument evidence = whole ? document : null;
+    if (evidence != null && !known.containsKey(name) && !isPosition(evidence)) {
       return note(name, false);
     }
-    return look(name).orElse(telling != null);
+    return inspect(name).orElse(evidence != null);
   }
 
-  /** Whether the next event of this collection is to be looked at as this one was. */
-  public boolean isOpen(Namespace name) {
+  /** Whether it is still unknown if the collection stores positions. */
+  public boolean isUndecided(Namespace name) {
     return !known.containsKey(name);
   }
 
   /**
-   * Those that store no images. A stream that requires images has to leave them out in the server,
-   * which ends it at the first change that it has no image of.
+   * Finds the collections of positions that store no images. A stream that requires images must
+   * exclude them on the server, or their first change ends it.
    */
   public static Set<Namespace> withoutImages(MongoClient client, Scope scope) {
     PositionCollections positions = new PositionCollections(client, scope, true);
@@ -155,7 +153,7 @@ public final class PositionCollections {
           if (scope.includes(name)
               && info.getString("type").getValue().equals("collection")
               && !storesImages(info)) {
-            positions.isOne(name);
+            positions.storesPositions(name);
           }
         }
       }
@@ -166,7 +164,7 @@ public final class PositionCollections {
     return positions.all();
   }
 
-  /** Those that were found. */
+  /** The collections of positions that were found so far. */
   public Set<Namespace> all() {
     return known.entrySet().stream()
         .filter(Map.Entry::getValue)
@@ -174,13 +172,13 @@ public final class PositionCollections {
         .collect(Collectors.toUnmodifiableSet());
   }
 
-  /** Another collection may get the name. */
+  /** Call it after a drop, because another collection may get the name. */
   public void forget(Namespace name) {
     known.remove(name);
   }
 
-  /** Empty where there are no documents that could tell. */
-  private Optional<Boolean> look(Namespace name) {
+  /** Whether the first documents are all positions; empty if none can be read. */
+  private Optional<Boolean> inspect(Namespace name) {
     Boolean before = known.get(name);
     if (before != null) {
       return Optional.of(before);
@@ -191,14 +189,14 @@ public final class PositionCollections {
     try {
       FindIterable<BsonDocument> found =
           collection(name).find().maxTime(MAX_MILLIS, TimeUnit.MILLISECONDS);
-      // Alone, for documents of others may be large.
+      // Read only one at first, because the user's documents may be large.
       BsonDocument first = found.first();
       return first == null
           ? Optional.empty()
           : Optional.of(note(name, isPosition(first) && areAll(found.limit(LOOKED_AT))));
     } catch (MongoCommandException | MongoExecutionTimeoutException e) {
       MongoFailures.throwIfWorthRetrying(e);
-      // Whoever reads it in earnest says what is wrong.
+      // The snapshot or the stream reports this error.
       return Optional.empty();
     }
   }
@@ -214,14 +212,14 @@ public final class PositionCollections {
     return found.into(new ArrayList<>()).stream().allMatch(PositionCollections::isPosition);
   }
 
-  private boolean note(Namespace name, boolean isOne) {
-    if (isOne) {
+  private boolean note(Namespace name, boolean storesPositions) {
+    if (storesPositions) {
       LOG.info(
           "collection {} is not replicated, because it stores resume positions of Millrace or of mongodb-nats-connector; to replicate it, name it in `collections`",
           name);
     }
-    known.put(name, isOne);
-    return isOne;
+    known.put(name, storesPositions);
+    return storesPositions;
   }
 
   /** The forms that {@code MongoCheckpointStore} and {@code MongoRosterStore} write and read. */

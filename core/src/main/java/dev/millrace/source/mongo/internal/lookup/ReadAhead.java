@@ -8,9 +8,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Predicate;
 
 /**
- * The replies that were read and not delivered to their end, so that what their events need can be
- * fetched together. The thread that reads adds replies; the one that delivers passes them, in the
- * same order, and looks ahead.
+ * Tracks the replies that wait for delivery, so that the documents of their events can be looked up
+ * together. The reading thread adds replies, and the delivering thread scans and removes them.
  */
 final class ReadAhead {
   private final Queue<RawReply> replies = new ConcurrentLinkedQueue<>();
@@ -19,11 +18,11 @@ final class ReadAhead {
     replies.add(reply);
   }
 
-  /** All events of this reply were delivered, and nobody asks for those of earlier ones. */
+  /** Removes a delivered reply and all earlier ones. */
   void passed(RawReply reply) {
     if (replies.contains(reply)) {
       while (replies.poll() != reply) {
-        // An earlier one.
+        // Discards an earlier reply.
       }
     }
   }
@@ -33,11 +32,11 @@ final class ReadAhead {
   }
 
   /**
-   * Shows an event and those that follow it, until one is not wanted any more. Shows nothing if the
-   * event is in no reply, because it was joined from fragments.
+   * Visits this event and the following ones until the visitor returns false. Visits nothing if the
+   * event was joined from fragments, because it is then in no reply.
    */
   @SuppressWarnings("ReferenceEquality") // the same array, not one with equal bytes
-  void lookFrom(EventFields event, Predicate<EventFields> goesOn) {
+  void lookFrom(EventFields event, Predicate<EventFields> visitor) {
     boolean isFound = false;
     for (RawReply reply : replies) {
       ReplyOffsets next = new ReplyOffsets(reply);
@@ -46,13 +45,13 @@ final class ReadAhead {
           continue;
         }
         isFound = true;
-        if (!goesOn.test(event)) {
+        if (!visitor.test(event)) {
           return;
         }
         next = new ReplyOffsets(reply, event.raw.offset());
       }
       while (next.hasNext()) {
-        if (!goesOn.test(new EventFields(reply.bytes, next.next()))) {
+        if (!visitor.test(new EventFields(reply.bytes, next.next()))) {
           return;
         }
       }

@@ -10,7 +10,7 @@ import javax.crypto.spec.SecretKeySpec;
 public final class KeyedHash {
   private static final String ALGORITHM = "HmacSHA256";
 
-  /** Java accepts no empty key, and without one only the settings themselves are hashed. */
+  /** Java rejects an empty key. Without a key, only the fingerprint of the settings is hashed. */
   private static final String NO_KEY = "none";
 
   private final Mac mac;

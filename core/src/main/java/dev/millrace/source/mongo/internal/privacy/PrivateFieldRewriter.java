@@ -23,12 +23,11 @@ import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Masks, hashes and removes {@link PrivateFields} in the bytes of documents and change events, in
- * one pass that copies everything else as it is. For one thread.
+ * Masks, hashes and removes {@link PrivateFields} in the raw BSON of documents and change events,
+ * in one pass. Not thread-safe.
  *
- * <p>An update names what it changed with dots and array indexes, and nothing tells an index from a
- * field that is called {@code 0}. So numbers never count as a part of a path, also not in whole
- * documents: a target that applies updates then has the same as one that gets whole documents.
+ * <p>Numbers in a path are ignored, because an update does not distinguish an array index from a
+ * field named {@code 0}. Whole documents follow the same rule, so that both give the same result.
  */
 public final class PrivateFieldRewriter {
   static final String MASKED = "***";
@@ -39,7 +38,7 @@ public final class PrivateFieldRewriter {
   private static final byte[] DESCRIPTION = ascii("updateDescription");
   private static final byte[] UPDATED = ascii("updatedFields");
 
-  /** What {@code $out}, {@code mapReduce} and a rename between databases fill, and then rename. */
+  /** The temporary collections of {@code $out}, {@code mapReduce} and renames between databases. */
   private static final Pattern TEMPORARY =
       Pattern.compile("(?s)tmp\\.(agg_out|mr)\\..+|tmp\\w{5}\\.renameCollection");
 
@@ -48,7 +47,7 @@ public final class PrivateFieldRewriter {
   private final KeyedHash hash;
   private final Map<Namespace, Node> roots = new HashMap<>();
 
-  /** Where the name ends that the last {@link #find} needed; later names are inside that field. */
+  /** The offset in the path at which the last {@link #find} stopped. */
   private int reached;
 
   /**
@@ -60,7 +59,7 @@ public final class PrivateFieldRewriter {
     this.hash = new KeyedHash(fields.hashKey());
   }
 
-  /** Null without private fields, so that nothing is done for them. */
+  /** Returns null if there are no private fields. */
   public static @Nullable PrivateFieldRewriter of(MongoSourceOptions options) {
     return options.privateFields().isNone()
         ? null
@@ -71,7 +70,7 @@ public final class PrivateFieldRewriter {
     return text.getBytes(StandardCharsets.US_ASCII);
   }
 
-  /** The document without what is private; itself if its collection has no such fields. */
+  /** Returns the document with its private fields hidden; the same object if none apply. */
   public RawValue document(Namespace namespace, RawValue document) {
     Node root = root(namespace);
     if (root.isEmpty()) {
@@ -136,9 +135,9 @@ public final class PrivateFieldRewriter {
   }
 
   /**
-   * Whether the rows that a target has of one collection may become those of another. Rows that
-   * hide more than they must may, so that a rename alone reveals nothing; but not those of a
-   * temporary collection.
+   * Whether a rename may move the target's rows. They must hide all private fields of the new name.
+   * They may hide more, so that a rename reveals nothing, unless they are from a temporary
+   * collection.
    */
   public boolean mayMove(Namespace from, Namespace to) {
     return hidesAllOf(from, to) && (!isTemporary(from) || hidesAllOf(to, from));
@@ -158,10 +157,10 @@ public final class PrivateFieldRewriter {
   }
 
   /**
-   * Writes a document or an array.
+   * Rewrites a document or an array.
    *
-   * @param masked null for a document. If the names are paths, those that were masked: an update of
-   *     something inside a masked field becomes one of the whole field, and only one
+   * @param masked null unless the field names are paths. It collects the masked fields, so that
+   *     several updates inside one of them become a single update of the whole field.
    */
   private void fields(Node node, @Nullable Set<String> masked, byte[] from, int at, Output out) {
     int start = out.begin();
@@ -193,11 +192,7 @@ public final class PrivateFieldRewriter {
     out.end(start);
   }
 
-  /**
-   * Follows a name, or several with dots between them.
-   *
-   * @return null if nothing private is there, or in it
-   */
+  /** Returns the rule for a name or a dotted path; null if it contains nothing private. */
   private @Nullable Node find(Node node, byte[] bytes, int from, int to) {
     Node found = node;
     int at = from;
@@ -217,7 +212,7 @@ public final class PrivateFieldRewriter {
     return type == BsonBytes.DOCUMENT || type == BsonBytes.ARRAY;
   }
 
-  /** The server stores old binary data also if its second length is wrong. */
+  /** Ignores the inner length of the old binary subtype, which the server does not validate. */
   private static int end(byte type, byte[] bytes, int value) {
     return type == BsonBytes.BINARY
         ? value + 5 + BsonBytes.readInt32(bytes, value)
@@ -228,7 +223,7 @@ public final class PrivateFieldRewriter {
     return new String(bytes, from, to - from, StandardCharsets.UTF_8);
   }
 
-  /** Of values that MongoDB takes for equal, as 1 and 1.0, the hash is the same. */
+  /** Values that MongoDB treats as equal, such as 1 and 1.0, have the same hash. */
   private String hash(byte type, byte[] bytes, int value, int end) {
     try {
       return hash.of(CanonicalKey.of(type, bytes, value));
@@ -275,7 +270,7 @@ public final class PrivateFieldRewriter {
   }
 
   /**
-   * @param array whether the path is of an array that became shorter; masked, it is no array
+   * @param array whether the path names a truncated array, which a mask has replaced by a string
    */
   private boolean isHidden(Node root, String path, boolean array) {
     byte[] name = path.getBytes(StandardCharsets.UTF_8);
@@ -285,15 +280,15 @@ public final class PrivateFieldRewriter {
             || (found.treatment == Treatment.MASK && (array || reached < name.length)));
   }
 
-  /** What happens to a field, or to fields in it. */
+  /** A node in the tree of private paths. */
   private static final class Node {
     private final List<byte[]> names = new ArrayList<>();
     private final List<Node> children = new ArrayList<>();
 
-    /** For every name; null if there are others. */
+    /** The child for the wildcard; null if there is none. */
     private @Nullable Node every;
 
-    /** Null if only fields in it are private. */
+    /** Null if only nested fields are private. */
     private @Nullable Treatment treatment;
 
     boolean isEmpty() {
@@ -322,7 +317,7 @@ public final class PrivateFieldRewriter {
       return child;
     }
 
-    /** Whether a value of this type may not stay as it is. */
+    /** Whether a value of this BSON type must be rewritten. */
     boolean changes(byte type) {
       return switch (treatment) {
         case null -> isNested(type);
@@ -360,7 +355,7 @@ public final class PrivateFieldRewriter {
 
   /** The bytes of a new document. */
   private static final class Output {
-    /** An empty document or array has so many bytes. */
+    /** The size of an empty document or array. */
     static final int EMPTY = 5;
 
     private static final int MORE = 256;

@@ -37,7 +37,7 @@ public record CollectionEvent(
         event.getDocument("operationDescription", new BsonDocument()));
   }
 
-  /** Whether a collection gets this name by it. */
+  /** Whether this event creates a collection with this name, or renames one to it. */
   public boolean gives(Namespace name) {
     return name.equals(type.equals(CREATE) ? namespace : renamedTo);
   }

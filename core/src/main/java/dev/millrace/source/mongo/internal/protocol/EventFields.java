@@ -17,7 +17,7 @@ import org.bson.BsonType;
 import org.bson.RawBsonDocument;
 import org.jspecify.annotations.Nullable;
 
-/** Where the top-level fields of one event lie; 0 where one is missing. */
+/** A change event as raw BSON, with the offsets of its top-level values; 0 for a missing field. */
 public final class EventFields {
   private static final Operation[] OPERATIONS = Operation.values();
   private static final byte DOCUMENT = (byte) BsonType.DOCUMENT.getValue();
@@ -38,7 +38,7 @@ public final class EventFields {
   public int splitAt;
   public boolean slimmed;
 
-  /** Of the events that we ask for, those of transactions alone have an {@code lsid}. */
+  /** True if the event has an {@code lsid}, which only events of transactions have. */
   public boolean inTransaction;
 
   public EventFields(byte[] bytes, int offset) {
@@ -56,7 +56,7 @@ public final class EventFields {
     }
   }
 
-  /** By length and first letter: no two fields of an event share both. */
+  /** Identifies a field by the length and first letter of its name, which together are unique. */
   private void note(byte type, int name, int length, int value) {
     switch (length) {
       case 4 -> inTransaction |= bytes[name] == 'l';
@@ -89,7 +89,7 @@ public final class EventFields {
     }
   }
 
-  /** The whole document, where the event has it. */
+  /** The full document; null if the event has none. */
   public @Nullable BsonDocument document() {
     return fullType == DOCUMENT && !slimmed
         ? RawValue.document(bytes, fullAt, lengthAt(fullAt)).toDocument()
@@ -118,12 +118,12 @@ public final class EventFields {
     return timeAt == 0 ? 0 : BsonBytes.readInt64(bytes, timeAt);
   }
 
-  /** Which collection it was, whatever its name; null where the event does not tell. */
+  /** The collection's UUID; null if the event has none. */
   public @Nullable UUID collection() {
     if (uuidAt == 0) {
       return null;
     }
-    // Behind the length and the subtype, most significant byte first.
+    // The value follows the length and the subtype, in big-endian order.
     ByteBuffer uuid = ByteBuffer.wrap(bytes, uuidAt + 5, 16);
     return new UUID(uuid.getLong(), uuid.getLong());
   }
@@ -133,7 +133,7 @@ public final class EventFields {
     return RawValue.document(bytes, keyAt, lengthAt(keyAt));
   }
 
-  /** Equal for the events of one transaction, on whichever shard. */
+  /** Identifies the event's transaction, across all shards. */
   public String transaction() {
     BsonDocument event = new RawBsonDocument(bytes, raw.offset(), raw.length());
     return event.getDocument("lsid").toJson() + event.get("txnNumber");
@@ -155,9 +155,9 @@ public final class EventFields {
   }
 
   /**
-   * The event with a document, where the server puts one that it looks up: before the namespace.
+   * Returns the event with this {@code fullDocument} before {@code ns}, as the server orders them.
    *
-   * @param document null for one that is gone
+   * @param document null for a deleted document
    */
   public EventFields with(@Nullable RawValue document) {
     if (fullAt != 0) {
@@ -179,7 +179,7 @@ public final class EventFields {
     return new EventFields(event.array(), 0);
   }
 
-  /** Null for operations that nobody is told of. */
+  /** Null for operations that Millrace does not deliver. */
   public @Nullable Operation operation() {
     if (operationAt == 0) {
       return null;

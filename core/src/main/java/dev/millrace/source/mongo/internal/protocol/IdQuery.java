@@ -12,10 +12,10 @@ import org.bson.BsonString;
 import org.bson.BsonValue;
 
 /**
- * Reads the documents that have some {@code _id}s, by the collation of their collection, and so
- * that the server reads no others.
+ * Builds a query for documents by {@code _id} that scans no other documents. It uses the
+ * collection's collation.
  *
- * @param filter what the documents must match too; empty for all
+ * @param filter a further condition; empty for none
  * @param projection empty for whole documents
  */
 public record IdQuery(

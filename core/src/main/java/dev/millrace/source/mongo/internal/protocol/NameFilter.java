@@ -29,8 +29,8 @@ public final class NameFilter {
   private static final int MOST_NAMES = 100;
 
   /**
-   * What a filter on names would lose: renames into the scope, and the two events after which the
-   * server closes the cursor without a word (docs/ARCHITECTURE.md).
+   * Events that must pass whatever their name: renames into the scope, and the two after which the
+   * server closes the cursor without an error.
    */
   private static final List<String> ALWAYS = List.of("rename", "dropDatabase", "invalidate");
 
@@ -67,7 +67,7 @@ public final class NameFilter {
     return names;
   }
 
-  /** A star in the database may take in a dot too: {@code *.files} has {@code app.fs.files}. */
+  /** A star in the database can match a dot too: {@code *.files} matches {@code app.fs.files}. */
   private Stream<String> readings(String pattern) {
     Namespace name = scope.namespace(pattern);
     int star = scope.isDeployment() ? name.database().indexOf('*') : -1;

@@ -21,9 +21,8 @@ import org.bson.codecs.configuration.CodecRegistry;
 import org.bson.io.BsonInput;
 
 /**
- * A server's answer to {@code aggregate}, {@code find} or {@code getMore} as the bytes that came,
- * with the few places of it that matter found in one pass over its top level. The events or
- * documents in it are not looked at.
+ * The raw BSON of a reply to {@code aggregate}, {@code find} or {@code getMore}. It locates the
+ * cursor's fields, but decodes no event or document.
  */
 public final class RawReply {
   private static final CodecRegistry REGISTRY =
@@ -36,12 +35,12 @@ public final class RawReply {
   /** Zero when the server closed the cursor. */
   public long cursorId;
 
-  /** Where the array of events or documents begins and ends; both 0 where there is none. */
+  /** The offsets of the array of events or documents; both 0 if there is none. */
   int batchStart;
 
   int batchEnd;
 
-  /** The time that the cursor reads at, as the server's 64 bits; 0 where it says none. */
+  /** The cluster time at which the cursor reads; 0 if the reply has none. */
   public long atClusterTime;
 
   private int tokenAt;
@@ -117,7 +116,7 @@ public final class RawReply {
         RawValue.document(bytes, tokenAt, BsonBytes.readInt32(bytes, tokenAt)).toDocument());
   }
 
-  /** The newest cluster time the server knew; time 0 from a server without one. */
+  /** The server's newest cluster time; 0 on a standalone server. */
   public BsonTimestamp operationTime() {
     return new BsonTimestamp(operationTime);
   }
@@ -129,7 +128,7 @@ public final class RawReply {
         .runCommand(session, command, ReadPreference.primary(), RawReply.class);
   }
 
-  /** As {@link #run(MongoDatabase, ClientSession, BsonDocument)}, in no session of the caller's. */
+  /** Runs a cursor command on the primary, in an implicit session. */
   public static RawReply run(MongoDatabase database, BsonDocument command) {
     return database
         .withCodecRegistry(REGISTRY)
@@ -141,7 +140,7 @@ public final class RawReply {
    * driver's own raw codec copies through a buffer that doubles as it grows.
    */
   private static final class RawReplyCodec implements Codec<RawReply> {
-    /** The JVM copies megabytes past the CPU's caches, and each document would wait for memory. */
+    /** Larger copies bypass the CPU cache, which would slow down reading the documents. */
     private static final int SLICE_BYTES = 256 << 10;
 
     @Override

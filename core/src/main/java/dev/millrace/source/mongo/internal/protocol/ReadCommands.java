@@ -19,9 +19,9 @@ import org.bson.BsonTimestamp;
 import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 
-/** The commands that collections are read with, as the server takes them. */
+/** Builds the MongoDB commands that list, measure and read collections. */
 public final class ReadCommands {
-  /** A collection that need not be there: what counts is that the read is confirmed. */
+  /** This collection need not exist: only the read concern matters. */
   private static final String NOTHING = "millrace_now";
 
   private static final BsonString ID = new BsonString("$_id");
@@ -48,16 +48,17 @@ public final class ReadCommands {
   }
 
   /**
-   * Reads a chunk. By bounds on the index of {@code _id}, for they hold for all types there are,
-   * where a plain filter's comparison stays within the type of what it compares with; an {@code
-   * $expr} does not, but is computed for every row, which costs the server half as much again as
-   * the reading. With the collection's UUID, for of a collection that is gone the server otherwise
-   * shows nothing, and no error. Without a collation, for the collection's own is the one that its
-   * {@code _id}s are ordered by.
+   * Reads a chunk.
    *
-   * <p>The lower bound is inclusive, so the row that a chunk begins behind comes first once more,
-   * if it is still there, and is asked for in addition: {@link ReplyRows} leaves it out. With a
-   * lower bound alone the server ends before MaxKey: {@link #greatest} asks for that one.
+   * <ul>
+   *   <li>Bounds on the {@code _id} index work across BSON types. A plain filter does not, and
+   *       {@code $expr} costs half as much again.
+   *   <li>The UUID makes the read fail for a dropped collection, instead of returning nothing.
+   *   <li>No collation is given, so the collection's own orders the ids.
+   *   <li>The lower bound is inclusive, so the previous chunk's last row comes again. {@link
+   *       ReplyRows} skips it.
+   *   <li>Without an upper bound the server stops before MaxKey. {@link #greatest} reads that row.
+   * </ul>
    */
   public static BsonDocument read(Chunk chunk, Subset subset, long maxMillis) {
     BsonDocument command =
@@ -74,8 +75,8 @@ public final class ReadCommands {
   }
 
   /**
-   * The same read without the row that it begins behind. Unlike {@code getMore}, this needs no
-   * cursor, which only one mongos would know.
+   * The same read without one {@code _id}. Unlike {@code getMore}, it needs no cursor, which only
+   * one mongos would know.
    */
   public static BsonDocument without(BsonValue id, BsonDocument read) {
     BsonDocument command = read.clone();
@@ -83,7 +84,7 @@ public final class ReadCommands {
     return command;
   }
 
-  /** What an earlier reply had no room for. */
+  /** Reads the next rows of an open cursor. */
   public static BsonDocument more(Namespace namespace, long cursor, int rows) {
     return new BsonDocument("getMore", new BsonInt64(cursor))
         .append("collection", new BsonString(namespace.collection()))
@@ -95,7 +96,7 @@ public final class ReadCommands {
     return span.to() == null && low(span) != null;
   }
 
-  /** Reads the row whose {@code _id} is MaxKey, behind which there is none. */
+  /** Reads the row whose {@code _id} is MaxKey, the greatest possible one. */
   public static BsonDocument greatest(Chunk chunk, Subset subset, long maxMillis) {
     return find(chunk, new BsonDocument("_id", new BsonMaxKey()), subset, 1, maxMillis);
   }
@@ -112,7 +113,7 @@ public final class ReadCommands {
         .append("maxTimeMS", new BsonInt64(maxMillis));
   }
 
-  /** Reads documents by their ids; with a collation, more than those may come. */
+  /** Reads documents by their ids. With a collation, other documents may match too. */
   public static BsonDocument byIds(
       Wanted wanted, Subset subset, boolean clustered, long maxMillis) {
     BsonDocument projection = wanted.idsAlone() ? BY_ID : SubsetStages.fields(subset);
@@ -125,8 +126,8 @@ public final class ReadCommands {
   /**
    * Reads a collection in the order of a field.
    *
-   * @param from values before it are left out; null leaves out none
-   * @param allTypes whether values of the types behind that of {@code from} come as well
+   * @param from the inclusive lower bound; null for none
+   * @param allTypes whether to include BSON types that sort after the type of {@code from}
    */
   public static BsonDocument inOrder(
       Namespace namespace,
@@ -169,7 +170,7 @@ public final class ReadCommands {
         : after("majority", time);
   }
 
-  /** As of that time or later; a standalone server refuses whoever asks for a time. */
+  /** The read concern for this time or later. A standalone server accepts no time. */
   public static BsonDocument after(String level, long time) {
     BsonDocument concern = new BsonDocument("level", new BsonString(level));
     return time == ClusterTime.NONE
@@ -178,9 +179,9 @@ public final class ReadCommands {
   }
 
   /**
-   * Ids behind the lower bound of a span, in order, of a sample of the whole collection.
+   * Samples the whole collection, and returns the sorted ids that are inside the span.
    *
-   * @param ofIndex whether to choose among all keys of the index, and read no document
+   * @param ofIndex whether to sample the keys of the index, without reading documents
    */
   public static List<BsonDocument> sample(Span span, int size, boolean ofIndex) {
     BsonDocument sorted = new BsonDocument("$sort", BY_ID);
@@ -192,7 +193,7 @@ public final class ReadCommands {
         : List.of(some, ids, inSpan, sorted);
   }
 
-  /** How many documents a collection has, and of how many bytes; one answer for each shard. */
+  /** Returns a collection's number of documents and bytes, once for each shard. */
   public static List<BsonDocument> size() {
     BsonDocument counted = new BsonDocument("storageStats", new BsonDocument());
     BsonDocument wanted =

@@ -3,7 +3,7 @@ package dev.millrace.source.mongo.internal.protocol;
 import dev.millrace.json.BsonBytes;
 import java.util.NoSuchElementException;
 
-/** Where each document of a reply's batch begins, in order. */
+/** Iterates over the offsets of the documents in a reply. */
 public final class ReplyOffsets {
   private final byte[] bytes;
   private int at;
@@ -13,7 +13,7 @@ public final class ReplyOffsets {
     at = reply.batchStart + 4;
   }
 
-  /** Those behind a document. */
+  /** Starts after the document at this offset. */
   public ReplyOffsets(RawReply reply, int document) {
     bytes = reply.bytes;
     at = document + BsonBytes.readInt32(bytes, document);

@@ -13,13 +13,15 @@ import java.util.function.UnaryOperator;
 import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 
-/** The documents of one reply as rows: windows on its bytes, made as they are asked for. */
+/** Iterates over the documents of a reply as snapshot rows, which are views of its bytes. */
 public final class ReplyRows implements Iterable<Row> {
   private static final byte[] ID = "_id".getBytes(StandardCharsets.US_ASCII);
 
   private final byte[] bytes;
 
-  /** Where each begins; looked for once, as every look at a fresh reply waits for memory. */
+  /**
+   * The offset of each document. Computed once, because a scan of the reply misses the CPU cache.
+   */
   private final int[] documents;
 
   private final UnaryOperator<RawValue> withoutPrivate;
@@ -28,10 +30,9 @@ public final class ReplyRows implements Iterable<Row> {
   private int end;
 
   /**
-   * @param most how many the reply can have
-   * @param after the row that has this {@code _id} is left out where it comes first; null leaves
-   *     out none
-   * @param withoutPrivate makes of a document what may leave this class
+   * @param most the maximum number of documents in the reply
+   * @param after leading rows with this {@code _id} are skipped; null skips none
+   * @param withoutPrivate hides the private fields of a document
    */
   public ReplyRows(
       RawReply reply, int most, @Nullable BsonValue after, UnaryOperator<RawValue> withoutPrivate) {
@@ -75,7 +76,7 @@ public final class ReplyRows implements Iterable<Row> {
     return CanonicalKey.of(row(document).id()).equals(CanonicalKey.of(id));
   }
 
-  /** With those that are left out. */
+  /** The number of documents in the reply, including skipped ones. */
   public int sent() {
     return sent;
   }
@@ -84,7 +85,7 @@ public final class ReplyRows implements Iterable<Row> {
     return end - first;
   }
 
-  /** The last row's {@code _id}, of which nothing leads back to the reply; null without rows. */
+  /** A copy of the last row's {@code _id}, which does not retain the reply; null without rows. */
   public @Nullable BsonValue last() {
     return count() == 0 ? null : row(documents[end - 1]).id().toValue();
   }
@@ -118,7 +119,7 @@ public final class ReplyRows implements Iterable<Row> {
     return row(bytes, document);
   }
 
-  /** The document that begins there, as a row. */
+  /** Returns the document at this offset as a row. */
   public static Row row(byte[] bytes, int document) {
     int field = BsonBytes.findField(bytes, document, ID);
     if (field < 0) {

@@ -21,18 +21,15 @@ import org.bson.BsonInt64;
 import org.bson.BsonString;
 import org.bson.BsonTimestamp;
 
-/** The commands of one change stream, as the server takes them. */
+/** Builds the {@code aggregate} and {@code getMore} commands of a change stream. */
 public final class StreamCommands {
-  /** The field that marks an event from which {@link #slimming} took something. */
+  /** Marks an event whose images {@link #slimming} has removed. */
   public static final String SLIMMED = "millraceSlimmed";
 
-  /**
-   * What an event may hold beside its images: the server's limit is 16 MiB and 16 KiB for the
-   * whole.
-   */
+  /** Leaves room for an event's other fields below the server's limit of 16 MiB and 16 KiB. */
   private static final int MOST_IMAGE_BYTES = 16_000_000;
 
-  /** Told whatever was asked for: a pipeline has to know of them. */
+  /** The engine needs these events even if the target does not receive them. */
   private static final Set<Operation> ALWAYS =
       EnumSet.of(Operation.CREATE, Operation.DROP, Operation.RENAME, Operation.DROP_DATABASE);
 
@@ -55,7 +52,7 @@ public final class StreamCommands {
     this.split = split;
   }
 
-  /** Opens; the first batch is always empty, so that opening costs one round trip. */
+  /** Opens the stream with an empty first batch, so that the command returns at once. */
   public BsonDocument open(From from, boolean slim) {
     BsonDocument stage = new BsonDocument();
     if (scope.isDeployment()) {
@@ -101,15 +98,14 @@ public final class StreamCommands {
   }
 
   /**
-   * Each predicate costs the server time for every entry of the oplog, so it leaves out only what
-   * can be much: other collections, and unwanted operations on documents. The client leaves out the
-   * rare rest, such as new indexes and our own collections. But where images are required, our own
-   * collections are left out here: the server asks for an image of whatever it is not told to leave
-   * out, and ends the stream where there is none.
+   * Filters only frequent events, because each predicate costs the server time for every oplog
+   * entry: other collections and unwanted operations on documents. The client filters the rest. If
+   * images are required, it also excludes Millrace's own collections, whose missing images would
+   * end the stream.
    */
   private BsonDocument match() {
     BsonDocument match = wanted();
-    BsonArray own = options.requiresImages() ? scope.ownOnes() : new BsonArray();
+    BsonArray own = options.requiresImages() ? scope.ownCollectionFilters() : new BsonArray();
     return own.isEmpty() ? match : match.append("$nor", own);
   }
 
@@ -140,7 +136,7 @@ public final class StreamCommands {
     return names;
   }
 
-  /** The events of documents that a query finds, and every other event. */
+  /** Applies a query to the events of documents, and lets all other events pass. */
   private static BsonDocument delivered(BsonDocument events) {
     BsonArray onDocuments = wireNames(ON_DOCUMENTS);
     BsonDocument others = new BsonDocument("operationType", new BsonDocument("$nin", onDocuments));
@@ -148,8 +144,8 @@ public final class StreamCommands {
   }
 
   /**
-   * @param batchSize at most so many events; 0 lets the server fill 16 MB
-   * @param waitMillis at least 1: the server takes 0 for its own second
+   * @param batchSize the maximum number of events; 0 lets the server fill 16 MB
+   * @param waitMillis raised to at least 1, because the server treats 0 as one second
    */
   public static BsonDocument getMore(long cursor, int batchSize, long waitMillis) {
     BsonDocument command =
@@ -162,9 +158,9 @@ public final class StreamCommands {
   }
 
   /**
-   * Takes out of an event that would exceed 16 MB the images that are not the news: the pre-image,
-   * and where a full document is there, the description of the update. A document that alone is too
-   * large goes too, and is fetched by itself.
+   * Shrinks an event that would exceed 16 MB. It removes the pre-image and, if full documents are
+   * delivered, the update description. A document that is still too large is removed and looked up
+   * separately.
    */
   private BsonDocument slimming() {
     BsonDocument tooLarge =
@@ -180,7 +176,7 @@ public final class StreamCommands {
       slimming.append("updateDescription", unless(tooLarge, "updateDescription"));
       BsonDocument withKey =
           operator("$sum", size("fullDocument"), size("documentKey"), size("documentKey"));
-      // An insert comes whole from the oplog whatever its size; only a looked-up document is cut.
+      // An insert always fits. Only the document of an update is removed.
       BsonDocument isUpdate =
           operator("$eq", new BsonString("$operationType"), new BsonString("update"));
       slimming.append(
@@ -202,13 +198,13 @@ public final class StreamCommands {
     return operator("$cond", condition, new BsonString("$$REMOVE"), new BsonString("$" + field));
   }
 
-  /** Where to open. */
+  /** The start of a stream. */
   public sealed interface From {
     record After(Position position) implements From {}
 
     record Time(BsonTimestamp time) implements From {}
 
-    /** With the opening itself. */
+    /** The moment at which the stream is opened. */
     record Opening() implements From {}
   }
 }

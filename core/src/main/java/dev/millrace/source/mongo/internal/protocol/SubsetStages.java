@@ -10,17 +10,15 @@ import org.bson.BsonInt32;
 import org.bson.BsonString;
 import org.bson.BsonValue;
 
-/** A {@link Subset} in the server's words: for a change stream, and for a find. */
+/** Translates the filter and the projection of a {@link Subset} for change streams and queries. */
 public final class SubsetStages {
-  /** Computed once and used thrice; what it marks goes on as a delete, and it goes no further. */
+  /** A temporary field that marks an event whose document does not match the filter. */
   private static final String OUT = "millraceOut";
 
   private static final String FULL = "fullDocument";
   private static final String BEFORE = "fullDocumentBeforeChange";
 
-  /**
-   * What an event may have beside its documents (6.0 to 8.0), for a projection names all it takes.
-   */
+  /** The fields of an event (6.0 to 8.0) that an inclusion projection must keep. */
   private static final List<String> EVENT =
       List.of(
           "_id",
@@ -39,9 +37,8 @@ public final class SubsetStages {
   private SubsetStages() {}
 
   /**
-   * The stages behind the {@code $match} of a change stream. An event of a document that is not
-   * among those followed, or not any more, becomes the delete of it. Where the event has no
-   * document, as an update without lookup, nothing is computed.
+   * The stages after the {@code $match} of a change stream. They turn an event into a delete if its
+   * document does not match the filter. The filter ignores events without a document.
    */
   static List<BsonDocument> ofStream(Subset subset) {
     List<BsonDocument> stages = new ArrayList<>();
@@ -54,7 +51,7 @@ public final class SubsetStages {
                   .append(FULL, ifOut(new BsonString("$$REMOVE"), FULL))
                   .append(
                       "updateDescription", ifOut(new BsonString("$$REMOVE"), "updateDescription"))
-                  // What never passed is not to be told of as it was, either.
+                  // Hide a pre-image that does not match the filter.
                   .append(
                       BEFORE,
                       operator(
@@ -70,9 +67,9 @@ public final class SubsetStages {
     return stages;
   }
 
-  /** Whether there is a document, and the expression is not true of it. */
+  /** An expression that is true if the field has a document that does not match. */
   private static BsonValue isOut(String field, BsonValue expression) {
-    // What the expression calls $field is a field of whatever CURRENT is.
+    // Rebinding CURRENT makes the filter's paths relative to the document.
     BsonDocument ofDocument =
         new BsonDocument("vars", new BsonDocument("CURRENT", new BsonString("$" + field)))
             .append("in", expression);
@@ -88,7 +85,7 @@ public final class SubsetStages {
     return operator("$cond", new BsonString("$" + OUT), then, new BsonString("$" + otherwise));
   }
 
-  /** Where something is left out, so is what an update did: it may tell of that. */
+  /** Also removes the update description, which could reveal excluded fields. */
   private static BsonDocument without(Subset subset) {
     List<String> paths = new ArrayList<>(List.of("updateDescription"));
     for (String path : subset.projection().keySet()) {
@@ -126,14 +123,14 @@ public final class SubsetStages {
     return new BsonDocument(name, new BsonArray(List.of(arguments)));
   }
 
-  /** Documents that a filter of ours finds, and that are followed. */
+  /** Combines a query with the subset's filter. */
   static BsonDocument among(Subset subset, BsonDocument filter) {
     BsonDocument both = filter.clone();
     both.putAll(subset.filter());
     return both;
   }
 
-  /** A find's projection; empty takes documents whole. The {@code _id} is always there. */
+  /** The projection for {@code find}; empty for whole documents. */
   public static BsonDocument fields(Subset subset) {
     BsonDocument fields = subset.projection().clone();
     fields.replaceAll((path, value) -> BsonBoolean.valueOf(Subset.isTrue(value)));

@@ -31,7 +31,7 @@ import org.bson.BsonInt64;
 import org.bson.BsonString;
 import org.bson.BsonTimestamp;
 
-/** Looks at which collections of a scope there are; one object looks once. */
+/** Lists the collections of a scope, with their sizes. Each instance makes one listing. */
 final class CollectionList {
   private static final long MAX_MILLIS = 30_000;
 
@@ -45,9 +45,9 @@ final class CollectionList {
   private long time;
 
   /**
-   * @param positions tells which collections are none of the user's
-   * @param after a server that has not come so far yet waits before it answers: one that was
-   *     primary before, and does not know, would otherwise miss what came to be since
+   * @param positions identifies collections of resume positions, which are omitted
+   * @param after the server must reach this time first, or a stale primary could miss new
+   *     collections
    */
   CollectionList(
       MongoClient client,
@@ -69,7 +69,7 @@ final class CollectionList {
   }
 
   /**
-   * @param copied collections that need no requests of their own, unless others have their names
+   * @param copied collections whose size is not needed while they keep their UUID
    */
   Listing look(Map<Namespace, UUID> copied) {
     List<Listed> unknown = new ArrayList<>();
@@ -100,7 +100,7 @@ final class CollectionList {
     return new Listing(Map.copyOf(found), time);
   }
 
-  /** Their names alone, whether the scope includes them or not. */
+  /** The names of all collections in the scope's databases, followed or not. */
   Set<Namespace> names() {
     Set<Namespace> names = new TreeSet<>();
     for (String database : databases()) {
@@ -111,10 +111,10 @@ final class CollectionList {
     return names;
   }
 
-  /** A collection with what {@code listCollections} has of it. */
+  /** A collection with its entry from {@code listCollections}. */
   private record Listed(Namespace name, BsonDocument info) {}
 
-  /** On any thread, so without the session. */
+  /** Runs on several threads, so it must not use the session. */
   private void examine(List<Listed> collections) {
     Set<Namespace> candidates = new HashSet<>();
     collections.stream()
@@ -123,7 +123,7 @@ final class CollectionList {
         .values()
         .forEach(ofDatabase -> candidates.addAll(positions.candidates(ofDatabase)));
     for (Listed each : collections) {
-      if (!candidates.contains(each.name()) || !positions.isOne(each.name())) {
+      if (!candidates.contains(each.name()) || !positions.storesPositions(each.name())) {
         found.put(each.name(), measured(each.name(), each.info()));
       }
     }
@@ -195,8 +195,8 @@ final class CollectionList {
         client
             .getDatabase(database)
             .runCommand(session, command, ReadPreference.primary(), BsonDocument.class);
-    long told = reply.getTimestamp("operationTime", new BsonTimestamp(0)).getValue();
-    time = ClusterTime.later(time, told);
+    long replyTime = reply.getTimestamp("operationTime", new BsonTimestamp(0)).getValue();
+    time = ClusterTime.later(time, replyTime);
     return reply;
   }
 
@@ -228,7 +228,7 @@ final class CollectionList {
         bytes += shard.getNumber("size", new BsonInt64(0)).longValue();
       }
     } catch (MongoCommandException e) {
-      // Known or not, it is copied; and if it is gone by now, the stream tells.
+      // A snapshot does not need the size. If the collection was dropped, the stream reports it.
       if (MongoFailures.isTransient(e)) {
         throw e;
       }
@@ -244,13 +244,11 @@ final class CollectionList {
     return new Entry.Copyable(uuid(info), !capped, rows, bytes, options.containsKey("collation"));
   }
 
-  /**
-   * Statistics of the storage take eight times as long, but shards and some services want those.
-   */
+  /** Prefers {@code dataSize}: it is eight times as fast, but not available everywhere. */
   private List<BsonDocument> sizes(Namespace name) {
     if (hasDataSize) {
       try {
-        // Its time is later than that of the listing, which does not know of newer collections.
+        // Not through run(): this reply's later time must not become the time of the listing.
         BsonDocument size =
             client
                 .getDatabase(name.database())

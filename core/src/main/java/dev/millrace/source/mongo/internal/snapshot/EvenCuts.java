@@ -9,7 +9,7 @@ import org.bson.BsonObjectId;
 import org.bson.BsonValue;
 import org.bson.types.ObjectId;
 
-/** Keys at equal distances between two ObjectIds or two integers. No document need have them. */
+/** Computes evenly spaced split keys between two ObjectIds or two integers. */
 final class EvenCuts {
   private EvenCuts() {}
 
@@ -18,8 +18,8 @@ final class EvenCuts {
   }
 
   /**
-   * At most {@code parts - 1} keys, ascending, behind {@code low} and before {@code high}. None for
-   * ids of other types.
+   * Returns at most {@code parts - 1} ascending keys strictly between the bounds; none for other
+   * types.
    */
   static List<BsonValue> between(BsonValue low, BsonValue high, int parts) {
     if (low.isObjectId() && high.isObjectId()) {

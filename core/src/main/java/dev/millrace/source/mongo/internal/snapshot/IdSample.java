@@ -21,20 +21,20 @@ import org.bson.BsonInt64;
 import org.bson.BsonValue;
 
 /**
- * Divides a collection into parts of about the same number of documents, by a sample of its ids:
- * random ones, or the two at the ends of a range.
+ * Finds the ids that split a collection into ranges of about equal size, from a random sample or by
+ * interpolation between the ends of a range.
  */
 final class IdSample {
-  /** So many ids for each part hold the parts within some ten percent of each other. */
+  /** With this many sampled ids for each part, sizes differ by about 10 %. */
   private static final int PER_PART = 400;
 
-  /** So many hold them within some forty percent. Each id may be a read from the disk. */
+  /** With this many, sizes differ by about 40 %. Each sampled id may cost a disk read. */
   private static final int PER_ROUGH_PART = 25;
 
-  /** For one document in so many, or more, {@code $sample} reads all of them. */
+  /** {@code $sample} scans the whole collection if it selects one document in 20, or more. */
   private static final int READS_ALL_FROM = 20;
 
-  /** To read a key of the index costs about as much as to read so many bytes of a document. */
+  /** Reading an index key costs about as much as reading this many bytes of a document. */
   private static final int KEY_BYTES = 1_000;
 
   private static final long MAX_SECONDS = 30;
@@ -53,7 +53,7 @@ final class IdSample {
             .withReadPreference(ReadPreference.primary());
   }
 
-  /** The first ids of all parts but the first one; fewer if the span has few documents. */
+  /** Returns up to {@code parts - 1} split keys. */
   List<BsonValue> cuts(Span span, int parts) {
     List<BsonValue> even = evenCuts(span, parts);
     return even.isEmpty() ? sampledCuts(span, parts, PER_PART * parts) : even;
@@ -110,7 +110,7 @@ final class IdSample {
     return cuts;
   }
 
-  /** Whether all keys are read sooner than so many random documents: if those are few or large. */
+  /** Whether an index scan is faster than random reads, as with few or large documents. */
   private boolean isIndexCheaper(long size) {
     long count = 0;
     long bytes = 0;
@@ -134,8 +134,8 @@ final class IdSample {
   }
 
   /**
-   * Shards read documents to see whose they are, an index with a collation has only sort keys, and
-   * a clustered collection has no separate index.
+   * Whether the index alone can supply ids. It cannot on shards, which read documents to check
+   * ownership, nor with a collation or in a clustered collection.
    */
   private boolean indexHasIds() {
     if (client.getClusterDescription().getType() == ClusterType.SHARDED) {

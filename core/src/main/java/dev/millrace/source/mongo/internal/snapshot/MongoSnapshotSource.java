@@ -49,16 +49,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads collections with raw commands, each call in a session of its own that is not causally
- * consistent: the driver would add times to the reads that they are not to have.
+ * Lists and reads collections for snapshots, with raw commands. Each call has its own session, so
+ * that {@link #close} can kill it.
  */
 public final class MongoSnapshotSource implements CopySource {
   private static final Logger LOG = LoggerFactory.getLogger(MongoSnapshotSource.class);
 
-  /** Well inside the five minutes that the server keeps its past for. */
+  /** The timeout of a read: well below the five minutes of history that the server keeps. */
   private static final Duration READ = Duration.ofSeconds(60);
 
-  /** For a chunk of which a filter finds little: a read goes through all of its range then. */
+  /** The timeout with a filter, because a read may then scan its whole range. */
   private static final Duration SEARCH = Duration.ofMinutes(4);
 
   private static final Duration CONFIRM = Duration.ofSeconds(10);
@@ -69,19 +69,18 @@ public final class MongoSnapshotSource implements CopySource {
           175, // QueryPlanKilled: dropped or renamed while it was read
           26); // NamespaceNotFound
 
-  /** The bounds of a span are one key, as where it begins behind the greatest of all. */
+  /** The error for equal bounds, as for a span that begins after MaxKey. */
   private static final int NOTHING_BETWEEN = 51175;
 
   private final MongoClient client;
   private final Scope scope;
   private final MongoSourceOptions options;
 
-  /** How long a read may take. */
-  private final Duration patience;
+  private final Duration readTimeout;
 
-  private final Set<ClientSession> underWay = ConcurrentHashMap.newKeySet();
+  private final Set<ClientSession> activeSessions = ConcurrentHashMap.newKeySet();
 
-  /** As the newest listing found them. */
+  /** The collections of resume positions that the last listing found. */
   private volatile Set<Namespace> positions = Set.of();
 
   /**
@@ -97,18 +96,15 @@ public final class MongoSnapshotSource implements CopySource {
   /** Connects when first asked. */
   public MongoSnapshotSource(MongoSourceOptions options) {
     this.options = options;
-    this.patience =
+    this.readTimeout =
         options.subset().isFiltering() || options.rules().filtersSnapshots() ? SEARCH : READ;
-    this.client = MongoClients.connect(options.uri(), patience.plusSeconds(15));
+    this.client = MongoClients.connect(options.uri(), readTimeout.plusSeconds(15));
     this.scope = options.scope();
   }
 
   /**
-   * {@inheritDoc}
-   *
-   * <p>The server writes an entry into the oplog for such a read, and answers when a majority has
-   * it. All that anybody was told of before lies before that entry, so the time just before it
-   * serves, and the stream is past that as soon as it is at the entry.
+   * A linearizable read writes an oplog entry after all acknowledged writes. This returns the time
+   * just before that entry, so the stream has passed it as soon as it reaches the entry.
    */
   @Override
   public long now() {
@@ -120,20 +116,20 @@ public final class MongoSnapshotSource implements CopySource {
         });
   }
 
-  /** Runs a read that need not find anything. */
+  /** Runs a read of which only the read concern matters. */
   private RawReply readingNothing(ClientSession session, BsonDocument command) {
     String database = scope.database();
     if (database != null) {
       return RawReply.run(client.getDatabase(database), session, command);
     }
     try {
-      // This one always exists.
+      // This database always exists.
       return RawReply.run(client.getDatabase("admin"), session, command);
     } catch (MongoCommandException e) {
       if (!MongoFailures.isRefusedByAtlas(e)) {
         throw e;
       }
-      // Atlas Free and Flex clusters are replica sets, and nobody may read their admin database.
+      // Atlas Free and Flex clusters deny reads of the admin database.
       return RawReply.run(client.getDatabase("millrace"), session, command);
     }
   }
@@ -155,9 +151,8 @@ public final class MongoSnapshotSource implements CopySource {
         session -> {
           BsonValue primary = primary(session);
           Listing listing = listing(session, after, copied);
-          // What a primary shows may still be rolled back, until a majority has it too.
-          // That includes the documents of cloneCollectionAsCapped, whose end dataSize has waited
-          // for.
+          // Wait until a majority has what the primary listed, or it could be rolled back. That
+          // includes the documents of cloneCollectionAsCapped, whose end dataSize has waited for.
           BsonTimestamp shown = ServerFacts.newest(client);
           readingNothing(
               session,
@@ -222,7 +217,7 @@ public final class MongoSnapshotSource implements CopySource {
     completeSince = since;
   }
 
-  /** Which election made the primary that answers; nothing behind mongos. */
+  /** The primary's election id; BSON null on mongos. */
   private BsonValue primary(ClientSession session) {
     return client
         .getDatabase("admin")
@@ -234,12 +229,7 @@ public final class MongoSnapshotSource implements CopySource {
         .getOrDefault("electionId", BsonNull.VALUE);
   }
 
-  /**
-   * {@inheritDoc}
-   *
-   * <p>None where the sample is refused or takes too long: {@link #read} says why, or gets by
-   * without.
-   */
+  /** Returns no keys if sampling is denied or times out. The range is then read unsplit. */
   @Override
   public List<BsonValue> cuts(Namespace namespace, Span span, int parts) {
     return sampled(namespace, sample -> sample.cuts(options.range().cut(span), parts));
@@ -292,23 +282,23 @@ public final class MongoSnapshotSource implements CopySource {
         "reading " + chunk.namespace(),
         session -> {
           Outcome read =
-              rows(session, chunk, ReadCommands.read(chunk, subset, patience.toMillis()), false);
+              rows(session, chunk, ReadCommands.read(chunk, subset, readTimeout.toMillis()), false);
           boolean greatestIsLeft =
               read instanceof Outcome.Rows rows
                   && rows.count() == 0
                   && ReadCommands.endsBeforeGreatest(chunk.span());
           return greatestIsLeft
               ? rows(
-                  session, chunk, ReadCommands.greatest(chunk, subset, patience.toMillis()), true)
+                  session,
+                  chunk,
+                  ReadCommands.greatest(chunk, subset, readTimeout.toMillis()),
+                  true)
               : read;
         });
   }
 
   /**
-   * {@inheritDoc}
-   *
-   * <p>Without the collection's UUID: of a name that is another collection's by then the stream
-   * tells, and whoever asks for an exact time reads that of just that time.
+   * Reads by name, without a UUID. If another collection takes the name, the stream reports that.
    */
   @Override
   public Outcome find(Wanted wanted) {
@@ -325,7 +315,7 @@ public final class MongoSnapshotSource implements CopySource {
                 RawReply.run(
                     database,
                     session,
-                    ReadCommands.byIds(wanted, subset, clustered, patience.toMillis()));
+                    ReadCommands.byIds(wanted, subset, clustered, readTimeout.toMillis()));
           } catch (MongoCommandException e) {
             return refusal(namespace, wanted.at(), wanted.exact(), e);
           }
@@ -333,7 +323,7 @@ public final class MongoSnapshotSource implements CopySource {
             database.runCommand(session, ReadCommands.closing(namespace, reply.cursorId));
           }
           ReplyRows rows = rows(namespace, reply, wanted.ids().size() + 1, null);
-          // For a collection that was not there then a server answers with the present.
+          // If the collection did not exist at that time, the server reads at the present.
           boolean asOf = wanted.exact() && reply.atClusterTime == wanted.at();
           return new Outcome.Rows(
               rows,
@@ -354,7 +344,7 @@ public final class MongoSnapshotSource implements CopySource {
       return refusal(chunk.namespace(), chunk.at(), chunk.exact(), e);
     }
     if (chunk.exact() && reply.atClusterTime != chunk.at()) {
-      // So a server answers for a collection that is not there, instead of with an error.
+      // The server reports a missing collection in this way, without an error.
       return new Outcome.Gone(reply.operationTime().getValue());
     }
     ReplyRows rows = rows(chunk.namespace(), reply, ReadCommands.rows(chunk), chunk.span().after());
@@ -367,21 +357,21 @@ public final class MongoSnapshotSource implements CopySource {
         && rows.sent() > 0
         && (reply.cursorId != 0 || rows.sent() == ReadCommands.rows(chunk))
         && !greatest) {
-      // The row that the chunk begins behind, and the next one had no room beside it.
+      // The reply had room only for the previous chunk's last row.
       return rows(session, chunk, ReadCommands.without(after, command), false);
     }
     if (isSharded()) {
       rows.leaveOutRepeats(id -> sharedIds.found(chunk.namespace(), id));
     }
-    long told = reply.operationTime().getValue();
-    // A cursor still open has reached the size of a reply, not the end of the span.
+    long replyTime = reply.operationTime().getValue();
+    // An open cursor means that the reply was full before the span ended.
     boolean ended = reply.cursorId == 0 && rows.sent() < ReadCommands.rows(chunk);
     return new Outcome.Rows(
         rows,
         rows.count(),
         rows.last(),
         greatest || (ended && !ReadCommands.endsBeforeGreatest(chunk.span())),
-        chunk.exact() ? chunk.at() : told,
+        chunk.exact() ? chunk.at() : replyTime,
         reply.bytes.length);
   }
 
@@ -398,16 +388,16 @@ public final class MongoSnapshotSource implements CopySource {
 
   private Outcome refusal(
       Namespace namespace, long at, boolean exact, MongoCommandException refused) {
-    MongoCommandException e = options.shown(refused, namespace);
+    MongoCommandException e = options.redacted(refused, namespace);
     int code = e.getErrorCode();
     if (MongoFailures.isNotAtThatTime(e)) {
       return new Outcome.NotAtThatTime();
     }
     if (GONE.contains(code)) {
-      return new Outcome.Gone(told(e, at));
+      return new Outcome.Gone(replyTime(e, at));
     }
     if (code == NOTHING_BETWEEN) {
-      long readAt = exact ? at : told(e, at);
+      long readAt = exact ? at : replyTime(e, at);
       return new Outcome.Rows(List.of(), 0, null, true, readAt, 0);
     }
     if (code == MongoFailures.UNAUTHORIZED) {
@@ -421,9 +411,9 @@ public final class MongoSnapshotSource implements CopySource {
     return new Outcome.Refused(MongoFailures.of(e, "reading " + namespace).failure().message());
   }
 
-  private static long told(MongoCommandException e, long at) {
-    BsonTimestamp told = e.getResponse().getTimestamp("operationTime", new BsonTimestamp(0));
-    return ClusterTime.later(told.getValue(), at);
+  private static long replyTime(MongoCommandException e, long at) {
+    BsonTimestamp replyTime = e.getResponse().getTimestamp("operationTime", new BsonTimestamp(0));
+    return ClusterTime.later(replyTime.getValue(), at);
   }
 
   @Override
@@ -454,14 +444,14 @@ public final class MongoSnapshotSource implements CopySource {
 
   private <T> T call(String doing, Function<ClientSession, T> body) {
     try (ClientSession session = client.startSession(MongoClients.PLAIN_SESSION)) {
-      underWay.add(session);
+      activeSessions.add(session);
       try {
         if (closed) {
           throw MongoFailures.closed("reading documents", null);
         }
         return body.apply(session);
       } finally {
-        underWay.remove(session);
+        activeSessions.remove(session);
       }
     } catch (MongoException e) {
       throw closed ? MongoFailures.closed("reading documents", e) : MongoFailures.of(e, doing);
@@ -471,10 +461,8 @@ public final class MongoSnapshotSource implements CopySource {
   }
 
   /**
-   * {@inheritDoc}
-   *
-   * <p>A client that is closed lets the commands under way go on, so the server is asked to end
-   * them; one that does not answer keeps this waiting for some ten seconds.
+   * Kills running commands, which closing the client would not end. Blocks for about ten seconds if
+   * the server does not respond.
    */
   @Override
   public void close() {
@@ -484,7 +472,7 @@ public final class MongoSnapshotSource implements CopySource {
     closed = true;
     try {
       BsonArray sessions = new BsonArray();
-      underWay.forEach(session -> sessions.add(session.getServerSession().getIdentifier()));
+      activeSessions.forEach(session -> sessions.add(session.getServerSession().getIdentifier()));
       if (!sessions.isEmpty()) {
         client.getDatabase("admin").runCommand(new BsonDocument("killSessions", sessions));
       }

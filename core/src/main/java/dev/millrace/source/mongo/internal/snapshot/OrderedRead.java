@@ -17,9 +17,7 @@ import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.jspecify.annotations.Nullable;
 
-/**
- * One cursor over a collection, in a session of its own that is kept alive with it. For one thread.
- */
+/** Reads a sorted query through one cursor, and keeps its session alive. Not thread-safe. */
 public final class OrderedRead implements Tables.Ordered {
   private static final int ROWS = 5_000;
 
@@ -76,7 +74,7 @@ public final class OrderedRead implements Tables.Ordered {
     }
   }
 
-  /** Gives the session up; what is open in it ends with the client. */
+  /** Releases the session. An open cursor ends when the client is closed. */
   @Override
   public void close() {
     session.close();

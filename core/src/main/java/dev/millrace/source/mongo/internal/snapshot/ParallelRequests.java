@@ -10,11 +10,11 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
 
-/** Short requests for each of many collections: one after the other, round trips would add up. */
+/** Runs short requests for many collections on several threads, to overlap their round trips. */
 final class ParallelRequests {
   private static final int THREADS = 4;
 
-  /** Fewer are not worth another connection. */
+  /** Fewer collections are not worth another connection. */
   private static final int PER_TASK = 100;
 
   private ParallelRequests() {}

@@ -20,7 +20,7 @@ public final class Backlog implements StreamCursors.Planner {
    */
   private static final int SHARE_BYTES = 12 << 20;
 
-  /** A smaller reply says too little about the events to come. */
+  /** A smaller reply is too small a sample for an estimate. */
   private static final int FEWEST_BYTES = 512 << 10;
 
   /** If events are larger, MongoDB makes them faster than they are sent. */
@@ -53,7 +53,7 @@ public final class Backlog implements StreamCursors.Planner {
     return share(first, events, reply.bytes.length, reply.operationTime().getValue());
   }
 
-  /** The stream has come to an event of this time. */
+  /** Updates the write rate with the time of an event. */
   void reached(long time) {
     if (time == ClusterTime.NONE) {
       // A later fragment of a split event.
@@ -80,8 +80,8 @@ public final class Backlog implements StreamCursors.Planner {
     long span = (writes(last) - writes(first)) * SHARE_BYTES / bytes;
     long from = writes(last) + span;
     long written = ClusterTime.seconds(newest) * writesPerSecond + (newest & COUNT);
-    // Nothing tells how many writes a busy second has. If it has too few, the cursor begins with
-    // the next second: too near, which costs less than too far.
+    // The number of writes in a busy second is unknown. If it has fewer, the cursor starts at the
+    // next second. That is too near, which costs less than too far.
     long start = ClusterTime.seconds(first) == ClusterTime.seconds(last) ? last + span : time(from);
     if (span <= 0 || from + span > written || ClusterTime.isAfter(start, newest)) {
       return null;

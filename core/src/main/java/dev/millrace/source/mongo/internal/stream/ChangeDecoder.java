@@ -28,15 +28,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Turns the bytes of one change event into a {@link Change}, in one pass over its top-level fields
- * and without copying. Joins fragments of large events on the way, so it remembers between events:
- * one decoder per stream, used by one thread, events in order.
+ * Decodes change events into {@link Change}s, usually without copying their bytes. It skips events
+ * outside the scope, joins fragments, adds missing documents and hides private fields. Each stream
+ * has one decoder, which one thread calls with the events in order.
  */
 public final class ChangeDecoder {
   private static final Logger LOG = LoggerFactory.getLogger(ChangeDecoder.class);
   private static final byte DOCUMENT = (byte) BsonType.DOCUMENT.getValue();
 
-  /** Collections may come and go for ever. */
+  /** Limits the cache, because an application may create new collections endlessly. */
   private static final int MOST_REMEMBERED = 20_000;
 
   private final Scope scope;
@@ -49,32 +49,32 @@ public final class ChangeDecoder {
   private final boolean keepsUpdates;
 
   /**
-   * Whether the document that outlives a delete is delivered in its place. Not if no documents are
-   * wanted, or only those of events that the server has tested.
+   * Whether a delete becomes a replace if another shard still has the {@code _id}. False if the
+   * pipeline delivers no documents, or the server filters the events.
    */
   private final boolean deliversSurvivors;
 
   private final FragmentJoiner fragments = new FragmentJoiner();
 
-  /** The scope's answers, for each of which it goes through all its patterns. */
+  /** Caches {@link Scope#includes}, which tests every pattern. */
   private final Map<Namespace, Boolean> included = new HashMap<>();
 
-  /** The namespace of the event before, which nearly always is this event's too. */
+  /** Caches the namespace of the previous event, which the next one usually has too. */
   private byte[] lastNamespaceBytes = {};
 
   private Namespace lastNamespace = new Namespace("", "");
   private boolean lastInScope;
 
-  /** Without a server that could be asked. */
+  /** Creates a decoder that never queries the server. */
   public ChangeDecoder(Scope scope, Set<Operation> operations, FullDocument fullDocument) {
     this(scope, operations, fullDocument, null, null, null, null, EventRules.NONE);
   }
 
   /**
-   * @param operations those to let through
-   * @param collections null takes events of collections as they come
-   * @param lookup null takes events of documents as they come
-   * @param positions tells which collections are none of the user's; null leaves out none
+   * @param operations the operations to deliver
+   * @param collections null to deliver events of collections unchecked
+   * @param lookup null to look up no documents
+   * @param positions null to deliver collections of resume positions too
    * @param privateFields null if there are none
    */
   ChangeDecoder(
@@ -100,12 +100,12 @@ public final class ChangeDecoder {
                 .anyMatch(operations::contains);
   }
 
-  /** Whether an event has begun whose last fragment has not come: no position lies here. */
+  /** Whether fragments of an event are still missing. The stream cannot resume from here. */
   public boolean isInsideEvent() {
     return fragments.isOpen();
   }
 
-  /** All events of this reply were decoded. */
+  /** Releases a reply after all its events were decoded. */
   void passed(RawReply reply) {
     if (lookup != null) {
       lookup.passed(reply);
@@ -115,8 +115,8 @@ public final class ChangeDecoder {
   /**
    * Decodes the event at an offset.
    *
-   * @return null where there is nothing to deliver: a fragment that is not the last, an event
-   *     outside the scope, an operation not asked for, an invalidate
+   * @return null for an incomplete event, an event outside the scope, an unwanted operation or an
+   *     invalidate
    */
   public Change.@Nullable Streamed decode(byte[] bytes, int offset) {
     EventFields f = new EventFields(bytes, offset);
@@ -159,7 +159,8 @@ public final class ChangeDecoder {
       case RENAME -> renamed(f, event);
       case DROP -> isDropped(namespace) ? dropped(event, described) : null;
       default ->
-          scope.includes(namespace) && (positions == null || !positions.isOneToBe(namespace))
+          scope.includes(namespace)
+                  && (positions == null || !positions.willStorePositions(namespace))
               ? Change.Created.of(
                   event,
                   namespace,
@@ -201,7 +202,7 @@ public final class ChangeDecoder {
     if (!scope.includes(namespace)) {
       return false;
     }
-    boolean isData = positions == null || !positions.isOne(namespace);
+    boolean isData = positions == null || !positions.storesPositions(namespace);
     if (positions != null) {
       positions.forget(namespace);
       lastNamespaceBytes = new byte[0];
@@ -226,15 +227,15 @@ public final class ChangeDecoder {
     if (fullDocument == FullDocument.DELTA || keepsUpdates) {
       return new Change.Patch(full.event(operation, namespace), id);
     }
-    // The lookup found nothing, so the document is gone by now. Passing over it would leave the
-    // version before in the sink with nothing to say that it is old.
+    // The lookup found nothing, so the document was deleted. Skipping the update would leave the
+    // old version in the target.
     if (!operations.contains(Operation.DELETE)) {
       return null;
     }
     return new Change.Delete(full.as(Operation.DELETE).event(Operation.DELETE, namespace), id);
   }
 
-  /** Everything that leaves this class comes through here, pre-images and keys too. */
+  /** Hides private fields, also in pre-images and keys. Every event of a document passes here. */
   private EventFields withoutPrivate(EventFields f, Namespace namespace) {
     if (privateFields == null) {
       return f;
@@ -243,7 +244,7 @@ public final class ChangeDecoder {
     return event.equals(f.raw) ? f : new EventFields(event.bytes(), event.offset());
   }
 
-  /** The event with the document that it could not carry, as far as there still is one. */
+  /** Adds the document to an event that lacks it, if the document still exists. */
   private EventFields completed(EventFields event, Namespace namespace) {
     EventFields f = lookup == null ? event : lookup.complete(event, namespace);
     return f.slimmed ? f.without(StreamCommands.SLIMMED) : f;
@@ -262,10 +263,10 @@ public final class ChangeDecoder {
       lastInScope = isIncluded(lastNamespace);
       if (lastInScope && positions != null) {
         lastInScope =
-            positions.isOpen(lastNamespace)
-                ? !positions.isOne(lastNamespace, f.document())
-                : !positions.isOne(lastNamespace);
-        if (positions.isOpen(lastNamespace)) {
+            positions.isUndecided(lastNamespace)
+                ? !positions.storesPositions(lastNamespace, f.document())
+                : !positions.storesPositions(lastNamespace);
+        if (positions.isUndecided(lastNamespace)) {
           lastNamespaceBytes = new byte[0];
         }
       }
@@ -286,8 +287,8 @@ public final class ChangeDecoder {
   }
 
   /**
-   * Whether an event, or the event that a fragment is of, is at or before a position. The position
-   * may be the last fragment's of the same event, which the server then split into fewer.
+   * Whether an event or a fragment is at or before a position. All fragments of the position's own
+   * event count, even if the server now splits it into more parts.
    */
   static boolean isThrough(byte[] bytes, int offset, Position position) {
     EventFields f = new EventFields(bytes, offset);

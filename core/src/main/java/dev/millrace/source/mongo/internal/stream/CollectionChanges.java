@@ -16,7 +16,7 @@ import org.bson.BsonDocument;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the events of collections mean for their documents. Not always what they seem to:
+ * Interprets create, drop and rename events, which can be misleading:
  *
  * <ul>
  *   <li>{@code cloneCollectionAsCapped} reports {@code create}, and none of the documents.
@@ -26,33 +26,30 @@ import org.jspecify.annotations.Nullable;
  *   <li>On 6.0, each shard reports the rename of a sharded collection.
  * </ul>
  *
- * <p>One for each stream, used by the delivering thread, events in order.
+ * <p>Each stream has one instance, which the delivering thread calls with the events in order.
  */
 public final class CollectionChanges {
   private static final Pattern BEING_CONVERTED =
       Pattern.compile("(?s)tmp\\w{5}\\.convertToCapped\\..+");
 
   private final MongoClient client;
-  private final @Nullable CollectionLookahead future;
+  private final @Nullable CollectionLookahead lookahead;
 
-  /**
-   * On a sharded cluster, the UUID that each name has got by the last event that gave it one, if
-   * that was a {@code create}.
-   */
+  /** On a sharded cluster, the UUIDs of collections that got their name by a {@code create}. */
   private final Map<Namespace, UUID> created = new HashMap<>();
 
-  /** The same, if that was a rename. */
+  /** On a sharded cluster, the UUIDs of collections that got their name by a rename. */
   private final Map<Namespace, UUID> renamed = new HashMap<>();
 
   /**
-   * @param future null unless the source is a sharded cluster
+   * @param lookahead null unless the source is a sharded cluster
    */
-  CollectionChanges(MongoClient client, @Nullable CollectionLookahead future) {
+  CollectionChanges(MongoClient client, @Nullable CollectionLookahead lookahead) {
     this.client = client;
-    this.future = future;
+    this.lookahead = lookahead;
   }
 
-  /** Whether {@code convertToCapped} made this name up. Such a collection is not replicated. */
+  /** Whether this is a temporary collection of {@code convertToCapped}, which is not replicated. */
   public static boolean isBeingConverted(Namespace namespace) {
     return BEING_CONVERTED.matcher(namespace.collection()).matches();
   }
@@ -63,10 +60,10 @@ public final class CollectionChanges {
     return uuid != null && uuid.equals(renamed.get(event.renamedTo()));
   }
 
-  /** Gets every event that is not of a document, delivered or not, before it is asked about. */
+  /** Records an event. Call it for every event of a collection, even one that is not delivered. */
   void note(CollectionEvent event) {
     UUID uuid = event.uuid();
-    if (future == null || uuid == null) {
+    if (lookahead == null || uuid == null) {
       return;
     }
     switch (event.type()) {
@@ -93,7 +90,7 @@ public final class CollectionChanges {
     if (options.containsKey("viewOn") || options.containsKey("timeseries")) {
       return Contents.NOT_REPLICATED;
     }
-    if (future != null) {
+    if (lookahead != null) {
       // mongos has no cloneCollectionAsCapped.
       return Contents.EMPTY_OR_MOVED;
     }
@@ -113,14 +110,14 @@ public final class CollectionChanges {
   /** Whether a drop removed only one shard's copy of a collection that lives on. */
   boolean survives(CollectionEvent drop) {
     Namespace name = drop.namespace();
-    if (future == null || drop.uuid() == null) {
+    if (lookahead == null || drop.uuid() == null) {
       return false;
     }
     // Another UUID was created with this name: the new shard's copy, or on 8.3 the old shard's.
     UUID other = created.get(name);
     if (other != null
         && (new CollectionId(name, other).isListed(client)
-            || future
+            || lookahead
                 .first(name.database(), drop.time(), event -> other.equals(event.uuid()))
                 .isPresent())) {
       return true;
@@ -129,7 +126,7 @@ public final class CollectionChanges {
     // given it to a collection, it was never free. The second look is for a drop that was under
     // way.
     return exists(name)
-        && future.first(name.database(), drop.time(), event -> event.gives(name)).isEmpty()
+        && lookahead.first(name.database(), drop.time(), event -> event.gives(name)).isEmpty()
         && exists(name);
   }
 

@@ -13,7 +13,7 @@ import org.bson.BsonDocument;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The session that a cursor of a change stream lives in. For one thread at a time. */
+/** The server session of a change stream's cursor. One thread at a time uses it. */
 public final class CursorSession implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(CursorSession.class);
 
@@ -50,7 +50,7 @@ public final class CursorSession implements AutoCloseable {
     run(ReadCommands.closing(new Namespace(database.getName(), "$cmd.aggregate"), cursor));
   }
 
-  /** Closes this session with its cursor, if that is not 0. Nothing depends on the success. */
+  /** Closes the session, and the cursor unless it is 0. Ignores errors. */
   void discard(long cursor) {
     try (session) {
       if (cursor != 0) {
@@ -65,7 +65,7 @@ public final class CursorSession implements AutoCloseable {
     keepAlive.whenDue();
   }
 
-  /** Any thread. */
+  /** Thread-safe. */
   @Override
   public void close() {
     session.close();

@@ -25,7 +25,7 @@ final class FragmentJoiner {
 
   private int seen;
 
-  /** A field where it lies in the server's reply, from its type to the end of its value. */
+  /** The bytes of one field in a reply, from its type to the end of its value. */
   @SuppressWarnings("ArrayRecordComponent") // a window, as RawValue
   private record Field(byte[] bytes, int from, int to) {
     int length() {
@@ -34,8 +34,8 @@ final class FragmentJoiner {
   }
 
   /**
-   * What the tokens of all fragments of an event begin with: the number at the end, counted from 0,
-   * is one byte for the first, and two for the others.
+   * Returns the prefix that the tokens of all fragments of an event share. The fragment number at
+   * the end takes one byte for the first fragment, and two for the others.
    */
   static String withoutNumber(String token, BsonDocument splitEvent) {
     int bytes = splitEvent.getNumber("fragment").intValue() == 1 ? 2 : 3;
@@ -46,11 +46,7 @@ final class FragmentJoiner {
     return joined != null;
   }
 
-  /**
-   * Takes a fragment.
-   *
-   * @return the whole event with its last fragment, null before
-   */
+  /** Adds a fragment. Returns the whole event after the last fragment, and null before. */
   byte @Nullable [] add(RawValue fragment, RawValue splitEvent) {
     BsonDocument split = splitEvent.toDocument();
     int number = split.getNumber("fragment").intValue();
@@ -88,7 +84,7 @@ final class FragmentJoiner {
     }
   }
 
-  /** Copied field by field: as objects, an event of this size would take ten times its bytes. */
+  /** Copies raw bytes, because a decoded event would need ten times the memory. */
   private static byte[] whole(Collection<Field> fields) {
     int length = 4 + fields.stream().mapToInt(Field::length).sum() + 1;
     ByteBuffer event = ByteBuffer.allocate(length).order(ByteOrder.LITTLE_ENDIAN).putInt(length);

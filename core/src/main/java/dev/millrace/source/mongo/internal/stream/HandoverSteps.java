@@ -4,23 +4,23 @@ import dev.millrace.model.ClusterTime;
 import dev.millrace.source.mongo.internal.stream.Backlog.Share;
 
 /**
- * The steps in which the first cursor reads up to the start of the second. What it reads beyond
- * that is read twice, and each step costs a round trip.
+ * Sizes the requests with which the first cursor reads up to the start of the {@link SecondCursor}.
+ * A large request may read events twice, and each small one costs a round trip.
  */
 final class HandoverSteps {
-  /** So many shares later than estimated, the second cursor is not worth more small steps. */
+  /** The second cursor is abandoned if its start is this many shares further than estimated. */
   private static final int MOST_SHARES_LATE = 2;
 
   private final Share share;
   private final int smallestStep;
   private final int largestStep;
 
-  /** By the estimate; negative if that was too few. */
+  /** An estimate; negative if it was too low. */
   private int eventsToGo;
 
   private long reached = ClusterTime.NONE;
 
-  /** Counting writes is tried once: it fails where a write is a transaction of many events. */
+  /** Counting writes is tried only once, because a transaction is one write with many events. */
   private boolean hasCounted;
 
   HandoverSteps(Share share) {
@@ -44,7 +44,9 @@ final class HandoverSteps {
     return step;
   }
 
-  /** Takes the time of the next event; returns whether the second cursor must have it too. */
+  /**
+   * Records the time of the next event; returns whether it has reached the second cursor's start.
+   */
   boolean arrivesWith(long time) {
     reached = time;
     return !ClusterTime.isAfter(share.from(), time);

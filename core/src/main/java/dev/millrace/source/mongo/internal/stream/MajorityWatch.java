@@ -12,27 +12,27 @@ import org.bson.BsonTimestamp;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Notices that a replica set has no majority, as with a primary and an arbiter whose secondary is
- * down: the primary accepts writes, but a change stream only ever reports those of the majority, so
- * it is silent as if nothing happened.
+ * Detects a replica set without a majority, such as a primary and an arbiter whose secondary is
+ * down. The primary accepts writes, but change streams report only majority-committed ones, so the
+ * source looks idle.
  */
 public final class MajorityWatch implements StreamWatch {
   private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(3);
   private static final long ASK_EVERY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** A majority that has work to do is never without any progress for so long. */
+  /** A healthy majority commits pending writes within this time. */
   private static final long STANDSTILL_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private final LongSupplier nanoClock;
 
-  /** The majority's time when it was found to stand still; null while it moves. */
+  /** The time at which the majority was found stalled; null if it is not stalled. */
   private volatile @Nullable BsonTimestamp lost;
 
   private @Nullable Position quietAt;
   private long quietSince;
   private long askedAt;
 
-  /** What the majority had when the primary was first seen ahead of it; null while it is not. */
+  /** The majority's time when the primary was first seen ahead of it; null if it is not ahead. */
   private @Nullable BsonTimestamp behindAt;
 
   private long behindSince;
@@ -41,9 +41,9 @@ public final class MajorityWatch implements StreamWatch {
     this.nanoClock = nanoClock;
   }
 
-  /** What the primary has written, and how much of that a majority has. */
+  /** The times of the primary's last write and of the last majority-committed write. */
   public record Writes(BsonTimestamp primary, BsonTimestamp majority) {
-    /** Null behind mongos, which does not tell. */
+    /** Returns null on mongos, which does not report these times. */
     static @Nullable Writes ask(MongoClient client) {
       BsonDocument last =
           client
@@ -67,7 +67,7 @@ public final class MajorityWatch implements StreamWatch {
     }
   }
 
-  /** A stream is opened: fails if the majority stands where it was found to stand still. */
+  /** Fails if the majority is still stalled at the same time. */
   @Override
   public void opening(MongoClient client) {
     BsonTimestamp before = lost;
@@ -81,11 +81,6 @@ public final class MajorityWatch implements StreamWatch {
     lost = null;
   }
 
-  /**
-   * The stream had nothing to tell.
-   *
-   * @param at its position
-   */
   @Override
   public void quiet(Position at, MongoClient client) {
     long now = nanoClock.getAsLong();
@@ -99,7 +94,7 @@ public final class MajorityWatch implements StreamWatch {
     }
   }
 
-  /** Fails once the majority has stood still while the primary was ahead of it. */
+  /** Fails if the majority has not advanced for too long while the primary is ahead. */
   public void look(@Nullable Writes writes, long now) {
     BsonTimestamp before = behindAt;
     if (writes == null || writes.primary().equals(writes.majority())) {

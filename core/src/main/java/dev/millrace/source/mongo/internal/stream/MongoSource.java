@@ -38,34 +38,38 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One change stream, read with raw {@code aggregate} and {@code getMore} commands in an explicit
- * session. Not with the driver's iterator: that one resumes from some errors silently, throws on
- * others, and after a dropDatabase that a filter hides it returns nothing for ever.
+ * Reads one change stream with raw {@code aggregate} and {@code getMore} commands. The driver's
+ * iterator is unsuitable: it resumes silently after some errors, and returns nothing for ever after
+ * a filtered dropDatabase.
  *
- * <p>Three things it does by itself, because no position could get past them otherwise: it opens
- * again after an invalidate; it reads an event that exceeds 16 MB with a slimmed pipeline; and it
- * opens by cluster time where the server does not find the token to resume after. A server that
- * splits such an event finds the token only while it splits the event the same way, which depends
- * on the images asked for, and on the document as it is by then. Every other failure is thrown;
- * recovery is a new source at the stored position.
+ * <p>This class reopens the stream itself in these cases:
+ *
+ * <ul>
+ *   <li>After an invalidate, or when a shard was added.
+ *   <li>For an event over 16 MB, which it reads <em>slim</em>: without its images.
+ *   <li>If the server does not find the resume token, for example because it now splits that event
+ *       differently. The stream then opens at the token's cluster time.
+ * </ul>
+ *
+ * <p>It throws all other errors, and the engine opens a new source.
  */
 public final class MongoSource implements Source {
   private static final Logger LOG = LoggerFactory.getLogger(MongoSource.class);
 
   /**
-   * The events of a cursor's first replies. A stream that was behind has something to deliver at
-   * once, and enough to do while the server fills 16 MB.
+   * The sizes of a cursor's first replies. With a backlog, delivery can begin before the server has
+   * filled a reply of 16 MB.
    */
   private static final List<Integer> FIRST_BATCHES = List.of(10, 1_000, 4_000);
 
   private final MongoClient client;
-  private final MongoClient ofCursor;
+  private final MongoClient cursorClient;
   private final StreamCursors cursors;
   private final ChangeDecoder decoder;
   private final DocumentLookup lookup;
 
   /** Both are null unless the source is a sharded cluster. */
-  private final @Nullable CollectionLookahead future;
+  private final @Nullable CollectionLookahead lookahead;
 
   private final @Nullable ShardTransactions transactions;
 
@@ -77,35 +81,32 @@ public final class MongoSource implements Source {
   private final Position opened;
 
   /**
-   * Events at or before it were delivered already. They come again where the stream was opened by
-   * time; and where a large event is split into more parts than before, the new ones come. Null
-   * once the stream is past it.
+   * Events up to this position were already delivered. They come again if the stream was opened by
+   * time, or an event is split into more fragments. Null once the stream has passed it.
    */
   private @Nullable Position skipThrough;
 
-  /**
-   * The token that the open cursor resumes after; null where it was opened by time or by nothing.
-   */
+  /** The token with which the cursor was opened; null if it was opened without one. */
   private @Nullable Position resumedAfter;
 
   private Stream stream;
 
-  /** Why the stream has ended; thrown when no batch is held back any more. */
+  /** The error that ended the stream. It is thrown after all held batches were returned. */
   private @Nullable MillraceException failure;
 
   /**
-   * The time of the transaction that the last event belongs to, until the stream is known to be
-   * past it; {@link ClusterTime#NONE} where there is none.
+   * The time of the last event's transaction, until the stream has passed it; otherwise {@link
+   * ClusterTime#NONE}.
    */
   private long insideTransaction = ClusterTime.NONE;
 
-  /** The stream's condition; the position in it is where reading goes on. */
+  /** The state of the cursor, with the position from which reading continues. */
   private sealed interface Stream {
     Position at();
 
-    /** A cursor is open, and has answered so often. */
+    /** A cursor is open, and has returned {@code answers} replies. */
     record Open(long cursor, Position at, boolean slim, long answers) implements Stream {
-      /** Old history shows with the first answer. */
+      /** A start position outside the oplog causes an error only with the first reply. */
       boolean fresh() {
         return answers == 0;
       }
@@ -116,72 +117,71 @@ public final class MongoSource implements Source {
   }
 
   /**
-   * Opens.
+   * Opens the stream.
    *
-   * @param skipThrough drop events up to here, which opening by time brings again; null drops none
-   * @throws MongoException as the server answers
+   * @param skipThrough events up to this position are skipped; null skips none
+   * @throws MongoException if the server rejects the stream
    */
   public MongoSource(Context context, From from, @Nullable Position skipThrough) {
     this.client = context.client;
     this.facts = context.facts;
     this.watch = context.watch;
-    this.ofCursor = context.ofCursor;
+    this.cursorClient = context.cursorClient;
     Scope scope = context.options.scope();
     this.options = context.options;
     this.fingerprint = context.options.fingerprint();
     this.batchSize = context.options.batchSize();
     MongoDatabase database =
-        ofCursor.getDatabase(scope.database() == null ? "admin" : scope.database());
-    this.future = facts.isSharded() ? new CollectionLookahead(client, options.uri()) : null;
+        cursorClient.getDatabase(scope.database() == null ? "admin" : scope.database());
+    this.lookahead = facts.isSharded() ? new CollectionLookahead(client, options.uri()) : null;
     this.transactions = facts.isSharded() ? new ShardTransactions() : null;
-    this.lookup = new DocumentLookup(new CollectionReader(client, options, future), options);
+    this.lookup = new DocumentLookup(new CollectionReader(client, options, lookahead), options);
     MongoSourceOptions ofServer =
-        DocumentLookup.replacesThatOfServer(client, options) ? options.withoutLookup() : options;
+        DocumentLookup.canReplaceServerLookup(client, options) ? options.withoutLookup() : options;
     StreamCommands commands = new StreamCommands(ofServer, facts.splitsLargeEvents());
     this.decoder =
         new ChangeDecoder(
             scope,
             context.options.operations(),
             context.options.fullDocument(),
-            new CollectionChanges(client, future),
+            new CollectionChanges(client, lookahead),
             lookup,
             new PositionCollections(client, scope, context.options.subset().isAll()),
             PrivateFieldRewriter.of(context.options),
             context.options.rules());
     this.cursors =
         new StreamCursors(
-            new CursorSession(ofCursor, database, context.session, facts.sessionTimeout()),
+            new CursorSession(cursorClient, database, context.session, facts.sessionTimeout()),
             commands,
             allowsSecondCursor(ofServer, facts) ? new Backlog() : StreamCursors.Planner.ONE_CURSOR);
     Stream.Open open = open(from, false);
     this.stream = open;
     this.skipThrough = skipThrough != null ? skipThrough : resumedAfter;
-    // Opened by time or by nothing, the server's own first token is the only position there is; one
-    // to skip through lies at or behind it.
+    // A stream that was opened by time can begin before the delivered position.
     this.opened = skipThrough != null ? skipThrough : open.at();
   }
 
   /**
-   * What a stream is opened with.
+   * The connections and settings of a stream.
    *
-   * @param ofCursor the client that the session belongs to; it may be the other one
+   * @param cursorClient the owner of the session; may be the same as {@code client}
    */
   public record Context(
       MongoClient client,
-      MongoClient ofCursor,
+      MongoClient cursorClient,
       ClientSession session,
       ServerFacts facts,
       MongoSourceOptions options,
       StreamWatch watch) {
     public Context remembering(String deployment) {
-      return new Context(client, ofCursor, session, facts.remembering(deployment), options, watch);
+      return new Context(
+          client, cursorClient, session, facts.remembering(deployment), options, watch);
     }
   }
 
   /**
-   * Not behind mongos, where each new cursor is one on every shard. Not if the server looks up the
-   * documents of updates: a later event could get an older document than an earlier one. Not if the
-   * URI leaves no connection for it, beside those of the first cursor and of lookups.
+   * A second cursor is not used on mongos, where it opens one on every shard, nor if the pool has
+   * no third connection. With the server's lookup, it could give a later event an older document.
    */
   private static boolean allowsSecondCursor(MongoSourceOptions options, ServerFacts facts) {
     Integer connections = new ConnectionString(options.uri()).getMaxConnectionPoolSize();
@@ -229,7 +229,7 @@ public final class MongoSource implements Source {
         Batch read = next(waitMillis);
         held.add(read, stream.at().clusterTime());
         if (!held.isReady()) {
-          return new Nothing(null, ClusterTime.NONE, read.sourceTime());
+          return new EmptyBatch(null, ClusterTime.NONE, read.sourceTime());
         }
       } catch (MillraceException e) {
         if (e.failure() instanceof Failure.Transient) {
@@ -250,12 +250,12 @@ public final class MongoSource implements Source {
       return switch (stream) {
         case Stream.ToOpen closed -> {
           stream = open(new From.After(closed.at()), closed.slim());
-          yield new Nothing(closed.at(), ClusterTime.NONE, facts.now());
+          yield new EmptyBatch(closed.at(), ClusterTime.NONE, facts.now());
         }
         case Stream.Open open -> read(open, waitMillis);
       };
     } catch (MongoCommandException e) {
-      throw MongoFailures.ofStream(options.shown(e), "reading the change stream");
+      throw MongoFailures.ofStream(options.redacted(e), "reading the change stream");
     } catch (MongoException e) {
       throw MongoFailures.of(e, "reading the change stream");
     } catch (IllegalStateException closed) {
@@ -267,7 +267,8 @@ public final class MongoSource implements Source {
     RawReply reply;
     try {
       reply =
-          cursors.more(open.cursor(), nextBatchSize(open), Math.min(waitMillis, patienceMillis()));
+          cursors.more(
+              open.cursor(), nextBatchSize(open), Math.min(waitMillis, longestWaitMillis()));
     } catch (MongoCommandException e) {
       return afterRefusal(open, e);
     }
@@ -288,7 +289,8 @@ public final class MongoSource implements Source {
     }
     if (!reply.hasDocuments()) {
       watch.quiet(at, client);
-      return new Nothing(orSkipped(at), frontier(at, reply.cursorId != 0), reply.operationTime());
+      return new EmptyBatch(
+          orSkipped(at), frontier(at, reply.cursorId != 0), reply.operationTime());
     }
     Position through = stream.at();
     lookup.wasRead(reply);
@@ -306,17 +308,17 @@ public final class MongoSource implements Source {
         : batchSize;
   }
 
-  /** Opened by time, a stream begins before what was delivered already. */
+  /** Keeps the position from moving back while delivered events are skipped. */
   private Position orSkipped(Position at) {
     Position skipped = skipThrough;
     return skipped != null && skipped.compareTo(at) > 0 ? skipped : at;
   }
 
   /**
-   * Who wants transactions whole waits for the answer that says that one is over, and that is the
-   * next one without events: it is not to wait for news.
+   * After an event of a transaction, polls return at once. The batch waits for the end of the
+   * transaction, which only a reply without events shows.
    */
-  private long patienceMillis() {
+  private long longestWaitMillis() {
     return insideTransaction == ClusterTime.NONE || facts.isSharded() ? Long.MAX_VALUE : 1;
   }
 
@@ -330,12 +332,12 @@ public final class MongoSource implements Source {
   }
 
   /**
-   * A high-water token of time t is exclusive: t itself may still come. An answer without events
-   * that carries an event's token of time t says that all of t is out. (Not the answer to {@code
-   * aggregate}, which is empty by request, and not one that closes the cursor; measured on 6.0.5.)
-   * Not on a sharded cluster: an event of t may wait there until the other shards have passed it.
+   * The time before which all events have arrived. After a high-water token of time t, events of t
+   * may still follow. An empty {@code getMore} reply with an event's token shows that t is complete
+   * (measured on 6.0.5). That does not hold on a sharded cluster, where events wait for other
+   * shards.
    *
-   * @param waited whether the server had nothing more to give and the cursor stays open
+   * @param waited whether the reply was empty and the cursor is still open
    */
   private long frontier(Position at, boolean waited) {
     long time = at.clusterTime();
@@ -347,14 +349,14 @@ public final class MongoSource implements Source {
     if (code == MongoFailures.SHARD_ADDED) {
       LOG.info("a shard was added to the cluster; opening the change stream again");
       stream = new Stream.ToOpen(open.at(), open.slim());
-      return new Nothing(orSkipped(open.at()), ClusterTime.NONE, facts.now());
+      return new EmptyBatch(orSkipped(open.at()), ClusterTime.NONE, facts.now());
     }
     if (code == MongoFailures.BSON_OBJECT_TOO_LARGE && !open.slim()) {
       LOG.info(
           "a change after position {} is larger than 16 MB; reading it without its pre-image and post-image",
           open.at());
       stream = new Stream.ToOpen(open.at(), true);
-      return new Nothing(open.at(), ClusterTime.NONE, facts.now());
+      return new EmptyBatch(open.at(), ClusterTime.NONE, facts.now());
     }
     if (code == MongoFailures.BSON_OBJECT_TOO_LARGE) {
       throw Failure.fatal(
@@ -370,10 +372,10 @@ public final class MongoSource implements Source {
           "MongoDB does not find the resume token in this change stream; opening it at the cluster time of the token");
       skipThrough = open.at();
       stream = open(new From.Time(new BsonTimestamp(open.at().clusterTime())), open.slim());
-      return new Nothing(open.at(), ClusterTime.NONE, facts.now());
+      return new EmptyBatch(open.at(), ClusterTime.NONE, facts.now());
     }
-    // An open cursor overtaken by the end of the oplog is gone, but what is stored may still be
-    // there; opening at the stored position decides.
+    // The oplog has overtaken the cursor. Only a restart shows whether the stored position is lost
+    // too.
     if (code == MongoFailures.HISTORY_LOST && !open.fresh()) {
       throw Failure.transientFailure(
           "MR-SOURCE-CURSOR-LOST",
@@ -409,17 +411,17 @@ public final class MongoSource implements Source {
     }
   }
 
-  /** Closes the clients too: they are this source's own. */
+  /** Closes the clients too. */
   @Override
   public void close() {
     try (client;
-        ofCursor;
-        future) {
+        cursorClient;
+        lookahead) {
       cursors.close();
     }
   }
 
-  private record Nothing(@Nullable Position through, long frontier, BsonTimestamp sourceTime)
+  private record EmptyBatch(@Nullable Position through, long frontier, BsonTimestamp sourceTime)
       implements Batch {
     @Override
     public Iterator<Change.Streamed> changes() {

@@ -16,13 +16,11 @@ import org.bson.BsonTimestamp;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The events of one reply, each decoded when it is asked for and not before: one that cannot be
- * read must not keep back those in front of it. Made by the thread that reads, used by the one that
- * delivers; so is the decoder, which remembers the fragments of a split event from one reply to the
- * next.
+ * The events of one reply. The delivering thread decodes them one by one, so that an unreadable
+ * event does not block those before it.
  *
- * @param through the position behind all of them
- * @param skipThrough events at or before it are passed over; null passes over none
+ * @param through the position after the last event
+ * @param skipThrough events up to this position are skipped; null skips none
  */
 record ReplyEvents(
     RawReply reply, Position through, ChangeDecoder decoder, @Nullable Position skipThrough)
@@ -74,7 +72,7 @@ record ReplyEvents(
     }
   }
 
-  /** Known once all of them were asked for: the last one may be the first part of an event. */
+  /** Valid after all changes were read; null if the reply ends inside a split event. */
   @Override
   public @Nullable Position through() {
     return decoder.isInsideEvent() ? null : through;

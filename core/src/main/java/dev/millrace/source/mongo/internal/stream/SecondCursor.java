@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens a change stream once more, at a later cluster time, and reads one reply on a thread of its
- * own. It reports no failure: the first cursor reads these events then, and meets it by itself.
+ * Reads one reply from further ahead in the change stream, on its own thread, to catch up faster.
+ * It ignores errors, because the first cursor then reads these events.
  */
 final class SecondCursor {
   private static final Logger LOG = LoggerFactory.getLogger(SecondCursor.class);
@@ -26,7 +26,9 @@ final class SecondCursor {
       Executors.newThreadPerTaskExecutor(
           Thread.ofPlatform().daemon().name("millrace-catch-up").factory());
 
-  /** It began when the first cursor did, with less to read. If it is later, it finds too little. */
+  /**
+   * The longest wait for the reply. It has less to read than the first cursor, so is rarely late.
+   */
   private static final long MOST_SECONDS_LATE = 5;
 
   private final Share share;
@@ -53,19 +55,19 @@ final class SecondCursor {
   private RawReply read(StreamCommands commands) {
     From from = new From.Time(new BsonTimestamp(share.from()));
     cursor = session.run(commands.open(from, false)).cursorId;
-    // Less than the first cursor reads meanwhile, which is open already and sends in parts.
+    // Read less than the first cursor, which is already open, so that both finish together.
     int most = Math.ceilDiv(share.events() * 3, 4);
     RawReply events = session.run(StreamCommands.getMore(cursor, most, 1));
     cursor = events.cursorId;
     return events;
   }
 
-  /** The first cursor's way to where this one begins. */
+  /** Sizes the first cursor's requests up to the start of this one. */
   HandoverSteps approach() {
     return approach;
   }
 
-  /** Returns its session, and closes the first cursor; does not wait for that. */
+  /** Closes the first cursor in the background, and returns the session of this one. */
   CursorSession replace(CursorSession first, long firstCursor) {
     OWN_THREAD.execute(() -> first.discard(firstCursor));
     return session;

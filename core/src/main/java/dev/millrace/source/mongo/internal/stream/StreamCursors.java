@@ -18,7 +18,9 @@ import org.jspecify.annotations.Nullable;
  * the second has anything else, or fails, the first reads on.
  */
 public final class StreamCursors implements AutoCloseable {
-  /** More than the usual queue and a reply: the target has taken it as fast as it was read. */
+  /**
+   * More than the default queue and a reply. Reading this much without a pause shows a fast target.
+   */
   private static final long BYTES_THAT_SHOW_A_FAST_TARGET = 64 << 20;
 
   private final StreamCommands commands;
@@ -30,16 +32,16 @@ public final class StreamCursors implements AutoCloseable {
   /** Whether the cursor was opened to get past a large event; it is closed after that. */
   private boolean isSlim;
 
-  /** How much is to be read without waiting for the target, before a second cursor may begin. */
+  /** The bytes to read without waiting for the target, before a second cursor may start. */
   private long bytesToReadAlone;
 
   /** Where a second cursor would begin, by the last reply. */
   private @Nullable Share planned;
 
-  /** What the second cursor read, once it has taken the place of the first. */
+  /** The second cursor's reply, which is returned next after a handover. */
   private @Nullable RawReply next;
 
-  /** Sees each reply, in order. */
+  /** Decides after each reply whether to start a second cursor. */
   @FunctionalInterface
   public interface Planner {
     Planner ONE_CURSOR = reply -> null;
@@ -139,7 +141,7 @@ public final class StreamCursors implements AutoCloseable {
     session.kill(cursor);
   }
 
-  /** The target is slower than the cursors, so no further one is begun for a while. */
+  /** Called while the target is slower than the stream, so it also postpones a second cursor. */
   public void keepAlive() {
     bytesToReadAlone = BYTES_THAT_SHOW_A_FAST_TARGET;
     session.keepAlive();
@@ -149,7 +151,7 @@ public final class StreamCursors implements AutoCloseable {
     }
   }
 
-  /** Any thread. */
+  /** Thread-safe. */
   @Override
   public void close() {
     SecondCursor ahead = second;

@@ -4,13 +4,13 @@ import com.mongodb.client.MongoClient;
 import dev.millrace.model.Position;
 
 /**
- * Finds out whether a change stream is silent because MongoDB cannot report changes. One for all
- * streams that an opener opens; what one of them found makes the next one fail at once.
+ * Detects a change stream that is silent because MongoDB cannot report changes. Successive streams
+ * share one instance, so a new stream fails at once while the problem lasts.
  */
 public interface StreamWatch {
-  /** A stream is about to be opened. */
+  /** Called before a stream is opened. */
   void opening(MongoClient client);
 
-  /** The stream answered without events, at this position. */
+  /** Called after each reply without events. */
   void quiet(Position at, MongoClient client);
 }
