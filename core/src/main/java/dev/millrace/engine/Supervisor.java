@@ -104,13 +104,13 @@ public final class Supervisor implements AutoCloseable {
   /** The number of dead letters; 0 while the pipeline is not running. */
   public long deadLetters() {
     Pipeline pipeline = running;
-    return pipeline == null ? 0 : pipeline.deadLetters();
+    return pipeline == null ? 0 : pipeline.opened().sink().deadLetters();
   }
 
   /** Values that did not fit their columns since the pipeline started; 0 while it does not run. */
   public long mismatches() {
     Pipeline pipeline = running;
-    return pipeline == null ? 0 : pipeline.mismatches();
+    return pipeline == null ? 0 : pipeline.opened().sink().mismatches();
   }
 
   /** The progress of the snapshots, or that of this leader's last run. */

@@ -1,6 +1,5 @@
 package dev.millrace.source.mongo;
 
-import com.mongodb.ClientSessionOptions;
 import com.mongodb.MongoCommandException;
 import com.mongodb.MongoException;
 import com.mongodb.ReadConcern;
@@ -36,10 +35,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Implements {@link Tables} for MongoDB, over one connection. */
 public final class MongoTables implements Tables {
-  private static final Set<String> SYSTEM_DATABASES = Set.of("admin", "local", "config");
   private static final BsonDocument BY_ID_DOWN = new BsonDocument("_id", new BsonInt32(-1));
   private static final BsonDocument ID_ALONE = new BsonDocument("_id", new BsonInt32(1));
-  private static final int NOT_ALLOWED = 13;
 
   /** Lists the distinct top-level field names in a sample of documents. */
   private static final List<BsonDocument> FIELDS =
@@ -99,7 +96,7 @@ public final class MongoTables implements Tables {
               // Atlas Free and Flex clusters do not take the option.
               return names(all.authorizedDatabasesOnly(null));
             }
-            if (e.getErrorCode() != NOT_ALLOWED || login.isEmpty()) {
+            if (e.getErrorCode() != MongoFailures.UNAUTHORIZED || login.isEmpty()) {
               throw e;
             }
             return List.of(login.get());
@@ -112,7 +109,7 @@ public final class MongoTables implements Tables {
         .map(found -> found.getString("name").getValue())
         .into(new ArrayList<>())
         .stream()
-        .filter(name -> !SYSTEM_DATABASES.contains(name))
+        .filter(name -> !Scope.isOfTheSystem(name))
         .sorted()
         .toList();
   }
@@ -198,8 +195,7 @@ public final class MongoTables implements Tables {
         "reading " + namespace,
         () -> {
           ServerFacts facts = facts();
-          ClientSession session =
-              client.startSession(ClientSessionOptions.builder().causallyConsistent(false).build());
+          ClientSession session = client.startSession(MongoClients.PLAIN_SESSION);
           return new OrderedRead(
               client.getDatabase(namespace.database()),
               session,

@@ -43,10 +43,8 @@ public final class Pipeline implements AutoCloseable {
     this.saveThread = thread("save", parts.saver());
     readThreads.add(thread("read", parts.reader()));
     readThreads.add(thread("watch", parts.watch()));
-    int snapshotReaders = 0;
-    for (SnapshotReadStage reader : parts.snapshotReaders()) {
-      readThreads.add(thread(snapshotReaders == 0 ? "list" : "copy-" + snapshotReaders, reader));
-      snapshotReaders++;
+    for (int i = 0; i < parts.snapshotReaders().size(); i++) {
+      readThreads.add(thread(i == 0 ? "list" : "copy-" + i, parts.snapshotReaders().get(i)));
     }
   }
 
@@ -87,14 +85,6 @@ public final class Pipeline implements AutoCloseable {
 
   public long queueBytes() {
     return parts.queue().bytes();
-  }
-
-  public long deadLetters() {
-    return parts.opened().sink().deadLetters();
-  }
-
-  public long mismatches() {
-    return parts.opened().sink().mismatches();
   }
 
   public CopyView copy() {

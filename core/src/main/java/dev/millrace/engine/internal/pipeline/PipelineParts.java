@@ -4,28 +4,35 @@ import dev.millrace.engine.PipelinePlan;
 import dev.millrace.engine.internal.snapshot.DurableState;
 import dev.millrace.engine.internal.snapshot.ReadRequests;
 import dev.millrace.engine.internal.snapshot.Sequencer;
+import dev.millrace.engine.internal.snapshot.SinkTraits;
 import dev.millrace.engine.internal.snapshot.SnapshotContext;
 import dev.millrace.engine.internal.snapshot.SnapshotCoordinator;
 import dev.millrace.engine.internal.snapshot.SnapshotRules;
 import dev.millrace.model.CopyState;
+import dev.millrace.model.Operation;
 import dev.millrace.source.CopySource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Supplier;
 
-/** Creates and connects the stages of a pipeline, without threads, so that tests can step them. */
-final class PipelineParts implements AutoCloseable {
-  private final ResourceStack resources;
-  private final PipelineStart opened;
-  private final EventQueue queue;
-  private final ReadRequests reads;
-  private final SnapshotCoordinator coordinator;
-  private final ReadStage reader;
-  private final SaveStage saver;
-  private final DeliverStage deliverer;
-  private final HistoryWatch watch;
-  private final List<SnapshotReadStage> snapshotReaders = new ArrayList<>();
+/**
+ * The connected stages of a pipeline, without threads, so that tests can step them.
+ *
+ * @param snapshotReaders the stage for short requests, then those for chunks; may be empty
+ */
+record PipelineParts(
+    ResourceStack resources,
+    PipelineStart opened,
+    EventQueue queue,
+    ReadRequests reads,
+    SnapshotCoordinator coordinator,
+    ReadStage reader,
+    SaveStage saver,
+    DeliverStage deliverer,
+    HistoryWatch watch,
+    List<SnapshotReadStage> snapshotReaders)
+    implements AutoCloseable {
 
   /**
    * Opens all connections. If one fails, closes the others.
@@ -43,85 +50,62 @@ final class PipelineParts implements AutoCloseable {
     try {
       PipelineStart opened =
           PipelineStart.open(plan, leadershipTerm, metrics, beginning, resources);
+      SinkTraits sink = new SinkTraits(opened.sink(), plan.operations().contains(Operation.RENAME));
       SnapshotContext context =
-          SnapshotContext.of(plan, opened.start(), opened.sink(), rules, nanoClock);
-      return new PipelineParts(plan, opened, context, metrics, resources);
+          SnapshotContext.of(plan.copy(), opened.start(), sink, rules, nanoClock);
+      return connect(plan, opened, context, metrics, resources);
     } catch (RuntimeException | Error e) {
       resources.close();
       throw e;
     }
   }
 
-  private PipelineParts(
+  private static PipelineParts connect(
       PipelinePlan plan,
       PipelineStart opened,
       SnapshotContext context,
       MetricsRecorder metrics,
       ResourceStack resources) {
-    this.resources = resources;
-    this.opened = opened;
     LongSupplier nanoClock = context.nanoClock();
     CopySource copySource = opened.copySource();
-    queue = new EventQueue(plan.readAheadBytes());
-    reads = new ReadRequests(queue::wake);
-    reader = new ReadStage(opened.source(), queue, metrics);
+    EventQueue queue = new EventQueue(plan.readAheadBytes());
+    ReadRequests reads = new ReadRequests(queue::wake);
+    ReadStage reader = new ReadStage(opened.source(), queue, metrics);
     long saveEvery = plan.saveEvery().toMillis();
-    saver = new SaveStage(plan.name(), opened.store(), metrics, nanoClock, saveEvery, queue::wake);
+    SaveStage saver =
+        new SaveStage(plan.name(), opened.store(), metrics, nanoClock, saveEvery, queue::wake);
     DurableState durable = new DurableState(context.sink(), opened.start(), saver::saved);
-    coordinator =
+    SnapshotCoordinator coordinator =
         new SnapshotCoordinator(
             context, queue, reads, durable, name -> copySource != null && copySource.follows(name));
     Sequencer sequencer = new Sequencer(opened.start(), queue, coordinator, plan.operations());
-    deliverer =
+    DeliverStage deliverer =
         new DeliverStage(
             opened, queue, sequencer, coordinator, saver, metrics, plan.transactionBytes());
+    List<SnapshotReadStage> snapshotReaders = new ArrayList<>();
     if (copySource != null) {
       snapshotReaders.add(new SnapshotReadStage(copySource, reads, false));
       for (int i = 0; i < plan.copy().parallelism(); i++) {
         snapshotReaders.add(new SnapshotReadStage(copySource, reads, true));
       }
     }
-    watch = new HistoryWatch(plan.name(), () -> history(plan, copySource), metrics, nanoClock);
-  }
-
-  /** The source for {@link HistoryWatch}. A pipeline without snapshots opens one just for that. */
-  private CopySource history(PipelinePlan plan, @Nullable CopySource copySource) {
-    return copySource != null
-        ? copySource
-        : resources.keep(plan.source().copying(CopyState.Edits.NONE));
-  }
-
-  PipelineStart opened() {
-    return opened;
-  }
-
-  EventQueue queue() {
-    return queue;
-  }
-
-  ReadStage reader() {
-    return reader;
-  }
-
-  DeliverStage deliverer() {
-    return deliverer;
-  }
-
-  SaveStage saver() {
-    return saver;
-  }
-
-  /** The stage for short requests, followed by those for chunks. Empty without snapshots. */
-  List<SnapshotReadStage> snapshotReaders() {
-    return snapshotReaders;
-  }
-
-  HistoryWatch watch() {
-    return watch;
-  }
-
-  SnapshotCoordinator coordinator() {
-    return coordinator;
+    Supplier<CopySource> oplogSource =
+        () ->
+            copySource != null
+                ? copySource
+                : resources.keep(plan.source().copying(CopyState.Edits.NONE));
+    HistoryWatch watch = new HistoryWatch(plan.name(), oplogSource, metrics, nanoClock);
+    return new PipelineParts(
+        resources,
+        opened,
+        queue,
+        reads,
+        coordinator,
+        reader,
+        saver,
+        deliverer,
+        watch,
+        snapshotReaders);
   }
 
   /** Stops all readers. Queued changes can still be delivered. */

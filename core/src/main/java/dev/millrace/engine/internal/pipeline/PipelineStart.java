@@ -57,57 +57,48 @@ public record PipelineStart(
       ResourceStack resources) {
     // Connecting reads no change, so it need not wait for the term and the fence.
     try (Connecting connecting = plan.source().connect()) {
-      return open(plan, connecting, leadershipTerm, metrics, beginning, resources);
+      CheckpointStore store = resources.keep(plan.store().get());
+      Sink sink = resources.keep(openSink(plan, leadershipTerm, store));
+      boolean historyLost = beginning == Beginning.AFTER_LOST_HISTORY;
+      Begun begun = leadershipTerm.take(store, sink, historyLost);
+      Optional<Checkpoint> stored = begun.checkpoint();
+      // The status shows the position even if the source cannot be opened.
+      stored.ifPresent(checkpoint -> metrics.resumes(checkpoint.position()));
+      CopyState copy = copyState(plan, stored, sink, historyLost);
+      Source source =
+          resources.keep(
+              historyLost
+                  ? connecting.open(Optional.empty(), new StartFrom.Now(), copy.edits())
+                  : connecting.open(stored, plan.startFrom(), copy.edits()));
+      if (stored.isPresent() && !stored.get().scope().equals(source.scope())) {
+        copy = followingChanged(plan, copy, stored.get().scope(), source.scope());
+      }
+      Checkpoint start =
+          new Checkpoint(
+              source.opened(),
+              begun.term(),
+              source.deployment(),
+              source.scope(),
+              stored.map(Checkpoint::mark).orElse(""),
+              copy);
+      metrics.resumes(start.position());
+      if (stored.isEmpty() || !stored.get().equals(start)) {
+        // After a crash before the first batch, the next start must resume from here.
+        store.save(start);
+        metrics.saved(start.position());
+      }
+      LOG.info(
+          "pipeline {}: term {}, starting from position {} ({})",
+          plan.name(),
+          begun.term(),
+          source.opened(),
+          historyLost
+              ? "changes were lost, new snapshot of all collections"
+              : stored.isPresent() ? "stored position" : "first start");
+      CopySource rows = copy.active() ? resources.keep(plan.source().copying(copy.edits())) : null;
+      return new PipelineStart(
+          leadershipTerm.lead(), begun.term(), store, sink, source, rows, start);
     }
-  }
-
-  private static PipelineStart open(
-      PipelinePlan plan,
-      Connecting connecting,
-      LeadershipTerm leadershipTerm,
-      MetricsRecorder metrics,
-      Beginning beginning,
-      ResourceStack resources) {
-    CheckpointStore store = resources.keep(plan.store().get());
-    Sink sink = resources.keep(openSink(plan, leadershipTerm, store));
-    boolean historyLost = beginning == Beginning.AFTER_LOST_HISTORY;
-    Begun begun = leadershipTerm.take(store, sink, historyLost);
-    Optional<Checkpoint> stored = begun.checkpoint();
-    // The status shows the position even if the source cannot be opened.
-    stored.ifPresent(checkpoint -> metrics.resumes(checkpoint.position()));
-    CopyState copy = copyState(plan, stored, sink, historyLost);
-    Source source =
-        resources.keep(
-            historyLost
-                ? connecting.open(Optional.empty(), new StartFrom.Now(), copy.edits())
-                : connecting.open(stored, plan.startFrom(), copy.edits()));
-    if (stored.isPresent() && !stored.get().scope().equals(source.scope())) {
-      copy = followingChanged(plan, copy, stored.get().scope(), source.scope());
-    }
-    Checkpoint start =
-        new Checkpoint(
-            source.opened(),
-            begun.term(),
-            source.deployment(),
-            source.scope(),
-            stored.map(Checkpoint::mark).orElse(""),
-            copy);
-    metrics.resumes(start.position());
-    if (stored.isEmpty() || !stored.get().equals(start)) {
-      // After a crash before the first batch, the next start must resume from here.
-      store.save(start);
-      metrics.saved(start.position());
-    }
-    LOG.info(
-        "pipeline {}: term {}, starting from position {} ({})",
-        plan.name(),
-        begun.term(),
-        source.opened(),
-        historyLost
-            ? "changes were lost, new snapshot of all collections"
-            : stored.isPresent() ? "stored position" : "first start");
-    CopySource rows = copy.active() ? resources.keep(plan.source().copying(copy.edits())) : null;
-    return new PipelineStart(leadershipTerm.lead(), begun.term(), store, sink, source, rows, start);
   }
 
   private static Sink openSink(

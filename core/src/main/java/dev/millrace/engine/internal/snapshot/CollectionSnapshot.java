@@ -167,23 +167,21 @@ final class CollectionSnapshot {
       return (int) known.rows() + FEWEST_ROWS;
     }
     if (rows == FIRST_ROWS && known != null && known.rows() > 0 && known.bytes() > 0) {
-      rows = bounded(CHUNK_BYTES / Math.max(1, known.bytes() / known.rows()));
+      rows =
+          Math.clamp(
+              CHUNK_BYTES / Math.max(1, known.bytes() / known.rows()), FEWEST_ROWS, MOST_ROWS);
     }
     return rows;
   }
 
   void arrived(int count, long bytes) {
     if (count > 0) {
-      rows = bounded((long) CHUNK_BYTES * count / Math.max(1, bytes));
+      rows = Math.clamp((long) CHUNK_BYTES * count / Math.max(1, bytes), FEWEST_ROWS, MOST_ROWS);
     }
   }
 
   void readLess() {
     rows = Math.max(FEWEST_ROWS, rows / 2);
-  }
-
-  private static int bounded(long wanted) {
-    return (int) Math.max(FEWEST_ROWS, Math.min(MOST_ROWS, wanted));
   }
 
   /** Records the progress of a window whose rows were emitted up to this {@code _id}. */

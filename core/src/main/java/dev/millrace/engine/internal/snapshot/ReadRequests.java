@@ -65,28 +65,28 @@ public final class ReadRequests {
     submit(request, others);
   }
 
-  private void submit(Request<?> request, Queue<Request<?>> lane) {
-    synchronized (lane) {
-      lane.add(request);
-      lane.notifyAll();
+  private void submit(Request<?> request, Queue<Request<?>> queue) {
+    synchronized (queue) {
+      queue.add(request);
+      queue.notifyAll();
     }
   }
 
   /** Returns the next request of one of the two queues, or null. Does not block. */
   public @Nullable Request<?> take(boolean ofChunks) {
-    Queue<Request<?>> lane = ofChunks ? chunks : others;
-    synchronized (lane) {
-      return lane.poll();
+    Queue<Request<?>> queue = ofChunks ? chunks : others;
+    synchronized (queue) {
+      return queue.poll();
     }
   }
 
   /** Waits for a request. May return early. */
   @SuppressWarnings("WaitNotInLoop") // The loop is in Pipeline.run.
   public void await(boolean ofChunks, long millis) throws InterruptedException {
-    Queue<Request<?>> lane = ofChunks ? chunks : others;
-    synchronized (lane) {
-      if (lane.isEmpty() && !closed) {
-        lane.wait(millis);
+    Queue<Request<?>> queue = ofChunks ? chunks : others;
+    synchronized (queue) {
+      if (queue.isEmpty() && !closed) {
+        queue.wait(millis);
       }
     }
   }
@@ -103,9 +103,9 @@ public final class ReadRequests {
 
   public void close() {
     closed = true;
-    for (Queue<Request<?>> lane : List.of(chunks, others)) {
-      synchronized (lane) {
-        lane.notifyAll();
+    for (Queue<Request<?>> queue : List.of(chunks, others)) {
+      synchronized (queue) {
+        queue.notifyAll();
       }
     }
   }

@@ -21,7 +21,7 @@ public final class SinkTraits {
   /**
    * @param receivesRenames whether the pipeline delivers rename events
    */
-  SinkTraits(Sink sink, boolean receivesRenames) {
+  public SinkTraits(Sink sink, boolean receivesRenames) {
     this.sink = sink;
     this.movesRenamed = sink.movesRenamed() && receivesRenames;
   }

@@ -1,10 +1,7 @@
 package dev.millrace.engine.internal.snapshot;
 
 import dev.millrace.engine.CopyPlan;
-import dev.millrace.engine.PipelinePlan;
 import dev.millrace.model.Checkpoint;
-import dev.millrace.model.Operation;
-import dev.millrace.sink.Sink;
 import java.util.function.LongSupplier;
 
 /**
@@ -21,34 +18,18 @@ public record SnapshotContext(
     SinkTraits sink,
     SuspendedCollections suspended,
     LongSupplier nanoClock) {
-  SnapshotContext(
-      CopyPlan plan,
-      SnapshotRules rules,
-      SnapshotProgress progress,
-      Watermarks watermarks,
-      Announcements announcements,
-      SinkTraits sink,
-      LongSupplier nanoClock) {
-    this(
-        plan,
-        rules,
-        progress,
-        watermarks,
-        announcements,
-        sink,
-        new SuspendedCollections(rules, progress, watermarks, sink, nanoClock),
-        nanoClock);
-  }
 
   public static SnapshotContext of(
-      PipelinePlan plan, Checkpoint start, Sink sink, SnapshotRules rules, LongSupplier nanoClock) {
+      CopyPlan plan,
+      Checkpoint start,
+      SinkTraits sink,
+      SnapshotRules rules,
+      LongSupplier nanoClock) {
+    SnapshotProgress progress = new SnapshotProgress(start.copy());
+    Watermarks watermarks = new Watermarks(start.position());
+    SuspendedCollections suspended =
+        new SuspendedCollections(rules, progress, watermarks, sink, nanoClock);
     return new SnapshotContext(
-        plan.copy(),
-        rules,
-        new SnapshotProgress(start.copy()),
-        new Watermarks(start.position()),
-        new Announcements(),
-        new SinkTraits(sink, plan.operations().contains(Operation.RENAME)),
-        nanoClock);
+        plan, rules, progress, watermarks, new Announcements(), sink, suspended, nanoClock);
   }
 }

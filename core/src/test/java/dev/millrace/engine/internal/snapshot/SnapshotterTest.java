@@ -46,13 +46,11 @@ class SnapshotterTest {
   }
 
   private static SnapshotContext context() {
-    return new SnapshotContext(
+    return SnapshotContext.of(
         CopyPlan.none(),
-        new SnapshotRules(),
-        new SnapshotProgress(copying()),
-        new Watermarks(Fakes.position(0)),
-        new Announcements(),
+        new Checkpoint(Fakes.position(0), Term.NONE, "", "", "", copying()),
         new SinkTraits(new Fakes.Remembering().open(), true),
+        new SnapshotRules(),
         System::nanoTime);
   }
 

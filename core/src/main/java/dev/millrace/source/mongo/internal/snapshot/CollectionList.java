@@ -24,7 +24,6 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import org.bson.BsonArray;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonInt64;
@@ -157,10 +156,10 @@ final class CollectionList {
         ReadCommands.listed("listCollections", after, MAX_MILLIS)
             .append("cursor", new BsonDocument());
     BsonDocument cursor = listing(database, command);
-    add(cursor.getArray("firstBatch"), infos);
+    cursor.getArray("firstBatch").forEach(info -> infos.add(info.asDocument()));
     for (long id = id(cursor); id != 0; id = id(cursor)) {
       cursor = run(database, ReadCommands.listedNext(id)).getDocument("cursor");
-      add(cursor.getArray("nextBatch"), infos);
+      cursor.getArray("nextBatch").forEach(info -> infos.add(info.asDocument()));
     }
     return infos;
   }
@@ -184,10 +183,6 @@ final class CollectionList {
 
   private static long id(BsonDocument cursor) {
     return cursor.getInt64("id").getValue();
-  }
-
-  private static void add(BsonArray batch, List<BsonDocument> infos) {
-    batch.forEach(info -> infos.add(info.asDocument()));
   }
 
   private BsonDocument run(String database, BsonDocument command) {

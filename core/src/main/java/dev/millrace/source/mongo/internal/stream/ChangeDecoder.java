@@ -1,5 +1,6 @@
 package dev.millrace.source.mongo.internal.stream;
 
+import dev.millrace.json.BsonBytes;
 import dev.millrace.model.Change;
 import dev.millrace.model.Change.Created.Contents;
 import dev.millrace.model.Event;
@@ -22,7 +23,6 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.bson.BsonType;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,7 +34,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class ChangeDecoder {
   private static final Logger LOG = LoggerFactory.getLogger(ChangeDecoder.class);
-  private static final byte DOCUMENT = (byte) BsonType.DOCUMENT.getValue();
 
   /** Limits the cache, because an application may create new collections endlessly. */
   private static final int MOST_REMEMBERED = 20_000;
@@ -214,7 +213,7 @@ public final class ChangeDecoder {
       EventFields f, Operation operation, Namespace namespace) {
     EventFields full = withoutPrivate(completed(f, namespace), namespace);
     RawValue id = full.id();
-    if (full.fullType == DOCUMENT) {
+    if (full.fullType == BsonBytes.DOCUMENT) {
       Operation actual = operation == Operation.DELETE ? Operation.REPLACE : operation;
       RawValue document = RawValue.document(full.bytes, full.fullAt, full.lengthAt(full.fullAt));
       return actual == operation || deliversSurvivors
