@@ -173,6 +173,9 @@
           </newVersion>
           <parameter>
             <onlyModified>true</onlyModified>
+            <excludes>
+              <exclude>*.internal</exclude>
+            </excludes>
             <!-- Private methods of released types name classes that are no API and may have another name. -->
             <ignoreMissingClasses>true</ignoreMissingClasses>
             <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
