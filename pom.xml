@@ -18,9 +18,7 @@
 
   <modules>
     <module>lab</module>
-    <module>lab/tests</module>
     <module>core</module>
-    <module>core/server-tests</module>
     <module>config</module>
     <module>targets/sql</module>
     <module>targets/crate</module>
@@ -33,7 +31,6 @@
     <module>connect</module>
     <module>tools</module>
     <module>service</module>
-    <module>service/tests</module>
     <module>bench</module>
     <module>examples</module>
     <module>lab/skips</module>
@@ -413,7 +410,7 @@
   </build>
 
   <profiles>
-    <!-- Long and repeated runs. core/server-tests adds the other versions of MongoDB. -->
+    <!-- Long and repeated runs. core adds the other versions of MongoDB. -->
     <profile>
       <id>full</id>
       <build>

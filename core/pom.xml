@@ -12,12 +12,6 @@
   <name>Millrace core</name>
   <description>Model, seams, MongoDB reading, engine, BSON to JSON.</description>
 
-  <properties>
-    <!-- All modules wait for these tests. First those of the engine, which wait themselves, while others run. -->
-    <test.order>alphabetical</test.order>
-    <test.forks>2</test.forks>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>org.mongodb</groupId>
@@ -187,4 +181,60 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- Repeats the tests with @NeedsServers on the other versions of MongoDB. -->
+    <profile>
+      <id>full</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>mongodb-6.0</id>
+                <goals>
+                  <goal>test</goal>
+                </goals>
+                <configuration>
+                  <groups>servers</groups>
+                  <reportNameSuffix>mongodb-6.0</reportNameSuffix>
+                  <systemPropertyVariables>
+                    <mongod.version>6.0</mongod.version>
+                  </systemPropertyVariables>
+                </configuration>
+              </execution>
+              <execution>
+                <id>mongodb-7.0</id>
+                <goals>
+                  <goal>test</goal>
+                </goals>
+                <configuration>
+                  <groups>servers</groups>
+                  <reportNameSuffix>mongodb-7.0</reportNameSuffix>
+                  <systemPropertyVariables>
+                    <mongod.version>7.0</mongod.version>
+                  </systemPropertyVariables>
+                </configuration>
+              </execution>
+              <execution>
+                <id>mongodb-8.3</id>
+                <goals>
+                  <goal>test</goal>
+                </goals>
+                <configuration>
+                  <groups>servers</groups>
+                  <reportNameSuffix>mongodb-8.3</reportNameSuffix>
+                  <systemPropertyVariables>
+                    <mongod.version>8.3</mongod.version>
+                  </systemPropertyVariables>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

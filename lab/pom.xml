@@ -12,6 +12,11 @@
   <name>Millrace lab</name>
   <description>Real servers for tests, the demo and the benchmarks: finds, starts and stops them; workload; comparison.</description>
 
+  <properties>
+    <!-- The default factory is in the tests of core, which depend on this module. -->
+    <test.temp.dirs>org.junit.jupiter.api.io.TempDirFactory$Standard</test.temp.dirs>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>org.mongodb</groupId>

@@ -1,5 +1,6 @@
 package dev.millrace.testing;
 
+import org.junit.jupiter.api.Tag;
 import dev.millrace.lab.Lab;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Inherited;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 @Inherited
 @Retention(RetentionPolicy.RUNTIME)
 @Target({ElementType.TYPE, ElementType.METHOD})
+@Tag("servers")
 @ExtendWith(NeedsServers.Condition.class)
 public @interface NeedsServers {
   /** Asks the property. */

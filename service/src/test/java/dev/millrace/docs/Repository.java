@@ -16,7 +16,7 @@ public final class Repository {
 
   /** The folder with the README. Maven runs tests in their module's folder. */
   public static Path root() {
-    return Path.of("../..").toAbsolutePath().normalize();
+    return Path.of("..").toAbsolutePath().normalize();
   }
 
   /** The folders of all Maven modules. */
