@@ -29,7 +29,11 @@
     <module>targets/sqlite</module>
     <module>targets/stdout</module>
     <module>connect</module>
-    <module>tools</module>
+    <module>client</module>
+    <module>verify</module>
+    <module>tap</module>
+    <module>conformance</module>
+    <module>demo</module>
     <module>service</module>
     <module>bench</module>
     <module>examples</module>
