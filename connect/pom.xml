@@ -29,10 +29,6 @@
       <version>${project.version}</version>
       <exclusions>
         <exclusion>
-          <groupId>dev.millrace</groupId>
-          <artifactId>millrace-lab</artifactId>
-        </exclusion>
-        <exclusion>
           <groupId>org.apache.kafka</groupId>
           <artifactId>kafka-clients</artifactId>
         </exclusion>

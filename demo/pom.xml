@@ -33,6 +33,20 @@
       <artifactId>millrace-lab</artifactId>
       <version>${project.version}</version>
     </dependency>
+    <!-- The demo accepts the same URLs as this target, and reports the same errors. -->
+    <dependency>
+      <groupId>dev.millrace</groupId>
+      <artifactId>millrace-target-postgres</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>kafka-clients</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.nats</groupId>
+      <artifactId>jnats</artifactId>
+    </dependency>
     <dependency>
       <groupId>org.mongodb</groupId>
       <artifactId>mongodb-driver-sync</artifactId>

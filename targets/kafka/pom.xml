@@ -14,12 +14,6 @@
   <description>Topics of Apache Kafka.</description>
 
   <dependencies>
-    <!-- The demo starts servers of this target, and reads them back. -->
-    <dependency>
-      <groupId>dev.millrace</groupId>
-      <artifactId>millrace-lab</artifactId>
-      <version>${project.version}</version>
-    </dependency>
     <dependency>
       <groupId>dev.millrace</groupId>
       <artifactId>millrace-core</artifactId>
@@ -43,6 +37,12 @@
     <dependency>
       <groupId>dev.millrace</groupId>
       <artifactId>millrace-config</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.millrace</groupId>
+      <artifactId>millrace-lab</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>
     </dependency>

@@ -19,12 +19,6 @@
   </properties>
 
   <dependencies>
-    <!-- The demo starts servers of this target, and reads them back. -->
-    <dependency>
-      <groupId>dev.millrace</groupId>
-      <artifactId>millrace-lab</artifactId>
-      <version>${project.version}</version>
-    </dependency>
     <dependency>
       <groupId>dev.millrace</groupId>
       <artifactId>millrace-core</artifactId>
@@ -63,6 +57,12 @@
       <version>${project.version}</version>
       <scope>test</scope>
       <type>test-jar</type>
+    </dependency>
+    <dependency>
+      <groupId>dev.millrace</groupId>
+      <artifactId>millrace-lab</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
     </dependency>
   </dependencies>
 </project>

@@ -14,12 +14,6 @@
   <description>Tables of a SQLite file.</description>
 
   <dependencies>
-    <!-- The demo starts servers of this target, and reads them back. -->
-    <dependency>
-      <groupId>dev.millrace</groupId>
-      <artifactId>millrace-lab</artifactId>
-      <version>${project.version}</version>
-    </dependency>
     <dependency>
       <groupId>dev.millrace</groupId>
       <artifactId>millrace-core</artifactId>
@@ -51,6 +45,12 @@
       <version>${project.version}</version>
       <scope>test</scope>
       <type>test-jar</type>
+    </dependency>
+    <dependency>
+      <groupId>dev.millrace</groupId>
+      <artifactId>millrace-lab</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
     </dependency>
   </dependencies>
 </project>

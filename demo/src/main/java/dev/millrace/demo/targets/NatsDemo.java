@@ -1,4 +1,4 @@
-package dev.millrace.targets.nats;
+package dev.millrace.demo.targets;
 
 import dev.millrace.lab.DemoPlace;
 import dev.millrace.lab.DemoTarget;
@@ -19,7 +19,7 @@ public final class NatsDemo implements DemoTargetType {
 
   @Override
   public String name() {
-    return NatsType.NAME;
+    return "nats";
   }
 
   @Override

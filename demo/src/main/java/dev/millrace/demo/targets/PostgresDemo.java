@@ -1,4 +1,4 @@
-package dev.millrace.targets.postgres;
+package dev.millrace.demo.targets;
 
 import dev.millrace.lab.DemoPlace;
 import dev.millrace.lab.DemoTarget;
@@ -8,6 +8,7 @@ import dev.millrace.lab.PostgresImage;
 import dev.millrace.lab.PostgresServer;
 import dev.millrace.lab.SinkImage;
 import dev.millrace.settings.Secret;
+import dev.millrace.targets.postgres.TemporarySchema;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Optional;
@@ -16,7 +17,7 @@ import java.util.Optional;
 public final class PostgresDemo implements DemoTargetType {
   @Override
   public String name() {
-    return PostgresType.NAME;
+    return "postgres";
   }
 
   @Override

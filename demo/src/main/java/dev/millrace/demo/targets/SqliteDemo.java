@@ -1,4 +1,4 @@
-package dev.millrace.targets.sqlite;
+package dev.millrace.demo.targets;
 
 import dev.millrace.lab.DemoPlace;
 import dev.millrace.lab.DemoTarget;
@@ -17,7 +17,7 @@ import java.util.Optional;
 public final class SqliteDemo implements DemoTargetType {
   @Override
   public String name() {
-    return SqliteType.NAME;
+    return "sqlite";
   }
 
   @Override

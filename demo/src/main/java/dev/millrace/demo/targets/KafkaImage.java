@@ -1,4 +1,4 @@
-package dev.millrace.targets.kafka;
+package dev.millrace.demo.targets;
 
 import dev.millrace.lab.SinkImage;
 import java.nio.charset.StandardCharsets;
@@ -6,17 +6,22 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.bson.BsonDocument;
 import org.bson.BsonTimestamp;
 import org.jspecify.annotations.Nullable;
@@ -37,9 +42,9 @@ final class KafkaImage {
 
   private final SinkImage image = new SinkImage();
 
-  private KafkaImage(Consumer<byte[], byte[]> consumer, List<Span> spans) {
+  private KafkaImage(Consumer<byte[], byte[]> consumer, List<Partition> partitions) {
     this.consumer = consumer;
-    this.partitions = spans.stream().map(Partition::new).toList();
+    this.partitions = partitions;
   }
 
   /**
@@ -68,16 +73,18 @@ final class KafkaImage {
 
   /** One that is read, and its events that wait for older ones of others. */
   private static final class Partition {
-    final Span span;
+    final TopicPartition id;
+    final long endOffset;
     final Queue<Item> waiting = new ArrayDeque<>();
     private @Nullable Item last;
 
-    Partition(Span span) {
-      this.span = span;
+    Partition(TopicPartition id, long endOffset) {
+      this.id = id;
+      this.endOffset = endOffset;
     }
 
     void add(ConsumerRecord<byte[], byte[]> record) {
-      if (record.value() != null && record.offset() < span.end()) {
+      if (record.value() != null && record.offset() < endOffset) {
         String json = new String(record.value(), StandardCharsets.UTF_8);
         last = Item.of(BsonDocument.parse(json)).after(last);
         waiting.add(last);
@@ -86,35 +93,43 @@ final class KafkaImage {
   }
 
   /** Reads these topics from their beginning to where they end now. */
-  static SinkImage read(KafkaTarget config, Set<String> topics)
+  static SinkImage read(Admin admin, Map<String, Object> connection, Set<String> topics)
       throws ExecutionException, InterruptedException {
-    Clients clients = new Clients(config, "millrace-demo");
-    List<Span> spans = new ArrayList<>();
-    try (Admin admin = clients.admin()) {
-      new Readers(clients, admin)
-          .with(reader -> {
-            for (String topic : topics) {
-              spans.addAll(reader.all(topic));
-            }
-            return true;
-          });
-    }
-    try (Consumer<byte[], byte[]> consumer = clients.consumer()) {
-      return new KafkaImage(consumer, spans).merge();
+    Map<String, Object> properties = new HashMap<>(connection);
+    properties.put("isolation.level", "read_committed");
+    properties.put("fetch.max.wait.ms", 20);
+    ByteArrayDeserializer bytes = new ByteArrayDeserializer();
+    try (Consumer<byte[], byte[]> consumer = new KafkaConsumer<>(properties, bytes, bytes)) {
+      Map<TopicPartition, OffsetSpec> latest = new HashMap<>();
+      for (String topic : topics) {
+        consumer
+            .partitionsFor(topic)
+            .forEach(info ->
+                latest.put(new TopicPartition(topic, info.partition()), OffsetSpec.latest()));
+      }
+      // Unlike the consumer's end offsets, these include open transactions, so reading waits for
+      // them.
+      List<Partition> partitions = new ArrayList<>();
+      admin
+          .listOffsets(latest)
+          .all()
+          .get()
+          .forEach((id, end) -> partitions.add(new Partition(id, end.offset())));
+      partitions.sort(Comparator.comparing(partition -> partition.id.toString()));
+      return new KafkaImage(consumer, partitions).merge();
     }
   }
 
   private SinkImage merge() {
-    List<TopicPartition> places = partitions.stream().map(it -> it.span.place()).toList();
-    consumer.assign(places);
-    consumer.seekToBeginning(places);
+    List<TopicPartition> ids = partitions.stream().map(it -> it.id).toList();
+    consumer.assign(ids);
+    consumer.seekToBeginning(ids);
     while (true) {
       List<TopicPartition> wanted =
           partitions.stream()
               .filter(it -> it.waiting.isEmpty())
-              .map(it -> it.span)
-              .filter(span -> consumer.position(span.place()) < span.end())
-              .map(Span::place)
+              .filter(it -> consumer.position(it.id) < it.endOffset)
+              .map(it -> it.id)
               .toList();
       if (wanted.isEmpty()) {
         Optional<Partition> next =
@@ -126,10 +141,10 @@ final class KafkaImage {
         }
         apply(next.get().waiting.remove().event());
       } else {
-        consumer.pause(places);
+        consumer.pause(ids);
         consumer.resume(wanted);
         ConsumerRecords<byte[], byte[]> records = consumer.poll(POLL);
-        partitions.forEach(it -> records.records(it.span.place()).forEach(it::add));
+        partitions.forEach(it -> records.records(it.id).forEach(it::add));
       }
     }
   }

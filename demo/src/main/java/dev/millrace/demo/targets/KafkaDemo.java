@@ -1,17 +1,15 @@
-package dev.millrace.targets.kafka;
+package dev.millrace.demo.targets;
 
-import dev.millrace.deadletters.MisfitPolicy;
-import dev.millrace.json.JsonMode;
 import dev.millrace.lab.DemoPlace;
 import dev.millrace.lab.DemoTarget;
 import dev.millrace.lab.DemoTargetType;
 import dev.millrace.lab.KafkaServer;
 import dev.millrace.lab.SinkImage;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 
@@ -22,7 +20,7 @@ public final class KafkaDemo implements DemoTargetType {
 
   @Override
   public String name() {
-    return KafkaType.NAME;
+    return "kafka";
   }
 
   @Override
@@ -47,39 +45,22 @@ public final class KafkaDemo implements DemoTargetType {
 
   private static void delete(String servers, String name)
       throws ExecutionException, InterruptedException {
-    KafkaTarget config = config(servers, name);
-    try (Admin admin = new Clients(config, "millrace-demo").admin()) {
-      Set<String> topics = topics(admin, name);
-      for (String own : List.of(config.stateTopic(), config.deadLetterTopic())) {
-        if (new TopicAdmin(config, admin).exists(own)) {
-          topics.add(own);
-        }
-      }
+    Set<String> internal = Set.of(state(name), state(name) + ".dead-letters");
+    try (Admin admin = Admin.create(properties(servers))) {
+      Set<String> topics =
+          topics(admin, topic -> topic.startsWith(name + ".") || internal.contains(topic));
       admin.deleteTopics(topics).all().get();
     }
   }
 
-  private static Set<String> topics(Admin admin, String name)
+  private static Set<String> topics(Admin admin, Predicate<String> filter)
       throws ExecutionException, InterruptedException {
-    return admin.listTopics().names().get().stream()
-        .filter(topic -> topic.startsWith(name + "."))
-        .collect(Collectors.toSet());
+    return admin.listTopics().names().get().stream().filter(filter).collect(Collectors.toSet());
   }
 
-  private static KafkaTarget config(String servers, String name) {
-    return new KafkaTarget(
-        List.of(servers.split(",")),
-        new TopicNames("{database}.{collection}", false),
-        state(name),
-        ValueForm.EVENT,
-        JsonMode.RELAXED,
-        HeaderForm.PLAIN,
-        true,
-        Compression.LZ4,
-        PARTITIONS,
-        0,
-        MisfitPolicy.DEAD_LETTER,
-        Map.of());
+  private static Map<String, Object> properties(String servers) {
+    return Map.of(
+        "bootstrap.servers", servers, "client.id", "millrace-demo", "enable.metrics.push", false);
   }
 
   private static String state(String name) {
@@ -105,12 +86,10 @@ public final class KafkaDemo implements DemoTargetType {
 
     @Override
     public SinkImage read() throws ExecutionException, InterruptedException {
-      KafkaTarget config = config(address, name);
-      Set<String> topics;
-      try (Admin admin = new Clients(config, "millrace-demo").admin()) {
-        topics = topics(admin, name);
+      try (Admin admin = Admin.create(properties(address))) {
+        return KafkaImage.read(
+            admin, properties(address), topics(admin, topic -> topic.startsWith(name + ".")));
       }
-      return KafkaImage.read(config, topics);
     }
   }
 }

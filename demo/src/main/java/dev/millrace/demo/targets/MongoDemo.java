@@ -1,4 +1,4 @@
-package dev.millrace.targets.mongodb;
+package dev.millrace.demo.targets;
 
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
@@ -14,7 +14,7 @@ import java.util.Optional;
 public final class MongoDemo implements DemoTargetType {
   @Override
   public String name() {
-    return MongoType.NAME;
+    return "mongodb";
   }
 
   @Override
