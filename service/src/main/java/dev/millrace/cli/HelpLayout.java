@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -75,11 +76,13 @@ final class HelpLayout {
             .sorted(Comparator.comparingInt(HelpLayout::place))
             .map(HelpLayout::entry)
             .toList());
-    section(
-        "Commands:",
-        command.subcommands().entrySet().stream()
-            .map(each -> new Entry(each.getKey(), summary(each.getValue().getCommandSpec())))
-            .toList());
+    if (command.parent() == null) {
+      for (Commands.Subject subject : Commands.Subject.values()) {
+        section(subject.heading, subcommands(name -> Commands.subjectOf(name) == subject));
+      }
+    } else {
+      section("Commands:", subcommands(name -> true));
+    }
     section(
         "Exit codes:",
         usage.exitCodeList().entrySet().stream()
@@ -87,6 +90,13 @@ final class HelpLayout {
             .toList());
     paragraphs(usage.footer());
     return text.toString();
+  }
+
+  private List<Entry> subcommands(Predicate<String> included) {
+    return command.subcommands().entrySet().stream()
+        .filter(each -> included.test(each.getKey()))
+        .map(each -> new Entry(each.getKey(), summary(each.getValue().getCommandSpec())))
+        .toList();
   }
 
   private void usage() {

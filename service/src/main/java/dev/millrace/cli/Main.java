@@ -1,26 +1,15 @@
 package dev.millrace.cli;
 
 import dev.millrace.codes.Codes;
-import dev.millrace.config.PipelineCommand;
 import dev.millrace.model.MillraceException;
-import dev.millrace.plugins.Plugins;
 import dev.millrace.targets.TargetTypes;
-import java.io.IOException;
-import java.io.InputStream;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
-import java.util.jar.Manifest;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.IVersionProvider;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
@@ -56,62 +45,16 @@ public final class Main implements Runnable {
 
   /** Runs one command line; returns its exit code. */
   public static int execute(Console console, String... args) {
-    Optional<RunCommand> plain = RunCommand.withoutOptions(console, List.of(args));
-    if (plain.isPresent()) {
-      try {
-        return plain.get().call();
-      } catch (RuntimeException e) {
-        return failed(e, writer(console.err()));
-      }
-    }
-    // Describing the other commands would take a fifth of the CPU time of its start.
-    Function<Console, Object> named = args.length == 0 ? null : commands().get(args[0]);
-    return (named == null
-            ? commandLine(console)
-            : commandLine(console, List.of(named.apply(console))))
-        .execute(args);
+    return commandLine(console, args).execute(args);
   }
 
-  /** By their names, in the order of the help. */
-  private static Map<String, Function<Console, Object>> commands() {
-    Map<String, Function<Console, Object>> commands = new LinkedHashMap<>();
-    commands.put("run", RunCommand::line);
-    commands.put("check", CheckCommand::new);
-    commands.put("status", StatusCommand::new);
-    commands.put("position", PositionCommand::with);
-    commands.put("collections", CollectionsCommand::with);
-    commands.put("snapshot", SnapshotCommand::new);
-    commands.put("pause", PauseCommand::new);
-    commands.put("resume", ResumeCommand::new);
-    commands.put("reload", ReloadCommand::new);
-    commands.put("restart", RestartCommand::new);
-    commands.put("deadletters", DeadLettersCommand::with);
-    commands.put("tables", TablesCommand::with);
-    commands.put("cluster", ClusterCommand::with);
-    commands.put("verify", VerifyCommand::new);
-    commands.put("explain", ExplainCommand::new);
-    commands.put("demo", DemoCommand::line);
-    commands.put("tap", TapCommand::new);
-    commands.put("db-workload", DbWorkloadCommand::new);
-    commands.put("conformance", ConformanceCommand::new);
-    return commands;
-  }
-
-  /** All commands. */
-  static CommandLine commandLine(Console console) {
-    List<Object> commands = new ArrayList<>();
-    commands().values().forEach(command -> commands.add(command.apply(console)));
-    Plugins.all(PipelineCommand.class)
-        .forEach(command -> commands.add(TargetCommand.of(command, console)));
-    return commandLine(console, commands);
-  }
-
-  private static CommandLine commandLine(Console console, List<Object> commands) {
+  /** Builds the parser for these arguments; without arguments, for all commands. */
+  static CommandLine commandLine(Console console, String... args) {
     CommandLine line = new CommandLine(new Main());
     line.getCommandSpec()
         .usageMessage()
         .description("Replicates MongoDB to " + TargetTypes.titles() + ".");
-    commands.forEach(line::addSubcommand);
+    Commands.matching(args.length == 0 ? "" : args[0], console).forEach(line::addSubcommand);
     line.setOut(writer(console.out()));
     line.setErr(writer(console.err()));
     line.setParameterExceptionHandler(Main::badArguments);
@@ -164,10 +107,7 @@ public final class Main implements Runnable {
     if (verbose) {
       e.printStackTrace(line.getErr());
     }
-    return failed(e, line.getErr());
-  }
-
-  private static int failed(Exception e, PrintWriter err) {
+    PrintWriter err = line.getErr();
     return switch (e) {
       case CommandFailure refusal -> {
         err.println(refusal.getMessage());
@@ -186,31 +126,5 @@ public final class Main implements Runnable {
         yield ExitCode.FAILED;
       }
     };
-  }
-
-  /** From the jar's manifest. */
-  static final class Version implements IVersionProvider {
-    static String number() {
-      return Optional.ofNullable(Main.class.getPackage().getImplementationVersion())
-          .orElse("development");
-    }
-
-    @Override
-    public String[] getVersion() {
-      return new String[] {"Millrace " + number() + commit()};
-    }
-
-    /** That the program was built from, in parentheses; empty if the build did not know it. */
-    private static String commit() {
-      try (InputStream manifest = Main.class.getResourceAsStream("/META-INF/MANIFEST.MF")) {
-        String commit =
-            manifest == null
-                ? null
-                : new Manifest(manifest).getMainAttributes().getValue("Implementation-Commit");
-        return commit == null || commit.isBlank() ? "" : " (" + commit + ")";
-      } catch (IOException e) {
-        return "";
-      }
-    }
   }
 }

@@ -5,8 +5,6 @@ import dev.millrace.config.ConfigResult;
 import dev.millrace.config.LogConfig;
 import dev.millrace.config.MillraceConfig;
 import dev.millrace.config.VariablesProfile;
-import java.io.File;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -64,26 +62,6 @@ final class RunCommand implements Callable<Integer> {
 
   private RunCommand(Console console) {
     this.console = console;
-  }
-
-  /**
-   * The command for {@code run} and {@code run FILE}, which need no parser: loading it takes a
-   * fifth of the time until the first change. Empty for all other arguments.
-   */
-  static Optional<RunCommand> withoutOptions(Console console, List<String> args) {
-    if (args.isEmpty() || args.size() > 2 || !args.getFirst().equals("run")) {
-      return Optional.empty();
-    }
-    RunCommand command = new RunCommand(console);
-    if (args.size() == 2) {
-      String file = args.getLast();
-      // For the parser, @ names a file of arguments.
-      if (file.startsWith("-") || file.startsWith("@") || !new File(file).isFile()) {
-        return Optional.empty();
-      }
-      command.options.bare = Path.of(file);
-    }
-    return Optional.of(command);
   }
 
   /** The command, whose help lists the variables of the default profile too. */

@@ -73,7 +73,7 @@ final class RunningProgram implements AutoCloseable {
     Instance instance =
         new Instance(
             UUID.randomUUID().toString(),
-            Main.Version.number(),
+            Version.number(),
             Instant.now(),
             listener.address(),
             leadership::cluster);

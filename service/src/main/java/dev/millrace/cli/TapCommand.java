@@ -71,6 +71,8 @@ import tools.jackson.databind.json.JsonMapper;
       "  ./millrace tap --config config.json --catalog catalog.json | target-jsonl"
     })
 final class TapCommand implements Callable<Integer> {
+  private static final Logger LOG = LoggerFactory.getLogger(TapCommand.class);
+
   /** For the reproduction of what happens without: kept, resumed or lost. */
   static final String LIVES = "MILLRACE_TAP_LIVES";
 
@@ -177,7 +179,7 @@ final class TapCommand implements Callable<Integer> {
     }
     Set<String> unknown = reader.unknown();
     if (!unknown.isEmpty()) {
-      log().info("{}: ignoring unknown keys: {}", configFile, String.join(", ", unknown));
+      LOG.info("{}: ignoring unknown keys: {}", configFile, String.join(", ", unknown));
     }
     return new Input(read, streams, new TapState(kept));
   }
@@ -250,9 +252,8 @@ final class TapCommand implements Callable<Integer> {
 
   private int run(Tables tables, Input input) {
     if (input.streams().isEmpty()) {
-      log()
-          .warn(
-              "MR-TAP-NOTHING: the catalog selects no stream: set selected: true in the metadata of the streams to read");
+      LOG.warn(
+          "MR-TAP-NOTHING: the catalog selects no stream: set selected: true in the metadata of the streams to read");
     }
     Tap tap =
         TapReaders.tap(input.config(), tables, input.state(), input.streams(), stdout(), lives());
@@ -263,7 +264,7 @@ final class TapCommand implements Callable<Integer> {
     } catch (MillraceException e) {
       if (e.failure().code().equals("MR-STDOUT-CLOSED")) {
         // Whoever read it knows why.
-        log().info("{}", e.getMessage());
+        LOG.info("{}", e.getMessage());
         return ExitCode.FAILED;
       }
       throw e;
@@ -310,13 +311,6 @@ final class TapCommand implements Callable<Integer> {
       }
     }\
     """
-        .formatted(Main.Version.number());
-  }
-
-  /**
-   * Not a constant, because `--help` loads this class and needs no logging, which is slow to load.
-   */
-  private static Logger log() {
-    return LoggerFactory.getLogger(TapCommand.class);
+        .formatted(Version.number());
   }
 }

@@ -9,6 +9,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import picocli.CommandLine;
@@ -57,6 +58,23 @@ class HelpTest {
         assertThat(text).as(argument.toString()).containsPattern("Default: |Required\\b");
       }
     }
+  }
+
+  @Test
+  void listsEachCommandOnceUnderItsSubject() {
+    List<String> help = help(line().getCommandSpec());
+    for (String name : line().getSubcommands().keySet()) {
+      assertThat(help).filteredOn(text -> text.startsWith("  " + name + " ")).as(name).hasSize(1);
+    }
+    assertThat(String.join("\n", help))
+        .containsSubsequence(
+            "that replicate:",
+            "  run ",
+            "  cdc-relay ",
+            "that inspect:",
+            "  verify ",
+            "and testing:",
+            "  demo ");
   }
 
   private static boolean isSwitch(ArgSpec argument) {

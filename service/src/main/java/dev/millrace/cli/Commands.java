@@ -1,0 +1,85 @@
+package dev.millrace.cli;
+
+import dev.millrace.config.PipelineCommand;
+import dev.millrace.plugins.Plugins;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import picocli.CommandLine;
+
+/** The top-level commands, and the headings under which {@code --help} lists them. */
+final class Commands {
+  enum Subject {
+    REPLICATE("Commands that replicate:"),
+    INSPECT("Commands that inspect:"),
+    CONTROL("Commands that control a running instance:"),
+    MAINTAIN("Commands for maintenance:"),
+    TRY("Commands for trying and testing:");
+
+    final String heading;
+
+    Subject(String heading) {
+      this.heading = heading;
+    }
+  }
+
+  private record Entry(Subject subject, String name, Function<Console, Object> factory) {}
+
+  private static final List<Entry> BUILT_IN =
+      List.of(
+          new Entry(Subject.REPLICATE, "run", RunCommand::line),
+          new Entry(Subject.REPLICATE, "tap", TapCommand::new),
+          new Entry(Subject.INSPECT, "check", CheckCommand::new),
+          new Entry(Subject.INSPECT, "status", StatusCommand::new),
+          new Entry(Subject.INSPECT, "verify", VerifyCommand::new),
+          new Entry(Subject.INSPECT, "explain", ExplainCommand::new),
+          new Entry(Subject.CONTROL, "collections", CollectionsCommand::with),
+          new Entry(Subject.CONTROL, "snapshot", SnapshotCommand::new),
+          new Entry(Subject.CONTROL, "pause", PauseCommand::new),
+          new Entry(Subject.CONTROL, "resume", ResumeCommand::new),
+          new Entry(Subject.CONTROL, "reload", ReloadCommand::new),
+          new Entry(Subject.CONTROL, "restart", RestartCommand::new),
+          new Entry(Subject.MAINTAIN, "position", PositionCommand::with),
+          new Entry(Subject.MAINTAIN, "deadletters", DeadLettersCommand::with),
+          new Entry(Subject.MAINTAIN, "tables", TablesCommand::with),
+          new Entry(Subject.MAINTAIN, "cluster", ClusterCommand::with),
+          // Method references would load these classes, and parts of the lab, at every start.
+          new Entry(Subject.TRY, "demo", console -> DemoCommand.line(console)),
+          new Entry(Subject.TRY, "db-workload", console -> new DbWorkloadCommand(console)),
+          new Entry(Subject.TRY, "conformance", console -> new ConformanceCommand(console)));
+
+  private Commands() {}
+
+  /**
+   * Creates only the command with this name, so that a production process loads no demo or test
+   * code. If there is no such command, creates all, for the help and for suggestions.
+   */
+  static List<?> matching(String name, Console console) {
+    for (Entry entry : BUILT_IN) {
+      if (entry.name().equals(name)) {
+        return List.of(entry.factory().apply(console));
+      }
+    }
+    List<CommandLine> ofTargets =
+        Plugins.all(PipelineCommand.class).stream()
+            .map(command -> TargetCommand.of(command, console))
+            .toList();
+    for (CommandLine command : ofTargets) {
+      if (command.getCommandName().equals(name)) {
+        return List.of(command);
+      }
+    }
+    return Stream.concat(
+            BUILT_IN.stream().map(entry -> entry.factory().apply(console)), ofTargets.stream())
+        .toList();
+  }
+
+  /** A command that is not built in comes from a target, and runs a pipeline. */
+  static Subject subjectOf(String name) {
+    return BUILT_IN.stream()
+        .filter(entry -> entry.name().equals(name))
+        .map(Entry::subject)
+        .findFirst()
+        .orElse(Subject.REPLICATE);
+  }
+}
