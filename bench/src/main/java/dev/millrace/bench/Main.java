@@ -1,5 +1,18 @@
 package dev.millrace.bench;
 
+import dev.millrace.bench.benchmarks.AllBench;
+import dev.millrace.bench.benchmarks.CollectionsBench;
+import dev.millrace.bench.benchmarks.CopyBench;
+import dev.millrace.bench.benchmarks.FailoverBench;
+import dev.millrace.bench.benchmarks.GrowthBench;
+import dev.millrace.bench.benchmarks.KafkaBench;
+import dev.millrace.bench.benchmarks.SqlBench;
+import dev.millrace.bench.benchmarks.StreamBench;
+import dev.millrace.bench.benchmarks.TapBench;
+import dev.millrace.bench.report.Report;
+import dev.millrace.bench.rounds.Child;
+import dev.millrace.bench.setup.UsageException;
+import dev.millrace.bench.soak.Soak;
 import dev.millrace.repro.SessionTimeout;
 import java.util.Arrays;
 import java.util.List;

@@ -1,5 +1,24 @@
 package dev.millrace.cli;
 
+import dev.millrace.cli.cluster.ClusterCommand;
+import dev.millrace.cli.common.Console;
+import dev.millrace.cli.control.CollectionsCommand;
+import dev.millrace.cli.control.PauseCommand;
+import dev.millrace.cli.control.ReloadCommand;
+import dev.millrace.cli.control.RestartCommand;
+import dev.millrace.cli.control.ResumeCommand;
+import dev.millrace.cli.control.SnapshotCommand;
+import dev.millrace.cli.deadletters.DeadLettersCommand;
+import dev.millrace.cli.lab.ConformanceCommand;
+import dev.millrace.cli.lab.DbWorkloadCommand;
+import dev.millrace.cli.lab.DemoCommand;
+import dev.millrace.cli.position.PositionCommand;
+import dev.millrace.cli.run.CheckCommand;
+import dev.millrace.cli.run.RunCommand;
+import dev.millrace.cli.run.TargetCommand;
+import dev.millrace.cli.status.StatusCommand;
+import dev.millrace.cli.tables.TablesCommand;
+import dev.millrace.cli.verify.VerifyCommand;
 import dev.millrace.config.PipelineCommand;
 import dev.millrace.plugins.Plugins;
 import java.util.List;

@@ -1,5 +1,8 @@
 package dev.millrace.cli;
 
+import dev.millrace.cli.common.CommandFailure;
+import dev.millrace.cli.common.Console;
+import dev.millrace.cli.common.ExitCode;
 import dev.millrace.codes.Code;
 import dev.millrace.codes.CodeSection;
 import dev.millrace.codes.Codes;

@@ -1,5 +1,9 @@
 package dev.millrace.cli;
 
+import dev.millrace.cli.common.CommandFailure;
+import dev.millrace.cli.common.Console;
+import dev.millrace.cli.common.ExitCode;
+import dev.millrace.cli.common.Version;
 import dev.millrace.codes.Codes;
 import dev.millrace.model.MillraceException;
 import dev.millrace.targets.TargetTypes;

@@ -1,5 +1,11 @@
 package dev.millrace.cli;
 
+import dev.millrace.cli.common.CommandFailure;
+import dev.millrace.cli.common.Console;
+import dev.millrace.cli.common.ExitCode;
+import dev.millrace.cli.common.GracefulStop;
+import dev.millrace.cli.common.Version;
+import dev.millrace.cli.log.LogOptions;
 import dev.millrace.config.ConfigProblem;
 import dev.millrace.config.LogConfig;
 import dev.millrace.config.SavedText;

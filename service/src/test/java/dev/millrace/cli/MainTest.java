@@ -2,6 +2,8 @@ package dev.millrace.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.millrace.cli.common.Console;
+import dev.millrace.cli.common.ExitCode;
 import dev.millrace.lab.Ports;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -1,5 +1,6 @@
 package dev.millrace.cli;
 
+import dev.millrace.cli.common.Console;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -8,9 +9,9 @@ import java.util.List;
 import java.util.Map;
 
 /** A command that was run in this process, and what it left on stdout and stderr. */
-record Ran(int code, String out, String err) {
+public record Ran(int code, String out, String err) {
   /** Without any environment variable. */
-  static Ran of(List<String> line) {
+  public static Ran of(List<String> line) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     ByteArrayOutputStream err = new ByteArrayOutputStream();
     int code =
@@ -27,7 +28,7 @@ record Ran(int code, String out, String err) {
   /**
    * @param file of the configuration, named at the end of the line
    */
-  static Ran of(List<String> line, String file) {
+  public static Ran of(List<String> line, String file) {
     List<String> whole = new ArrayList<>(line);
     whole.addAll(List.of("-f", file));
     return of(whole);

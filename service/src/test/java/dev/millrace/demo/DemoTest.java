@@ -2,8 +2,8 @@ package dev.millrace.demo;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.millrace.cli.Console;
 import dev.millrace.cli.Main;
+import dev.millrace.cli.common.Console;
 import dev.millrace.lab.Lab;
 import dev.millrace.lab.QuickJvm;
 import dev.millrace.relay.ClassArchive;

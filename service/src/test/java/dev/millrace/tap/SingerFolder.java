@@ -2,8 +2,8 @@ package dev.millrace.tap;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.millrace.cli.Console;
 import dev.millrace.cli.Main;
+import dev.millrace.cli.common.Console;
 import dev.millrace.lab.QuickJvm;
 import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;

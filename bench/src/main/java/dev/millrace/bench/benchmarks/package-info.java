@@ -1,0 +1,2 @@
+/** The commands of {@code bench/run}. */
+package dev.millrace.bench.benchmarks;

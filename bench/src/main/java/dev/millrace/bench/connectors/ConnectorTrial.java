@@ -1,0 +1,190 @@
+package dev.millrace.bench.connectors;
+
+import dev.millrace.bench.process.ProcStat;
+import dev.millrace.lab.ConnectServer;
+import dev.millrace.lab.KafkaServer;
+import dev.millrace.lab.MongoServers;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.ConsumerRecords;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.bson.BsonDocument;
+import org.bson.BsonDouble;
+import org.bson.BsonInt64;
+
+/**
+ * One connector in the worker, from its creation to its deletion. Its records are counted as a
+ * consumer with {@code read_committed} gets them.
+ */
+public final class ConnectorTrial {
+  private static final long DEADLINE_NANOS = Duration.ofMinutes(5).toNanos();
+  private static final Duration LOOK = Duration.ofMillis(500);
+
+  private final String name;
+  private final MongoServers mongo;
+  private final KafkaServer kafka;
+  private final ConnectServer worker;
+  private final KafkaConsumer<byte[], byte[]> consumer;
+  private ConsumerRecords<byte[], byte[]> last = ConsumerRecords.empty();
+
+  /**
+   * Makes its topics, of one partition each.
+   *
+   * @param name that no other one has
+   */
+  public ConnectorTrial(
+      String name,
+      String database,
+      List<String> collections,
+      MongoServers mongo,
+      KafkaServer kafka,
+      ConnectServer worker)
+      throws ExecutionException, InterruptedException {
+    this.name = name;
+    this.mongo = mongo;
+    this.kafka = kafka;
+    this.worker = worker;
+    List<String> topics =
+        collections.stream().map(each -> name + "." + database + "." + each).toList();
+    try (Admin admin = Admin.create(Map.of("bootstrap.servers", kafka.address()))) {
+      admin
+          .createTopics(topics.stream().map(topic -> new NewTopic(topic, 1, (short) 1)).toList())
+          .all()
+          .get();
+    }
+    this.consumer =
+        new KafkaConsumer<>(
+            Map.of(
+                "bootstrap.servers",
+                kafka.address(),
+                "isolation.level",
+                "read_committed",
+                "auto.offset.reset",
+                "earliest",
+                "max.poll.records",
+                100_000,
+                // The runnable jar has no classes for it.
+                "enable.metrics.push",
+                false),
+            new ByteArrayDeserializer(),
+            new ByteArrayDeserializer());
+    consumer.assign(topics.stream().map(topic -> new TopicPartition(topic, 0)).toList());
+  }
+
+  /** Creates it, and measures its first records. */
+  public BsonDocument snapshot(BsonDocument config, long records) throws IOException {
+    request("PUT", "/config", config.toJson());
+    return measure(records);
+  }
+
+  /**
+   * Stops its tasks after they delivered a change. Debezium may store only then that its snapshot
+   * is complete, and would otherwise repeat it in place of the changes.
+   *
+   * @param update makes one
+   */
+  public void stop(Runnable update) throws IOException, InterruptedException {
+    update.run();
+    while (!endedWithUpdate()) {
+      measure(1);
+    }
+    request("PUT", "/stop", "");
+    for (long start = System.nanoTime(); !status().contains("\"tasks\":[]"); ) {
+      demand(System.nanoTime() - start < DEADLINE_NANOS, "did not stop");
+      Thread.sleep(LOOK);
+    }
+    // Some have records beside the documents.
+    consumer.seekToEnd(consumer.assignment());
+    consumer.assignment().forEach(consumer::position);
+  }
+
+  /** Starts it again, and measures what was written since {@link #stop}. */
+  public BsonDocument resume(long records) throws IOException {
+    request("PUT", "/resume", "");
+    BsonDocument run = measure(records);
+    demand(endedWithUpdate(), "took a snapshot in place of delivering the changes");
+    return run;
+  }
+
+  /** The events of all connectors have this field for updates, and for nothing else. */
+  private boolean endedWithUpdate() {
+    for (ConsumerRecord<byte[], byte[]> record : last) {
+      if (new String(record.value(), StandardCharsets.UTF_8).contains("updatedFields")) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** From the first records to the last one, so that no start is measured. */
+  private BsonDocument measure(long records) throws IOException {
+    long created = System.nanoTime();
+    long lookedAt = created;
+    long first = 0;
+    Use before = use();
+    long count = 0;
+    while (count < records) {
+      last = consumer.poll(LOOK);
+      count += last.count();
+      long now = System.nanoTime();
+      if (first == 0 && count > 0) {
+        first = count;
+        before = use();
+      }
+      if (now - lookedAt > LOOK.toNanos()) {
+        lookedAt = now;
+        demand(!status().contains("FAILED"), "failed");
+        demand(now - created < DEADLINE_NANOS, "delivered only %,d records".formatted(count));
+      }
+    }
+    Use after = use();
+    return new BsonDocument("events", new BsonInt64(Math.max(1, records - first)))
+        .append("seconds", new BsonDouble((after.nanos - before.nanos) / 1e9))
+        .append("cpu", new BsonDouble(after.worker - before.worker))
+        .append("mongodCpu", new BsonDouble(after.mongod - before.mongod))
+        .append("sinkCpu", new BsonDouble(after.kafka - before.kafka));
+  }
+
+  /** CPU seconds so far, and when. */
+  private record Use(long nanos, double worker, double mongod, double kafka) {}
+
+  private Use use() {
+    return new Use(
+        System.nanoTime(),
+        ProcStat.cpuSeconds(worker.pid()),
+        ProcStat.cpuSeconds(mongo.pid(0)),
+        ProcStat.cpuSeconds(kafka.pid()));
+  }
+
+  /** Right after its creation there is none yet. */
+  private String status() {
+    return worker.request("GET", "/connectors/" + name + "/status", "").body();
+  }
+
+  private String request(String method, String path, String json) throws IOException {
+    ConnectServer.Answer answer = worker.request(method, "/connectors/" + name + path, json);
+    demand(answer.status() < 300, method + " " + path + " answered: " + answer.body());
+    return answer.body();
+  }
+
+  private void demand(boolean isSo, String otherwise) throws IOException {
+    if (!isSo) {
+      throw new IOException("%s: %s; status: %s".formatted(name, otherwise, status()));
+    }
+  }
+
+  /** Deletes the connector. Its topics stay: its tasks may still write to them. */
+  public void delete() throws IOException {
+    consumer.close();
+    request("DELETE", "", "");
+  }
+}

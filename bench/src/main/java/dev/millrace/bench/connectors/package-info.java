@@ -1,0 +1,2 @@
+/** Runs and measures connectors in a Kafka Connect worker. */
+package dev.millrace.bench.connectors;

@@ -1,0 +1,51 @@
+package dev.millrace.bench.contenders;
+
+import dev.millrace.bench.contenders.BareTable.Json;
+import dev.millrace.bench.setup.Course;
+import dev.millrace.bench.setup.Orders;
+import dev.millrace.json.JsonMode;
+import java.nio.charset.StandardCharsets;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The floor of a SQL sink: ready JSON upserted in batches, a transaction each. Nothing is read and
+ * nothing converted.
+ */
+final class BareUpsert implements Contender {
+  private static final int BATCH = 5_000;
+
+  private final BareTable.Opener opener;
+  private final List<Json> ready = new ArrayList<>();
+
+  BareUpsert(BareTable.Opener opener) {
+    this.opener = opener;
+  }
+
+  @Override
+  public void run(Course course) throws SQLException {
+    if (ready.isEmpty()) {
+      prepare(course);
+    }
+    try (BareTable table = opener.open(course)) {
+      for (long done = 0; done < course.events(); done += BATCH) {
+        List<String> ids = new ArrayList<>(BATCH);
+        List<Json> documents = new ArrayList<>(BATCH);
+        for (long i = done; i < Math.min(done + BATCH, course.events()); i++) {
+          ids.add(Orders.id(i).getValue().toHexString());
+          documents.add(ready.get((int) (i % ready.size())));
+        }
+        table.upsert(ids, documents);
+        table.commit();
+      }
+    }
+  }
+
+  private void prepare(Course course) {
+    ReadyJson.read(
+        course,
+        JsonMode.RELAXED,
+        (document, utf8) -> ready.add(new Json(utf8, new String(utf8, StandardCharsets.UTF_8))));
+  }
+}

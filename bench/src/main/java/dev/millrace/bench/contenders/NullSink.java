@@ -1,0 +1,97 @@
+package dev.millrace.bench.contenders;
+
+import dev.millrace.json.EventJson;
+import dev.millrace.json.JsonBuffer;
+import dev.millrace.json.JsonMode;
+import dev.millrace.model.Change;
+import dev.millrace.model.Checkpoint;
+import dev.millrace.model.Event;
+import dev.millrace.model.Term;
+import dev.millrace.sink.Delivery;
+import dev.millrace.sink.Parcel;
+import dev.millrace.sink.Sink;
+import java.util.Optional;
+import java.util.function.ToIntFunction;
+
+/** Takes changes, decoded, and counts them. */
+final class NullSink implements Sink {
+  private static final int FULL = 1_000;
+
+  /** Does with an event what there is to do; returns its size. */
+  private final ToIntFunction<Event> work;
+
+  NullSink() {
+    this(event -> event.raw().length());
+  }
+
+  private NullSink(ToIntFunction<Event> work) {
+    this.work = work;
+  }
+
+  static NullSink convertingToJson() {
+    JsonBuffer json = new JsonBuffer();
+    return new NullSink(event -> {
+      json.clear();
+      EventJson.write(event, JsonMode.RELAXED, json);
+      return json.toByteArray().length;
+    });
+  }
+
+  @Override
+  public Optional<Checkpoint> fence(Term term, Optional<Checkpoint> stored) {
+    return stored;
+  }
+
+  /** As the sinks do that take part in a copy: nobody waits for the store beside it. */
+  @Override
+  public boolean keepsCheckpoint() {
+    return true;
+  }
+
+  @Override
+  public Parcel newParcel() {
+    return new Counted();
+  }
+
+  @Override
+  public void close() {}
+
+  private final class Counted implements Parcel {
+    private int changes;
+    private long bytes;
+
+    @Override
+    public void add(Change change) {
+      changes++;
+      bytes +=
+          switch (change) {
+            case Change.Streamed streamed -> work.applyAsInt(streamed.event());
+            case Change.Read read -> read.document().length();
+            case Change.Renewed r -> r.id().length();
+            case Change.Reset r -> 0;
+            case Change.Swept s -> 0;
+            case Change.Committed c -> 0;
+          };
+    }
+
+    @Override
+    public int changes() {
+      return changes;
+    }
+
+    @Override
+    public long bytes() {
+      return bytes;
+    }
+
+    @Override
+    public boolean isFull() {
+      return changes >= FULL;
+    }
+
+    @Override
+    public Delivery send(Checkpoint through) {
+      return () -> through;
+    }
+  }
+}

@@ -1,0 +1,99 @@
+package dev.millrace.bench.contenders;
+
+import dev.millrace.bench.setup.Course;
+import dev.millrace.checkpoint.CheckpointStore;
+import dev.millrace.checkpoint.CheckpointStore.Owner;
+import dev.millrace.checkpoint.mongo.MongoCheckpointStore;
+import dev.millrace.engine.CopyPlan;
+import dev.millrace.engine.PipelinePlan;
+import dev.millrace.engine.Supervisor;
+import dev.millrace.ha.SoloLeadership;
+import dev.millrace.json.JsonMode;
+import dev.millrace.model.Namespace;
+import dev.millrace.model.Operation;
+import dev.millrace.settings.Secret;
+import dev.millrace.sink.Sink;
+import dev.millrace.source.FullDocument;
+import dev.millrace.source.PreImage;
+import dev.millrace.source.StartFrom;
+import dev.millrace.source.Subset;
+import dev.millrace.source.mongo.MongoSourceOpener;
+import dev.millrace.source.mongo.MongoSourceOptions;
+import dev.millrace.source.mongo.Scope;
+import dev.millrace.targets.nats.JetStreamSink;
+import dev.millrace.targets.nats.NatsLogin;
+import dev.millrace.targets.nats.NatsTarget;
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/** Millrace's parts, put together with the limits that the program sets by default. */
+public final class Plans {
+  /** Beside the followed database, so that no contender's stream meets another's positions. */
+  private static final String STATE_DATABASE = "bench_state";
+
+  private static final String POSITIONS = "cs_resume_tokens";
+
+  private Plans() {}
+
+  static Supervisor supervisor(PipelinePlan plan) {
+    return new Supervisor(plan, new SoloLeadership(), new Owner("bench", ""));
+  }
+
+  static PipelinePlan plan(
+      Course course,
+      Supplier<Sink> sink,
+      Supplier<CheckpointStore> store,
+      StartFrom from,
+      CopyPlan copy) {
+    return new PipelinePlan(
+        course.stream(),
+        new MongoSourceOpener(
+            source(
+                course.mongoUri(),
+                course.database(),
+                course.lookup() || course.isCopy() ? FullDocument.LOOKUP : FullDocument.DELTA)),
+        sink,
+        store,
+        from,
+        EnumSet.allOf(Operation.class),
+        32L << 20,
+        16L << 20,
+        Duration.ofMillis(300),
+        Duration.ofSeconds(10),
+        copy);
+  }
+
+  public static MongoSourceOptions source(String uri, String database, FullDocument fullDocument) {
+    return new MongoSourceOptions(
+        uri,
+        new Scope(database, List.of(), Set.of(new Namespace(database, POSITIONS))),
+        Subset.ALL,
+        EnumSet.of(Operation.INSERT, Operation.UPDATE, Operation.REPLACE, Operation.DELETE),
+        fullDocument,
+        PreImage.OFF,
+        0);
+  }
+
+  static Supplier<CheckpointStore> mongoStore(Course course) {
+    return () ->
+        new MongoCheckpointStore(
+            course.mongoUri(), new Namespace(STATE_DATABASE, POSITIONS), course.stream());
+  }
+
+  static Supplier<Sink> jetStream(Course course) {
+    NatsTarget config =
+        new NatsTarget(
+            List.of(new Secret(course.sinkUrl())),
+            course.stream(),
+            new NatsLogin.None(),
+            Optional.empty(),
+            false,
+            JsonMode.RELAXED,
+            1);
+    return () -> JetStreamSink.open(config, course.stream());
+  }
+}

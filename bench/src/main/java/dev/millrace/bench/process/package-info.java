@@ -1,0 +1,2 @@
+/** Starts processes, and measures their CPU time and memory. */
+package dev.millrace.bench.process;

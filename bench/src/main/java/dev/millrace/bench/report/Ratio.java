@@ -1,0 +1,27 @@
+package dev.millrace.bench.report;
+
+import java.util.Arrays;
+
+/**
+ * What the ratios of several rounds say.
+ *
+ * @param error the standard error of the median; NaN if the rounds are too few to tell
+ */
+public record Ratio(double median, double error) {
+  private static final int FEWEST_FOR_ERROR = 4;
+
+  /** The median of normally distributed values varies so much more than their mean. */
+  private static final double MEDIAN_TO_MEAN = Math.sqrt(Math.PI / 2);
+
+  static Ratio of(double... ofRounds) {
+    double median = Results.median(ofRounds);
+    int rounds = ofRounds.length;
+    if (rounds < FEWEST_FOR_ERROR) {
+      return new Ratio(median, Double.NaN);
+    }
+    double mean = Arrays.stream(ofRounds).sum() / rounds;
+    double variance =
+        Arrays.stream(ofRounds).map(it -> (it - mean) * (it - mean)).sum() / (rounds - 1);
+    return new Ratio(median, MEDIAN_TO_MEAN * Math.sqrt(variance / rounds));
+  }
+}

@@ -1,0 +1,2 @@
+/** Turns measurements into ratios and tables. */
+package dev.millrace.bench.report;

@@ -1,0 +1,103 @@
+package dev.millrace.bench.rounds;
+
+import dev.millrace.bench.contenders.Contender;
+import dev.millrace.bench.contenders.Contenders;
+import dev.millrace.bench.process.ProcStat;
+import dev.millrace.bench.setup.Course;
+import java.io.BufferedReader;
+import java.io.InputStreamReader;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import org.bson.BsonDocument;
+import org.bson.BsonDouble;
+import org.bson.BsonInt64;
+
+/**
+ * One contender in a JVM of its own. It runs the beginning of the course to warm up. Then each line
+ * of its input names a stream: it runs all of the course into that, and prints one line of figures.
+ * Ends with its parent, whose end closes its input.
+ */
+public final class Child {
+  static final String WARMED_UP = "warmed up";
+
+  /** Begins the line with the figures of a run, which are JSON. */
+  static final String MEASURED = "measured ";
+
+  /** The line that ends it; no stream has this name. */
+  static final String END = ".";
+
+  private Child() {}
+
+  /**
+   * @param args the contender's name, the course, and how many events to warm up with
+   */
+  public static void run(String[] args) throws Exception {
+    BlockingQueue<String> orders = listenToParent();
+    Course course = Course.ofJson(args[1]);
+    if (args[0].equals("serve")) {
+      Contenders.jetStream().serve(course);
+      return;
+    }
+    Contender contender = Contenders.named(args[0]).contender().get();
+    long warmUp = Math.min(Long.parseLong(args[2]), course.events());
+    if (Course.eachWarmUp(warmUp) > 0) {
+      for (Course part : course.warmUps(warmUp)) {
+        contender.run(part);
+      }
+    }
+    System.out.println(WARMED_UP);
+    for (String stream = orders.take(); !stream.equals(END); stream = orders.take()) {
+      System.gc();
+      System.out.println(MEASURED + measured(contender, course.into(stream)).toJson());
+    }
+    // Whatever threads a contender's client left running; a flight recording is written still.
+    System.exit(0);
+  }
+
+  private static BsonDocument measured(Contender contender, Course course) throws Exception {
+    long self = ProcessHandle.current().pid();
+    HeapWatch heap = HeapWatch.start();
+    double ownCpu = ProcStat.cpuSeconds(self);
+    double mongodCpu = ProcStat.cpuSeconds(course.mongodPid());
+    double sinkCpu = ProcStat.cpuSeconds(course.sinkPid());
+    long start = System.nanoTime();
+    contender.run(course);
+    double seconds = (System.nanoTime() - start) / 1e9;
+    BsonDocument run =
+        new BsonDocument("events", new BsonInt64(course.events()))
+            .append("seconds", new BsonDouble(seconds))
+            .append("cpu", new BsonDouble(ProcStat.cpuSeconds(self) - ownCpu))
+            .append(
+                "mongodCpu", new BsonDouble(ProcStat.cpuSeconds(course.mongodPid()) - mongodCpu))
+            .append("sinkCpu", new BsonDouble(ProcStat.cpuSeconds(course.sinkPid()) - sinkCpu))
+            .append("heap", new BsonInt64(heap.most()))
+            .append("kept", new BsonInt64(heap.mostKept()))
+            .append("rss", new BsonInt64(ProcStat.ownPeakBytes()));
+    heap.stop();
+    run.putAll(contender.figures());
+    return run;
+  }
+
+  /** Gets the lines of the input, and ends the process with the input. */
+  private static BlockingQueue<String> listenToParent() {
+    BlockingQueue<String> orders = new LinkedBlockingQueue<>();
+    Thread watch =
+        new Thread(
+            () -> {
+              try {
+                new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))
+                    .lines()
+                    .forEach(orders::add);
+              } catch (UncheckedIOException e) {
+                // Then it is gone as well.
+              }
+              Runtime.getRuntime().halt(3);
+            },
+            "parent-watch");
+    watch.setDaemon(true);
+    watch.start();
+    return orders;
+  }
+}

@@ -1,0 +1,222 @@
+package dev.millrace.bench.rounds;
+
+import dev.millrace.bench.contenders.Contender;
+import dev.millrace.bench.contenders.Contenders.Entry;
+import dev.millrace.bench.contenders.PlainRelay;
+import dev.millrace.bench.process.Jvm;
+import dev.millrace.bench.report.Report;
+import dev.millrace.bench.report.Results;
+import dev.millrace.bench.setup.Course;
+import dev.millrace.bench.setup.Options;
+import dev.millrace.bench.setup.UsageException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import org.bson.BsonDocument;
+import org.bson.BsonInt64;
+import org.bson.BsonString;
+import org.jspecify.annotations.Nullable;
+
+/** Runs contenders in turn, each in a JVM of its own, and notes what each did. */
+public final class Rounds {
+  /** The options that say how; see {@link #USAGE}. */
+  public static final Set<String> VALUED =
+      Set.of(
+          "--rounds",
+          "--rounds-per-jvm",
+          "--only",
+          "--warm-up",
+          "--markdown",
+          "--jvm",
+          "--json-lines");
+
+  public static final String USAGE =
+      """
+        --rounds R      runs of each program (default %s)
+        --rounds-per-jvm N  keep each process for so many rounds, which saves warm-ups (default 1)
+        --only NAMES    run only some of %s
+        --warm-up N     %s that each process handles before it is measured (default %s)
+        --markdown FILE also write the tables to this file
+        --json-lines FILE  append every run to this file
+        --jvm FLAGS     more flags for the JVMs; NAME in them is replaced by the name of the run
+      """;
+
+  private final int rounds;
+  private final long roundsPerJvm;
+  private final long warmUp;
+  private final List<String> flags;
+  private final @Nullable String only;
+  private final @Nullable Path markdown;
+  private final @Nullable Path jsonLines;
+
+  /**
+   * @param warmUp events or documents, unless said otherwise
+   */
+  public Rounds(Options options, int usualRounds, long warmUp) {
+    this.rounds = (int) options.number("--rounds", usualRounds);
+    this.roundsPerJvm = options.number("--rounds-per-jvm", 1);
+    this.warmUp = options.number("--warm-up", warmUp);
+    String jvm = options.text("--jvm");
+    this.flags = jvm == null ? List.of() : List.of(jvm.strip().split("\\s+"));
+    this.only = options.text("--only");
+    this.markdown = options.path("--markdown");
+    this.jsonLines = options.path("--json-lines");
+  }
+
+  public int rounds() {
+    return rounds;
+  }
+
+  public long warmUp() {
+    return warmUp;
+  }
+
+  /** More flags for the JVMs. */
+  public List<String> flags() {
+    return flags;
+  }
+
+  /** For people: how long a process is kept. */
+  public String processes() {
+    return roundsPerJvm == 1
+        ? "each run has its own JVM"
+        : "each program has a new JVM every %d rounds".formatted(roundsPerJvm);
+  }
+
+  /** For people: which flags there are beside the usual ones, led by a comma. */
+  public String moreFlags() {
+    return (flags.isEmpty() ? "" : ", " + String.join(" ", flags))
+        + "; Millrace with the options of `millrace run`";
+  }
+
+  /**
+   * The names asked for; all where none are.
+   *
+   * @throws UsageException for one that is none of them
+   */
+  public Set<String> only(Set<String> known) {
+    if (only == null) {
+      return known;
+    }
+    Set<String> names = new LinkedHashSet<>(List.of(only.split(",")));
+    for (String name : names) {
+      if (!known.contains(name)) {
+        throw new UsageException(
+            "--only: found " + name + "; expected some of " + String.join(",", known));
+      }
+    }
+    return names;
+  }
+
+  /** Removes what a run left on the server that was delivered to. */
+  @FunctionalInterface
+  public interface Leftovers {
+    /**
+     * @param stream of the run's course, be there anything of it or not
+     */
+    void delete(String stream) throws Exception;
+  }
+
+  public void run(List<Entry> entries, Course course, Leftovers leftovers, Results results)
+      throws Exception {
+    Map<String, ChildProcess> kept = new HashMap<>();
+    for (int round = 1; round <= rounds; round++) {
+      // A run is slower or faster by what ran before it, so the order alternates.
+      for (Entry entry : round % 2 == 1 ? entries : entries.reversed()) {
+        ChildProcess child = kept.remove(entry.name());
+        String stream = stream(entry.name(), round);
+        if (child == null) {
+          child = warmedUp(entry, course.into(stream), leftovers);
+        }
+        add(entry.name(), round, child.run(stream), results);
+        if (round % roundsPerJvm == 0 || round == rounds) {
+          child.end();
+        } else {
+          kept.put(entry.name(), child);
+        }
+        leftovers.delete(stream);
+      }
+    }
+  }
+
+  /**
+   * One run in a process of its own.
+   *
+   * @param as the name that the result is kept under
+   */
+  public void one(
+      Entry entry, String as, Course course, int round, Leftovers leftovers, Results results)
+      throws Exception {
+    String stream = stream(as, round);
+    ChildProcess child = warmedUp(entry, course.into(stream), leftovers);
+    add(as, round, child.run(stream), results);
+    child.end();
+    leftovers.delete(stream);
+  }
+
+  private static String stream(String name, int round) {
+    return name.replace('-', '_') + "_" + round;
+  }
+
+  private ChildProcess warmedUp(Entry entry, Course course, Leftovers leftovers) throws Exception {
+    Contender contender = entry.contender().get();
+    List<String> options = new ArrayList<>(contender.jvmOptions());
+    flags.forEach(flag -> options.add(flag.replace("NAME", course.stream())));
+    List<String> args = List.of(entry.name(), course.toJson(), Long.toString(warmUp));
+    ChildProcess child =
+        ChildProcess.warmedUp(
+            entry.name(), Jvm.child(entry.heap(), options, contender.libraries(), args));
+    // Otherwise the server would hold it during the measurement, and need new memory for that.
+    for (String warmUpStream : Course.warmUpStreams(course.stream())) {
+      leftovers.delete(warmUpStream);
+    }
+    return child;
+  }
+
+  /** Keeps what a run did, and tells of it. */
+  public void add(String as, int round, BsonDocument run, Results results) throws IOException {
+    results.add(as, run);
+    note(as, round, run);
+  }
+
+  private void note(String name, int round, BsonDocument run) throws IOException {
+    say(
+        String.format(
+            Locale.ROOT,
+            "round %d/%d %-14s %,9.0f/s",
+            round,
+            rounds,
+            name,
+            Results.field(run, "events") / Results.field(run, "seconds")));
+    if (jsonLines != null) {
+      BsonDocument line =
+          new BsonDocument("contender", new BsonString(name)).append("round", new BsonInt64(round));
+      line.putAll(run);
+      Files.writeString(
+          jsonLines,
+          line.toJson(PlainRelay.RELAXED) + "\n",
+          StandardOpenOption.CREATE,
+          StandardOpenOption.APPEND);
+    }
+  }
+
+  /** Writes the file that was asked for. */
+  public Report conclude(Report report) throws IOException {
+    if (markdown != null) {
+      Files.writeString(markdown, report.markdown());
+    }
+    return report;
+  }
+
+  public static void say(String line) {
+    System.err.println("bench: " + line);
+  }
+}

@@ -1,0 +1,2 @@
+/** Runs the contenders in turn, each in its own JVM. */
+package dev.millrace.bench.rounds;

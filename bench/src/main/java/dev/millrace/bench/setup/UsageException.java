@@ -1,0 +1,10 @@
+package dev.millrace.bench.setup;
+
+/** The command line asks for what there is not. */
+public final class UsageException extends RuntimeException {
+  private static final long serialVersionUID = 1;
+
+  public UsageException(String message) {
+    super(message);
+  }
+}

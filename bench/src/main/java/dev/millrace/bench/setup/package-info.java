@@ -1,0 +1,2 @@
+/** Options, servers and test data that benchmarks and soak tests share. */
+package dev.millrace.bench.setup;

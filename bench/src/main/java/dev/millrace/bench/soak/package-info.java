@@ -1,0 +1,2 @@
+/** The commands of {@code bench/soak}. */
+package dev.millrace.bench.soak;

@@ -1,0 +1,21 @@
+package dev.millrace.cli.cluster;
+
+import dev.millrace.cli.common.CommandGroup;
+import dev.millrace.cli.common.Console;
+import dev.millrace.cli.common.ExitCode;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+
+/** Several instances, of which one leads. */
+@Command(
+    name = "cluster",
+    description = "Shows the instances of a cluster, or removes one.",
+    exitCodeList = {ExitCode.L0, ExitCode.L1, ExitCode.L2, ExitCode.L3, ExitCode.L4},
+    footer = {"", "Example:", "  ./millrace cluster status millrace.yaml"})
+public final class ClusterCommand extends CommandGroup {
+  public static CommandLine with(Console console) {
+    return new CommandLine(new ClusterCommand())
+        .addSubcommand(new ClusterStatus(console))
+        .addSubcommand(new ClusterRemove(console));
+  }
+}

@@ -1,0 +1,82 @@
+package dev.millrace.cli.cluster;
+
+import dev.millrace.cli.common.ConfigOptions;
+import dev.millrace.cli.common.Console;
+import dev.millrace.cli.common.ExitCode;
+import dev.millrace.cli.common.Table;
+import dev.millrace.client.RunningInstance;
+import dev.millrace.config.ClusterConfig;
+import dev.millrace.config.LogConfig;
+import dev.millrace.config.MillraceConfig;
+import dev.millrace.ha.Roster;
+import dev.millrace.ha.Roster.Instance;
+import dev.millrace.ha.RosterStore;
+import dev.millrace.wiring.Wiring;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import tools.jackson.databind.JsonNode;
+
+/** Asks every instance that registered. */
+@Command(
+    name = "status",
+    description = "Shows each instance of the cluster, and which one is the leader.",
+    exitCodeList = {
+      "0:the cluster has a leader",
+      "1:the cluster has no leader",
+      ExitCode.L2,
+      ExitCode.L4
+    },
+    footer = {"", "Example:", "  ./millrace cluster status millrace.yaml"})
+final class ClusterStatus implements Callable<Integer> {
+  private final Console console;
+  @Mixin private ConfigOptions options = new ConfigOptions();
+
+  ClusterStatus(Console console) {
+    this.console = console;
+  }
+
+  @Override
+  public Integer call() {
+    MillraceConfig config = options.load(console, LogConfig.Level.WARN);
+    if (config.cluster().isEmpty()) {
+      console.out().println("This configuration has no cluster: one instance runs alone.");
+      return ExitCode.OK;
+    }
+    List<List<String>> rows = new ArrayList<>();
+    rows.add(List.of("INSTANCE", "HTTP", "ADDRESS", "ELECTION", "LOG", "ROLE"));
+    boolean leads = false;
+    for (Instance member : registered(new Wiring(config), config.cluster().get())) {
+      Optional<JsonNode> says = says(member, new RunningInstance(member.http()));
+      String role = says.map(it -> it.path("role").asString("")).orElse("no answer");
+      leads |= role.equals("leader");
+      rows.add(
+          List.of(
+              member.id(),
+              member.http(),
+              member.raft(),
+              says.map(it -> it.path("election").asString("-")).orElse("-"),
+              says.map(it -> it.path("log_position").asString("-")).orElse("-"),
+              role));
+    }
+    Table.print(rows, console.out());
+    return leads ? ExitCode.OK : ExitCode.FAILED;
+  }
+
+  /** All that registered, whether or not they run. */
+  static Collection<Instance> registered(Wiring wiring, ClusterConfig cluster) {
+    try (RosterStore store = wiring.roster(cluster)) {
+      return store.read().map(Roster::instances).map(Map::values).orElse(List.of());
+    }
+  }
+
+  /** What an instance says of itself; empty where nobody answers, or another one. */
+  static Optional<JsonNode> says(Instance member, RunningInstance process) {
+    return process.cluster().filter(it -> it.path("instance").asString("").equals(member.id()));
+  }
+}

@@ -1,0 +1,34 @@
+package dev.millrace.cli.common;
+
+import dev.millrace.config.ConfigProblem;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** A command ends with a sentence and an exit code; no trace, for nothing is broken. */
+public final class CommandFailure extends RuntimeException {
+  private static final long serialVersionUID = 1L;
+
+  private final int exitCode;
+
+  public CommandFailure(int exitCode, String code, String sentence) {
+    super(code + ": " + sentence);
+    this.exitCode = exitCode;
+  }
+
+  public int exitCode() {
+    return exitCode;
+  }
+
+  /** All faults of a configuration, below a line on how many there are where. */
+  public static CommandFailure faults(String where, List<ConfigProblem> problems) {
+    String head =
+        problems.size() == 1 ? "1 error in " + where : problems.size() + " errors in " + where;
+    String all =
+        problems.stream().map(p -> System.lineSeparator() + "  " + p).collect(Collectors.joining());
+    return new CommandFailure(ExitCode.USAGE, "MR-CONFIG", head + all);
+  }
+
+  public static CommandFailure usage(String sentence) {
+    return new CommandFailure(ExitCode.USAGE, "MR-USAGE", sentence);
+  }
+}

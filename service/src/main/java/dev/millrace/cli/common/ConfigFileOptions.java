@@ -1,0 +1,100 @@
+package dev.millrace.cli.common;
+
+import dev.millrace.cli.log.LogOptions;
+import dev.millrace.config.ConfigReader;
+import dev.millrace.config.ConfigResult;
+import dev.millrace.config.LogConfig;
+import dev.millrace.config.MillraceConfig;
+import dev.millrace.config.PipelineConfig;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** What every command that needs a configuration takes. */
+public class ConfigFileOptions extends LogOptions {
+  @Option(
+      names = {"-f", "--file"},
+      paramLabel = "FILE",
+      description = {
+        "Configuration file in YAML. Default: none; Millrace reads environment variables (see `millrace run --help`)."
+      })
+  @Nullable Path file;
+
+  /** The file that is meant; null where environment variables say all. */
+  @Nullable Path file() {
+    return file;
+  }
+
+  /**
+   * For commands whose arguments are pipelines: without {@code --file}, one that names a YAML file
+   * is the configuration, as it is for {@code run}.
+   *
+   * @return the other arguments
+   */
+  public List<String> takeFileFrom(List<String> arguments) {
+    List<String> others = new ArrayList<>();
+    for (String argument : arguments) {
+      if (file == null && argument.matches("(?i).*\\.ya?ml")) {
+        file = Path.of(argument);
+      } else {
+        others.add(argument);
+      }
+    }
+    return others;
+  }
+
+  /** Reads it, and nothing more. */
+  public ConfigResult read(Console console) {
+    ConfigReader reader = new ConfigReader(console.environment());
+    Path from = file();
+    return from == null ? reader.variables() : reader.file(from);
+  }
+
+  /**
+   * Reads it, and sets the logging up as it says.
+   *
+   * @param most the most that is logged, whatever the configuration wants: commands that answer a
+   *     question say little else
+   */
+  public MillraceConfig load(Console console, LogConfig.Level most) {
+    return switch (read(console)) {
+      case ConfigResult.Valid valid -> {
+        useLog(valid.config().log(), most);
+        yield valid.config();
+      }
+      case ConfigResult.Faulty faulty ->
+          throw CommandFailure.faults(
+              file() == null ? "the environment variables" : String.valueOf(file()),
+              faulty.problems());
+    };
+  }
+
+  /** The one that is meant. */
+  public static PipelineConfig one(MillraceConfig config, @Nullable String name) {
+    String all =
+        config.pipelines().stream().map(PipelineConfig::name).collect(Collectors.joining(", "));
+    if (name == null) {
+      if (config.pipelines().size() > 1) {
+        throw CommandFailure.usage(
+            "the configuration has several pipelines: add --pipeline with one of " + all);
+      }
+      return config.pipelines().getFirst();
+    }
+    return config.pipelines().stream()
+        .filter(p -> p.name().equals(name))
+        .findFirst()
+        .orElseThrow(() ->
+            CommandFailure.usage(
+                "the configuration has no pipeline %s; use one of %s%s"
+                    .formatted(
+                        name,
+                        all,
+                        Files.isRegularFile(Path.of(name))
+                            ? ", or -f %s for the configuration file".formatted(name)
+                            : "")));
+  }
+}

@@ -1,0 +1,66 @@
+package dev.millrace.cli.common;
+
+import dev.millrace.model.Failure;
+import java.util.Set;
+
+/** What the process ends with; every command's help lists them. */
+public final class ExitCode {
+  public static final int OK = 0;
+
+  /** It was done and did not succeed, or two things that should be equal are not. */
+  public static final int FAILED = 1;
+
+  /** Wrong arguments or configuration; nothing was begun. */
+  public static final int USAGE = 2;
+
+  /** Refused because the pipeline is running. */
+  public static final int RUNNING = 3;
+
+  /** A server that was needed cannot be reached. */
+  public static final int UNREACHABLE = 4;
+
+  public static final String L0 = "0:success";
+  public static final String L1 = "1:failed";
+  public static final String L2 = "2:wrong arguments or configuration";
+  public static final String L3 = "3:refused because the pipeline is running";
+  public static final String L4 = "4:cannot connect to a server";
+  public static final String L1_ASKED =
+      "1:the running instance refused; the error message has the reason";
+  public static final String L2_ASKED =
+      "2:wrong arguments, configuration or token; or the instance has no token";
+  public static final String L4_ASKED = "4:no running instance answers";
+  public static final String L130 =
+      "130, 143:stopped by Ctrl-C (SIGINT) or SIGTERM after an orderly shutdown";
+
+  private static final Set<String> USAGE_CODES =
+      Set.of(
+          "MR-CONFIG",
+          "MR-CONFORMANCE-COMMANDS",
+          "MR-CONFORMANCE-DATABASES",
+          "MR-CONFORMANCE-URI",
+          "MR-HTTP-PORT",
+          "MR-VERIFY-LOG",
+          "MR-VERIFY-NOTHING",
+          "MR-VERIFY-SCOPE");
+
+  private ExitCode() {}
+
+  /** Of a refusal by a running instance. */
+  public static int ofHttp(int status) {
+    return switch (status) {
+      case 400, 401, 403, 404 -> USAGE;
+      default -> FAILED;
+    };
+  }
+
+  public static int of(Failure failure) {
+    return switch (failure) {
+      case Failure.Transient t -> UNREACHABLE;
+      case Failure.Fenced f -> RUNNING;
+      case Failure.Again a -> FAILED;
+      case Failure.PositionLost p -> FAILED;
+      case Failure.Outdated o -> FAILED;
+      case Failure.Fatal f -> USAGE_CODES.contains(f.code()) ? USAGE : FAILED;
+    };
+  }
+}

@@ -1,0 +1,28 @@
+package dev.millrace.cli.control;
+
+import dev.millrace.cli.common.ConfigFileOptions;
+import dev.millrace.cli.common.Console;
+import dev.millrace.cli.common.PipelineOption;
+import java.util.List;
+import java.util.Map;
+import picocli.CommandLine.Parameters;
+
+/** A command on some collections of a pipeline, or on all. */
+abstract class CollectionsRequestCommand extends RequestCommand {
+  @Parameters(
+      paramLabel = "NAME",
+      arity = "0..*",
+      description = {
+        "Collections, named as in the configuration: `users`, or `shop.users` if the pipeline replicates all databases. Default: all."
+      })
+  private List<String> names = List.of();
+
+  CollectionsRequestCommand(Console console, String what) {
+    super(console, what, new ConfigFileOptions(), new PipelineOption.One());
+  }
+
+  @Override
+  Map<String, List<String>> body() {
+    return Map.of("collections", names);
+  }
+}

@@ -1,0 +1,26 @@
+package dev.millrace.cli.control;
+
+import dev.millrace.cli.common.Console;
+import dev.millrace.cli.common.ExitCode;
+import picocli.CommandLine.Command;
+
+/** Has copying wait. */
+@Command(
+    name = "pause",
+    description = {
+      "Pauses the snapshot of collections; streaming continues.",
+      "The next commit point waits until you run `millrace resume`."
+    },
+    exitCodeList = {ExitCode.L0, ExitCode.L1_ASKED, ExitCode.L2_ASKED, ExitCode.L4_ASKED},
+    footer = {
+      "",
+      RequestCommand.FOOTER,
+      "",
+      "Example:",
+      "  ./millrace pause users -f millrace.yaml"
+    })
+public final class PauseCommand extends CollectionsRequestCommand {
+  public PauseCommand(Console console) {
+    super(console, "pause");
+  }
+}

@@ -1,0 +1,52 @@
+package dev.millrace.cli.control;
+
+import dev.millrace.cli.common.ConfigOptions;
+import dev.millrace.cli.common.Console;
+import dev.millrace.cli.common.ExitCode;
+import dev.millrace.cli.common.PipelineOption;
+import java.util.List;
+import java.util.Map;
+import picocli.CommandLine.Command;
+
+/** Makes the configuration hold. */
+@Command(
+    name = "reload",
+    description = {
+      "Applies the changed configuration file to the running instance.",
+      "Restarts the pipelines whose settings changed; the others continue. Starts new pipelines and stops removed ones. Discards the changes of `collections add` and `collections remove`."
+    },
+    exitCodeList = {
+      ExitCode.L0,
+      "1:refused: the change requires a restart of Millrace; nothing was changed",
+      ExitCode.L2_ASKED,
+      ExitCode.L4_ASKED
+    },
+    footer = {
+      "",
+      "The instance reads the file that it was started with; FILE only tells this command where to find the instance. Changes of http, log and cluster require a restart of Millrace.",
+      "",
+      RequestCommand.FOOTER,
+      "",
+      "Example:",
+      "  ./millrace reload millrace.yaml"
+    })
+public final class ReloadCommand extends RequestCommand {
+  public ReloadCommand(Console console) {
+    super(console, "reload", new ConfigOptions(), new PipelineOption.Any());
+  }
+
+  @Override
+  Map<String, List<String>> body() {
+    return Map.of();
+  }
+
+  @Override
+  boolean isForAll() {
+    return true;
+  }
+
+  @Override
+  boolean isForFollowers() {
+    return true;
+  }
+}

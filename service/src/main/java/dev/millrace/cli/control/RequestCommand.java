@@ -1,0 +1,117 @@
+package dev.millrace.cli.control;
+
+import dev.millrace.cli.common.CommandFailure;
+import dev.millrace.cli.common.ConfigFileOptions;
+import dev.millrace.cli.common.Console;
+import dev.millrace.cli.common.ExitCode;
+import dev.millrace.cli.common.PipelineOption;
+import dev.millrace.client.RunningInstance;
+import dev.millrace.client.RunningInstance.Told;
+import dev.millrace.config.LogConfig;
+import dev.millrace.config.MillraceConfig;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+
+/** A command that has the running instance change something about a pipeline. */
+public abstract class RequestCommand implements Callable<Integer> {
+  /** Below the help of each. */
+  public static final String FOOTER =
+      "The running instance does the work. This command connects to it at `http.host` and `http.port`, and sends `http.token` or the variable HTTP_TOKEN.";
+
+  private final Console console;
+  private final String what;
+  @Mixin private final ConfigFileOptions options;
+  @Mixin private final PipelineOption which;
+
+  /**
+   * @param what the last part of the path
+   * @param options how the command takes its configuration
+   * @param which how it takes the name of a pipeline
+   */
+  RequestCommand(Console console, String what, ConfigFileOptions options, PipelineOption which) {
+    this.console = console;
+    this.what = what;
+    this.options = options;
+    this.which = which;
+  }
+
+  abstract Map<String, List<String>> body();
+
+  /** Whether the other instances of a cluster are asked too, after the leader. */
+  boolean isForFollowers() {
+    return false;
+  }
+
+  /** Whether it is on all pipelines where none is named. */
+  boolean isForAll() {
+    return false;
+  }
+
+  @Override
+  public Integer call() {
+    MillraceConfig config = options.load(console, LogConfig.Level.WARN);
+    String path = path(config, which.pipeline());
+    Told told = InstanceRequests.ask(config, path, body());
+    console.out().println(told.message());
+    return isForFollowers() && !askFollowers(config, path) ? ExitCode.FAILED : ExitCode.OK;
+  }
+
+  /**
+   * Each has a configuration of its own, which it goes by once it leads. One that does not answer
+   * reads it when it starts.
+   *
+   * @return whether none refused
+   */
+  private boolean askFollowers(MillraceConfig config, String path) {
+    boolean all = true;
+    for (RunningInstance one : RunningInstance.of(config.http()).leading().others()) {
+      Optional<Told> told = one.ask(path, body(), config.http().token());
+      if (told.isEmpty()) {
+        console.out().println("follower %s does not answer".formatted(one.address()));
+      } else if (told.get().isRefusal()) {
+        all = false;
+        console
+            .err()
+            .println(
+                "%s: follower %s: %s"
+                    .formatted(told.get().code(), one.address(), told.get().message()));
+      } else {
+        console.out().println("follower %s: %s".formatted(one.address(), told.get().message()));
+      }
+    }
+    return all;
+  }
+
+  private String path(MillraceConfig config, @Nullable String pipeline) {
+    if (isForAll() && pipeline == null) {
+      return "/api/" + what;
+    }
+    String name = ConfigFileOptions.one(config, pipeline).name();
+    return path(name, what);
+  }
+
+  /** Where a pipeline of this name is asked. */
+  public static String path(String pipeline, String what) {
+    return "/api/pipelines/"
+        + URLEncoder.encode(pipeline, StandardCharsets.UTF_8).replace("+", "%20")
+        + "/"
+        + what;
+  }
+
+  /** What is said where nobody answers. */
+  public static CommandFailure noInstance(RunningInstance instance) {
+    return new CommandFailure(
+        ExitCode.UNREACHABLE,
+        "MR-NO-INSTANCE",
+        instance.hasKnownPort()
+            ? "no running instance answers at %s: start it, or add -f with the configuration file that it was started with"
+                .formatted(instance.address())
+            : "with http.port: 0, only the log of a running instance shows its port: set another port and restart it");
+  }
+}

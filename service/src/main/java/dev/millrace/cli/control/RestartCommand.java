@@ -1,0 +1,68 @@
+package dev.millrace.cli.control;
+
+import dev.millrace.cli.common.ConfigFileOptions;
+import dev.millrace.cli.common.Console;
+import dev.millrace.cli.common.ExitCode;
+import dev.millrace.cli.common.PipelineOption;
+import dev.millrace.config.LogConfig;
+import dev.millrace.config.MillraceConfig;
+import dev.millrace.config.PipelineConfig;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** Stops and starts pipelines, and no others. */
+@Command(
+    name = "restart",
+    description = {
+      "Starts a stopped pipeline again, or restarts a running one.",
+      "Other pipelines continue. The pipeline uses the configuration file as it is now. If it is `retrying`, it tries again at once."
+    },
+    exitCodeList = {
+      ExitCode.L0,
+      "1:the pipeline stopped again, or the instance refused",
+      ExitCode.L2_ASKED,
+      ExitCode.L4_ASKED
+    },
+    footer = {
+      "",
+      RequestCommand.FOOTER,
+      "",
+      "Example:",
+      "  ./millrace restart orders -f millrace.yaml"
+    })
+public final class RestartCommand implements Callable<Integer> {
+  private final Console console;
+  @Mixin private ConfigFileOptions options = new ConfigFileOptions();
+  @Mixin private PipelineOption.One which = new PipelineOption.One();
+
+  @Parameters(
+      paramLabel = "PIPELINE",
+      arity = "0..*",
+      description = {"Pipelines to restart, the same as --pipeline. Default: the only pipeline."})
+  private List<String> arguments = List.of();
+
+  public RestartCommand(Console console) {
+    this.console = console;
+  }
+
+  @Override
+  public Integer call() {
+    List<String> names = options.takeFileFrom(arguments);
+    MillraceConfig config = options.load(console, LogConfig.Level.WARN);
+    List<PipelineConfig> those = new ArrayList<>();
+    names.forEach(name -> those.add(ConfigFileOptions.one(config, name)));
+    if (names.isEmpty() || which.pipeline() != null) {
+      those.add(ConfigFileOptions.one(config, which.pipeline()));
+    }
+    for (PipelineConfig pipeline : those) {
+      String path = InstanceRequests.path(pipeline, "restart");
+      console.out().println(InstanceRequests.ask(config, path, Map.of()).message());
+    }
+    return ExitCode.OK;
+  }
+}

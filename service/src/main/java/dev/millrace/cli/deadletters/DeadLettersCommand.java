@@ -1,0 +1,32 @@
+package dev.millrace.cli.deadletters;
+
+import dev.millrace.cli.common.CommandGroup;
+import dev.millrace.cli.common.Console;
+import dev.millrace.cli.common.ExitCode;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+
+/** Documents that a sink did not take. */
+@Command(
+    name = "deadletters",
+    description = {
+      "Lists, shows, replays or discards dead letters: documents that the target rejected.",
+      "Millrace removes a dead letter itself when the target accepts a newer version of the document, or when the document is deleted."
+    },
+    exitCodeList = {ExitCode.L0, ExitCode.L1, ExitCode.L2, ExitCode.L4},
+    footer = {
+      "",
+      "`replay` requires a running instance. The other commands connect to the target directly.",
+      "",
+      "Example:",
+      "  ./millrace deadletters list -f millrace.yaml"
+    })
+public final class DeadLettersCommand extends CommandGroup {
+  public static CommandLine with(Console console) {
+    return new CommandLine(new DeadLettersCommand())
+        .addSubcommand(new DeadLettersList(console))
+        .addSubcommand(new DeadLettersShow(console))
+        .addSubcommand(new DeadLettersReplay(console))
+        .addSubcommand(new DeadLettersDiscard(console));
+  }
+}

@@ -1,0 +1,87 @@
+package dev.millrace.cli.deadletters;
+
+import dev.millrace.cli.common.CommandFailure;
+import dev.millrace.cli.common.ConfigFileOptions;
+import dev.millrace.cli.common.Console;
+import dev.millrace.cli.common.ExitCode;
+import dev.millrace.cli.common.PipelineOption;
+import dev.millrace.config.LogConfig;
+import dev.millrace.config.MillraceConfig;
+import dev.millrace.config.PipelineConfig;
+import dev.millrace.deadletters.DeadLetter;
+import dev.millrace.deadletters.DeadLetterFilter;
+import dev.millrace.deadletters.DeadLetterId;
+import dev.millrace.deadletters.DeadLetterStore;
+import dev.millrace.wiring.Wiring;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Removes them, also while the pipeline runs. */
+@Command(
+    name = "discard",
+    description = {
+      "Deletes dead letters permanently; the target does not receive their documents.",
+      "The next change of a document delivers it again."
+    },
+    exitCodeList = {ExitCode.L0, ExitCode.L1, ExitCode.L2, ExitCode.L4},
+    footer = {"", "Example:", "  ./millrace deadletters discard --id 42 -f millrace.yaml"})
+final class DeadLettersDiscard implements Callable<Integer> {
+  private final Console console;
+  @Mixin private ConfigFileOptions options = new ConfigFileOptions();
+  @Mixin private PipelineOption which = new PipelineOption.One();
+  @Mixin private DeadLetterSelection meant = new DeadLetterSelection();
+
+  @Option(
+      names = "--all",
+      description = {"All dead letters of the pipeline. Required without --collection and --id."})
+  private boolean all;
+
+  @Option(
+      names = "--yes",
+      description = {
+        "Confirm that more than one dead letter is deleted. Default: Millrace refuses."
+      })
+  private boolean yes;
+
+  DeadLettersDiscard(Console console) {
+    this.console = console;
+  }
+
+  @Override
+  public Integer call() {
+    meant.demand(all);
+    MillraceConfig config = options.load(console, LogConfig.Level.WARN);
+    PipelineConfig pipeline = ConfigFileOptions.one(config, which.pipeline());
+    DeadLetterFilter some = meant.of(pipeline);
+    try (DeadLetterStore box = new Wiring(config).letters(pipeline)) {
+      long count = box.count(some);
+      if (count == 0 && !all) {
+        throw meant.none(pipeline);
+      }
+      if (count > 1 && !yes) {
+        throw CommandFailure.usage(
+            "this permanently deletes %s: add --yes to confirm"
+                .formatted(DeadLetterText.counted(count)));
+      }
+      console.out().println("%,d discarded".formatted(discard(box, some)));
+    }
+    return ExitCode.OK;
+  }
+
+  private static long discard(DeadLetterStore box, DeadLetterFilter some) {
+    Optional<DeadLetterId> place = Optional.empty();
+    long removed = 0;
+    while (true) {
+      List<DeadLetter> page = box.page(some, place, DeadLetterStore.PAGE);
+      removed += box.discard(page);
+      if (page.size() < DeadLetterStore.PAGE) {
+        return removed;
+      }
+      place = Optional.of(page.getLast().address());
+    }
+  }
+}

@@ -1,0 +1,131 @@
+package dev.millrace.cli.deadletters;
+
+import dev.millrace.cli.common.CommandFailure;
+import dev.millrace.cli.common.ConfigFileOptions;
+import dev.millrace.cli.common.Console;
+import dev.millrace.cli.common.ExitCode;
+import dev.millrace.cli.common.PipelineOption;
+import dev.millrace.cli.common.Table;
+import dev.millrace.config.LogConfig;
+import dev.millrace.config.MillraceConfig;
+import dev.millrace.config.PipelineConfig;
+import dev.millrace.deadletters.DeadLetter;
+import dev.millrace.deadletters.DeadLetterFilter;
+import dev.millrace.deadletters.DeadLetterId;
+import dev.millrace.deadletters.DeadLetterStore;
+import dev.millrace.http.DeadLetterViews;
+import dev.millrace.wiring.Wiring;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import tools.jackson.databind.json.JsonMapper;
+
+/** Lists them, also while the pipeline runs. */
+@Command(
+    name = "list",
+    description = "Lists the dead letters of a pipeline, sorted by collection and id.",
+    exitCodeList = {ExitCode.L0, ExitCode.L1, ExitCode.L2, ExitCode.L4},
+    footer = {"", "Example:", "  ./millrace deadletters list --collection users -f millrace.yaml"})
+final class DeadLettersList implements Callable<Integer> {
+  private final Console console;
+  @Mixin private ConfigFileOptions options = new ConfigFileOptions();
+  @Mixin private PipelineOption which = new PipelineOption.One();
+  @Mixin private DeadLetterSelection meant = new DeadLetterSelection();
+
+  @Option(
+      names = "--limit",
+      paramLabel = "N",
+      defaultValue = "100",
+      description = {
+        "Maximum number of dead letters to list; 0 lists all. Default: ${DEFAULT-VALUE}."
+      })
+  private int limit;
+
+  @Option(
+      names = "--after",
+      paramLabel = "PLACE",
+      description = {
+        "Continue after this dead letter, as printed below the previous list. Default: start with the first."
+      })
+  private @Nullable String after;
+
+  @Option(
+      names = "--json",
+      description = {"Print JSON, one object per line. Default: a table."})
+  private boolean json;
+
+  DeadLettersList(Console console) {
+    this.console = console;
+  }
+
+  @Override
+  public Integer call() {
+    if (limit < 0) {
+      throw CommandFailure.usage(
+          "--limit: found %d; expected a number of dead letters, or 0 for all".formatted(limit));
+    }
+    MillraceConfig config = options.load(console, LogConfig.Level.WARN);
+    PipelineConfig pipeline = ConfigFileOptions.one(config, which.pipeline());
+    try (DeadLetterStore box = new Wiring(config).letters(pipeline)) {
+      print(box, meant.of(pipeline));
+    }
+    return ExitCode.OK;
+  }
+
+  private void print(DeadLetterStore box, DeadLetterFilter some) {
+    Optional<DeadLetterId> place = Optional.ofNullable(after).map(DeadLettersList::place);
+    long left = limit == 0 ? Long.MAX_VALUE : limit;
+    List<DeadLetter> all = new ArrayList<>();
+    boolean more = true;
+    while (more && left > 0) {
+      int size = (int) Math.min(left, DeadLetterStore.PAGE);
+      List<DeadLetter> page = box.page(some, place, size);
+      left -= page.size();
+      more = page.size() == size;
+      place = page.isEmpty() ? place : Optional.of(page.getLast().address());
+      if (json) {
+        page.forEach(letter ->
+            console
+                .out()
+                .println(JsonMapper.shared().writeValueAsString(DeadLetterViews.of(letter))));
+      } else {
+        all.addAll(page);
+      }
+    }
+    if (!json) {
+      summary(all, box.count(some), more ? place : Optional.empty());
+    }
+  }
+
+  private static DeadLetterId place(String text) {
+    return DeadLetterId.parse(text)
+        .orElseThrow(() ->
+            CommandFailure.usage(
+                "--after: found %s; expected the value printed below the previous list"
+                    .formatted(text)));
+  }
+
+  private void summary(List<DeadLetter> letters, long count, Optional<DeadLetterId> place) {
+    if (!letters.isEmpty()) {
+      Table.print(DeadLetterText.table(letters), console.out());
+    }
+    if (count > letters.size()) {
+      console
+          .out()
+          .println("showing %,d of %s".formatted(letters.size(), DeadLetterText.counted(count)));
+      place.ifPresent(last ->
+          console
+              .out()
+              .println(
+                  "for the next ones, add: --after '%s'"
+                      .formatted(last.toText().replace("'", "'\\''"))));
+    } else {
+      console.out().println(count == 0 ? "no dead letters" : DeadLetterText.counted(count));
+    }
+  }
+}

@@ -1,0 +1,139 @@
+package dev.millrace.cli.deadletters;
+
+import dev.millrace.cli.common.ConfigFileOptions;
+import dev.millrace.cli.common.Console;
+import dev.millrace.cli.common.ExitCode;
+import dev.millrace.cli.common.PipelineOption;
+import dev.millrace.cli.common.Table;
+import dev.millrace.cli.control.InstanceRequests;
+import dev.millrace.cli.control.RequestCommand;
+import dev.millrace.client.RunningInstance.Told;
+import dev.millrace.config.LogConfig;
+import dev.millrace.config.MillraceConfig;
+import dev.millrace.config.PipelineConfig;
+import dev.millrace.deadletters.DeadLetterStore;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import tools.jackson.databind.JsonNode;
+
+/** Has the running instance tell their documents again. */
+@Command(
+    name = "replay",
+    description = {
+      "Sends the documents of dead letters to the target again, in their current version.",
+      "It never overwrites newer changes. Prints which documents the target still rejects, and why."
+    },
+    exitCodeList = {
+      ExitCode.L0,
+      "1:the target still rejects a document, or the running instance refused",
+      ExitCode.L2_ASKED,
+      ExitCode.L4_ASKED
+    },
+    footer = {
+      "",
+      RequestCommand.FOOTER,
+      "",
+      "Example:",
+      "  ./millrace deadletters replay --all -f millrace.yaml"
+    })
+final class DeadLettersReplay implements Callable<Integer> {
+  private static final int SHOWN = 20;
+
+  private final Console console;
+  @Mixin private ConfigFileOptions options = new ConfigFileOptions();
+  @Mixin private PipelineOption which = new PipelineOption.One();
+  @Mixin private DeadLetterSelection meant = new DeadLetterSelection();
+
+  @Option(
+      names = "--all",
+      description = {"All dead letters of the pipeline. Required without --collection and --id."})
+  private boolean all;
+
+  DeadLettersReplay(Console console) {
+    this.console = console;
+  }
+
+  @Override
+  public Integer call() {
+    meant.demand(all);
+    MillraceConfig config = options.load(console, LogConfig.Level.WARN);
+    PipelineConfig pipeline = ConfigFileOptions.one(config, which.pipeline());
+    String path = InstanceRequests.path(pipeline, "deadletters/replay");
+    Map<String, Object> body = meant.body();
+    body.put("limit", DeadLetterStore.PAGE);
+    Tally tally = new Tally();
+    while (true) {
+      Told told = InstanceRequests.ask(config, path, body);
+      if (told.isPending()) {
+        console.out().println(told.message());
+        return ExitCode.FAILED;
+      }
+      tally.add(told.body());
+      JsonNode next = told.body().path("next");
+      if (!next.isString()) {
+        break;
+      }
+      body.put("after", next.asString());
+    }
+    if (tally.replayed == 0 && !all) {
+      throw meant.none(pipeline);
+    }
+    return tally.told();
+  }
+
+  /** What came of it, over all portions. */
+  private final class Tally {
+    private long replayed;
+    private long ended;
+    private long unknown;
+    private final List<List<String>> remaining = new ArrayList<>();
+
+    void add(JsonNode portion) {
+      replayed += portion.path("replayed").asLong(0);
+      ended += portion.path("ended").asLong(0);
+      unknown += portion.path("unknown").asLong(0);
+      for (JsonNode letter : portion.path("letters").values()) {
+        if (remaining.size() < SHOWN) {
+          remaining.add(
+              DeadLetterText.row(
+                  letter.path("collection").asString(""),
+                  letter.path("id").asString(""),
+                  letter.path("at").asString(""),
+                  letter.path("code").asString(""),
+                  letter.path("reason").asString("")));
+        }
+      }
+    }
+
+    int told() {
+      long left = replayed - ended;
+      console
+          .out()
+          .println(
+              replayed == 0
+                  ? "no dead letters"
+                  : "%,d replayed: %,d accepted, %,d still rejected"
+                      .formatted(replayed, ended, left));
+      if (unknown > 0) {
+        console
+            .out()
+            .println(
+                "%,d of them cannot be replayed, because their _id is unknown; take a new snapshot of the collection with `millrace snapshot`"
+                    .formatted(unknown));
+      }
+      if (!remaining.isEmpty()) {
+        remaining.addFirst(List.of("COLLECTION", "ID", "AT", "CODE", "REASON"));
+        Table.print(remaining, console.out());
+      }
+      if (left > SHOWN) {
+        console.out().println("showing the first %d of %,d".formatted(SHOWN, left));
+      }
+      return left == 0 ? ExitCode.OK : ExitCode.FAILED;
+    }
+  }
+}

@@ -1,0 +1,95 @@
+package dev.millrace.cli.deadletters;
+
+import dev.millrace.cli.common.CommandFailure;
+import dev.millrace.cli.common.ConfigFileOptions;
+import dev.millrace.cli.common.Console;
+import dev.millrace.cli.common.ExitCode;
+import dev.millrace.cli.common.PipelineOption;
+import dev.millrace.config.LogConfig;
+import dev.millrace.config.MillraceConfig;
+import dev.millrace.config.PipelineConfig;
+import dev.millrace.deadletters.DeadLetter;
+import dev.millrace.deadletters.DeadLetterStore;
+import dev.millrace.wiring.Wiring;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** All that is known of one; also while the pipeline runs. */
+@Command(
+    name = "show",
+    description = "Shows a dead letter with its document.",
+    exitCodeList = {ExitCode.L0, ExitCode.L1, ExitCode.L2, ExitCode.L4},
+    footer = {
+      "",
+      "Example:",
+      "  ./millrace deadletters list -f millrace.yaml",
+      "  ./millrace deadletters show 42 -f millrace.yaml"
+    })
+final class DeadLettersShow implements Callable<Integer> {
+  /** Of one id in several collections. */
+  private static final int MOST = 100;
+
+  private final Console console;
+  @Mixin private ConfigFileOptions options = new ConfigFileOptions();
+  @Mixin private PipelineOption which = new PipelineOption.One();
+  @Mixin private DeadLetterSelection meant = new DeadLetterSelection();
+
+  @Parameters(
+      paramLabel = "ID",
+      arity = "0..1",
+      description = {
+        "Id of the dead letter, as printed by `millrace deadletters list`; the same as --id. Required without --id."
+      })
+  private @Nullable String bare;
+
+  DeadLettersShow(Console console) {
+    this.console = console;
+  }
+
+  @Override
+  public Integer call() {
+    if ((bare == null) == (meant.id == null)) {
+      throw CommandFailure.usage(
+          "name one dead letter by the ID that `millrace deadletters list` prints");
+    }
+    meant.id = bare == null ? meant.id : bare;
+    MillraceConfig config = options.load(console, LogConfig.Level.WARN);
+    PipelineConfig pipeline = ConfigFileOptions.one(config, which.pipeline());
+    try (DeadLetterStore box = new Wiring(config).letters(pipeline)) {
+      List<DeadLetter> letters = box.page(meant.of(pipeline), Optional.empty(), MOST);
+      if (letters.isEmpty()) {
+        throw meant.none(pipeline);
+      }
+      for (DeadLetter letter : letters) {
+        print(box.find(letter.address()).orElse(letter));
+      }
+    }
+    return ExitCode.OK;
+  }
+
+  private void print(DeadLetter letter) {
+    line("collection", letter.namespace().toString());
+    line("id", letter.id());
+    if (!letter.change().isEmpty()) {
+      line("change", letter.change());
+    }
+    line("at", letter.at());
+    line("version", letter.version());
+    line("code", letter.code());
+    line("reason", letter.reason());
+    String document = letter.document();
+    line("document", document == null ? "not stored" : document);
+    if (letter.key().isEmpty()) {
+      line("replay", "not possible, because the _id is unknown; use `millrace snapshot`");
+    }
+  }
+
+  private void line(String label, String value) {
+    console.out().println("%-11s %s".formatted(label, DeadLetterText.plain(value)));
+  }
+}

@@ -1,0 +1,2 @@
+/** Lists, shows, replays and discards dead letters. */
+package dev.millrace.cli.deadletters;

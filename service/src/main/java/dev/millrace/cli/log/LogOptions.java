@@ -1,0 +1,32 @@
+package dev.millrace.cli.log;
+
+import dev.millrace.config.LogConfig;
+import picocli.CommandLine.Option;
+
+/** How much a command logs, and in which form. */
+public class LogOptions {
+  @Option(
+      names = {"-v", "--verbose", "--debug"},
+      description = {"Log at level debug, and show the stack trace of an error. Default: off."})
+  boolean verbose;
+
+  @Option(
+      names = "--log-json",
+      description = {
+        "Log in JSON, one object per line. Default: text, or `log.format` in the configuration file."
+      })
+  boolean logJson;
+
+  /**
+   * Sets the logging up.
+   *
+   * @param log as the configuration has it
+   * @param most the most that is logged, whatever the configuration wants: commands that answer a
+   *     question say little else
+   */
+  public final void useLog(LogConfig log, LogConfig.Level most) {
+    LogConfig.Level level =
+        verbose ? LogConfig.Level.DEBUG : log.level().compareTo(most) < 0 ? log.level() : most;
+    LogSetup.use(new LogConfig(logJson ? LogConfig.Format.JSON : log.format(), level));
+  }
+}

@@ -1,0 +1,61 @@
+package dev.millrace.cli.log;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.spi.Configurator;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.ConsoleAppender;
+import ch.qos.logback.core.spi.ContextAwareBase;
+import dev.millrace.config.LogConfig;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Logs go to stderr, one line per event: stdout belongs to the stdout sink. Found by logback as a
+ * service, so that no file has to be parsed at the start.
+ */
+public final class LogSetup extends ContextAwareBase implements Configurator {
+  private static final String OWN = "dev.millrace";
+
+  /**
+   * Elections, and clients of some targets. They tell of every server that does not answer yet, and
+   * of every request that they repeat by themselves, as errors and with their stacks.
+   */
+  private static final String CHATTER = "org.apache";
+
+  @Override
+  public ExecutionStatus configure(LoggerContext context) {
+    if (System.getProperty("logback.configurationFile") != null) {
+      return ExecutionStatus.INVOKE_NEXT_IF_ANY;
+    }
+    apply(context, LogConfig.DEFAULT);
+    return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
+  }
+
+  /** From now on. Does nothing where a logback file of the operator's own is in charge. */
+  public static void use(LogConfig log) {
+    if (System.getProperty("logback.configurationFile") == null
+        && LoggerFactory.getILoggerFactory() instanceof LoggerContext context) {
+      apply(context, log);
+    }
+  }
+
+  private static void apply(LoggerContext context, LogConfig log) {
+    LineEncoder encoder = new LineEncoder(log.format());
+    encoder.setContext(context);
+    encoder.start();
+    ConsoleAppender<ILoggingEvent> stderr = new ConsoleAppender<>();
+    stderr.setContext(context);
+    stderr.setTarget("System.err");
+    stderr.setEncoder(encoder);
+    stderr.start();
+    Logger root = context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
+    root.detachAndStopAllAppenders();
+    root.addAppender(stderr);
+    // Libraries tell of every connection; what matters of it, Millrace says itself.
+    root.setLevel(log.level() == LogConfig.Level.ERROR ? Level.ERROR : Level.WARN);
+    Level own = Level.toLevel(log.level().name());
+    context.getLogger(OWN).setLevel(own);
+    context.getLogger(CHATTER).setLevel(own.isGreaterOrEqual(Level.INFO) ? Level.OFF : Level.WARN);
+  }
+}

@@ -1,0 +1,2 @@
+/** Configures the log and formats its lines. */
+package dev.millrace.cli.log;

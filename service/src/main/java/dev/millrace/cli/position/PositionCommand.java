@@ -1,0 +1,28 @@
+package dev.millrace.cli.position;
+
+import dev.millrace.cli.common.CommandGroup;
+import dev.millrace.cli.common.Console;
+import dev.millrace.cli.common.ExitCode;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+
+/** Shows and changes where a pipeline goes on. */
+@Command(
+    name = "position",
+    description = "Shows or changes the resume position of a pipeline.",
+    exitCodeList = {ExitCode.L0, ExitCode.L1, ExitCode.L2, ExitCode.L3, ExitCode.L4},
+    footer = {
+      "",
+      "Stop the pipeline before you change its position.",
+      "",
+      "Example:",
+      "  ./millrace position show millrace.yaml"
+    })
+public final class PositionCommand extends CommandGroup {
+  public static CommandLine with(Console console) {
+    return new CommandLine(new PositionCommand())
+        .addSubcommand(new PositionShow(console))
+        .addSubcommand(new PositionSet(console))
+        .addSubcommand(new PositionSkip(console));
+  }
+}

@@ -1,0 +1,120 @@
+package dev.millrace.cli.position;
+
+import dev.millrace.checkpoint.CheckpointStore.Begun;
+import dev.millrace.cli.common.CommandFailure;
+import dev.millrace.cli.common.ConfigFileOptions;
+import dev.millrace.cli.common.ConfigOptions;
+import dev.millrace.cli.common.Console;
+import dev.millrace.cli.common.ExitCode;
+import dev.millrace.cli.common.PipelineOption;
+import dev.millrace.config.LogConfig;
+import dev.millrace.config.MillraceConfig;
+import dev.millrace.config.PipelineConfig;
+import dev.millrace.model.CopyState;
+import dev.millrace.model.Position;
+import dev.millrace.settings.Values;
+import dev.millrace.source.Source;
+import dev.millrace.source.StartFrom;
+import dev.millrace.wiring.Wiring;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Has the pipeline go on from elsewhere. The source is opened there first: it must still reach. */
+@Command(
+    name = "set",
+    description = {
+      "Changes the resume position of a stopped pipeline; this can skip or repeat changes.",
+      "With a later position, the target never receives the changes in between. With an earlier one, it receives changes again."
+    },
+    customSynopsis = "millrace position set (--now | --time=TIME | --token=TOKEN) [OPTIONS] [FILE]",
+    exitCodeList = {
+      ExitCode.L0,
+      "1:MongoDB no longer has this position in its oplog, or refuses",
+      ExitCode.L2,
+      ExitCode.L3,
+      ExitCode.L4
+    },
+    footer = {
+      "",
+      "Example:",
+      "  ./millrace position set --time 2026-11-21T12:00:00Z millrace.yaml"
+    })
+final class PositionSet implements Callable<Integer> {
+  private final Console console;
+  @Mixin private ConfigOptions options = new ConfigOptions();
+  @Mixin private PipelineOption which = new PipelineOption.One();
+
+  @ArgGroup(exclusive = true, multiplicity = "1")
+  private Target target = new Target();
+
+  PositionSet(Console console) {
+    this.console = console;
+  }
+
+  /** Exactly one of them. */
+  static final class Target {
+    @Option(
+        names = "--token",
+        paramLabel = "TOKEN",
+        description = {
+          "Resume after the change with this resume token: hexadecimal text that starts with 82. Required without --now and --time."
+        })
+    @Nullable String token;
+
+    @Option(
+        names = "--time",
+        paramLabel = "TIME",
+        description = {
+          "Resume from this cluster time, for example 2026-01-01T00:00:00Z, or a Unix time in seconds. Required without --now and --token."
+        })
+    @Nullable String time;
+
+    @Option(
+        names = "--now",
+        description = {
+          "Resume from the current time; skips all changes that are not delivered yet. Required without --time and --token."
+        })
+    boolean now;
+
+    StartFrom start() {
+      if (token != null) {
+        if (!Position.looksLikeToken(token)) {
+          throw CommandFailure.usage(
+              "--token is not a resume token: use hexadecimal text that starts with 82, as in `millrace position show`");
+        }
+        return new StartFrom.After(Position.of(token));
+      }
+      if (time != null) {
+        return Values.time(time)
+            .map(StartFrom.At::new)
+            .orElseThrow(() ->
+                CommandFailure.usage(
+                    "--time is not a time: use a form such as 2026-01-01T00:00:00Z, or a Unix time in seconds"));
+      }
+      return new StartFrom.Now();
+    }
+  }
+
+  @Override
+  public Integer call() {
+    StartFrom start = target.start();
+    MillraceConfig config = options.load(console, LogConfig.Level.WARN);
+    PipelineConfig pipeline = ConfigFileOptions.one(config, which.pipeline());
+    try (StoppedPipeline stopped = StoppedPipeline.open(new Wiring(config), pipeline);
+        Source source =
+            new Wiring(config)
+                .source(pipeline)
+                .open(Optional.empty(), start, CopyState.Edits.NONE)) {
+      Position position =
+          start instanceof StartFrom.After after ? after.position() : source.opened();
+      Begun begun = stopped.take();
+      stopped.move(begun, begun.checkpoint(), position, source, console);
+    }
+    return ExitCode.OK;
+  }
+}

@@ -1,0 +1,68 @@
+package dev.millrace.cli.position;
+
+import dev.millrace.checkpoint.CheckpointStore;
+import dev.millrace.checkpoint.CheckpointStore.Owner;
+import dev.millrace.checkpoint.CheckpointStore.Stored;
+import dev.millrace.cli.common.ConfigFileOptions;
+import dev.millrace.cli.common.ConfigOptions;
+import dev.millrace.cli.common.Console;
+import dev.millrace.cli.common.ExitCode;
+import dev.millrace.cli.common.PipelineOption;
+import dev.millrace.cli.common.PipelineOwners;
+import dev.millrace.config.LogConfig;
+import dev.millrace.config.MillraceConfig;
+import dev.millrace.config.PipelineConfig;
+import dev.millrace.model.Checkpoint;
+import dev.millrace.wiring.Wiring;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** Reads and prints; also while the pipeline runs. */
+@Command(
+    name = "show",
+    description = "Shows the stored resume position of one pipeline, or of all.",
+    exitCodeList = {ExitCode.L0, ExitCode.L2, ExitCode.L4},
+    footer = {"", "Example:", "  ./millrace position show millrace.yaml"})
+final class PositionShow implements Callable<Integer> {
+  private final Console console;
+  @Mixin private ConfigOptions options = new ConfigOptions();
+  @Mixin private PipelineOption which = new PipelineOption.Any();
+
+  PositionShow(Console console) {
+    this.console = console;
+  }
+
+  @Override
+  public Integer call() {
+    MillraceConfig config = options.load(console, LogConfig.Level.WARN);
+    List<PipelineConfig> shown =
+        which.pipeline() == null
+            ? config.pipelines()
+            : List.of(ConfigFileOptions.one(config, which.pipeline()));
+    for (PipelineConfig pipeline : shown) {
+      try (CheckpointStore store = new Wiring(config).store(pipeline)) {
+        print(pipeline, store.read());
+      }
+    }
+    return ExitCode.OK;
+  }
+
+  private void print(PipelineConfig pipeline, Optional<Stored> stored) {
+    Optional<Checkpoint> checkpoint = stored.flatMap(Stored::checkpoint);
+    console.out().println(pipeline.name());
+    line("position", checkpoint.map(c -> PositionText.told(c.position())).orElse("none"));
+    stored.ifPresent(s -> line("term", s.term().toString()));
+    checkpoint.map(Checkpoint::deployment).ifPresent(d -> line("deployment", d));
+    checkpoint.map(Checkpoint::scope).ifPresent(s -> line("follows", s));
+    line(
+        "instance",
+        stored.flatMap(PipelineOwners::running).map(Owner::address).orElse("not running"));
+  }
+
+  private void line(String label, String value) {
+    console.out().println("  %-11s %s".formatted(label, value.isEmpty() ? "unknown" : value));
+  }
+}

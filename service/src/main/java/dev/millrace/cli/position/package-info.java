@@ -1,0 +1,2 @@
+/** Shows and changes resume positions. */
+package dev.millrace.cli.position;

@@ -1,0 +1,76 @@
+package dev.millrace.cli.run;
+
+import dev.millrace.cli.common.ConfigOptions;
+import dev.millrace.cli.common.Console;
+import dev.millrace.cli.common.ExitCode;
+import dev.millrace.config.LogConfig;
+import dev.millrace.config.MillraceConfig;
+import dev.millrace.config.PipelineConfig;
+import dev.millrace.model.Finding;
+import dev.millrace.model.Finding.Level;
+import dev.millrace.wiring.Checks;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Tries everything without moving data, and says in words what to type. */
+@Command(
+    name = "check",
+    description = "Checks configuration, connections and permissions without moving data.",
+    exitCodeList = {
+      "0:`run` can start; there may be warnings",
+      "1:at least one check found an error",
+      ExitCode.L2
+    },
+    footer = {"", "Example:", "  ./millrace check millrace.yaml"})
+public final class CheckCommand implements Callable<Integer> {
+  private final Console console;
+  @Mixin private ConfigOptions options = new ConfigOptions();
+
+  @Option(
+      names = "--initiate",
+      description = {
+        "Before the checks, initiate a replica set with one member, if the MongoDB server was started with --replSet and never initiated. Prints host and set name first. Never changes an initiated server. Default: off."
+      })
+  private boolean initiate;
+
+  public CheckCommand(Console console) {
+    this.console = console;
+  }
+
+  @Override
+  public Integer call() {
+    MillraceConfig config = options.load(console, LogConfig.Level.ERROR);
+    Checks checks = new Checks(config);
+    boolean fault = print("http", List.of(checks.http()));
+    for (PipelineConfig pipeline : config.pipelines()) {
+      console.out().println("pipeline " + pipeline.name());
+      if (initiate) {
+        checks.initiate(pipeline, line -> console.out().println("  " + line));
+      }
+      Checks.SourceCheck source = checks.source(pipeline);
+      fault |= print("source", source.findings());
+      fault |= print("target", checks.sink(pipeline, source));
+    }
+    console
+        .out()
+        .println(fault ? "not ready: fix the errors above, then check again" : "ready to run");
+    return fault ? ExitCode.FAILED : ExitCode.OK;
+  }
+
+  private boolean print(String part, List<Finding> findings) {
+    for (Finding finding : findings) {
+      String mark =
+          switch (finding.level()) {
+            case OK -> "ok     ";
+            case WARNING -> "WARNING";
+            case FAULT -> "ERROR  ";
+          };
+      String code = finding.code().isEmpty() ? "" : finding.code() + ": ";
+      console.out().println("  %-8s%s %s%s".formatted(part, mark, code, finding.message()));
+    }
+    return findings.stream().anyMatch(finding -> finding.level() == Level.FAULT);
+  }
+}

@@ -1,0 +1,222 @@
+package dev.millrace.cli.run;
+
+import dev.millrace.checkpoint.CheckpointStore.Owner;
+import dev.millrace.config.PipelineConfig;
+import dev.millrace.engine.CopyPlan;
+import dev.millrace.engine.CopyRequest;
+import dev.millrace.engine.CopyView;
+import dev.millrace.engine.PipelineState;
+import dev.millrace.engine.Supervisor;
+import dev.millrace.ha.ClusterView;
+import dev.millrace.ha.Leadership;
+import dev.millrace.http.PipelineHandle;
+import dev.millrace.model.CollectionCopy;
+import dev.millrace.model.Failure;
+import dev.millrace.wiring.Wiring;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/**
+ * The pipelines of this process. Each is stopped and started alone, in the same way as with the
+ * whole process, so nothing of an earlier run is left in a new one but its counters. Changes come
+ * from one thread at a time; any thread may look.
+ */
+final class Pipelines implements Reloader.Steered {
+  private static final long FIRST_WRITE_SECONDS = 2;
+
+  /** Together less than the time after which a request is answered as still running. */
+  private static final int FIRST_WRITE_WAITS = 12;
+
+  private final Leadership leadership;
+  private final Owner owner;
+  private final Consumer<List<PipelineConfig>> whenChanged;
+  private final List<Supervisor> supervisors = new CopyOnWriteArrayList<>();
+  private final List<PipelineHandle> watched = new CopyOnWriteArrayList<>();
+
+  /** Completes when pipelines begin to change. */
+  private CompletableFuture<Void> change = new CompletableFuture<>();
+
+  private boolean changing;
+  private boolean closed;
+
+  /**
+   * @param whenChanged gets what they run with after some were added, removed or restarted
+   */
+  Pipelines(Leadership leadership, Owner owner, Consumer<List<PipelineConfig>> whenChanged) {
+    this.leadership = leadership;
+    this.owner = owner;
+    this.whenChanged = whenChanged;
+  }
+
+  /** In the order in which they were started first; it changes as they do. */
+  List<Supervisor> supervisors() {
+    return supervisors;
+  }
+
+  /** The same, for HTTP. */
+  List<PipelineHandle> watched() {
+    return watched;
+  }
+
+  @Override
+  public Set<String> stop(Collection<String> names) {
+    synchronized (this) {
+      changing = true;
+      change.complete(null);
+      change = new CompletableFuture<>();
+    }
+    List<Supervisor> those =
+        supervisors.stream().filter(one -> names.contains(one.name())).toList();
+    stopAll(those);
+    return those.stream()
+        .filter(one ->
+            one.state() instanceof PipelineState.Ended
+                || one.state() instanceof PipelineState.Stopped)
+        .map(Supervisor::name)
+        .collect(Collectors.toSet());
+  }
+
+  /** All at once: each may take as long as its configuration says. */
+  private static void stopAll(List<Supervisor> those) {
+    List<Thread> stops = new ArrayList<>();
+    for (Supervisor one : those) {
+      stops.add(Thread.ofPlatform().name("millrace-stop-" + one.name()).start(one::close));
+    }
+    for (Thread stop : stops) {
+      try {
+        stop.join();
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+
+  @Override
+  public synchronized CompletableFuture<PipelineState> start(PipelineConfig config, Wiring wiring) {
+    if (closed) {
+      throw Failure.transientFailure("MR-NOT-RUNNING", "Millrace is stopping", null);
+    }
+    String name = config.name();
+    Optional<Supervisor> before = find(name);
+    Supervisor next =
+        before
+            .map(one -> one.successor(wiring.plan(config)))
+            .orElseGet(() -> new Supervisor(wiring.plan(config), leadership, owner));
+    PipelineHandle shown = PipelineHandle.of(() -> config, next, () -> wiring.letters(config));
+    if (before.isPresent()) {
+      int at = supervisors.indexOf(before.get());
+      supervisors.set(at, next);
+      watched.set(at, shown);
+    } else {
+      supervisors.add(next);
+      watched.add(shown);
+    }
+    long eventsAtStart = next.metrics().events();
+    BooleanSupplier isAboutToWrite =
+        () ->
+            config.copy().isOn()
+                && next.metrics().events() == eventsAtStart
+                && mayHaveRows(next.copy());
+    next.start();
+    boolean leads =
+        leadership.cluster().map(it -> it.role() == ClusterView.Role.LEADER).orElse(true);
+    return leads
+        ? next.begun().thenCompose(state -> settled(next, state, isAboutToWrite, FIRST_WRITE_WAITS))
+        : CompletableFuture.completedFuture(next.state());
+  }
+
+  /**
+   * Some targets show only when they are written to that they cannot be. So this waits a moment,
+   * and longer while the first rows of a snapshot are on their way.
+   */
+  private static CompletableFuture<PipelineState> settled(
+      Supervisor one, PipelineState state, BooleanSupplier isAboutToWrite, int waits) {
+    if (waits == 0 || !(state instanceof PipelineState.Running)) {
+      return CompletableFuture.completedFuture(state);
+    }
+    return one.end()
+        .copy()
+        .completeOnTimeout(state, FIRST_WRITE_SECONDS, TimeUnit.SECONDS)
+        .thenCompose(next ->
+            settled(one, next, isAboutToWrite, isAboutToWrite.getAsBoolean() ? waits - 1 : 0));
+  }
+
+  private static boolean mayHaveRows(CopyView snapshot) {
+    return !snapshot.listed()
+        || snapshot.collections().stream()
+            .anyMatch(it ->
+                it.status() == CollectionCopy.Status.PENDING && !it.paused() && !it.suspended());
+  }
+
+  @Override
+  public synchronized void remove(String name) {
+    supervisors.removeIf(one -> one.name().equals(name));
+    watched.removeIf(one -> one.name().equals(name));
+  }
+
+  @Override
+  public synchronized void changed() {
+    changing = false;
+    change.complete(null);
+    change = new CompletableFuture<>();
+    whenChanged.accept(watched.stream().map(PipelineHandle::config).toList());
+  }
+
+  @Override
+  public boolean isEdited(String name) {
+    CopyView copy = find(name).map(Supervisor::copy).orElse(CopyView.NONE);
+    return !copy.edits().added().isEmpty() || !copy.edits().removed().isEmpty();
+  }
+
+  @Override
+  public CompletableFuture<Void> request(String name, CopyRequest request) {
+    return find(name).orElseThrow().request(request);
+  }
+
+  private Optional<Supervisor> find(String name) {
+    return supervisors.stream().filter(one -> one.name().equals(name)).findFirst();
+  }
+
+  /**
+   * Completes when {@link #isOver} may have another answer: all ended, or they are about to change.
+   */
+  synchronized CompletableFuture<?> next() {
+    if (changing || !watched.stream().map(PipelineHandle::config).allMatch(Pipelines::canEnd)) {
+      return change;
+    }
+    CompletableFuture<?>[] ends =
+        supervisors.stream().map(Supervisor::end).toArray(CompletableFuture<?>[]::new);
+    return CompletableFuture.anyOf(change, CompletableFuture.allOf(ends));
+  }
+
+  /** Whether each of them ended, and nobody has to look at any of them. */
+  synchronized boolean isOver() {
+    return !changing
+        && !supervisors.isEmpty()
+        && watched.stream().map(PipelineHandle::config).allMatch(Pipelines::canEnd)
+        && supervisors.stream().allMatch(one -> one.end().isDone());
+  }
+
+  /** Whether nobody has to look at the pipeline once it has ended. */
+  private static boolean canEnd(PipelineConfig pipeline) {
+    return pipeline.target().endsWithItsReader()
+        || pipeline.copy().snapshot() == CopyPlan.Snapshot.ONLY;
+  }
+
+  /** Stops all of them, for good. */
+  void close() {
+    synchronized (this) {
+      closed = true;
+    }
+    stopAll(supervisors);
+  }
+}

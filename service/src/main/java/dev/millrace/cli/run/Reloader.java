@@ -1,0 +1,281 @@
+package dev.millrace.cli.run;
+
+import dev.millrace.config.ConfigResult;
+import dev.millrace.config.MillraceConfig;
+import dev.millrace.config.PipelineConfig;
+import dev.millrace.engine.CopyRequest;
+import dev.millrace.engine.PipelineState;
+import dev.millrace.http.Reload;
+import dev.millrace.model.Failure;
+import dev.millrace.model.MillraceException;
+import dev.millrace.model.NamePattern;
+import dev.millrace.model.Namespace;
+import dev.millrace.wiring.Wiring;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Has each pipeline run with the configuration as it is now. A pipeline whose configuration changed
+ * is stopped and started, as with the whole process; the others run on.
+ */
+final class Reloader implements Reload {
+  private static final Logger LOG = LoggerFactory.getLogger(Reloader.class);
+
+  private final Supplier<ConfigResult> again;
+  private final Steered steered;
+  private final MillraceConfig begun;
+
+  /** What each pipeline runs with; as all below, for the thread alone. */
+  private final Map<String, Held> held = new HashMap<>();
+
+  /** One change after the other: each may take as long as a pipeline takes to stop. */
+  private final ExecutorService thread =
+      Executors.newSingleThreadExecutor(
+          Thread.ofPlatform().daemon().name("millrace-reload").factory());
+
+  /**
+   * @param own the collections that Millrace itself writes to, which it does not follow
+   */
+  private record Held(PipelineConfig config, Set<Namespace> own) {}
+
+  /** The pipelines, stopped and started; by one thread. */
+  interface Steered {
+    /**
+     * Stops these, if there are any, and returns when that is done or takes too long. Until {@link
+     * #changed}, nobody takes them for ended.
+     *
+     * @return those that have stopped
+     */
+    Set<String> stop(Collection<String> names);
+
+    /**
+     * Starts a new one, or one that has stopped.
+     *
+     * @return completes with what came of it
+     */
+    CompletableFuture<PipelineState> start(PipelineConfig config, Wiring wiring);
+
+    /** Forgets one that has stopped. */
+    void remove(String name);
+
+    /** All is stopped and started that was to be. */
+    void changed();
+
+    /** Whether its collections were changed by command while it ran. */
+    boolean isEdited(String name);
+
+    CompletableFuture<Void> request(String name, CopyRequest request);
+  }
+
+  /**
+   * @param begun the configuration that the process was started with
+   * @param again reads it anew
+   * @param steered its pipelines, which run with it
+   */
+  Reloader(MillraceConfig begun, Supplier<ConfigResult> again, Steered steered) {
+    this.begun = begun;
+    this.again = again;
+    this.steered = steered;
+    for (PipelineConfig pipeline : begun.pipelines()) {
+      held.put(pipeline.name(), new Held(pipeline, begun.own()));
+    }
+  }
+
+  @Override
+  public CompletableFuture<String> reload(Optional<String> only) {
+    MillraceConfig next = read();
+    if (only.isEmpty()) {
+      refuseWhatNeedsARestart(next);
+    }
+    return later(() -> apply(next, name -> only.isEmpty() || only.get().equals(name)));
+  }
+
+  private void refuseWhatNeedsARestart(MillraceConfig next) {
+    List<String> needs = new ArrayList<>();
+    if (!begun.cluster().equals(next.cluster())) {
+      needs.add("cluster");
+    }
+    if (!begun.http().equals(next.http())) {
+      needs.add("http");
+    }
+    if (!begun.log().equals(next.log())) {
+      needs.add("log");
+    }
+    if (!needs.isEmpty()) {
+      throw Failure.fatal(
+          "MR-RELOAD-RESTART",
+          "nothing was changed, because these changes require a restart of Millrace: "
+              + String.join(", ", needs));
+    }
+  }
+
+  @Override
+  public CompletableFuture<String> restart(String name) {
+    MillraceConfig next = read();
+    PipelineConfig config =
+        next.pipelines().stream()
+            .filter(pipeline -> pipeline.name().equals(name))
+            .findFirst()
+            .orElseThrow(() ->
+                Failure.fatal(
+                    "MR-PIPELINE",
+                    "the configuration has no pipeline %s any more; `millrace reload` removes it"
+                        .formatted(name)));
+    return later(() -> {
+      Map<String, CompletableFuture<PipelineState>> started =
+          replace(next, List.of(config), Set.of());
+      CompletableFuture<PipelineState> state = started.get(name);
+      if (state == null) {
+        throw stillStopping(name);
+      }
+      return state.thenApply(now -> {
+        if (now instanceof PipelineState.Stopped stopped) {
+          throw new MillraceException(stopped.failure(), null);
+        }
+        return "pipeline " + name + " was restarted" + unlessRunning(now);
+      });
+    });
+  }
+
+  private static MillraceException stillStopping(String name) {
+    return Failure.transientFailure(
+        "MR-NOT-RUNNING",
+        "pipeline %s is still stopping: run the command again in a few seconds".formatted(name),
+        null);
+  }
+
+  private CompletableFuture<String> later(Supplier<CompletableFuture<String>> work) {
+    return CompletableFuture.supplyAsync(work, thread).thenCompose(Function.identity());
+  }
+
+  private MillraceConfig read() {
+    return switch (again.get()) {
+      case ConfigResult.Valid valid -> valid.config();
+      case ConfigResult.Faulty faulty ->
+          throw Failure.fatal(
+              "MR-CONFIG",
+              "nothing was changed, because the configuration has errors:"
+                  + String.join("", faulty.problems().stream().map(p -> "\n  " + p).toList()));
+    };
+  }
+
+  private CompletableFuture<String> apply(MillraceConfig next, Predicate<String> meant) {
+    List<PipelineConfig> wanted =
+        next.pipelines().stream().filter(pipeline -> meant.test(pipeline.name())).toList();
+    List<PipelineConfig> changed =
+        wanted.stream().filter(pipeline -> isChanged(pipeline, next.own())).toList();
+    Set<String> known = Set.copyOf(held.keySet());
+    Set<String> removed = known.stream().filter(meant).collect(Collectors.toSet());
+    wanted.forEach(pipeline -> removed.remove(pipeline.name()));
+    Map<String, CompletableFuture<PipelineState>> started =
+        changed.isEmpty() && removed.isEmpty() ? Map.of() : replace(next, changed, removed);
+
+    List<CompletableFuture<String>> told = new ArrayList<>();
+    for (PipelineConfig pipeline : wanted) {
+      String name = pipeline.name();
+      if (!changed.contains(pipeline)) {
+        told.add(withoutEdits(name).thenApply(v -> name + " has no changes"));
+      } else if (!started.containsKey(name)) {
+        told.add(CompletableFuture.failedFuture(stillStopping(name)));
+      } else {
+        String what = known.contains(name) ? " uses the changed settings" : " was added";
+        told.add(
+            started
+                .get(name)
+                .thenCompose(state ->
+                    (state instanceof PipelineState.Running
+                            ? withoutEdits(name)
+                            : CompletableFuture.<Void>completedFuture(null))
+                        .thenApply(v -> name + what + unlessRunning(state))));
+      }
+    }
+    removed.stream()
+        .sorted()
+        .map(name -> CompletableFuture.completedFuture(name + " was removed"))
+        .forEach(told::add);
+    return CompletableFuture.allOf(told.toArray(CompletableFuture<?>[]::new))
+        .thenApply(v -> {
+          String sentence =
+              "applied the configuration: "
+                  + told.stream().map(CompletableFuture::join).collect(Collectors.joining(", "));
+          LOG.info("reload: {}", sentence);
+          return sentence;
+        });
+  }
+
+  /** What the file says holds again, in place of what was changed while running. */
+  private CompletableFuture<Void> withoutEdits(String name) {
+    return steered.isEdited(name)
+        ? steered.request(name, new CopyRequest.Reload())
+        : CompletableFuture.completedFuture(null);
+  }
+
+  private static String unlessRunning(PipelineState state) {
+    return state instanceof PipelineState.Running || state.detail().isEmpty()
+        ? ""
+        : " and is %s (%s)".formatted(state.name(), state.detail());
+  }
+
+  /** Also where another pipeline keeps its position in what this one would follow from now on. */
+  private boolean isChanged(PipelineConfig pipeline, Set<Namespace> own) {
+    Held now = held.get(pipeline.name());
+    return now == null
+        || !now.config().equals(pipeline)
+        || own.stream().anyMatch(name -> !now.own().contains(name) && follows(pipeline, name));
+  }
+
+  private static boolean follows(PipelineConfig pipeline, Namespace name) {
+    List<String> patterns = pipeline.source().patterns();
+    Optional<String> database = pipeline.source().database();
+    String shown = database.isPresent() ? name.collection() : name.toString();
+    return database.map(name.database()::equals).orElse(true)
+        && (patterns.isEmpty() || NamePattern.matchesAny(patterns, shown));
+  }
+
+  /**
+   * Stops all of them before any is started: one may take over the other's file or table.
+   *
+   * @return those that were started, each with what comes of it
+   */
+  private Map<String, CompletableFuture<PipelineState>> replace(
+      MillraceConfig next, List<PipelineConfig> changed, Set<String> removed) {
+    Set<String> stopping = new HashSet<>(removed);
+    changed.forEach(pipeline -> stopping.add(pipeline.name()));
+    stopping.retainAll(held.keySet());
+    Map<String, CompletableFuture<PipelineState>> started = new LinkedHashMap<>();
+    try {
+      Set<String> stopped = steered.stop(stopping);
+      for (String name : removed) {
+        steered.remove(name);
+        held.remove(name);
+      }
+      Wiring wiring = new Wiring(next);
+      for (PipelineConfig pipeline : changed) {
+        String name = pipeline.name();
+        if (stopped.contains(name) || !held.containsKey(name)) {
+          started.put(name, steered.start(pipeline, wiring));
+          held.put(name, new Held(pipeline, next.own()));
+        }
+      }
+    } finally {
+      steered.changed();
+    }
+    return started;
+  }
+}

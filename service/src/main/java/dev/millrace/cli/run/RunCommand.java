@@ -1,0 +1,108 @@
+package dev.millrace.cli.run;
+
+import dev.millrace.cli.common.ConfigOptions;
+import dev.millrace.cli.common.Console;
+import dev.millrace.cli.common.ExitCode;
+import dev.millrace.config.ConfigReader;
+import dev.millrace.config.ConfigResult;
+import dev.millrace.config.LogConfig;
+import dev.millrace.config.MillraceConfig;
+import dev.millrace.config.VariablesProfile;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.function.Supplier;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** Runs every pipeline of the configuration until it is told to stop. */
+@Command(
+    name = "run",
+    description = {
+      "Runs the pipelines until Ctrl-C or SIGTERM.",
+      "Each pipeline delivers the existing documents first (a snapshot; without a configuration file only if MONGO_SNAPSHOT is true), then every change. When a snapshot completes, Millrace DELETES rows and documents in the target that do not exist in the source. To keep them, use other names in the target. `millrace check` tests everything without moving data."
+    },
+    exitCodeList = {
+      "0:every pipeline has `snapshot: only`, and all snapshots are complete",
+      "1:a pipeline failed, and every pipeline has `snapshot: only` or writes to stdout",
+      ExitCode.L2,
+      ExitCode.L130
+    })
+public final class RunCommand implements Callable<Integer> {
+  private static final List<String> VARIABLES_BEFORE =
+      List.of(
+          "",
+          "If a pipeline fails, the process keeps running. `millrace status`, the log and the web page show the error, and /health/ready returns 503. Logs go to stderr.",
+          "",
+          "Environment variables, if there is no configuration file:",
+          "  MONGO_URI  Connection string; the database in its path is replicated. Required.",
+          "  MONGO_WATCH_COLLECTIONS  Collections, separated by commas; * matches any text. Default: all.",
+          "  MONGO_WATCH_OPERATIONS  Operations, separated by commas; also create, drop, rename, dropDatabase. Default: insert,update,replace,delete.",
+          "  MONGO_SNAPSHOT  true: deliver existing documents first. Default: false, only changes.",
+          "  MONGO_COMMIT_POINTS  true: publish a message whenever all collections are consistent. Default: false.",
+          "  MONGO_RESUME_TOKENS_COLLECTION  Collection that stores the resume position. Default: cs_resume_tokens.");
+
+  private static final List<String> VARIABLES_AFTER =
+      List.of(
+          "  HTTP_PORT  Port of the web page, health checks and HTTP API on all interfaces; 0 uses a free port. Default: 3000.",
+          "  HTTP_TOKEN  Bearer token for HTTP requests that change something. Also used with a file that has no http.token. Default: none, the HTTP API is read-only.",
+          "  RAFT_CLUSTER_SIZE  Number of instances: 1, or 3 to 9. Default: 3.",
+          "  RAFT_CLUSTER_NAME  Name of the cluster. Default: the name of the stream.",
+          "  RAFT_LOG_PATH  Folder for the id and the votes of this instance. Default: ~/.cache/millrace/raft.",
+          "  RAFT_ADDRESS  Host, or host:port, where the other instances reach this one. Default: the address from which this machine connects to MongoDB.",
+          "  RAFT_PORT  Port for the other instances. Default: the port of the last start, or a free one.",
+          "  RAFT_REPLACE_AFTER  Time after which a new instance can replace one that does not answer. Default: 30s.",
+          "  RAFT_TLS  Folder with tls.crt, tls.key and ca.crt, for TLS between instances. Default: none, no TLS.",
+          "",
+          "Example:",
+          "  ./millrace run millrace.yaml",
+          "");
+
+  private final Console console;
+  @Mixin private ConfigOptions options = new ConfigOptions();
+
+  private RunCommand(Console console) {
+    this.console = console;
+  }
+
+  /** The command, whose help lists the variables of the default profile too. */
+  public static CommandLine line(Console console) {
+    CommandLine line = new CommandLine(new RunCommand(console));
+    List<String> footer = new ArrayList<>(VARIABLES_BEFORE);
+    Optional<VariablesProfile> profile =
+        ConfigReader.profiles().stream().filter(VariablesProfile::isDefault).findFirst();
+    profile.ifPresent(it -> it.help().forEach(variable -> footer.add("  " + variable)));
+    footer.addAll(VARIABLES_AFTER);
+    profile.ifPresent(it -> {
+      footer.add("Example without a file, for one instance:");
+      it.example().forEach(typed -> footer.add("  " + typed));
+    });
+    line.getCommandSpec().usageMessage().footer(footer.toArray(String[]::new));
+    return line;
+  }
+
+  @Override
+  public Integer call() {
+    MillraceConfig config = options.load(console, LogConfig.Level.TRACE);
+    return run(config, () -> options.read(console), console);
+  }
+
+  /**
+   * Runs all of it until the process is told to stop.
+   *
+   * @param again reads the configuration anew, for a reload
+   * @return the exit code
+   */
+  static int run(MillraceConfig config, Supplier<ConfigResult> again, Console console) {
+    RunningProgram running = RunningProgram.start(config, again);
+    Runtime.getRuntime().addShutdownHook(new Thread(running::close, "millrace-stop"));
+    CopyWatch watch = CopyWatch.start(running.supervisors(), console);
+    try {
+      return running.await() ? ExitCode.OK : ExitCode.FAILED;
+    } finally {
+      watch.close();
+    }
+  }
+}

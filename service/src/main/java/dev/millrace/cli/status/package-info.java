@@ -1,0 +1,2 @@
+/** Shows the state of pipelines and their snapshots. */
+package dev.millrace.cli.status;

@@ -1,0 +1,141 @@
+package dev.millrace.cli.tables;
+
+import dev.millrace.checkpoint.CheckpointStore.Begun;
+import dev.millrace.cli.common.CommandFailure;
+import dev.millrace.cli.common.ConfigFileOptions;
+import dev.millrace.cli.common.ConfigOptions;
+import dev.millrace.cli.common.Console;
+import dev.millrace.cli.common.ExitCode;
+import dev.millrace.cli.common.PipelineOption;
+import dev.millrace.cli.common.Table;
+import dev.millrace.cli.position.StoppedPipeline;
+import dev.millrace.config.LogConfig;
+import dev.millrace.config.MillraceConfig;
+import dev.millrace.config.PipelineConfig;
+import dev.millrace.model.Term;
+import dev.millrace.table.TableUpgrade;
+import dev.millrace.table.TableUpgrade.Part;
+import dev.millrace.wiring.Wiring;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Gives the tables of a pipeline the columns that its configuration asks for. */
+@Command(
+    name = "upgrade",
+    description = {
+      "Changes the tables of a stopped pipeline to the columns that its configuration asks for.",
+      "Tables that have only `id` and `document` get a column for each field, from the documents in the tables. Columns with another type than in `types` change it; the next start then takes a new snapshot of the collection. After an interruption, run the command again."
+    },
+    exitCodeList = {ExitCode.L0, ExitCode.L2, ExitCode.L3, ExitCode.L4},
+    footer = {"", "Example:", "  ./millrace tables upgrade --dry-run millrace.yaml"})
+final class TablesUpgrade implements Callable<Integer> {
+  /** For the forecast alone; while it works, the command measures. */
+  private static final long ROWS_PER_SECOND = 10_000;
+
+  private static final long BYTES_PER_SECOND = 10L << 20;
+  private static final Duration BETWEEN_LINES = Duration.ofSeconds(5);
+
+  private final Console console;
+  @Mixin private ConfigOptions options = new ConfigOptions();
+  @Mixin private PipelineOption which = new PipelineOption.One();
+
+  @Option(
+      names = "--dry-run",
+      description =
+          "Show the statements, the time and the disk space that it takes; change nothing.")
+  private boolean dryRun;
+
+  TablesUpgrade(Console console) {
+    this.console = console;
+  }
+
+  @Override
+  public Integer call() {
+    MillraceConfig config = options.load(console, LogConfig.Level.WARN);
+    PipelineConfig pipeline = ConfigFileOptions.one(config, which.pipeline());
+    Wiring wiring = new Wiring(config);
+    try (TableUpgrade upgrade =
+        wiring
+            .upgrade(pipeline)
+            .orElseThrow(() ->
+                CommandFailure.usage(
+                    "the target of pipeline %s has no tables with columns for fields"
+                        .formatted(pipeline.name())))) {
+      List<Part> parts = upgrade.left();
+      if (parts.isEmpty()) {
+        console
+            .out()
+            .println(
+                "The columns of pipeline %s have the configured types.".formatted(pipeline.name()));
+        return ExitCode.OK;
+      }
+      forecast(parts);
+      if (dryRun) {
+        return ExitCode.OK;
+      }
+      try (StoppedPipeline stopped = StoppedPipeline.open(wiring, pipeline)) {
+        Begun begun = stopped.take();
+        for (Part part : parts) {
+          upgrade(upgrade, begun.term(), part);
+        }
+        upgrade.complete(begun.term());
+        stopped.release(begun);
+      }
+    }
+    console.out().println("Complete. Start the pipeline again.");
+    return ExitCode.OK;
+  }
+
+  private void forecast(List<Part> parts) {
+    List<List<String>> rows = new ArrayList<>();
+    rows.add(List.of("TABLE", "ROWS", "TIME", "DISK SPACE"));
+    for (Part part : parts) {
+      long seconds = Math.max(part.rows() / ROWS_PER_SECOND, part.bytes() / BYTES_PER_SECOND);
+      rows.add(
+          List.of(
+              part.table(),
+              "%,d".formatted(part.rows()),
+              "about " + time(seconds),
+              "up to %,d MB more".formatted(Math.ceilDiv(2 * part.bytes(), 1_000_000))));
+    }
+    Table.print(rows, console.out());
+    if (dryRun) {
+      console.out().println();
+      for (Part part : parts) {
+        part.statements().forEach(sql -> console.out().println(sql + ";"));
+      }
+      console
+          .out()
+          .println("-- Then Millrace fills the columns. Documents with further fields add more.");
+    }
+  }
+
+  private static String time(long seconds) {
+    return seconds < 120 ? Math.max(1, seconds) + " s" : Math.ceilDiv(seconds, 60) + " min";
+  }
+
+  private void upgrade(TableUpgrade upgrade, Term term, Part part) {
+    long began = System.nanoTime();
+    long shown = began;
+    long done = 0;
+    for (long some = upgrade.step(term, part); some > 0; some = upgrade.step(term, part)) {
+      done += some;
+      long now = System.nanoTime();
+      if (now - shown > BETWEEN_LINES.toNanos()) {
+        shown = now;
+        long left = (now - began) / 1_000_000_000 * Math.max(0, part.rows() - done) / done;
+        console
+            .err()
+            .println(
+                "%s: %,d of %,d rows, %s left"
+                    .formatted(part.table(), done, part.rows(), time(left)));
+      }
+    }
+    console.out().println("%s: %,d rows".formatted(part.table(), done));
+  }
+}

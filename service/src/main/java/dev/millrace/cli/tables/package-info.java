@@ -1,0 +1,2 @@
+/** Upgrades the tables of a stopped pipeline. */
+package dev.millrace.cli.tables;

@@ -1,0 +1,101 @@
+package dev.millrace.cli.verify;
+
+import dev.millrace.config.MillraceConfig;
+import dev.millrace.config.PipelineConfig;
+import dev.millrace.http.Verifications;
+import dev.millrace.model.Failure;
+import dev.millrace.model.MillraceException;
+import dev.millrace.model.Namespace;
+import dev.millrace.verify.Findings;
+import dev.millrace.verify.Progress;
+import dev.millrace.wiring.Wiring;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Verifies pipelines of this instance for the web page, each on a thread of its own. */
+public final class BackgroundVerifications implements Verifications {
+  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final String RUNNING = "running";
+
+  private final MillraceConfig config;
+  private final Map<String, Status> last = new ConcurrentHashMap<>();
+
+  /** The pipelines that are being compared. */
+  private final Set<String> running = ConcurrentHashMap.newKeySet();
+
+  public BackgroundVerifications(MillraceConfig config) {
+    this.config = config;
+  }
+
+  @Override
+  public void start(PipelineConfig pipeline) {
+    Comparison.obstacle(pipeline)
+        .ifPresent(why -> {
+          throw Failure.fatal("MR-CONFIG", why);
+        });
+    if (!running.add(pipeline.name())) {
+      return;
+    }
+    last.put(pipeline.name(), new Status(RUNNING, "Comparison started.", 0));
+    Thread.ofPlatform()
+        .daemon()
+        .name("millrace-verify-" + pipeline.name())
+        .start(() -> {
+          last.put(pipeline.name(), run(pipeline));
+          running.remove(pipeline.name());
+        });
+  }
+
+  private Status run(PipelineConfig pipeline) {
+    Progress progress =
+        new Progress() {
+          @Override
+          public void at(Namespace namespace, Part part, long done, long estimated) {
+            say("Comparing %s: %,d of about %,d".formatted(namespace, done, estimated));
+          }
+
+          @Override
+          public void say(String line) {
+            last.put(pipeline.name(), new Status(RUNNING, line, 0));
+          }
+        };
+    try (Comparison comparison =
+        Comparison.open(new Wiring(config), pipeline, PATIENCE, progress)) {
+      return done(comparison.verification().run());
+    } catch (MillraceException e) {
+      return new Status("failed", "Comparison failed: " + e.failure().message(), 0);
+    } catch (RuntimeException | Error e) {
+      return new Status("failed", "Comparison failed: " + e, 0);
+    }
+  }
+
+  static Status done(Findings found) {
+    List<String> results = new ArrayList<>();
+    if (!found.differing().isEmpty()) {
+      results.add(
+          "%,d rows differ. `millrace verify --repair` repairs them"
+              .formatted(found.differing().size()));
+    }
+    results.addAll(VerifyReport.reservations(found));
+    return new Status(
+        "done",
+        "Compared %,d documents at %s: %s."
+            .formatted(
+                found.documents(),
+                Instant.now().truncatedTo(ChronoUnit.SECONDS),
+                results.isEmpty() ? "no difference" : String.join("; ", results)),
+        found.differing().size() + found.deadLetters() + found.undelivered(),
+        results.isEmpty());
+  }
+
+  @Override
+  public Status status(PipelineConfig pipeline) {
+    return last.getOrDefault(pipeline.name(), new Status("none", "", 0));
+  }
+}

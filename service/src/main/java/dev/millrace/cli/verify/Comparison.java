@@ -1,0 +1,77 @@
+package dev.millrace.cli.verify;
+
+import dev.millrace.checkpoint.CheckpointStore;
+import dev.millrace.cli.common.PipelineOwners;
+import dev.millrace.config.PipelineConfig;
+import dev.millrace.model.Operation;
+import dev.millrace.table.TableView;
+import dev.millrace.verify.Progress;
+import dev.millrace.verify.Verification;
+import dev.millrace.verify.VerificationParts;
+import dev.millrace.wiring.Wiring;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+
+/** A comparison of a pipeline's source with its target, with all that it reads open. */
+final class Comparison implements AutoCloseable {
+  private static final Set<Operation> OF_DOCUMENTS =
+      Set.of(Operation.INSERT, Operation.UPDATE, Operation.REPLACE, Operation.DELETE);
+
+  private final TableView tables;
+  private final CheckpointStore store;
+  private final Verification verification;
+
+  private Comparison(TableView tables, CheckpointStore store, Verification verification) {
+    this.tables = tables;
+    this.store = store;
+    this.verification = verification;
+  }
+
+  /** Why a pipeline's target always differs from its source; empty if it need not. */
+  static Optional<String> obstacle(PipelineConfig pipeline) {
+    return pipeline.source().operations().containsAll(OF_DOCUMENTS)
+        ? Optional.empty()
+        : Optional.of(
+            "pipeline %s does not replicate every insert, update, replace and delete, so its target always differs from the source"
+                .formatted(pipeline.name()));
+  }
+
+  /**
+   * @param patience how long rows are checked again that keep changing
+   */
+  static Comparison open(
+      Wiring wiring, PipelineConfig pipeline, Duration patience, Progress progress) {
+    TableView tables = wiring.tables(pipeline);
+    CheckpointStore store = null;
+    try {
+      store = wiring.store(pipeline);
+      VerificationParts parts =
+          new VerificationParts(
+              store,
+              wiring.changes(pipeline),
+              edits -> wiring.scope(pipeline, edits),
+              tables,
+              stored -> PipelineOwners.isMoving(stored, pipeline.name()));
+      boolean drops = pipeline.source().operations().contains(Operation.DROP);
+      return new Comparison(tables, store, new Verification(parts, drops, patience, progress));
+    } catch (RuntimeException e) {
+      tables.close();
+      if (store != null) {
+        store.close();
+      }
+      throw e;
+    }
+  }
+
+  Verification verification() {
+    return verification;
+  }
+
+  @Override
+  public void close() {
+    verification.close();
+    store.close();
+    tables.close();
+  }
+}

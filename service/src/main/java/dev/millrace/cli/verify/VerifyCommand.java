@@ -1,0 +1,131 @@
+package dev.millrace.cli.verify;
+
+import dev.millrace.cli.common.CommandFailure;
+import dev.millrace.cli.common.ConfigFileOptions;
+import dev.millrace.cli.common.Console;
+import dev.millrace.cli.control.RequestCommand;
+import dev.millrace.client.RunningInstance;
+import dev.millrace.config.LogConfig;
+import dev.millrace.config.MillraceConfig;
+import dev.millrace.config.PipelineConfig;
+import dev.millrace.engine.CopyPlan;
+import dev.millrace.settings.Values;
+import dev.millrace.verify.Findings;
+import dev.millrace.verify.Verification;
+import dev.millrace.wiring.Wiring;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Compares what a pipeline keeps with what it follows. */
+@Command(
+    name = "verify",
+    description = {
+      "Compares every document in the source with its row in the target.",
+      "Works while both sides change. Only reads, unless you add --repair. Prints the result as one line of JSON on stdout, and examples of differences on stderr."
+    },
+    exitCodeList = {
+      "0:no difference beside dead letters and undelivered changes; with --repair, all differences are repaired",
+      "1:there are differences, or the running instance refused to repair them",
+      "2:wrong arguments, configuration or token; or this target cannot be compared",
+      "4:a server or the running instance does not answer, or some rows could not be compared"
+    },
+    footer = {
+      "",
+      "With --repair the running instance does the work. This command connects to it at `http.host` and `http.port`, and sends `http.token` or the variable HTTP_TOKEN.",
+      "",
+      "Example:",
+      "  ./millrace verify -f millrace.yaml"
+    })
+public final class VerifyCommand implements Callable<Integer> {
+  private final Console console;
+  @Mixin private ConfigFileOptions options = new ConfigFileOptions();
+
+  @Parameters(
+      paramLabel = "PIPELINE",
+      arity = "0..1",
+      description = {
+        "Name of the pipeline. Default: the only pipeline; required if the configuration has several."
+      })
+  private @Nullable String pipeline;
+
+  @Option(
+      names = "--repair",
+      description = {
+        "Let the running instance write the current documents to rows that differ. Default: only report them."
+      })
+  private boolean repair;
+
+  @Option(
+      names = "--wait",
+      paramLabel = "TIME",
+      description = {
+        "How long to check rows again that are still changing or not delivered yet, for example 5m. Default: ${DEFAULT-VALUE}."
+      })
+  private String wait = "60s";
+
+  public VerifyCommand(Console console) {
+    this.console = console;
+  }
+
+  @Override
+  public Integer call() {
+    Duration patience =
+        Values.duration(wait)
+            .orElseThrow(() ->
+                CommandFailure.usage(
+                    "--wait: found %2$s; expected %1$s".formatted(Values.DURATION, wait)));
+    List<String> names = options.takeFileFrom(pipeline == null ? List.of() : List.of(pipeline));
+    MillraceConfig config = options.load(console, LogConfig.Level.ERROR);
+    PipelineConfig one = ConfigFileOptions.one(config, names.isEmpty() ? null : names.getFirst());
+    RunningInstance instance = RunningInstance.of(config.http()).leading();
+    Wiring wiring = new Wiring(config);
+    long begun = System.nanoTime();
+    Comparison.obstacle(one)
+        .ifPresent(why -> {
+          throw CommandFailure.usage(why);
+        });
+    if (repair && instance.id().isEmpty()) {
+      throw RequestCommand.noInstance(instance);
+    }
+    try (VerifyProgress progress = new VerifyProgress(one.name(), console.err())) {
+      if (one.copy().snapshot() == CopyPlan.Snapshot.NEVER) {
+        progress.say(
+            "the pipeline has `snapshot: never`: documents that are older than its first start count as missing");
+      }
+      try (Comparison comparison = Comparison.open(wiring, one, patience, progress)) {
+        Verification verification = comparison.verification();
+        Findings found = verification.run();
+        progress.end();
+        VerifyReport report = new VerifyReport(one.name(), found, begun);
+        report.examples(console.err());
+        if (repair) {
+          repaired(
+              verification, report, new RepairRequest(instance, config.http().token(), one.name()));
+        }
+        console.out().println(report.json());
+        return report.exitCode();
+      }
+    }
+  }
+
+  private void repaired(Verification verification, VerifyReport report, RepairRequest renewal) {
+    try {
+      if (!renewal.ask(report.found().differing())) {
+        console
+            .err()
+            .println("the instance is still repairing rows: run `millrace verify` again later");
+      }
+    } catch (CommandFailure refusal) {
+      // What was found is told all the same.
+      console.out().println(report.json());
+      throw refusal;
+    }
+    report.repaired(verification.mended(report.found().differing()));
+  }
+}

@@ -1,0 +1,116 @@
+package dev.millrace.cli.verify;
+
+import dev.millrace.cli.common.ExitCode;
+import dev.millrace.model.ClusterTime;
+import dev.millrace.verify.Difference;
+import dev.millrace.verify.Findings;
+import java.io.PrintStream;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import tools.jackson.databind.json.JsonMapper;
+
+/** What a comparison came to: for people, for machines, and as an exit code. */
+final class VerifyReport {
+  private static final int MOST_EXAMPLES = 10;
+  private static final int SHOWN_KEY = 100;
+
+  private final String pipeline;
+  private final Findings found;
+  private final long begunNanos;
+  private long repaired;
+
+  VerifyReport(String pipeline, Findings found, long begunNanos) {
+    this.pipeline = pipeline;
+    this.found = found;
+    this.begunNanos = begunNanos;
+  }
+
+  Findings found() {
+    return found;
+  }
+
+  void repaired(long rows) {
+    repaired = rows;
+  }
+
+  /** Some of each kind, by their keys alone: what is in documents is nobody's business here. */
+  void examples(PrintStream err) {
+    for (Difference how : Difference.values()) {
+      found.differing().entrySet().stream()
+          .filter(row -> row.getValue().how() == how)
+          .limit(MOST_EXAMPLES)
+          .forEach(row ->
+              err.printf(
+                  "%-9s %s %s%n",
+                  how.name().toLowerCase(Locale.ROOT),
+                  row.getKey().namespace(),
+                  abbreviated(row.getKey().key())));
+    }
+    reservations(found).forEach(err::println);
+  }
+
+  /**
+   * Why the target is not known to equal the source, beside the rows that a repair would refresh.
+   */
+  static List<String> reservations(Findings found) {
+    List<String> lines = new ArrayList<>();
+    if (found.undelivered() > 0) {
+      lines.add(
+          "%,d rows are not delivered yet, because the pipeline is not running"
+              .formatted(found.undelivered()));
+    }
+    if (found.unsettled() > 0) {
+      lines.add(
+          "%,d rows could not be compared: they changed all the time (try a longer --wait), or their _id cannot be queried"
+              .formatted(found.unsettled()));
+    }
+    if (found.deadLetters() > 0) {
+      lines.add(
+          "%,d rows differ because the target rejected their documents: see `millrace deadletters list`"
+              .formatted(found.deadLetters()));
+    }
+    if (found.leftOut() > 0) {
+      lines.add(
+          "%,d collections could not be compared: see `millrace status`"
+              .formatted(found.leftOut()));
+    }
+    if (!found.complete()) {
+      lines.add(
+          "too many rows differ, so the comparison stopped: take a new snapshot with `millrace snapshot`");
+    }
+    return lines;
+  }
+
+  private static String abbreviated(String key) {
+    return key.length() <= SHOWN_KEY ? key : key.substring(0, SHOWN_KEY) + "…";
+  }
+
+  /** One line. */
+  String json() {
+    Map<String, Object> line = new LinkedHashMap<>();
+    line.put("pipeline", pipeline);
+    line.put("collections", found.collections());
+    line.put("left_out", found.leftOut());
+    line.put("documents", found.documents());
+    line.put("missing", found.count(Difference.MISSING));
+    line.put("different", found.count(Difference.DIFFERENT));
+    line.put("extra", found.count(Difference.EXTRA));
+    line.put("dead_letters", found.deadLetters());
+    line.put("undelivered", found.undelivered());
+    line.put("unsettled", found.unsettled());
+    line.put("repaired", repaired);
+    line.put("seconds", Math.round((System.nanoTime() - begunNanos) / 1e8) / 10.0);
+    line.put("cluster_time", ClusterTime.text(found.time()));
+    return JsonMapper.shared().writeValueAsString(line);
+  }
+
+  int exitCode() {
+    if (repaired < found.differing().size()) {
+      return ExitCode.FAILED;
+    }
+    return found.isDecided() ? ExitCode.OK : ExitCode.UNREACHABLE;
+  }
+}

@@ -1,0 +1,2 @@
+/** Runs comparisons of source and target, reports them, and requests repairs. */
+package dev.millrace.cli.verify;

@@ -1,0 +1,224 @@
+package dev.millrace.cli.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.mongodb.client.MongoDatabase;
+import com.sun.net.httpserver.HttpServer;
+import dev.millrace.cli.Ran;
+import dev.millrace.cli.common.ExitCode;
+import dev.millrace.config.ConfigReader;
+import dev.millrace.config.ConfigResult;
+import dev.millrace.lab.Lab;
+import dev.millrace.lab.Ports;
+import dev.millrace.testing.NeedsServers;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.bson.Document;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** "Ready to run" means that a document inserted now arrives; and nothing is left of the check. */
+@NeedsServers
+class CheckCommandTest {
+  private static final String SQLITE = "{type: sqlite, file: \"%s\"}";
+
+  private final String database = Lab.freshName("ready");
+  private final String schema = Lab.freshName("ready");
+  private final MongoDatabase source = Lab.mongo().client().getDatabase(database);
+  private int port = Ports.free();
+  @TempDir Path folder;
+
+  @BeforeEach
+  void fill() {
+    source.getCollection("orders").insertOne(new Document("_id", 1));
+    source.getCollection("users").insertOne(new Document("_id", 1));
+  }
+
+  @AfterEach
+  void drop() throws SQLException {
+    source.drop();
+    execute("DROP SCHEMA IF EXISTS " + schema + " CASCADE");
+  }
+
+  private Path configure(String sink, String more) throws IOException {
+    return Files.writeString(
+        folder.resolve("millrace.yaml"),
+        """
+        http: {port: %d}
+        pipelines:
+          - name: ready
+            source: {uri: "%s", database: %s}
+            sink: %s
+        %s
+        """
+            .formatted(port, Lab.mongo().uri(), database, sink, more));
+  }
+
+  private Ran check(String sink, String more) throws IOException {
+    return Ran.of(List.of("check"), configure(sink, more).toString());
+  }
+
+  private String postgres() {
+    return "{type: postgres, url: \"%s\", schema: %s}".formatted(Lab.postgres().uri(), schema);
+  }
+
+  @Test
+  void reportsSettingsForACollectionThatDoesNotExist() throws IOException {
+    Ran ran =
+        check(
+            "{type: sqlite, file: '%s', collections: {Users: {flatten: 1}, %s.orders: {flatten: 1}}}"
+                .formatted(folder.resolve("shop.db"), database),
+            "");
+    assertThat(ran.out()).containsOnlyOnce("matches no collection").contains("did you mean users?");
+  }
+
+  @Test
+  void acceptsANameWithItsDatabaseAndReportsItIfItIsAmbiguous() throws IOException {
+    Path file = configure("{type: stdout}", "");
+    Files.writeString(
+        file,
+        Files.readString(file)
+            .replace("database:", "collections: [%s.users], database:".formatted(database)));
+    assertThat(Ran.of(List.of("check"), file.toString()).out())
+        .contains("ready to run")
+        .doesNotContain("MR-SOURCE-ABSENT", "MR-SOURCE-AMBIGUOUS");
+    source.createCollection(database + ".users");
+    assertThat(Ran.of(List.of("check"), file.toString()).out()).contains("MR-SOURCE-AMBIGUOUS");
+  }
+
+  @Test
+  void leavesNothingBehindInSqlite() throws IOException {
+    Path state = folder.resolve("state.db");
+    Ran ran =
+        check(
+            SQLITE.formatted(folder.resolve("shop.db")), "    checkpoint: \"file:" + state + "\"");
+
+    assertThat(ran.out()).contains("ready to run").doesNotContain("ERROR");
+    assertThat(ran.code()).isEqualTo(ExitCode.OK);
+    try (Stream<Path> files = Files.list(folder)) {
+      assertThat(files).containsExactly(folder.resolve("millrace.yaml"));
+    }
+  }
+
+  @Test
+  void leavesNothingBehindInPostgresAndInTheSource() throws IOException, SQLException {
+    Ran ran = check(postgres(), "    checkpoint: source");
+
+    assertThat(ran.out()).contains("ready to run").doesNotContain("ERROR");
+    assertThat(rows("SELECT nspname FROM pg_namespace WHERE nspname = '" + schema + "'")).isEmpty();
+    assertThat(source.listCollectionNames().into(new ArrayList<>()))
+        .containsExactlyInAnyOrder("orders", "users");
+  }
+
+  @Test
+  void showsTheColumnsThatASampleChooses() {
+    source
+        .getCollection("wells")
+        .insertMany(
+            List.of(
+                Document.parse("{_id: 1, depth: ''}"),
+                Document.parse("{_id: 2, depth: 97.8, name: 'x'}")));
+
+    for (String sink : List.of(postgres(), SQLITE.formatted(folder.resolve("shop.db")))) {
+      // A busy server can exceed the time limit of a sample.
+      await()
+          .atMost(Duration.ofMinutes(3))
+          .untilAsserted(() ->
+              assertThat(check(sink, "").out())
+                  .contains(
+                      "table wells will get columns: _id (number), depth (number), name (text)",
+                      "-MISMATCH: column depth",
+                      "ready to run"));
+    }
+  }
+
+  @Test
+  void isReadyIfOtherSettingsNeedANewSnapshot() throws IOException {
+    source.getCollection("shops").insertOne(Document.parse("{_id: 1, address: {city: 'Lyon'}}"));
+    ConfigResult read = new ConfigReader(Map.of()).file(configure(postgres(), ""));
+    RunningProgram running = RunningProgram.start(((ConfigResult.Valid) read).config());
+    try (running) {
+      await()
+          .atMost(Duration.ofMinutes(3))
+          .ignoreExceptions()
+          .until(() -> !rows("SELECT id FROM " + schema + ".shops").isEmpty());
+    }
+
+    assertThat(check(postgres().replace("}", ", flatten: 1}"), "").out())
+        .contains(
+            "table shops will get columns: address__city (text)",
+            "MR-POSTGRES-COLUMN-UNFILLED",
+            "ready to run");
+  }
+
+  @Test
+  void reportsATableThatRejectsWritesAndTriesTheOthers() throws IOException, SQLException {
+    execute("CREATE SCHEMA " + schema);
+    execute("CREATE VIEW " + schema + ".orders AS SELECT 1 AS one");
+
+    Ran ran = check(postgres(), "");
+
+    assertThat(ran.out()).contains("ERROR").contains("not ready");
+    assertThat(ran.code()).isEqualTo(ExitCode.FAILED);
+    assertThat(rows("SELECT tablename FROM pg_tables WHERE schemaname = '" + schema + "'"))
+        .isEmpty();
+  }
+
+  @Test
+  void reportsATakenPortUnlessThisVeryConfigurationRuns() throws IOException {
+    String sink = SQLITE.formatted(folder.resolve("shop.db"));
+    HttpServer other =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    other.start();
+    try {
+      port = other.getAddress().getPort();
+      assertThat(check(sink, "").out()).contains("MR-HTTP-PORT", "not ready");
+    } finally {
+      other.stop(0);
+    }
+
+    port = Ports.free();
+    ConfigResult read = new ConfigReader(Map.of()).file(configure(sink, ""));
+    try (RunningProgram running = RunningProgram.start(((ConfigResult.Valid) read).config())) {
+      assertThat(running.url()).contains(String.valueOf(port));
+      assertThat(check(sink, "").out())
+          .contains("already running with this configuration", "ready to run");
+    }
+  }
+
+  private static void execute(String sql) throws SQLException {
+    try (Connection connection = DriverManager.getConnection(Lab.postgres().url());
+        Statement statement = connection.createStatement()) {
+      statement.execute("SET client_min_messages = error");
+      statement.execute(sql);
+    }
+  }
+
+  private static List<String> rows(String sql) throws SQLException {
+    List<String> rows = new ArrayList<>();
+    try (Connection connection = DriverManager.getConnection(Lab.postgres().url());
+        Statement statement = connection.createStatement();
+        ResultSet found = statement.executeQuery(sql)) {
+      while (found.next()) {
+        rows.add(found.getString(1));
+      }
+    }
+    return rows;
+  }
+}
