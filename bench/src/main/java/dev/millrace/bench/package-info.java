@@ -1,2 +1,2 @@
-/** Figures as ratios measured side by side, and long trials; nothing here ships. */
+/** Benchmarks and soak tests. They are not part of the shipped program. */
 package dev.millrace.bench;

@@ -16,7 +16,7 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Another process of Millrace, asked over HTTP. */
+/** A client for the HTTP API of another Millrace process. */
 public final class RunningInstance {
   /** How long an instance works on a request before it answers that it continues. */
   public static final Duration REQUEST_TAKES = Duration.ofSeconds(30);
@@ -56,7 +56,7 @@ public final class RunningInstance {
     return new RunningInstance(address, STARTED_WITHIN);
   }
 
-  /** The one that this configuration starts, seen from the same machine. */
+  /** Returns a client for the instance that runs this configuration on this machine. */
   public static RunningInstance of(HttpConfig http) {
     String host = http.host().equals(HttpConfig.ALL_INTERFACES) ? HttpConfig.LOOPBACK : http.host();
     return patient((host.contains(":") ? "[" + host + "]" : host) + ":" + http.port());
@@ -66,24 +66,24 @@ public final class RunningInstance {
     return address;
   }
 
-  /** Whether it can be asked: port 0 is any free one, which only that process knows. */
+  /** False for port 0: the process then chooses a free port, which only it knows. */
   public boolean hasKnownPort() {
     return !address.endsWith(":0");
   }
 
-  /** The instances that it is one of, as it sees them; empty when nobody answers. */
+  /** Returns the instance's view of its cluster; empty if it does not answer. */
   public Optional<JsonNode> cluster() {
     return get("/api/cluster");
   }
 
-  /** Whether it is one of several and was elected, as it says itself. */
+  /** Whether the instance reports that it is the elected leader. */
   public boolean leads() {
     return cluster()
         .filter(cluster -> cluster.path("role").asString("").equals("leader"))
         .isPresent();
   }
 
-  /** Who runs the pipelines: this one, or where it is one of several, the one that leads. */
+  /** Returns the leader of this instance's cluster if one is known, otherwise this instance. */
   public RunningInstance leading() {
     return cluster()
         .flatMap(cluster -> {
@@ -98,7 +98,9 @@ public final class RunningInstance {
         .orElse(this);
   }
 
-  /** The others of its cluster whose HTTP is known; none where it is alone, or nobody answers. */
+  /**
+   * Returns the other members whose HTTP address is known; empty if this instance does not answer.
+   */
   public List<RunningInstance> others() {
     JsonNode cluster = cluster().orElseGet(JsonMapper.shared()::createObjectNode);
     String self = cluster.path("instance").asString("");
@@ -110,30 +112,29 @@ public final class RunningInstance {
         .toList();
   }
 
-  /** The id of the instance that answers there; empty when nobody does, or a stranger. */
+  /** Returns the instance's id; empty if no Millrace process answers. */
   public Optional<String> id() {
     return get("/api/instance")
         .filter(node -> node.has("millrace"))
         .map(node -> node.path("instance").asString(""));
   }
 
-  /** The pipelines that it runs; empty when nobody answers, or a stranger. */
+  /** Returns the state of its pipelines; empty if no Millrace process answers. */
   public Optional<JsonNode> pipelines() {
     return id().isPresent() ? get("/api/pipelines").filter(JsonNode::isArray) : Optional.empty();
   }
 
   /**
-   * What it said to a request.
+   * The response to a request.
    *
-   * @param status HTTP's
-   * @param code empty where it was done, or is going to be
-   * @param body all of it
+   * @param status the HTTP status
+   * @param code the error code; empty if the request was accepted
    */
   public record Told(int status, String code, String message, JsonNode body) {
     private static final int ACCEPTED = 202;
     private static final int FIRST_REFUSAL = 300;
 
-    /** It goes on, and what comes of it is not known yet. */
+    /** Whether the instance is still working on the request. */
     public boolean isPending() {
       return status == ACCEPTED;
     }
@@ -144,9 +145,9 @@ public final class RunningInstance {
   }
 
   /**
-   * Asks it to change something. A stranger is never shown the token.
+   * Posts a request. The token is sent only after the server has identified itself as Millrace.
    *
-   * @return empty when nobody answers, or a stranger
+   * @return empty if no Millrace process answers
    */
   public Optional<Told> ask(String path, Map<String, ?> body, Optional<Secret> token) {
     if (id().isEmpty()) {

@@ -7,17 +7,17 @@ import me.tongfei.progressbar.ProgressBarStyle;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One bar, drawn by the library into a text of ours: it would write to the terminal on a thread of
- * its own, and know nothing of the lines that logs write between.
+ * Renders one progress bar into a string. If the library wrote to the terminal itself, its thread
+ * would overwrite log lines.
  */
 final class CopyBar implements AutoCloseable {
-  /** It never draws by itself. */
+  /** An update interval that disables the library's own redrawing. */
   private static final int NEVER_MILLIS = Integer.MAX_VALUE;
 
   private final ProgressBar bar;
   private volatile String text = "";
 
-  /** Who draws. The library draws once by itself, some time after it is built: nobody asked. */
+  /** The thread whose rendering counts. The library also renders once on its own thread. */
   private volatile @Nullable Thread drawing;
 
   CopyBar(Copying copy, ProgressBarStyle style, int width) {
@@ -39,7 +39,7 @@ final class CopyBar implements AutoCloseable {
     }
   }
 
-  /** As it looks now. */
+  /** Returns the bar for this progress. */
   String at(Copying copy) {
     drawing = Thread.currentThread();
     bar.maxHint(copy.estimated() < 0 ? -1 : Math.max(copy.estimated(), copy.copied()));

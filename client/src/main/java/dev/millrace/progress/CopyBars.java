@@ -12,8 +12,8 @@ import me.tongfei.progressbar.ConsoleProgressBarConsumer;
 import me.tongfei.progressbar.ProgressBarStyle;
 
 /**
- * A block of bars at the end of a terminal, drawn over itself. Log lines share the terminal: behind
- * them the block is drawn anew, below.
+ * Redraws progress bars in place at the bottom of a terminal. After a log line, it draws them below
+ * that line.
  */
 public final class CopyBars implements CopyDisplay {
   private static final int MOST_BARS = 8;
@@ -26,8 +26,8 @@ public final class CopyBars implements CopyDisplay {
   private long othersWhenDrawn;
 
   /**
-   * @param width the terminal's, in characters
-   * @param linesOfOthers how many lines anybody else has written to it so far
+   * @param width of the terminal, in characters
+   * @param linesOfOthers the number of log lines written to the terminal so far
    */
   CopyBars(PrintStream terminal, IntSupplier width, LongSupplier linesOfOthers) {
     this.terminal = terminal;
@@ -35,7 +35,7 @@ public final class CopyBars implements CopyDisplay {
     this.linesOfOthers = linesOfOthers;
   }
 
-  /** On a terminal as wide as it is. */
+  /** Creates bars that follow the terminal's width. */
   public static CopyBars on(PrintStream terminal, LongSupplier linesOfOthers) {
     return new CopyBars(
         terminal,

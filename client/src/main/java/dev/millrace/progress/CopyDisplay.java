@@ -2,13 +2,11 @@ package dev.millrace.progress;
 
 import java.util.List;
 
-/** Shows how far copies are. For one thread. */
+/** Shows the progress of snapshots or verifications. Not thread-safe. */
 public interface CopyDisplay extends AutoCloseable {
   /**
-   * Shows it as it is now.
-   *
-   * @param copies those under way; none ends what is shown
-   * @param nanos as {@link System#nanoTime}
+   * @param copies the collections in progress; an empty list clears the display
+   * @param nanos from {@link System#nanoTime}
    */
   void show(List<Copying> copies, long nanos);
 

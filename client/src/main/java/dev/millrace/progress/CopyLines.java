@@ -3,7 +3,7 @@ package dev.millrace.progress;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** One line for each copy every ten seconds: for logs, and for terminals that are none. */
+/** Prints a line for each collection every ten seconds, for output that is not a terminal. */
 public final class CopyLines implements CopyDisplay {
   private static final long EVERY_NANOS = 10_000_000_000L;
   private static final long FIRST_NANOS = 1_000_000_000L;
@@ -19,7 +19,7 @@ public final class CopyLines implements CopyDisplay {
   }
 
   /**
-   * @param doing what goes through the collections, as {@code verifying}
+   * @param doing the activity, such as {@code verifying}
    */
   public CopyLines(String doing, Consumer<String> out) {
     this.doing = doing;
@@ -33,7 +33,7 @@ public final class CopyLines implements CopyDisplay {
       return;
     }
     if (!any) {
-      // Its rate shows only after a while, and a copy that is over by then needs no line.
+      // The first line waits until a rate is known. A short snapshot needs no line.
       any = true;
       nextNanos = nanos + FIRST_NANOS;
       return;

@@ -9,7 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Turns pictures of copies into what moves between them. For one thread. */
+/** Computes the rows per second of snapshots from successive samples. Not thread-safe. */
 public final class CopyRates {
   private static final long WINDOW_NANOS = 10_000_000_000L;
   private static final long LEAST_NANOS = 500_000_000L;
@@ -19,10 +19,10 @@ public final class CopyRates {
   private record Sample(long nanos, long copied) {}
 
   /**
-   * The collections that are being copied: begun, neither paused nor done.
+   * Returns the progress of each snapshot that has started and is neither paused nor complete.
    *
-   * @param views where each pipeline's copying stands, by its name
-   * @param nanos as {@link System#nanoTime}, later with every call
+   * @param views the snapshot state of each pipeline, by name
+   * @param nanos from {@link System#nanoTime}
    */
   public List<Copying> at(Map<String, CopyView> views, long nanos) {
     List<Copying> all = new ArrayList<>();
@@ -53,10 +53,10 @@ public final class CopyRates {
     return all;
   }
 
-  /** Over the last ten seconds; below 0 until half a second was seen. */
+  /** Rows per second over the last ten seconds; negative during the first half second. */
   private static double rate(Deque<Sample> seen, Sample now) {
     if (!seen.isEmpty() && seen.getLast().copied() > now.copied()) {
-      // It began anew.
+      // The snapshot has restarted.
       seen.clear();
     }
     while (seen.size() > 1 && now.nanos() - seen.getFirst().nanos() > WINDOW_NANOS) {

@@ -3,12 +3,11 @@ package dev.millrace.progress;
 import java.util.StringJoiner;
 
 /**
- * One collection that is being copied, at one moment.
+ * The progress of reading one collection.
  *
- * @param pipeline its name
- * @param collection with its database
- * @param estimated rows when it began; below 0 where not known
- * @param perSecond rows; below 0 where not known yet
+ * @param collection as {@code database.collection}
+ * @param estimated the number of rows at the start; negative if unknown
+ * @param perSecond rows per second; negative if unknown
  */
 public record Copying(
     String pipeline,
@@ -20,7 +19,7 @@ public record Copying(
     int ranges) {
   static final String SNAPSHOT = "snapshot of";
 
-  /** Seconds until all is copied at the present rate; below 0 where not known. */
+  /** The remaining time at the present rate; negative if unknown. */
   public long secondsLeft() {
     return estimated < 0 || perSecond < 1
         ? -1
@@ -35,11 +34,7 @@ public record Copying(
     return line(SNAPSHOT);
   }
 
-  /**
-   * The same of something else that goes through a collection.
-   *
-   * @param doing as {@code verifying}
-   */
+  /** Like {@link #line()}, for another activity such as {@code verifying}. */
   String line(String doing) {
     StringJoiner line = new StringJoiner(", ");
     line.add(
@@ -49,7 +44,7 @@ public record Copying(
     return line.toString();
   }
 
-  /** What stands behind a bar: {@code 85,000/s, about 21 s left, 3 of 8 ranges}. */
+  /** The text after a bar: {@code 85,000/s, about 21 s left, 3 of 8 ranges}. */
   public String behind() {
     StringJoiner line = new StringJoiner(", ");
     rest(line);

@@ -2,25 +2,25 @@ package dev.millrace.progress;
 
 import java.io.PrintStream;
 
-/** One line that changes: over itself on a terminal, now and then a new one elsewhere. */
+/** A status line. A terminal shows it in place; other output gets a new line at intervals. */
 public final class TerminalLine {
   private static final long REDRAW_NANOS = 200_000_000L;
 
   private final PrintStream out;
   private final long plainNanos;
-  // Said by the launcher, which sees what stderr is.
+  // The launcher sets the property if stderr is a terminal.
   private final boolean terminal = Boolean.getBoolean("millrace.terminal");
   private long shownNanos = System.nanoTime();
 
   /**
-   * @param plainNanos how long from one line to the next where there is no terminal
+   * @param plainNanos the interval between lines if the output is not a terminal
    */
   public TerminalLine(PrintStream out, long plainNanos) {
     this.out = out;
     this.plainNanos = plainNanos;
   }
 
-  /** Whether it is time to show it anew. */
+  /** Whether it is time for an update. */
   public boolean isDue(long nanos) {
     return nanos - shownNanos >= (terminal ? REDRAW_NANOS : plainNanos);
   }
@@ -35,12 +35,12 @@ public final class TerminalLine {
     }
   }
 
-  /** Shows it for good. */
+  /** Prints the final text, which stays visible. */
   public void last(String text) {
     out.println((terminal ? "\r\u001b[2K" : "") + text);
   }
 
-  /** Takes it away where it would stand in the way of other text. */
+  /** Erases the line, to make room for other output. */
   public void clear() {
     if (terminal) {
       out.print("\r\u001b[2K");

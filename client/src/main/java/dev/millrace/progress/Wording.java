@@ -2,7 +2,7 @@ package dev.millrace.progress;
 
 import java.util.Locale;
 
-/** Figures in words. A figure below 0 is not known. */
+/** Formats counts and durations. A negative value means unknown. */
 public final class Wording {
   private static final long MINUTE = 60;
   private static final long HOUR = 60 * MINUTE;
@@ -19,7 +19,7 @@ public final class Wording {
         .formatted(number(copied), number(estimated), percent(copied, estimated));
   }
 
-  /** A whole number from 0 to 100: an estimate is soon overtaken. */
+  /** Returns at most 100, because the count can exceed the estimate. */
   public static int percent(long copied, long estimated) {
     return estimated <= 0 ? 0 : (int) Math.clamp(copied * 100.0 / estimated, 0, 100);
   }

@@ -10,11 +10,11 @@ import org.bson.BsonDocument;
 import org.bson.BsonValue;
 
 /**
- * One case of a test file, whichever format that has.
+ * One case of a test file, independent of the file's format.
  *
- * @param requirements each of them has to be met; one is met when any of its alternatives is
- * @param data what the collections hold before
- * @param outcome what they hold behind
+ * @param requirements all must be met, each by any of its alternatives
+ * @param data the collections before the test
+ * @param outcome the expected collections after it
  */
 record Case(
     List<List<Requirement>> requirements,
@@ -28,10 +28,10 @@ record Case(
   record Contents(MongoNamespace namespace, List<BsonDocument> documents) {}
 
   /**
-   * A deployment that a case is made for.
+   * The deployments that a case applies to.
    *
-   * @param below the first version that it is not made for any more
-   * @param topologies as the unified format calls them; empty for all
+   * @param below the exclusive upper bound of the server version
+   * @param topologies by their names in the unified format; empty for all
    */
   record Requirement(
       Optional<Version> from,
@@ -40,7 +40,7 @@ record Case(
       Optional<Boolean> auth,
       boolean serverless) {
 
-    /** Why this is another deployment; empty when it is one of those. */
+    /** Returns why the deployment does not meet this requirement, if it does not. */
     Optional<String> unmet(Deployment deployment) {
       List<String> why = new ArrayList<>();
       from.filter(version -> !deployment.version().isAtLeast(version))
@@ -60,14 +60,13 @@ record Case(
     }
   }
 
-  /** What operations are called on. */
+  /** A client, database or collection that operations use. */
   sealed interface Entity {
     String id();
 
     /**
-     * @param retryWrites false only where the case says so
-     * @param observed kinds of events, as {@link Seen} calls them
-     * @param allRouters of a sharded deployment; otherwise one, which has the fail point
+     * @param observed the kinds of events to check; see {@link Seen#KINDS}
+     * @param allRouters whether to use all routers, or only the one with the fail point
      */
     record Client(String id, boolean retryWrites, Set<String> observed, boolean allRouters)
         implements Entity {}
@@ -75,7 +74,7 @@ record Case(
     record Database(String id, String client, String name) implements Entity {}
 
     /**
-     * @param w how many members acknowledge a write, if that is said; 0 for none
+     * @param w the write concern, if the case sets one
      */
     record Collection(String id, String database, String name, Optional<Integer> w)
         implements Entity {}
@@ -89,7 +88,7 @@ record Case(
    */
   record Step(String name, String object, BsonDocument arguments, Expected expected) {}
 
-  /** What comes of an operation. */
+  /** The expected outcome of an operation. */
   sealed interface Expected {
     /** Anything but an error. */
     record Success() implements Expected {}

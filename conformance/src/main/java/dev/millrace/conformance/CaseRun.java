@@ -18,7 +18,7 @@ final class CaseRun {
   private final Entities entities;
   private final Operations operations;
 
-  /** What was expected, and this driver does not tell. */
+  /** Expectations that cannot be checked, because the driver does not expose the values. */
   private String unchecked = "";
 
   private CaseRun(Deployment deployment, Entities entities) {
@@ -33,7 +33,7 @@ final class CaseRun {
     if (unmet.isPresent()) {
       return new Verdict.Skipped("needs " + unmet.get());
     }
-    // Whatever somebody else left on.
+    // An earlier run may have left fail points on.
     deployment.failPoints().off();
     one.data().forEach(deployment::fill);
     try (Entities entities = new Entities(deployment)) {

@@ -9,11 +9,14 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Tries whether writes through the MongoDB Java driver are applied once, whatever goes wrong. */
+/**
+ * Tests whether retryable writes of the MongoDB Java driver are applied exactly once despite
+ * failures.
+ */
 public final class Conformance {
   private Conformance() {}
 
-  /** How results are told. */
+  /** The format of the report. */
   public enum Format {
     /** A line for each test, and a summary as the last one. */
     TEXT,
@@ -22,11 +25,9 @@ public final class Conformance {
   }
 
   /**
-   * What is run and how.
-   *
-   * @param folders with test files; if there are none, our own files and the prose tests are run
-   * @param only of {@code FILE: DESCRIPTION}
-   * @param anyway also where there are databases of somebody's
+   * @param folders with test files; if empty, the bundled files and the prose tests run
+   * @param only selects tests by {@code FILE: DESCRIPTION}
+   * @param anyway whether to run although the deployment has other databases
    */
   public record Options(
       List<Path> folders, Predicate<String> only, boolean anyway, Format format) {}
@@ -66,11 +67,7 @@ public final class Conformance {
     return results.stream().noneMatch(result -> result.verdict() instanceof Verdict.Failed);
   }
 
-  /**
-   * What came of a trial.
-   *
-   * @param nanos that it took
-   */
+  /** The verdict and duration of one test. */
   record Result(Trial trial, Verdict verdict, long nanos) {
     static Result of(Trial trial, Deployment deployment) {
       long begun = System.nanoTime();

@@ -28,9 +28,12 @@ import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonValue;
 
-/** The deployment that is tried. While it is open, also a sudden end switches fail points off. */
+/**
+ * The deployment under test. A shutdown hook switches its fail points off if the process is
+ * stopped.
+ */
 final class Deployment implements AutoCloseable {
-  /** Ours; files of the unified format name their own. */
+  /** The default test database. Files in the unified format name their own. */
   static final String DATABASE = "millrace_conformance";
 
   private static final Set<String> NOBODYS = Set.of("admin", "config", "local", DATABASE);
@@ -62,10 +65,10 @@ final class Deployment implements AutoCloseable {
   }
 
   /**
-   * Connects, and looks whether tests may run here.
+   * Connects, and checks that tests may run on this deployment.
    *
-   * @param anyway also where there are databases of somebody's
-   * @throws MillraceException when they may not, or nobody answers
+   * @param anyway whether to accept a deployment that has other databases
+   * @throws MillraceException if they may not, or it cannot be reached
    */
   static Deployment open(String uri, boolean anyway) {
     ConnectionString address = address(uri);
@@ -124,7 +127,7 @@ final class Deployment implements AutoCloseable {
     boolean enabled;
     try {
       BsonDocument answer = client.getDatabase("admin").runCommand(question, BsonDocument.class);
-      // Older servers have a number for it.
+      // Older servers return a number instead of a boolean.
       enabled = ENABLED.contains(answer.get("enableTestCommands", BsonBoolean.FALSE));
     } catch (MongoCommandException e) {
       enabled = false;
@@ -146,9 +149,10 @@ final class Deployment implements AutoCloseable {
   }
 
   /**
-   * For a client that is tried: what the URI says, and retryable writes unless it says otherwise.
+   * Returns the settings of a client under test. Retryable writes are on unless the URI disables
+   * them.
    *
-   * @param allRouters of a sharded deployment; a fail point is on one
+   * @param allRouters whether to use all routers, or only the one with the fail point
    */
   MongoClientSettings.Builder tried(boolean allRouters) {
     MongoClientSettings.Builder settings = settings(uri);
@@ -158,7 +162,7 @@ final class Deployment implements AutoCloseable {
     return settings;
   }
 
-  /** False where the URI switches them off: then nothing may switch them on again. */
+  /** False if the URI disables retryable writes. No test may override that. */
   boolean retryWrites() {
     return !Boolean.FALSE.equals(uri.getRetryWritesValue());
   }
@@ -208,7 +212,6 @@ final class Deployment implements AutoCloseable {
     return addresses().size();
   }
 
-  /** For people. */
   String description() {
     return "MongoDB %s, %s".formatted(version, topology());
   }
@@ -217,7 +220,7 @@ final class Deployment implements AutoCloseable {
     return version;
   }
 
-  /** As the unified format calls it. */
+  /** Returns the topology's name in the unified format. */
   String topology() {
     if (Boolean.TRUE.equals(uri.isLoadBalanced())) {
       return "load-balanced";
@@ -227,7 +230,6 @@ final class Deployment implements AutoCloseable {
         : hello.containsKey("msg") ? "sharded" : "single";
   }
 
-  /** Whether there is a login. */
   boolean auth() {
     return uri.getCredential() != null;
   }
@@ -236,7 +238,7 @@ final class Deployment implements AutoCloseable {
     return failPoints;
   }
 
-  /** A collection of a test, with this and nothing else in it. */
+  /** Prepares a collection with exactly these documents. */
   MongoCollection<BsonDocument> fill(Case.Contents contents) {
     MongoDatabase database = client.getDatabase(contents.namespace().getDatabaseName());
     ours.add(database.getName());
@@ -251,7 +253,7 @@ final class Deployment implements AutoCloseable {
     return collection;
   }
 
-  /** What the primary holds, in the order of the {@code _id}s. */
+  /** Reads a collection from the primary, in {@code _id} order. */
   List<BsonDocument> read(Case.Contents like) {
     return client
         .getDatabase(like.namespace().getDatabaseName())
@@ -261,7 +263,7 @@ final class Deployment implements AutoCloseable {
         .into(new ArrayList<>());
   }
 
-  /** Switches fail points off, and drops what was made. */
+  /** Switches fail points off, and drops the databases that the tests created. */
   @Override
   public void close() {
     failPoints.close();
@@ -271,7 +273,7 @@ final class Deployment implements AutoCloseable {
     try {
       Runtime.getRuntime().removeShutdownHook(hook);
     } catch (IllegalStateException ending) {
-      // The hook finds them off.
+      // The JVM is shutting down, and the hook has nothing left to do.
     }
   }
 }

@@ -14,7 +14,7 @@ import org.bson.BsonDocument;
 
 /** The clients, databases and collections of one case, by their ids. */
 final class Entities implements AutoCloseable {
-  /** What operations are called on that are none of MongoDB's. */
+  /** The object of operations that the test runner executes itself. */
   static final String RUNNER = "testRunner";
 
   private final Deployment deployment;
@@ -23,10 +23,10 @@ final class Entities implements AutoCloseable {
   private final Map<String, MongoCollection<BsonDocument>> collections = new HashMap<>();
 
   /**
-   * A client that is tried.
+   * A client under test.
    *
-   * @param observed which events the case looks at; {@code seen} has all, for whoever reads of a
-   *     failure
+   * @param observed the kinds of events that the case checks; all are recorded for the failure
+   *     report
    */
   record Client(MongoClient client, Seen seen, Set<String> observed) {}
 
@@ -86,7 +86,7 @@ final class Entities implements AutoCloseable {
     return entity;
   }
 
-  /** What all clients sent and what came of it, for people. */
+  /** The commands of all clients with their outcomes, for the failure report. */
   List<String> lines() {
     return clients.values().stream().flatMap(client -> client.seen().lines().stream()).toList();
   }

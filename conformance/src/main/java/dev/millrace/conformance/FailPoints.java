@@ -16,20 +16,22 @@ import org.bson.BsonDocument;
 import org.bson.BsonString;
 
 /**
- * The fail points of all members of a deployment. They are switched off on each of them, whoever is
- * the primary by now. Thread-safe, for the end of the process switches them off as well.
+ * Sets fail points, and switches them off on all members, because the primary may have changed.
+ * Thread-safe, because a shutdown hook uses it too.
  */
 final class FailPoints implements AutoCloseable {
   private static final long LONGEST_WRITE_NANOS = TimeUnit.SECONDS.toNanos(3);
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
-  /** Retryable writes. */
+  /** Lists the retryable writes in progress. */
   private static final BsonDocument WRITES =
       BsonDocument.parse("{currentOp: 1, active: true, 'command.txnNumber': {$exists: true}}");
 
   private final List<Member> members = new ArrayList<>();
 
-  /** Somebody else may have left these on; any other one is known once it was set. */
+  /**
+   * The fail points to switch off: two that an earlier run may have left on, and all that were set.
+   */
   private final Set<String> names =
       new HashSet<>(Set.of("failCommand", "onPrimaryTransactionalWrite"));
 
@@ -62,8 +64,8 @@ final class FailPoints implements AutoCloseable {
   }
 
   /**
-   * Switches all off behind a test. A write whose connection broke may still be under way, and goes
-   * through as soon as nothing stops it: so waits for its end, but not for one that hangs.
+   * Switches all fail points off after a test. It first waits briefly for writes whose connection
+   * broke, because they would otherwise succeed late.
    */
   void offBehind() {
     long end = System.nanoTime() + LONGEST_WRITE_NANOS;
@@ -73,7 +75,6 @@ final class FailPoints implements AutoCloseable {
     off();
   }
 
-  /** Switches all off. */
   synchronized void off() {
     for (Member member : members) {
       for (String name : names) {
@@ -87,7 +88,7 @@ final class FailPoints implements AutoCloseable {
     return fired;
   }
 
-  /** Switches all off for good. */
+  /** Switches all fail points off, and refuses new ones. */
   @Override
   public synchronized void close() {
     if (!closed) {
@@ -109,7 +110,7 @@ final class FailPoints implements AutoCloseable {
             .getArray("inprog")
             .isEmpty();
       } catch (MongoException e) {
-        // It is gone, or may not be asked.
+        // The member is down, or the user may not run currentOp.
         return false;
       }
     }
@@ -129,7 +130,7 @@ final class FailPoints implements AutoCloseable {
         Long before = counts.put(name, count);
         return before == null ? 0 : count - before;
       } catch (MongoSocketException | MongoTimeoutException e) {
-        // A member that is gone took its fail points with it.
+        // A member that is down has lost its fail points.
         return 0;
       }
     }

@@ -16,9 +16,9 @@ import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 
 /**
- * A primary steps down without its client noticing: the next write fails on the old primary, and
- * its retry succeeds on the new one. Three clients: one that is tried, one that asks the old
- * primary, and one that makes it step down and hangs.
+ * Tests that a write fails on a primary that has stepped down unnoticed, and that its retry
+ * succeeds on the new one. It uses three clients: the one under test, one that polls the old
+ * primary, and one that blocks in the step-down.
  */
 final class Failover {
   private static final String HANG =
@@ -36,7 +36,7 @@ final class Failover {
     ServerAddress old = deployment.primary();
     try (MongoClient tried =
             bench.client(settings ->
-                // One that streams its monitoring hears of the election at once.
+                // With streaming monitoring, the client would notice the election at once.
                 settings.applyToServerSettings(server ->
                     server
                         .heartbeatFrequency(PATIENCE_SECONDS, TimeUnit.SECONDS)
@@ -62,7 +62,7 @@ final class Failover {
           .getDatabase("admin")
           .runCommand(BsonDocument.parse("{replSetStepDown: 60, force: true}"));
     } catch (MongoException e) {
-      // Whether it is answered is no matter: it is looked whether it was done.
+      // The reply does not matter: the test polls for the step-down.
     }
   }
 
@@ -95,7 +95,7 @@ final class Failover {
         "session and transaction number of the retry", identity(attempt), identity(retry));
   }
 
-  /** By which the server knows a write again. */
+  /** Returns the session and transaction number, by which the server recognizes a retry. */
   private static BsonDocument identity(Seen.Event started) {
     BsonDocument command = started.body().getDocument("command");
     return new BsonDocument("lsid", command.getDocument("lsid"))

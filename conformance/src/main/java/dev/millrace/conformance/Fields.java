@@ -9,8 +9,8 @@ import org.bson.BsonDocument;
 import org.bson.BsonValue;
 
 /**
- * A document of a test file, read field by field. A field that nobody asked for is one that this
- * program does not know: a case that has one must fail, for it may pass only because of it.
+ * Reads a document of a test file, and tracks which fields were read. An unread field is
+ * unsupported and fails the case, which might otherwise pass by ignoring it.
  */
 final class Fields {
   private final String of;
@@ -18,14 +18,14 @@ final class Fields {
   private final Set<String> read = new HashSet<>();
 
   /**
-   * @param of what it describes, for people: {@code insertOne}
+   * @param of names the document in messages, such as {@code insertOne}
    */
   Fields(String of, BsonDocument document) {
     this.of = of;
     this.document = document;
   }
 
-  /** What a test file asks for, and nobody here knows. */
+  /** A test file uses a feature that this runner does not support. */
   static final class NotUnderstood extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -63,17 +63,14 @@ final class Fields {
     return value(name).asDocument();
   }
 
-  /** Empty where there is none. */
   BsonDocument documentOrNone(String name) {
     return find(name).map(BsonValue::asDocument).orElseGet(BsonDocument::new);
   }
 
-  /** Empty where there are none. */
   List<BsonDocument> documents(String name) {
     return find(name).map(Fields::documents).orElse(List.of());
   }
 
-  /** Empty where there are none. */
   List<String> texts(String name) {
     return find(name)
         .map(list -> list.asArray().stream().map(value -> value.asString().getValue()).toList())
@@ -106,7 +103,6 @@ final class Fields {
     return new Fields(name, document.getDocument(name));
   }
 
-  /** What it describes. */
   String of() {
     return of;
   }

@@ -30,7 +30,7 @@ final class LegacyFormat implements TestFiles.Format {
   private final List<BsonDocument> data;
 
   /**
-   * @param file all but its tests
+   * @param file the file's top-level fields
    */
   LegacyFormat(Fields file) {
     this.data = file.documents("data");
@@ -41,7 +41,7 @@ final class LegacyFormat implements TestFiles.Format {
     file.finish();
   }
 
-  /** What the files of 2018 do not say, but their description: all are for replica sets. */
+  /** Files of 2018 name no topology, but their description requires a replica set. */
   private static Requirement replicaSet(Fields file) {
     return new Requirement(
         file.findText("minServerVersion").map(Version::in),
@@ -120,7 +120,7 @@ final class LegacyFormat implements TestFiles.Format {
   private static Expected expected(String operation, Fields outcome) {
     Optional<BsonValue> result = outcome.find("result");
     if (!outcome.flag("error", false)) {
-      // What these return is a document of the collection, not one of counts.
+      // These operations return a stored document, which must match exactly.
       boolean whole = operation.startsWith("findOneAnd");
       return result
           .<Expected>map(value -> new Expected.Result(value, whole))

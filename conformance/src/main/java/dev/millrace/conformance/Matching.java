@@ -16,19 +16,19 @@ import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares what came with what was expected. Numbers are equal by value, fields stand in any order.
- * A document at the root may have more fields than are expected, one within it may not. Instead of
- * a value, {@code {$$exists: …}} and {@code {$$unsetOrMatches: …}} may be expected.
+ * Compares actual with expected values. Numbers count by value, and field order is ignored. Only a
+ * root document may have extra fields. The operators {@code $$exists} and {@code $$unsetOrMatches}
+ * are supported.
  */
 final class Matching {
   private Matching() {}
 
-  /** Something else came. */
+  /** An actual value differs from the expected one. */
   static final class Mismatch extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     /**
-     * @param what of it: {@code the result of insertOne}
+     * @param what names the value, such as {@code the result of insertOne}
      */
     Mismatch(String what, Object expected, Object actual) {
       super("%s%n  expected: %s%n  actual:   %s".formatted(what, expected, actual));
@@ -36,7 +36,7 @@ final class Matching {
   }
 
   /**
-   * @param whole whether also a document at the root may have no more fields
+   * @param whole whether extra fields are a mismatch in the root document too
    */
   static void value(String what, BsonValue expected, @Nullable BsonValue actual, boolean whole) {
     if (!matches(expected, actual, whole)) {
@@ -44,7 +44,7 @@ final class Matching {
     }
   }
 
-  /** Without the quotes' being doubled, and without the name of a Java class. */
+  /** Formats a value as JSON. */
   private static String shown(BsonValue value) {
     String json = new BsonDocument("v", value).toJson();
     return json.substring("{\"v\": ".length(), json.length() - 1);
@@ -92,7 +92,7 @@ final class Matching {
   /**
    * Compares an error with {@code expectError}.
    *
-   * @return what could not be compared, because this driver does not tell it; empty if nothing
+   * @return the expectations that cannot be checked with this driver; empty if there are none
    */
   static String error(BsonDocument properties, MongoException error) {
     Fields expected = new Fields("expectError", properties);

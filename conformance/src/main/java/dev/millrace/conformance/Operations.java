@@ -35,11 +35,10 @@ import org.jspecify.annotations.Nullable;
  */
 record Operations(Deployment deployment, Entities entities) {
   /**
-   * Runs one.
+   * Runs an operation, and returns its result in the form of the test files.
    *
-   * @return its result, as the formats have it
-   * @throws Fields.NotUnderstood when nothing was sent
-   * @throws com.mongodb.MongoException as the driver does
+   * @throws Fields.NotUnderstood if it is unsupported; nothing was sent
+   * @throws com.mongodb.MongoException if the driver throws it
    */
   BsonValue run(Case.Step step) {
     Fields in = new Fields(step.name(), step.arguments());
@@ -99,7 +98,7 @@ record Operations(Deployment deployment, Entities entities) {
       case "aggregate" -> {
         List<BsonDocument> pipeline = in.documents("pipeline");
         yield () -> {
-          // Reading what it made would be a command that nobody expects.
+          // Reading the output would send a command that the case does not expect.
           on.aggregate(pipeline).toCollection();
           return BsonNull.VALUE;
         };

@@ -20,8 +20,8 @@ import org.bson.BsonInt32;
 import org.bson.BsonString;
 
 /**
- * The tests that the specification has in prose alone, by their titles. That of command
- * construction is a file, {@code command-construction.yml}.
+ * The tests that the specification describes only in prose. The test of command construction is in
+ * {@code command-construction.yml}.
  */
 final class ProseTests {
   private static final MongoNamespace NAMESPACE = new MongoNamespace(Deployment.DATABASE, "prose");
@@ -71,7 +71,7 @@ final class ProseTests {
                     "6. Test error propagation after encountering multiple errors, " + name,
                     NO_WRITES_PERFORMED,
                     body)));
-    // At the end, for it leaves another primary behind.
+    // Last, because it changes the primary.
     all.add(failover());
     return all;
   }
@@ -91,19 +91,19 @@ final class ProseTests {
     return new Trial("prose", name, deployment -> new Verdict.Skipped(reason));
   }
 
-  /** What a test does; it throws when something else came than was expected. */
+  /** The steps of a test. It fails by throwing. */
   interface Body {
     void run(Bench bench) throws Exception;
   }
 
   /**
-   * What a test works with.
+   * The fixture of a test.
    *
-   * @param collection of the setup client, empty at first
-   * @param seen by the client that is tried
+   * @param collection accessed through the setup client; empty at first
+   * @param seen the events of the client under test
    */
   record Bench(Deployment deployment, MongoCollection<BsonDocument> collection, Seen seen) {
-    /** The client that is tried; the caller closes it. */
+    /** Creates the client under test. The caller closes it. */
     MongoClient client(UnaryOperator<MongoClientSettings.Builder> more) {
       return MongoClients.create(
           more.apply(
@@ -114,7 +114,7 @@ final class ProseTests {
               .build());
     }
 
-    /** The collection, by a client that is tried. */
+    /** Returns the test's collection, accessed through this client. */
     MongoCollection<BsonDocument> by(MongoClient client) {
       return client
           .getDatabase(NAMESPACE.getDatabaseName())
@@ -202,7 +202,10 @@ final class ProseTests {
         bench.collection().countDocuments(BsonDocument.parse("{n: 1}")));
   }
 
-  /** So many that the first command has all it may have; two of them, and the last one, match. */
+  /**
+   * Sends more deletes than fit into one command. Two of the first command match, and the last
+   * delete.
+   */
   private static void deletes(Bench bench) {
     List<BsonDocument> documents = IntStream.range(0, 3).mapToObj(ProseTests::id).toList();
     bench.collection().insertMany(documents);

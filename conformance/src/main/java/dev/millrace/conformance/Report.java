@@ -12,7 +12,7 @@ import javax.xml.stream.XMLOutputFactory;
 import javax.xml.stream.XMLStreamException;
 import javax.xml.stream.XMLStreamWriter;
 
-/** Tells results. */
+/** Prints the results of the tests. */
 interface Report {
   String VACUOUS = "the fail point never fired";
 
@@ -33,7 +33,7 @@ interface Report {
     return results.stream().filter(result -> kind.isInstance(result.verdict())).count();
   }
 
-  /** For people, as it goes. */
+  /** Prints each result as soon as it is known. */
   record Text(PrintStream out) implements Report {
     @Override
     public void begin(String deployment, int tests) {
@@ -83,7 +83,7 @@ interface Report {
     }
   }
 
-  /** For programs that read what JUnit writes. */
+  /** Prints JUnit XML at the end. */
   record Junit(PrintStream out) implements Report {
     @Override
     public void begin(String deployment, int tests) {}

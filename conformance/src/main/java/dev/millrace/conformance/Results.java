@@ -11,7 +11,10 @@ import org.bson.BsonDocument;
 import org.bson.BsonInt64;
 import org.bson.BsonValue;
 
-/** The driver's results, as the formats have them; empty for a write that nobody acknowledges. */
+/**
+ * Converts the driver's results to the form of the test files. An unacknowledged write gives an
+ * empty document.
+ */
 final class Results {
   private Results() {}
 

@@ -19,7 +19,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import org.bson.BsonDocument;
 
-/** Which error a write ends with when the retry fails as well, and when there is one at all. */
+/** Tests when the driver retries a write, and which error it reports if the retry fails too. */
 final class RetryErrors {
   private static final int SHUTDOWN_IN_PROGRESS = 91;
   private static final int NOT_WRITABLE_PRIMARY = 10107;
@@ -27,7 +27,7 @@ final class RetryErrors {
   private static final String OVERLOADED = RETRYABLE + ", 'SystemOverloadedError'";
   private static final String NO_WRITES = "NoWritesPerformed";
 
-  /** The driver tries a write again so often once a server said that it is overloaded. */
+  /** The number of retries after a server has reported overload. */
   private static final int RETRIES = 2;
 
   private static final int ROUNDS = 8;
@@ -56,7 +56,7 @@ final class RetryErrors {
       other.join();
     }
     List<String> pool = listener.events();
-    // The driver tells of the other two from two threads.
+    // Two threads report the next two events, so their order varies.
     ProseTests.expect("the pool's first event", "checked out", pool.getFirst());
     ProseTests.expect(
         "the pool's next events",
@@ -133,8 +133,8 @@ final class RetryErrors {
   }
 
   /**
-   * The driver waits a random time from 0 on, and after each of these errors also until it found
-   * the server again: only over several writes the one can be told from the other.
+   * Tests the backoff after overload errors. It is random and overlaps with server discovery, so
+   * only the sum over several writes shows it.
    */
   private static void backoff(Bench bench) {
     long overloaded = 0;

@@ -14,7 +14,7 @@ import java.util.function.Predicate;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
 
-/** What a client did, as its driver tells it. Thread-safe. */
+/** Records the command and connection pool events of a client. Thread-safe. */
 final class Seen implements CommandListener, ConnectionPoolListener {
   static final String STARTED = "commandStartedEvent";
   static final String SUCCEEDED = "commandSucceededEvent";
@@ -27,12 +27,10 @@ final class Seen implements CommandListener, ConnectionPoolListener {
   private final List<Event> events = new ArrayList<>();
 
   /**
-   * An event.
-   *
    * @param kind one of {@link #KINDS}
-   * @param body as the unified format has it
-   * @param server where it happened; empty for one of the pool
-   * @param line for people; empty where it says nothing
+   * @param body the event in the unified format
+   * @param server empty for a pool event
+   * @param line its text in a failure report; empty to omit it
    */
   record Event(String kind, BsonDocument body, String server, String line) {
     boolean isOf(String command) {
@@ -42,7 +40,7 @@ final class Seen implements CommandListener, ConnectionPoolListener {
 
   @Override
   public void commandStarted(CommandStartedEvent event) {
-    // A copy: the driver's own is good for the time of this call.
+    // The driver's document is valid only during this call.
     BsonDocument command = event.getCommand().clone();
     String number =
         command.containsKey("txnNumber")
@@ -87,7 +85,7 @@ final class Seen implements CommandListener, ConnectionPoolListener {
     events.add(event);
   }
 
-  /** Those for which this holds, in their order; never the runner's own setting of fail points. */
+  /** Returns the matching events in order, except the commands that set fail points. */
   synchronized List<Event> events(Predicate<Event> wanted) {
     return events.stream()
         .filter(event -> !event.isOf("configureFailPoint"))
@@ -100,7 +98,7 @@ final class Seen implements CommandListener, ConnectionPoolListener {
     return events(event -> event.kind().equals(STARTED) && event.isOf(command)).size();
   }
 
-  /** The commands and what came of them, for people. */
+  /** The commands with their outcomes, for the failure report. */
   List<String> lines() {
     return events(event -> !event.line().isEmpty()).stream().map(Event::line).toList();
   }

@@ -18,7 +18,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Finds test files and reads them, in whichever format. */
 final class TestFiles {
-  /** Beside this class, for a jar has no folders to look into. */
+  /** The bundled files. They are named here, because resources cannot be listed. */
   static final List<String> OURS =
       List.of(
           "insert.yml",
@@ -30,10 +30,10 @@ final class TestFiles {
 
   private TestFiles() {}
 
-  /** What all tests of a file have in common, which is read first. */
+  /** Reads the tests of one file. */
   interface Format {
     /**
-     * @throws Fields.NotUnderstood where the test has what this program does not know
+     * @throws Fields.NotUnderstood if the test uses an unsupported feature
      */
     Case read(Fields test);
   }
@@ -87,7 +87,7 @@ final class TestFiles {
       Format format = file.has("schemaVersion") ? new UnifiedFormat(file) : new LegacyFormat(file);
       return tests.stream().map(test -> trial(name, format, test)).toList();
     } catch (RuntimeException e) {
-      // Several parsers, each with exceptions of its own; all say what is wrong.
+      // Each parser has its own exceptions, and all have a useful message.
       return List.of(Trial.unreadable(name, "(the file)", e));
     }
   }
@@ -105,8 +105,8 @@ final class TestFiles {
   }
 
   /**
-   * By way of JSON, in which Extended JSON is known and keys are texts. Jackson's own trees have an
-   * alias as its name, not as what it stands for.
+   * Parses YAML by way of JSON, so that Extended JSON works. Jackson's YAML parser would not
+   * resolve aliases.
    */
   private static BsonDocument yaml(String text) {
     LoadSettings aliases =

@@ -3,13 +3,13 @@ package dev.millrace.conformance;
 import java.util.function.Function;
 
 /**
- * Something that is tried on a deployment.
+ * One runnable test.
  *
- * @param group of those that belong together: a file's name
- * @param body may throw; then it failed
+ * @param group the name of its file or suite
+ * @param body fails the test if it throws
  */
 record Trial(String group, String name, Function<Deployment, Verdict> body) {
-  /** One that cannot be read fails as such, rather than to be missed by nobody. */
+  /** Returns a failing test for an unreadable case, so that it is not skipped silently. */
   static Trial unreadable(String group, String name, RuntimeException e) {
     return new Trial(
         group,

@@ -50,7 +50,7 @@ final class TwoThreadPool implements ConnectionPoolListener {
     otherFailed.countDown();
   }
 
-  /** What does not come in time is missing from the events. */
+  /** A timeout needs no handling: the test then fails on a missing event. */
   private static void await(CountDownLatch latch) {
     try {
       var unused = latch.await(PATIENCE_SECONDS, TimeUnit.SECONDS);

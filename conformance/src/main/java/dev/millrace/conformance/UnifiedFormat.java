@@ -21,14 +21,14 @@ final class UnifiedFormat implements TestFiles.Format {
   private final List<Contents> data;
 
   /**
-   * @param file all but its tests
+   * @param file the file's top-level fields
    */
   UnifiedFormat(Fields file) {
     if (!file.text("schemaVersion").startsWith("1.")) {
       throw new Fields.NotUnderstood("schemaVersion " + file.text("schemaVersion"));
     }
     file.find("description");
-    // A place for what the file refers to elsewhere.
+    // This field only defines YAML anchors.
     file.find("_yamlAnchors");
     this.requirements = requirements(file);
     this.entities = entities(file.documents("createEntities"));
@@ -60,7 +60,7 @@ final class UnifiedFormat implements TestFiles.Format {
     return requirement;
   }
 
-  /** The first one behind it; those of a release that is over end with .99. */
+  /** Turns an inclusive maximum version into an exclusive one. Patch 99 stands for all patches. */
   private static Version next(Version last) {
     return last.patch() == 99
         ? new Version(last.major(), last.minor() + 1, 0)
@@ -80,7 +80,7 @@ final class UnifiedFormat implements TestFiles.Format {
         .toList();
   }
 
-  /** Also of the operation {@code createEntities}. */
+  /** Reads the entities of a file or of the operation {@code createEntities}. */
   static List<Entity> entities(List<BsonDocument> documents) {
     return documents.stream().map(each -> entity(Fields.only("entity", each))).toList();
   }

@@ -2,22 +2,22 @@ package dev.millrace.conformance;
 
 import java.util.List;
 
-/** What came of a trial. */
+/** The outcome of a test. */
 sealed interface Verdict {
   /**
-   * @param unchecked what was expected as well, and this driver does not tell; empty if nothing
+   * @param unchecked expectations that cannot be checked with this driver; empty if there are none
    */
   record Passed(String unchecked) implements Verdict {}
 
-  /** It passed, and its fail point never fired: nothing was shown. */
+  /** The test passed but proves nothing, because its fail point never fired. */
   record Vacuous() implements Verdict {}
 
-  /** This deployment is none that it is made for. */
+  /** The test does not apply to this deployment. */
   record Skipped(String reason) implements Verdict {}
 
   /**
-   * @param reason with what was expected and what came instead, over several lines
-   * @param commands that the clients of the trial sent, and what came of them, in order
+   * @param reason the expected and actual values
+   * @param commands the commands of the test's clients, with their outcomes
    */
   record Failed(String reason, List<String> commands) implements Verdict {}
 }

@@ -14,7 +14,10 @@ import org.bson.BsonDouble;
 import org.bson.BsonInt32;
 import org.bson.BsonInt64;
 
-/** A workload, its relay watched live, and the proof at the end. */
+/**
+ * Writes a workload to the source, shows its replication live, and compares source and target at
+ * the end.
+ */
 public final class Demo implements AutoCloseable {
   private static final long TICK_MILLIS = 250;
   private static final long SHORT_TICK_MILLIS = 20;
@@ -29,9 +32,6 @@ public final class Demo implements AutoCloseable {
   private long relayed;
   private long copied;
 
-  /**
-   * @param out is told how it goes
-   */
   public Demo(DemoServers servers, DemoWork work, PrintStream out) {
     this.servers = servers;
     this.work = work;
@@ -47,7 +47,7 @@ public final class Demo implements AutoCloseable {
     this.kills = new Kills(work.kills(), work.seed());
   }
 
-  /** Writes what is to be there before the relay starts. */
+  /** Writes the documents that the snapshot will find. */
   public void preload() {
     if (work.preload() > 0) {
       out.println("writing %,d documents before replication starts".formatted(work.preload()));
@@ -55,27 +55,26 @@ public final class Demo implements AutoCloseable {
     }
   }
 
-  /** As {@link #relay(Relay, Runnable)}, with a relay that is never killed. */
+  /** Runs the workload, and never kills the pipeline. */
   public boolean relay(WatchedPipeline relay) throws InterruptedException {
     return relay(relay, () -> {});
   }
 
-  /** The same, with a relay that is killed as often as wanted. */
+  /** Runs the workload, and kills the process as often as requested. */
   public boolean relay(PipelineProcess relay) throws InterruptedException {
     return relay(relay, relay::killAndStart);
   }
 
-  /** The same, with several, of which the one that leads is killed as often as wanted. */
+  /** Runs the workload, and kills the leader as often as requested. */
   public boolean relay(PipelineProcesses relays) throws InterruptedException {
     return relay(relays, relays::killLeaderAndStart);
   }
 
   /**
-   * Runs the workload beside the running pipeline. Returns when it is to end with the workload and
-   * all of that was delivered, or when the pipeline stopped; else it goes on until the process
-   * ends.
+   * Runs the workload beside the pipeline. Returns if the pipeline stops or, with {@link
+   * DemoWork#untilOver}, when the whole workload is delivered.
    *
-   * @return whether all of it was delivered
+   * @return whether all changes were delivered
    */
   private boolean relay(WatchedPipeline relay, Runnable kill) throws InterruptedException {
     LiveLine line = new LiveLine(relay, out);
@@ -118,7 +117,7 @@ public final class Demo implements AutoCloseable {
     return work.untilOver() ? SHORT_TICK_MILLIS : TICK_MILLIS;
   }
 
-  /** Of copying and writing together, from 0 to 1. */
+  /** The combined progress of snapshot and workload, from 0 to 1. */
   private double progress(WatchedPipeline relay) {
     if (kills.isOver()) {
       return 1;
@@ -139,7 +138,7 @@ public final class Demo implements AutoCloseable {
     return true;
   }
 
-  /** Waits for a while, also when it is over. */
+  /** Returns whether writing has finished. Pauses even if it had, to pace the caller's loop. */
   private static boolean finished(CompletableFuture<Void> writing, long millis)
       throws InterruptedException {
     if (writing.isDone()) {
@@ -155,7 +154,7 @@ public final class Demo implements AutoCloseable {
     }
   }
 
-  /** The cluster time at or behind which all of the workload lies. */
+  /** Returns a cluster time at or after the workload's last write. */
   private long newestTime() {
     BsonDocument hello =
         client
@@ -164,20 +163,20 @@ public final class Demo implements AutoCloseable {
     return hello.getTimestamp("operationTime").getValue();
   }
 
-  /** Holds the sink against the source, document by document. */
+  /** Compares the target with the source, document by document. */
   public Comparison compare() throws Exception {
     return servers.compare(client);
   }
 
-  /** Shows what the data is good for, if the sink answers queries. */
+  /** Prints an example query with its result, if the target supports queries. */
   public void showExample() throws Exception {
     servers.example().ifPresent(example -> out.println("\nFor example:\n\n" + example));
   }
 
   /**
-   * The outcome as one line of JSON: {@code documents} that the workload touched, {@code events}
-   * that the relay told of, {@code present} those documents that are left in the source, {@code
-   * seconds} from the first write beside the relay to the last delivery.
+   * Returns the outcome as one line of JSON. {@code documents} counts those that the workload
+   * touched, {@code events} the delivered changes, and {@code present} the documents left in the
+   * source. {@code seconds} runs from the first write after the start to the last delivery.
    */
   public String report(Comparison found) {
     return new BsonDocument("documents", new BsonInt64(workload.documentsTouched()))

@@ -12,9 +12,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The demo's configuration as a file, which this process and another can read.
+ * The demo's configuration file.
  *
- * @param environment what the file refers to: addresses may have passwords in them
+ * @param environment the variables that it refers to; they keep passwords out of the file
  */
 public record DemoFile(Path path, Map<String, String> environment) {
   private static final String SOURCE = "MILLRACE_DEMO_SOURCE";
@@ -22,7 +22,7 @@ public record DemoFile(Path path, Map<String, String> environment) {
   private static final String PORT = "MILLRACE_DEMO_PORT";
 
   /**
-   * @param instances that are told by it, each with a port of its own
+   * @param instances the size of the cluster that shares the file
    */
   static DemoFile write(
       Path folder, int instances, String database, String source, DemoTarget target) {
@@ -52,22 +52,17 @@ public record DemoFile(Path path, Map<String, String> environment) {
     }
   }
 
-  /**
-   * The same for a process whose HTTP is there.
-   *
-   * @param port 0 takes a free one
-   */
+  /** Returns the configuration with this HTTP port; 0 uses a free one. */
   public DemoFile at(int port) {
     Map<String, String> more = new HashMap<>(environment);
     more.put(PORT, Integer.toString(port));
     return new DemoFile(path, more);
   }
 
-  /** What it says. */
   public MillraceConfig config() {
     return switch (new ConfigReader(environment).file(path)) {
       case ConfigResult.Valid valid -> valid.config();
-      // An address of the user's own may be none; it is not shown.
+      // An address that the user gave may be invalid.
       case ConfigResult.Faulty faulty ->
           throw new IllegalArgumentException(faulty.problems().toString());
     };

@@ -25,12 +25,12 @@ public record DemoOptions(
     MongoServers.Kind kind,
     int shards,
     Optional<Duration> stepDowns) {
-  /** How many nodes a MongoDB that is started has: who steps down needs others to take over. */
+  /** The size of each replica set that the demo starts. A step-down needs members to take over. */
   int nodes() {
     return stepDowns.isPresent() ? 3 : 1;
   }
 
-  /** Whether a server is somebody's. */
+  /** Whether the user has supplied a server. */
   boolean given() {
     return mongoUri.isPresent() || targetAddress.isPresent();
   }

@@ -27,9 +27,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The servers of one demo, started here or given, and the names used on them. Closing removes all
- * of it again: started servers with their folders, and on given ones the database and the stream or
- * the schema.
+ * The source and target of one demo. Closing stops the servers that the demo started and deletes
+ * their folders. On the user's servers, it deletes only what the demo created.
  */
 public final class DemoServers implements AutoCloseable {
   private static final String TOKENS = "cs_resume_tokens";
@@ -60,14 +59,14 @@ public final class DemoServers implements AutoCloseable {
   }
 
   /**
-   * Finds or fetches, and starts.
+   * Starts the servers, and downloads them first if necessary.
    *
-   * @param progress is told what takes long
-   * @throws ServerUnavailable when a server cannot be had
-   * @throws MillraceException when a database that was given cannot be connected to
+   * @param progress receives messages about slow steps
+   * @throws ServerUnavailable if a server cannot be found or started
+   * @throws MillraceException if a server of the user cannot be reached
    */
   public static DemoServers start(DemoOptions options, Consumer<String> progress) {
-    // On servers that are somebody's, names that are nobody's.
+    // A random suffix protects existing data on the user's servers.
     String suffix =
         options.given()
             ? "_" + HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextInt())
@@ -173,7 +172,7 @@ public final class DemoServers implements AutoCloseable {
     }
   }
 
-  /** What to paste into a shell. */
+  /** Returns shell commands that export the servers' addresses. */
   public List<String> exports() {
     String source = mongoUri.replaceFirst("(mongodb://[^/]+)/?", "$1/" + database);
     return Stream.concat(
@@ -185,15 +184,15 @@ public final class DemoServers implements AutoCloseable {
   }
 
   /**
-   * What the relay is told: one pipeline from here to there, which copies what is there first.
+   * Writes the configuration of one pipeline from source to target, with a snapshot.
    *
-   * @param instances of how many relays one leads; 1 is alone
+   * @param instances the size of the cluster
    */
   public DemoFile file(int instances) {
     return DemoFile.write(folder, instances, database, mongoUri, sink);
   }
 
-  /** For people: {@code JetStream stream cs}. */
+  /** Names the target in messages: {@code JetStream stream cs}. */
   public String sinkName() {
     return sink.title();
   }
@@ -217,7 +216,6 @@ public final class DemoServers implements AutoCloseable {
     return database;
   }
 
-  /** As {@link DemoTarget#example}. */
   Optional<String> example() throws Exception {
     return sink.example();
   }

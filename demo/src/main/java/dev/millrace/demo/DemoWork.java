@@ -1,13 +1,13 @@
 package dev.millrace.demo;
 
 /**
- * What the demo does.
+ * The workload of a demo.
  *
- * @param documents distinct documents to touch; 0 is endless
- * @param preload how many of them are there before the relay starts
- * @param rate operations a second; 0 is as fast as it goes
- * @param untilOver whether it ends when the workload does
- * @param kills how often the relay is killed on the way
+ * @param documents distinct documents to write; 0 is endless
+ * @param preload how many of them exist before the pipeline starts
+ * @param rate operations per second; 0 is unlimited
+ * @param untilOver whether the demo ends with the workload
+ * @param kills how often the pipeline's process is killed
  */
 public record DemoWork(
     long seed, int documents, int preload, int rate, boolean untilOver, int kills) {}

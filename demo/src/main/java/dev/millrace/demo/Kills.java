@@ -4,8 +4,8 @@ import java.util.Random;
 import java.util.function.Supplier;
 
 /**
- * When to kill: at random moments spread over the work, some of them while the relay is still
- * starting. For one thread.
+ * Schedules kills at random points of the workload, some while the pipeline is still starting. Not
+ * thread-safe.
  */
 final class Kills {
   private static final long LONGEST_NANOS = 2_000_000_000L;
@@ -40,10 +40,10 @@ final class Kills {
   }
 
   /**
-   * Whether now is the time; it counts as done then.
+   * Returns whether to kill now, and if so counts the kill.
    *
-   * @param progress of the work, from 0 to 1
-   * @param running whether the relay has come to run since the last time
+   * @param progress of the workload, from 0 to 1
+   * @param running whether the pipeline has started since the last kill
    */
   boolean isDue(double progress, Supplier<Boolean> running, long now) {
     if (isOver() || progress < nextAt || !(early || running.get())) {

@@ -5,7 +5,7 @@ import dev.millrace.progress.TerminalLine;
 import dev.millrace.progress.Wording;
 import java.io.PrintStream;
 
-/** One line that tells how it goes. */
+/** The demo's status line. */
 final class LiveLine {
   private static final long PLAIN_EVERY_NANOS = 2_000_000_000L;
 

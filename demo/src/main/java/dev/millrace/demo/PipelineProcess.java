@@ -41,9 +41,7 @@ public final class PipelineProcess implements WatchedPipeline, AutoCloseable {
   }
 
   /**
-   * Starts it.
-   *
-   * @param port of its HTTP; the same for every start, so that the page stays where it is
+   * @param port the HTTP port; restarts keep it, so that the web page stays reachable
    */
   public static PipelineProcess start(DemoFile file, int port) {
     return new PipelineProcess(file, port);
@@ -83,12 +81,12 @@ public final class PipelineProcess implements WatchedPipeline, AutoCloseable {
     process = launch();
   }
 
-  /** Whether it was elected, as it says itself. */
+  /** Whether the process reports that it is the leader. */
   boolean leads() {
     return new RunningInstance(address).leads();
   }
 
-  /** Changes durable in the sink in all its processes, as far as heard of. */
+  /** The last known number of delivered changes, across restarts. */
   long events() {
     return last.events();
   }

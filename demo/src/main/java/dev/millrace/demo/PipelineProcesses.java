@@ -7,13 +7,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Several relays of which one leads, each in a process of its own. They end with this JVM. */
+/** A cluster of Millrace processes. They end with this JVM. */
 public final class PipelineProcesses implements WatchedPipeline, AutoCloseable {
   private static final Duration ELECTED_WITHIN = Duration.ofMinutes(2);
 
   private final List<PipelineProcess> all;
 
-  /** Who ran the pipeline when last heard of; nobody else is asked while it does. */
+  /** The last known leader. The others are polled only while it does not run the pipeline. */
   private PipelineProcess leader;
 
   private PipelineProcesses(List<PipelineProcess> all) {
@@ -22,10 +22,8 @@ public final class PipelineProcesses implements WatchedPipeline, AutoCloseable {
   }
 
   /**
-   * Starts them.
-   *
-   * @param file written for so many
-   * @param port of the first one's HTTP; 0 takes a free one
+   * @param file must have {@code instances} as its cluster size
+   * @param port the HTTP port of the first instance; 0 uses a free one
    */
   public static PipelineProcesses start(DemoFile file, int instances, int port) {
     List<PipelineProcess> all = new ArrayList<>();
@@ -35,7 +33,7 @@ public final class PipelineProcesses implements WatchedPipeline, AutoCloseable {
     return new PipelineProcesses(all);
   }
 
-  /** SIGKILL to the one that leads, as soon as one does, and a new start at once. */
+  /** Waits for a leader, kills it with SIGKILL, and restarts it. */
   void killLeaderAndStart() {
     Poll.until(
         ELECTED_WITHIN,
@@ -43,14 +41,14 @@ public final class PipelineProcesses implements WatchedPipeline, AutoCloseable {
         () -> new IllegalStateException("no leader was elected within two minutes"));
   }
 
-  /** Does it, if there is one. */
+  /** Returns false if there is no leader to kill. */
   private boolean isLeaderKilled() {
     Optional<PipelineProcess> elected = all.stream().filter(PipelineProcess::leads).findFirst();
     elected.ifPresent(PipelineProcess::killAndStart);
     return elected.isPresent();
   }
 
-  /** The leader's, with what all of them delivered. */
+  /** The leader's status, with the delivered changes of all instances. */
   @Override
   public Standing standing() {
     if (!leader.standing().isRunning()) {
@@ -68,7 +66,7 @@ public final class PipelineProcesses implements WatchedPipeline, AutoCloseable {
     return leader.page();
   }
 
-  /** At once: in good order each would hand the lead to the next one. */
+  /** Kills the processes, because each graceful stop would cause a failover. */
   @Override
   public void close() {
     all.forEach(PipelineProcess::kill);

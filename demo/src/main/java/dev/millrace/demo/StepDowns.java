@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.bson.BsonDocument;
 
-/** Has the primary of each MongoDB step down again and again, one after the other. */
+/** Makes the primaries of the replica sets step down periodically, in turn. */
 final class StepDowns implements AutoCloseable {
   private static final String STEP_DOWN = "{replSetStepDown: 5, force: true}";
 
@@ -24,7 +24,7 @@ final class StepDowns implements AutoCloseable {
   private final AtomicInteger done = new AtomicInteger();
 
   /**
-   * @param every of each one; nothing happens where there is none
+   * @param every the interval for each replica set
    */
   StepDowns(List<MongoServers> servers, Duration every) {
     this.servers = servers;
@@ -40,7 +40,7 @@ final class StepDowns implements AutoCloseable {
       one.runOnPrimary(BsonDocument.parse(STEP_DOWN));
       done.incrementAndGet();
     } catch (MongoException | ServerUnavailable e) {
-      // It is between two primaries, which is as good.
+      // An election is already under way, which serves the same purpose.
     }
   }
 

@@ -8,19 +8,17 @@ import org.jspecify.annotations.Nullable;
 
 /** The pipeline that a demo watches, in this process or in another. */
 public interface WatchedPipeline {
-  /** How it is now, or was when last heard of. */
+  /** Returns the last known status. */
   Standing standing();
 
-  /** For a browser on this machine. */
+  /** The address of the web page, for a browser on this machine. */
   String page();
 
   /**
-   * A picture of one moment.
-   *
-   * @param events changes durable in the sink, since its process began
-   * @param position everything up to here is; null while not known
-   * @param copyDone whether all is copied that was to be
-   * @param estimated rows to copy; 0 where not known
+   * @param events changes delivered since the process started
+   * @param position all changes up to it are delivered; null if unknown
+   * @param copyDone whether all snapshots are complete
+   * @param estimated the total rows of the snapshots; 0 if unknown
    */
   record Standing(
       String state,
@@ -31,7 +29,6 @@ public interface WatchedPipeline {
       boolean copyDone,
       long copied,
       long estimated) {
-    /** The same, but for that. */
     Standing having(long events) {
       return new Standing(state, detail, events, lagSeconds, position, copyDone, copied, estimated);
     }
@@ -44,7 +41,7 @@ public interface WatchedPipeline {
       return state.equals("stopped");
     }
 
-    /** Whether all is in the sink up to a cluster time, given as the server's 64 bits. */
+    /** Whether the target has the snapshot and all changes up to this cluster time. */
     boolean hasDelivered(long time) {
       return copyDone
           && position != null
@@ -57,7 +54,7 @@ public interface WatchedPipeline {
     }
   }
 
-  /** One in this process. */
+  /** Watches a pipeline of this process. */
   static WatchedPipeline of(Supervisor pipeline, String page) {
     return new WatchedPipeline() {
       @Override

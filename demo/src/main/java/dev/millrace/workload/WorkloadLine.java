@@ -23,9 +23,6 @@ public final class WorkloadLine {
   private long shownNanos = startedNanos;
   private long shownWrites;
 
-  /**
-   * @param out is told how it goes
-   */
   public WorkloadLine(CollectionWorkload workload, Namespace namespace, PrintStream out) {
     this.workload = workload;
     this.namespace = namespace;
@@ -33,9 +30,9 @@ public final class WorkloadLine {
   }
 
   /**
-   * Returns once the writing is over, and leaves no line behind.
+   * Updates the line until writing ends, then erases it.
    *
-   * @throws ExecutionException when it failed
+   * @throws ExecutionException if writing failed
    */
   public void showUntil(CompletableFuture<Void> end)
       throws InterruptedException, ExecutionException {
@@ -77,7 +74,7 @@ public final class WorkloadLine {
         now);
   }
 
-  /** All of it, when it is over. */
+  /** Returns the totals of the finished workload. */
   public String summary() {
     Counts counts = workload.counts();
     double seconds = (System.nanoTime() - startedNanos) / 1e9;

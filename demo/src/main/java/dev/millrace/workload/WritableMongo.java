@@ -22,7 +22,7 @@ import java.util.function.Consumer;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 
-/** A MongoDB that is written to for a try-out, or what is wrong with it and what to type. */
+/** The connection of {@code db-workload}. It turns MongoDB's errors into messages with advice. */
 public final class WritableMongo implements AutoCloseable {
   private static final int UNAUTHORIZED = 13;
 
@@ -35,14 +35,12 @@ public final class WritableMongo implements AutoCloseable {
   }
 
   /**
-   * Connects.
-   *
-   * @param warn is told what does not keep anybody from writing, but from following what is written
-   * @throws MillraceException when it cannot be written to
+   * @param warn receives problems that allow writing but prevent replication
+   * @throws MillraceException if the deployment accepts no writes
    */
   public static WritableMongo open(CollectionAddress address, Consumer<Failure> warn) {
     try {
-      // Before any client looks for a primary, which a server without a set never has.
+      // Check first: a client would wait in vain for the primary of an uninitiated replica set.
       unfit(address.url().reveal()).ifPresent(warn);
       WritableMongo mongo = new WritableMongo(address);
       try {
@@ -57,7 +55,10 @@ public final class WritableMongo implements AutoCloseable {
     }
   }
 
-  /** What keeps a set from being one; a standalone takes writes of clients that want no set. */
+  /**
+   * Returns why this is no working replica set. A standalone server accepts writes unless the URI
+   * names a set.
+   */
   private static Optional<Failure> unfit(String url) {
     List<Member> members = Members.ask(url);
     if (members.stream().anyMatch(member -> member.condition() == Condition.HEALTHY)) {
@@ -82,14 +83,13 @@ public final class WritableMongo implements AutoCloseable {
         .runCommand(new BsonDocument("ping", new BsonInt32(1)), ReadPreference.primary());
   }
 
-  /** The collection, with documents as they are. */
   public MongoCollection<BsonDocument> collection() {
     return client
         .getDatabase(address.namespace().database())
         .getCollection(address.namespace().collection(), BsonDocument.class);
   }
 
-  /** What a failure of reading or writing the collection asks for. */
+  /** Adds a code and advice to an error of the driver. */
   public MillraceException explained(MongoException e) {
     return explained(address, e);
   }

@@ -13,7 +13,6 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** Looks up a code in the catalogue. */
 @Command(
     name = "explain",
     description = "Explains a code such as MR-POSITION-FOREIGN: what happened, and what to do.",

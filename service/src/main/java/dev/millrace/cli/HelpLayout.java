@@ -18,13 +18,12 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 import picocli.CommandLine.Model.UsageMessageSpec;
 
 /**
- * Lays the help of every command out for a terminal of 80 columns: what the command does, how it is
- * typed, each option beside its description. Picocli's own layout breaks lines in the middle of
- * names, as in {@code database.collection}.
+ * Formats the help of every command for 80 columns. Picocli's own layout breaks lines inside names
+ * such as {@code database.collection}.
  *
- * <p>Each entry of a command's description is a paragraph; the first is also what the list of
- * commands shows. Each entry of its footer is a line. One that begins with two spaces is shown as
- * it is, such as an example; if two more spaces part a term from its text, both are columns.
+ * <p>Each entry of a description is a paragraph; lists of commands show the first. Each entry of a
+ * footer is a line. An indented footer line is not wrapped, unless two spaces divide it into a term
+ * and its text, which become columns.
  */
 final class HelpLayout {
   static final int WIDTH = 80;
@@ -45,7 +44,7 @@ final class HelpLayout {
     this.command = command;
   }
 
-  /** Has this command and all below it show their help so. */
+  /** Sets this layout for the command and its subcommands. */
   static void applyTo(CommandLine line) {
     String all = "all";
     line.setHelpSectionKeys(List.of(all));
@@ -121,7 +120,7 @@ final class HelpLayout {
     return parameter.arity().min() == 0 ? "[" + one + "]" : one;
   }
 
-  /** What a list of commands shows of one: its first sentence, which has to stand alone. */
+  /** The first paragraph of the description, for lists of commands. */
   private static String summary(CommandSpec command) {
     return command.usageMessage().description()[0];
   }
@@ -192,8 +191,7 @@ final class HelpLayout {
   }
 
   /**
-   * Ends the line with this text, which continues on more lines where it has to: broken between
-   * words alone.
+   * Appends text and a line break, wrapping only between words.
    *
    * @param column where the text begins on each line
    */

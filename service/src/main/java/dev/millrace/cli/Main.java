@@ -17,7 +17,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/** The command line. */
+/** Parses the command line, runs the command, and turns its errors into messages and exit codes. */
 @Command(
     name = "millrace",
     exitCodeList = {
@@ -78,7 +78,6 @@ public final class Main implements Runnable {
     line.getSubcommands().values().forEach(Main::addHelp);
   }
 
-  /** Without a command there is nothing to do but to say what there is. */
   @Override
   public void run() {
     throw new ParameterException(

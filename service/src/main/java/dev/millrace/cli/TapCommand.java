@@ -45,7 +45,7 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** The successor of tap-mongodb, started as that is. */
+/** Runs the Singer tap, with the command line of tap-mongodb. */
 @Command(
     name = "tap",
     description = {
@@ -79,7 +79,7 @@ import tools.jackson.databind.json.JsonMapper;
 final class TapCommand implements Callable<Integer> {
   private static final Logger LOG = LoggerFactory.getLogger(TapCommand.class);
 
-  /** For the reproduction of what happens without: kept, resumed or lost. */
+  /** Selects the {@link Tap.SessionPolicy}, for {@code repro/session-timeout}. */
   static final String LIVES = "MILLRACE_TAP_LIVES";
 
   private final Console console;
@@ -163,7 +163,7 @@ final class TapCommand implements Callable<Integer> {
 
   private record Input(TapConfig config, List<TapStream> streams, TapState state) {}
 
-  /** All faults of all three at once. */
+  /** Reads config, catalog and state, and reports the errors of all three together. */
   private Input input(Path configFile) {
     List<String> faults = new ArrayList<>();
     TapConfigReader reader = new TapConfigReader(json(configFile, faults));
@@ -207,11 +207,11 @@ final class TapCommand implements Callable<Integer> {
     }
   }
 
-  /** An empty object where it is none, with a fault. */
+  /** Parses a file. If that fails, adds an error and returns an empty object. */
   private static JsonNode json(Path file, List<String> faults) {
     try {
       String text = SavedText.of(Files.readAllBytes(file));
-      // What a first run is given where a target kept nothing.
+      // A first run may get an empty state file.
       return text.isBlank()
           ? JsonMapper.shared().createObjectNode()
           : JsonMapper.shared().readTree(text);
@@ -222,7 +222,7 @@ final class TapCommand implements Callable<Integer> {
     } catch (IOException e) {
       faults.add(file + ": cannot be read: " + e.getMessage());
     } catch (JacksonException e) {
-      // Without what stands there, for that may be a password.
+      // The parser's message may quote a password.
       faults.add("%s: invalid JSON at line %d".formatted(file, e.getLocation().getLineNr()));
     }
     return JsonMapper.shared().createObjectNode();
@@ -269,7 +269,7 @@ final class TapCommand implements Callable<Integer> {
       return ExitCode.OK;
     } catch (MillraceException e) {
       if (e.failure().code().equals("MR-STDOUT-CLOSED")) {
-        // Whoever read it knows why.
+        // The program that closed the pipe reports the cause.
         LOG.info("{}", e.getMessage());
         return ExitCode.FAILED;
       }
@@ -277,7 +277,7 @@ final class TapCommand implements Callable<Integer> {
     }
   }
 
-  /** Past the buffers of {@code System.out}, which tell of no failure. */
+  /** Bypasses {@code System.out}, which hides write errors. */
   private OutputStream stdout() {
     return System.out.equals(console.out())
         ? new FileOutputStream(FileDescriptor.out)

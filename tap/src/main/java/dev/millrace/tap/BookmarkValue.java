@@ -27,8 +27,8 @@ import org.bson.json.JsonWriterSettings;
 import org.bson.types.ObjectId;
 
 /**
- * A value in a state: text, and the name of its type. By the names that tap-mongodb has for them,
- * so that each reads the other's; and for what it has no name for, {@value #ANY} and Extended JSON.
+ * A BSON value as the state stores it: a text and a type name. The names are those of tap-mongodb,
+ * so each tap reads the other's state. Other types are stored as {@value #ANY} in Extended JSON.
  */
 record BookmarkValue(String text, String type) {
   private static final String ANY = "bson";
@@ -84,9 +84,9 @@ record BookmarkValue(String text, String type) {
   }
 
   /**
-   * The value.
+   * Parses the value.
    *
-   * @param where for the message where it is none
+   * @param where its location in the state, for the error message
    */
   BsonValue toValue(String where) {
     try {
@@ -127,7 +127,7 @@ record BookmarkValue(String text, String type) {
     }
   }
 
-  /** Python has one kind of them. */
+  /** Python has one integer type, so the value decides between 32 and 64 bits. */
   private static BsonValue ofInteger(long number) {
     return number == (int) number ? new BsonInt32((int) number) : new BsonInt64(number);
   }

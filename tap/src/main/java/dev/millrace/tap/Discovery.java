@@ -8,7 +8,7 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The catalog of what the user may read, as tap-mongodb makes it. */
+/** Lists the collections that the user may read, in the catalog format of tap-mongodb. */
 public final class Discovery {
   private static final JsonMapper MAPPER =
       JsonMapper.builder().enable(SerializationFeature.INDENT_OUTPUT).build();
@@ -16,12 +16,9 @@ public final class Discovery {
   private Discovery() {}
 
   /**
-   * Asks for it.
-   *
-   * @param config has the database of the login, and whether fields are described: then the catalog
-   *     has their names, by which orchestrators such as Meltano select them. It has no types, for
-   *     they are those that a person declares
-   * @return JSON, in lines
+   * Returns the catalog as indented JSON. With {@code describe_all_fields} it lists field names, so
+   * that orchestrators such as Meltano can select them. It lists no types, because a type in a
+   * catalog counts as the user's declaration.
    */
   public static String catalog(Tables tables, TapConfig config) {
     ObjectNode catalog = MAPPER.createObjectNode();

@@ -9,8 +9,8 @@ import org.bson.BsonInt32;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Leaves out the fields that a catalog's metadata deselects: by the projection, so that the server
- * does not send them, and here where a projection cannot say it.
+ * Finds the fields that a catalog deselects. They go into the projection if possible, so that the
+ * server does not send them. The tap removes the others itself.
  */
 final class FieldSelection {
   private final BsonDocument projection;
@@ -18,8 +18,8 @@ final class FieldSelection {
   private final List<List<String>> omitted = new ArrayList<>();
 
   /**
-   * @param subset by the catalog's projection
-   * @param key the replication key, which is delivered in any case, as the {@code _id} is
+   * @param subset the projection that the catalog specifies
+   * @param key the replication key; like {@code _id}, it cannot be deselected
    */
   FieldSelection(Subset subset, Optional<String> key, JsonNode metadata) {
     this.projection = subset.projection().clone();
@@ -47,7 +47,7 @@ final class FieldSelection {
     return path;
   }
 
-  /** As Singer's specification says; what nobody speaks of is delivered. */
+  /** Follows Singer's specification. A field without metadata is selected. */
   private static boolean isSelected(JsonNode metadata) {
     return switch (metadata.path("inclusion").asString("")) {
       case "unsupported" -> false;
@@ -57,7 +57,7 @@ final class FieldSelection {
     };
   }
 
-  /** Whether it says so; orchestrators write null as well where there is no opinion. */
+  /** Reads a boolean. Orchestrators write null for a value that is not set. */
   static boolean truth(JsonNode said, boolean otherwise) {
     return (said.isNull() || said.isMissingNode()) ? otherwise : said.asBoolean(otherwise);
   }
@@ -86,7 +86,7 @@ final class FieldSelection {
 
   Subset subset() {
     if (projection.isEmpty() && !isExcluding) {
-      // Nothing but the key is left.
+      // An empty projection would select all fields, not only _id.
       return new Subset(new BsonDocument(), new BsonDocument("_id", new BsonInt32(1)));
     }
     return new Subset(new BsonDocument(), projection);

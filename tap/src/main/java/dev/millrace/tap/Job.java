@@ -6,11 +6,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 
-/**
- * What the parts of one run share.
- *
- * @param readers what collections and changes are read with
- */
+/** The state, output and connections that all streams of one run share. */
 record Job(
     TapState state,
     Messages messages,
@@ -19,19 +15,19 @@ record Job(
     Tap.Lives lives,
     InstantSource clock,
     CountDownLatch stop) {
-  /** How many records at most stand between two states. */
+  /** The maximum number of records between two STATE messages. */
   static final int RECORDS_PER_STATE = 1_000;
 
   TapRetries patience() {
     return new TapRetries(lives == Tap.Lives.LOST, stop);
   }
 
-  /** One that is newer than all that the target has. */
+  /** Returns a table version that is higher than any that the target has. */
   long newVersion(TapStream stream) {
     return Math.max(clock.millis(), state.version(stream).orElse(0L) + 1);
   }
 
-  /** For collections of their own, one alone. */
+  /** Returns an opener for only this stream's collection. */
   SourceOpener opener(TapStream stream) {
     return readers.of(
         stream.namespace().database(), List.of(stream.namespace().collection()), stream.subset());

@@ -16,14 +16,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the documents of a collection in the order of its replication key, from the last value on
- * that was told of. Documents of that value come again in the next run, for others may have got it;
- * within a run none comes twice, also where the cursor is lost and opened anew.
+ * Replicates an INCREMENTAL stream: reads documents in the order of the replication key, from the
+ * bookmarked value. The next run repeats documents with that value, because further documents may
+ * have received it. Within a run, a lost cursor causes no duplicates.
  */
 final class KeySync {
   private static final Logger LOG = LoggerFactory.getLogger(KeySync.class);
 
-  /** Of one value; with more of them, some come twice where a cursor is lost. */
+  /** If more documents than this share a key value, a lost cursor repeats some of them. */
   private static final int MOST_REMEMBERED = 1_000_000;
 
   private final Job job;
@@ -31,7 +31,7 @@ final class KeySync {
   private final String field;
   private final byte[] fieldName;
 
-  /** The documents told of that have the newest value, by key. */
+  /** The ids of the emitted documents that have the newest key value. */
   private final Set<String> told = new HashSet<>();
 
   private String newest = "";
@@ -46,9 +46,9 @@ final class KeySync {
   }
 
   /**
-   * Tells of all documents from the last value on.
+   * Emits all documents from the bookmarked value on.
    *
-   * @throws MillraceException where they cannot be read
+   * @throws MillraceException if they cannot be read
    */
   void run() throws InterruptedException {
     TapState state = job.state();
@@ -78,7 +78,7 @@ final class KeySync {
     newest = "";
     told.clear();
     TapRetries patience = job.patience();
-    // Without a value to begin with, values of all types are due, also behind a lost cursor.
+    // Without a bookmark, keys of all BSON types must be read, also after a lost cursor.
     boolean allTypes = state.keyValue(stream).isEmpty();
     boolean over = false;
     while (!over) {
@@ -124,7 +124,7 @@ final class KeySync {
 
   private boolean isNew(Row row) {
     RawValue key = key(row);
-    // Those without it and those with null come side by side.
+    // MongoDB sorts a missing key and null as equal.
     String value = key == null || key.isNull() ? "" : CanonicalKey.of(key);
     if (!value.equals(newest)) {
       newest = value;

@@ -30,8 +30,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells of the changes of several collections, as one change stream has them: from where each of
- * them stands, the furthest behind first. For one thread.
+ * Replicates LOG_BASED streams through one change stream, which starts at the oldest of their
+ * positions. Not thread-safe.
  */
 final class LogSync implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LogSync.class);
@@ -48,10 +48,12 @@ final class LogSync implements AutoCloseable {
   private final Set<TapStream> toCopy = new LinkedHashSet<>();
   private final TapRetries patience;
 
-  /** Where streams began later than others: up to here it is looked at. */
+  /**
+   * Up to this cluster time, a change may precede its own stream's position, and is then skipped.
+   */
   private long begunUntil = ClusterTime.NONE;
 
-  /** All before it was told of; null until something was read. */
+  /** All changes up to this position are emitted. Null before the first read. */
   private @Nullable Position reached;
 
   private @Nullable Open open;
@@ -60,19 +62,18 @@ final class LogSync implements AutoCloseable {
 
   private record Open(Source source, ReadAhead<Batch> ahead) {}
 
-  /** What came of a step. */
   enum Step {
     /** Nothing happened. */
     IDLE,
     WORKED,
-    /** All up to the end is told of, or nothing is followed any more. */
+    /** The end time is reached, or no stream is left. */
     OVER
   }
 
   /**
-   * Opens when first asked to step.
+   * The first {@link #step} opens the change stream.
    *
-   * @param streams with a place each, and of each document the same
+   * @param streams must all have a position, and the same projection
    */
   LogSync(Job job, List<TapStream> streams) {
     this.job = job;
@@ -95,17 +96,15 @@ final class LogSync implements AutoCloseable {
     }
   }
 
-  /** Streams that cannot go on so: to be copied, in full. */
+  /** The streams that need a new snapshot before they can continue. */
   Set<TapStream> toCopy() {
     return toCopy;
   }
 
   /**
-   * Reads once.
+   * Reads one batch of changes and emits them.
    *
-   * @param end the cluster time up to which changes are told of; {@link ClusterTime#NONE} ends
-   *     never
-   * @param waitMillis how long to wait for what was read
+   * @param end the cluster time to stop at, or {@link ClusterTime#NONE} for no end
    */
   Step step(long end, long waitMillis) throws InterruptedException {
     if (followed.isEmpty()) {
@@ -168,7 +167,7 @@ final class LogSync implements AutoCloseable {
         new ReadAhead<>(() -> source.poll(awaitMillis), job.keepingAlive(source::keepAlive)));
   }
 
-  /** Where the stream goes on that is furthest behind. */
+  /** The oldest position of all streams. */
   private TapState.Place from() {
     return followed.values().stream()
         .map(stream -> job.state().place(stream).orElseThrow())
@@ -182,7 +181,7 @@ final class LogSync implements AutoCloseable {
     }
   }
 
-  /** What an operator of pipelines would be told to type is of no use here. */
+  /** Replaces advice about pipelines with advice about the tap's state. */
   private static MillraceException explained(MillraceException e) {
     return switch (e.failure().code()) {
       case "MR-POSITION-FOREIGN", "MR-POSITION-FUTURE" ->
@@ -309,7 +308,7 @@ final class LogSync implements AutoCloseable {
     records++;
   }
 
-  /** All that was told of it is over: for the target a version without rows. */
+  /** Makes the target delete all rows of the stream, by activating an empty version. */
   private void gone(TapStream stream) {
     LOG.warn(
         "{}: the tap tells the target to delete all rows, because the collection was dropped or renamed",
@@ -340,12 +339,11 @@ final class LogSync implements AutoCloseable {
     reached = null;
   }
 
-  /** How many records there were. */
   long records() {
     return records;
   }
 
-  /** What of a group can be followed by one stream. */
+  /** Groups streams by projection, because one change stream has only one. */
   static List<List<TapStream>> groups(List<TapStream> streams) {
     Map<Subset, List<TapStream>> groups = new HashMap<>();
     streams.forEach(
@@ -353,7 +351,7 @@ final class LogSync implements AutoCloseable {
     return List.copyOf(groups.values());
   }
 
-  /** Ends the reading; a later step opens anew, where it stood. */
+  /** Closes the change stream. A later step opens it again at the same position. */
   @Override
   public void close() {
     Open stream = open;

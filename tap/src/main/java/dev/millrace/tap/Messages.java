@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes Singer messages, a line each, in the order of the calls: what stands before a state is
- * handed over when the state is. Buffered until then, or until {@link #flush}. For one thread.
+ * Writes Singer messages, one per line, in the order of the calls. Output is buffered; a STATE
+ * message or {@link #flush} flushes it. Not thread-safe.
  */
 final class Messages {
   private static final Logger LOG = LoggerFactory.getLogger(Messages.class);
@@ -40,7 +40,6 @@ final class Messages {
     this.target = target;
   }
 
-  /** How many records there were. */
   long records() {
     return records;
   }
@@ -55,7 +54,7 @@ final class Messages {
     schemas.put(stream, schema);
   }
 
-  /** What is known of the stream, which comes before its first record. */
+  /** Writes a SCHEMA message. It must precede the stream's first record. */
   void schema(TapStream stream) {
     schema(stream, schemaOf(stream));
     write();
@@ -72,7 +71,7 @@ final class Messages {
     changed.add(stream);
   }
 
-  /** Records are of this version from now on, or were; older ones are over for the target. */
+  /** Writes ACTIVATE_VERSION, which makes the target discard rows of older versions. */
   void activate(TapStream stream, long version) {
     out.ascii("{\"type\": \"ACTIVATE_VERSION\", \"stream\": ").quoted(stream.name());
     out.ascii(", \"version\": ").number(version).ascii("}\n");
@@ -80,9 +79,9 @@ final class Messages {
   }
 
   /**
-   * A document as it is.
+   * Writes a RECORD message.
    *
-   * @param extracted when it was read, in milliseconds since 1970
+   * @param extracted when the document was read, in milliseconds since 1970
    */
   void record(TapStream stream, RawValue whole, long version, long extracted) {
     RawValue document = FieldRemover.without(stream.fields().omitted(), whole);
@@ -102,7 +101,7 @@ final class Messages {
     grow(stream, schema, line);
   }
 
-  /** A document is gone. */
+  /** Writes a RECORD message that marks a document as deleted. */
   void deleted(TapStream stream, RawValue id, long clusterMillis, long version, long extracted) {
     SingerSchema schema = schemaOf(stream);
     schema.time(DELETED_AT);
@@ -135,7 +134,7 @@ final class Messages {
     records++;
   }
 
-  /** A schema that grew stands before the record that made it grow. */
+  /** If the last record extended the schema, inserts a SCHEMA message before that record. */
   private void grow(TapStream stream, SingerSchema schema, int line) {
     if (schema.grew()) {
       scratch.clear();
@@ -166,7 +165,7 @@ final class Messages {
     }
   }
 
-  /** Keeps in the state what the target was told of columns. */
+  /** Records in the state which columns the target has received. */
   void describeIn(TapState state) {
     changed.forEach(stream -> {
       SingerColumns of = columns.get(stream);
@@ -179,7 +178,7 @@ final class Messages {
     retyped.clear();
   }
 
-  /** The target has all that stands before it, and may keep it. */
+  /** Writes a STATE message, which covers all earlier messages, and flushes. */
   void state(TapState state) {
     describeIn(state);
     out.ascii("{\"type\": \"STATE\", \"value\": ");
@@ -194,7 +193,7 @@ final class Messages {
     }
   }
 
-  /** Hands over all that is written. */
+  /** Passes all buffered messages to the target. */
   void flush() {
     hand();
     try {

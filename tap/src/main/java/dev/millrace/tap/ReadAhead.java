@@ -11,8 +11,8 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads one step ahead of whoever writes, on a thread of its own. While that waits, however long,
- * what is open at the server is kept alive on the same thread, so that nothing is used by two.
+ * Reads the next page on a background thread while the caller writes the current one. Between
+ * reads, the same thread keeps the server session alive, so no two threads use the session.
  */
 final class ReadAhead<T> implements AutoCloseable {
   private final ScheduledExecutorService thread;
@@ -20,10 +20,10 @@ final class ReadAhead<T> implements AutoCloseable {
   private Future<T> reading;
 
   /**
-   * Begins to read.
+   * Starts the first read.
    *
-   * @param step reads once; the failure that it throws, {@link #next} throws
-   * @param keepAlive called about once a second while no step is under way
+   * @param step reads once; {@link #next} rethrows its exception
+   * @param keepAlive called about once a second between reads
    */
   ReadAhead(Callable<T> step, Runnable keepAlive) {
     this.step = step;
@@ -34,7 +34,7 @@ final class ReadAhead<T> implements AutoCloseable {
     this.reading = thread.submit(step);
   }
 
-  /** What was read; the next step begins. Waits for it. */
+  /** Waits for the current read, starts the next one, and returns the result. */
   T next() throws InterruptedException {
     try {
       return handOver(reading.get());
@@ -43,7 +43,7 @@ final class ReadAhead<T> implements AutoCloseable {
     }
   }
 
-  /** As {@link #next}, and null where that takes longer. */
+  /** Like {@link #next()}, but returns null after the timeout. */
   @Nullable T next(long millis) throws InterruptedException {
     try {
       return handOver(reading.get(millis, TimeUnit.MILLISECONDS));
@@ -67,7 +67,7 @@ final class ReadAhead<T> implements AutoCloseable {
     };
   }
 
-  /** Lets the step under way end by itself; close what it reads from. */
+  /** Does not wait for the current read. The caller must close its source. */
   @Override
   public void close() {
     thread.shutdownNow();

@@ -5,14 +5,12 @@ import dev.millrace.source.Subset;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Makes what collections and their changes are read with. */
+/** Creates the sources from which the tap reads documents and changes. */
 @FunctionalInterface
 public interface Readers {
   /**
-   * For some collections.
-   *
-   * @param database the one that all names are of; null where they are of several
-   * @param names of collections, or {@code database.collection} where there is no one database
+   * @param database of all the collections; null if they are in several databases
+   * @param names collection names, or {@code database.collection} if the database is null
    */
   SourceOpener of(@Nullable String database, List<String> names, Subset subset);
 }

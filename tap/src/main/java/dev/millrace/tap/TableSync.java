@@ -22,9 +22,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads all of a collection in the order of its {@code _id}s, of whatever types they are, page by
- * page: no cursor is open between two pages, so none can be lost. Ends at the last {@code _id} that
- * there was when it began; an interrupted one goes on behind the last that was told of.
+ * Reads a whole collection in {@code _id} order, page by page. No cursor is open between pages, so
+ * none can time out. Reading ends at the greatest {@code _id} that existed at the start. An
+ * interrupted run resumes after the last emitted {@code _id}.
  */
 final class TableSync {
   private static final Logger LOG = LoggerFactory.getLogger(TableSync.class);
@@ -32,7 +32,7 @@ final class TableSync {
   private static final int FIRST_ROWS = 1_000;
   private static final int MOST_ROWS = 20_000;
 
-  /** Of a page: enough that the next one is read while it is written. */
+  /** Large enough that writing a page takes as long as reading the next. */
   private static final long PAGE_BYTES = 4L << 20;
 
   private final Job job;
@@ -46,9 +46,9 @@ final class TableSync {
   }
 
   /**
-   * Tells of all documents.
+   * Emits all documents.
    *
-   * @throws MillraceException where they cannot be read
+   * @throws MillraceException if they cannot be read
    */
   void run() throws InterruptedException {
     TapState state = job.state();
@@ -60,7 +60,7 @@ final class TableSync {
     job.messages().schema(stream);
     job.messages().state(state);
     if (before.isEmpty()) {
-      // There is nothing older: rows may be seen as they come.
+      // The target has no older version, so it may show rows as they arrive.
       job.messages().activate(stream, version);
     }
     try (CopySource source = job.opener(stream).copying(CopyState.Edits.NONE)) {
@@ -79,7 +79,7 @@ final class TableSync {
     LOG.info("{}: {} documents read", stream.id(), rows);
   }
 
-  /** Whether it came to the end; where not, the collection is another one now. */
+  /** Returns false if reading must start again, for example because the collection was replaced. */
   private boolean readOn(CopySource source, TapRetries patience) throws InterruptedException {
     long now = job.tables().noChanges().isEmpty() ? source.now() : ClusterTime.NONE;
     Entry entry = source.list(now).collections().get(stream.namespace());
@@ -131,7 +131,10 @@ final class TableSync {
     }
   }
 
-  /** Whether the target has all of it, and has not lost a part when a column changed. */
+  /**
+   * Returns false and starts over if a column changed its type, because the target may have lost
+   * values.
+   */
   private boolean isOver() {
     if (!job.state().startAgainIfOutdated(stream)) {
       return true;
@@ -145,7 +148,9 @@ final class TableSync {
         .anyMatch(found -> found.namespace().equals(stream.namespace()));
   }
 
-  /** A view, or a time-series collection: its documents have no order to resume in. */
+  /**
+   * Reads a view or time-series collection with one cursor, because it has no order to resume in.
+   */
   private boolean readAtOnce(String reason, TapRetries patience) throws InterruptedException {
     if (stream.method() == TapStream.Method.LOG_BASED) {
       throw Failure.fatal(
@@ -176,7 +181,7 @@ final class TableSync {
 
   private record Part(Iterable<Row> rows, boolean isLast) {}
 
-  /** What was told of it is over. */
+  /** Starts a new table version, which will replace the rows emitted so far. */
   private void startOver() {
     job.state().forgetIds(stream);
     version = job.newVersion(stream);
@@ -208,7 +213,10 @@ final class TableSync {
 
   private record Page(Outcome outcome, boolean isLast) {}
 
-  /** The pages of a collection up to the last document, and that one alone. For one thread. */
+  /**
+   * Reads the pages before the greatest {@code _id}, then the document with that id. Not
+   * thread-safe.
+   */
   private final class Pages {
     private final CopySource source;
     private final UUID uuid;
@@ -243,7 +251,7 @@ final class TableSync {
       return new Page(outcome, false);
     }
 
-    /** Unless it was the one that an interrupted run told of last. */
+    /** Reads the last document, unless an interrupted run has emitted it. */
     private Outcome theLast() {
       if (after != null && CanonicalKey.of(after).equals(CanonicalKey.of(last))) {
         return new Outcome.Rows(List.of(), 0, null, true, at, 0);
@@ -252,7 +260,7 @@ final class TableSync {
       if (!(found instanceof Outcome.Rows rows)) {
         return found;
       }
-      // By the collection's own collation others may be among them.
+      // The collection's collation may match other ids too.
       String key = CanonicalKey.of(last);
       for (Row row : rows.rows()) {
         if (CanonicalKey.of(row.id()).equals(key)) {

@@ -17,7 +17,7 @@ import java.util.concurrent.CountDownLatch;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One run of a tap. */
+/** One run of the Singer tap over the selected streams. */
 public final class Tap {
   private static final Logger LOG = LoggerFactory.getLogger(Tap.class);
   private static final long IDLE_STATE_NANOS = 10_000_000_000L;
@@ -28,12 +28,9 @@ public final class Tap {
   private volatile Thread runner = Thread.currentThread();
 
   /**
-   * Reads nothing yet.
-   *
-   * @param state what an earlier run left; changes as this one goes on
-   * @param out where messages go
-   * @param lives what is done about sessions and cursors
-   * @param clock for versions, and for when something was read
+   * @param state from the previous run; this run updates it
+   * @param out receives the Singer messages
+   * @param clock for table versions and {@code time_extracted}
    */
   public Tap(
       Tables tables,
@@ -47,21 +44,19 @@ public final class Tap {
     this.streams = state.named(streams);
   }
 
-  /** What is done about sessions and cursors that nobody uses for long. */
+  /** How the tap treats server sessions and cursors while a slow target leaves them idle. */
   public enum Lives {
-    /** Sessions are kept alive, and what is lost all the same is opened anew. */
+    /** Keeps sessions alive, and reopens a cursor that is lost anyway. */
     KEPT,
-    /** What is lost is opened anew. For the reproduction of what happens then. */
+    /** Only reopens lost cursors. For the reproduction in {@code repro/session-timeout}. */
     RESUMED,
-    /** Nothing. For the reproduction of what happens then. */
+    /** Fails if a cursor is lost. For the same reproduction. */
     LOST
   }
 
   /**
-   * Does nothing where all streams can be replicated as they are to be.
-   *
-   * @throws MillraceException with what to type, where one is {@code LOG_BASED} and there are no
-   *     changes to follow
+   * @throws MillraceException if a stream is {@code LOG_BASED} and the deployment has no change
+   *     streams
    */
   public static void demandChanges(Tables tables, List<TapStream> streams) {
     if (streams.stream().anyMatch(it -> it.method() == TapStream.Method.LOG_BASED)) {
@@ -73,17 +68,17 @@ public final class Tap {
     }
   }
 
-  /** Ends the run soon, in good order, behind a last state; any thread. */
+  /** Makes the run write a last state and return. Any thread may call this. */
   public void stop() {
     stop.countDown();
     runner.interrupt();
   }
 
   /**
-   * Tells of all that is selected: up to the cluster time at which it began, or without an end.
+   * Emits all selected streams, with their changes up to the cluster time of the start.
    *
-   * @param follow whether to go on until {@link #stop}
-   * @throws MillraceException where that is not possible; the last state holds
+   * @param follow whether to continue with later changes until {@link #stop}
+   * @throws MillraceException if the run fails; the last emitted state stays valid
    */
   public void run(boolean follow) {
     runner = Thread.currentThread();
@@ -108,7 +103,7 @@ public final class Tap {
   private void sync(boolean follow) throws InterruptedException {
     List<TapStream> logged = new ArrayList<>();
     List<TapStream> ordered = job.state().inOrder(streams);
-    // Before anything is read, so that what happens meanwhile is of the next run.
+    // The end is fixed before reading, so later changes belong to the next run.
     long end = job.patience().answer(() -> end(follow));
     for (TapStream stream : ordered) {
       job.state()
@@ -143,7 +138,7 @@ public final class Tap {
     }
   }
 
-  /** Where each field gets one type, that is known before the first schema. */
+  /** With {@code describe_all_fields}, determines the column types before the first schema. */
   private void describe(TapStream stream) throws InterruptedException {
     if (stream.fields().described()) {
       boolean isKnown = job.state().hasColumns(stream);
@@ -170,7 +165,9 @@ public final class Tap {
     }
   }
 
-  /** In full, behind a time from which on its changes are told of then. */
+  /**
+   * Takes a snapshot. The position is recorded first, so no change during the snapshot is missed.
+   */
   private void copy(TapStream stream) throws InterruptedException {
     if (job.state().place(stream).isEmpty()) {
       TapState.Place now =
@@ -181,7 +178,7 @@ public final class Tap {
     new TableSync(job, stream).run();
   }
 
-  /** Returns those that have to be copied before they can be followed. */
+  /** Emits changes up to the end time. Returns the streams that need a new snapshot. */
   private Set<TapStream> follow(List<TapStream> logged, long end) throws InterruptedException {
     List<LogSync> open = new ArrayList<>();
     Set<TapStream> toCopy = new LinkedHashSet<>();

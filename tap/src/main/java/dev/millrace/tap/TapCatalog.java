@@ -18,7 +18,7 @@ import org.bson.BsonValue;
 import org.bson.json.JsonParseException;
 import tools.jackson.databind.JsonNode;
 
-/** Reads which streams a catalog selects; every fault in it at once. */
+/** Reads the selected streams from a Singer catalog, and collects all its errors. */
 public final class TapCatalog {
   private static final String METHODS = "FULL_TABLE, LOG_BASED or INCREMENTAL";
   private static final String PROJECTION =
@@ -29,7 +29,7 @@ public final class TapCatalog {
   private final List<ConfigProblem> problems = new ArrayList<>();
 
   /**
-   * @param config says what streams are called at the target, and how they are described
+   * @param config determines the streams' names at the target, and whether all fields are described
    */
   public TapCatalog(JsonNode catalog, TapConfig config) {
     this.config = config;
@@ -54,12 +54,11 @@ public final class TapCatalog {
     return List.copyOf(problems);
   }
 
-  /** Those that are selected, in the catalog's order. */
   public List<TapStream> selected() {
     return List.copyOf(selected);
   }
 
-  /** What stands at the empty breadcrumb is of the stream as a whole. */
+  /** Returns the stream's own metadata: the entry with an empty breadcrumb. */
   private static JsonNode ofTheStream(JsonNode metadata) {
     JsonNode found = metadata.path("none");
     for (JsonNode entry : metadata.values()) {
@@ -119,7 +118,7 @@ public final class TapCatalog {
     }
   }
 
-  /** What discovery leaves open, a person may say. */
+  /** Reads the column types that the user has written into the catalog's schema. */
   private static Map<String, SingerColumns.Type> declared(JsonNode properties) {
     Map<String, SingerColumns.Type> types = new HashMap<>();
     properties

@@ -4,12 +4,11 @@ import dev.millrace.settings.Secret;
 import java.util.Optional;
 
 /**
- * Where a tap reads from.
+ * The tap's settings.
  *
- * @param uri the connection string
- * @param login the database of the login, where there is one
- * @param databaseInNames whether streams are called {@code database_collection} at the target
- * @param everyField whether schemas describe every field, also where JSON itself says enough
+ * @param login the database that the user authenticates against
+ * @param databaseInNames whether streams are named {@code database_collection} at the target
+ * @param everyField whether schemas describe all fields, also those with plain JSON types
  */
 public record TapConfig(
     Secret uri, Optional<String> login, boolean databaseInNames, boolean everyField) {}

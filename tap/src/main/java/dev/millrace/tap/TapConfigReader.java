@@ -18,9 +18,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/** Reads the settings of tap-mongodb, and ours; every fault in them at once. */
+/** Reads the tap's config file, which may be one of tap-mongodb, and collects all its errors. */
 public final class TapConfigReader {
-  /** Ours, and what other taps call it. */
+  /** Millrace's key for the connection string, then those of other taps. */
   static final List<String> URIS =
       List.of("connection_string", "connection_uri", "mongodb_connection_string");
 
@@ -56,20 +56,22 @@ public final class TapConfigReader {
     this.settings = settings;
   }
 
-  /** All faults; empty when {@link #read} will do. */
+  /** Returns all errors; empty if the settings are valid. */
   public List<ConfigProblem> faults() {
     read();
     return problems;
   }
 
-  /** What is in it that no setting is called; orchestrators add some of their own. */
+  /**
+   * Returns the keys that are no settings. They are allowed, because orchestrators add their own.
+   */
   public Set<String> unknown() {
     Set<String> unknown = new TreeSet<>(settings.propertyNames());
     unknown.removeAll(KNOWN);
     return unknown;
   }
 
-  /** Of settings without {@link #faults}. */
+  /** The result is meaningful only if {@link #problems} is empty. */
   public TapConfig read() {
     problems.clear();
     boolean inNames = truth("include_schemas_in_destination_stream_name", false);
@@ -89,8 +91,8 @@ public final class TapConfigReader {
   }
 
   /**
-   * By {@code host} and the other keys. A whole URI there, which other taps take, keeps what it
-   * says; the keys add what it lacks.
+   * Builds the URI from {@code host} and related keys. As in other taps, {@code host} may be a
+   * whole URI; the other keys then add only what it lacks.
    */
   private String ofParts() {
     String host = host().replaceAll("\\s*,\\s*", ",");
@@ -125,7 +127,7 @@ public final class TapConfigReader {
     return problems.isEmpty() ? judged("host", uri.toString()) : uri.toString();
   }
 
-  /** A text or a list of them. */
+  /** Reads {@code host}, which is a string or a list of strings. */
   private String host() {
     JsonNode host = settings.path("host");
     if (!host.isArray()) {
@@ -145,7 +147,7 @@ public final class TapConfigReader {
     return text == null ? "" : text;
   }
 
-  /** Unless it is there. */
+  /** Appends a URI option unless it is already set. */
   private static void add(String option, String value, StringBuilder options) {
     String there = ("&" + options).toLowerCase(Locale.ROOT);
     if (!there.contains("&" + option.toLowerCase(Locale.ROOT) + "=")) {
@@ -173,7 +175,7 @@ public final class TapConfigReader {
         new ConnectionString(uri);
       }
     } catch (IllegalArgumentException e) {
-      // What the driver says may quote a part of the password.
+      // The driver's message may quote a part of the password.
       problems.add(
           new ConfigProblem(
               key,
@@ -213,7 +215,7 @@ public final class TapConfigReader {
     return text.equals("true");
   }
 
-  /** A text, number or truth value as text; empty where there is nothing, or an empty text. */
+  /** Returns a scalar setting as text; empty if it is missing or blank. */
   private Optional<String> text(String key) {
     JsonNode value = settings.path(key);
     if (value.isMissingNode() || value.isNull()) {

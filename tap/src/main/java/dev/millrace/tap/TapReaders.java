@@ -15,19 +15,19 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 
-/** Puts a tap together. */
+/** Creates a tap that reads from MongoDB. */
 public final class TapReaders {
-  /** Of one reply: two are held at a time, and nothing is gained by the server's 16 MB. */
+  /** Events per reply. Two replies are in memory at a time, and larger ones are no faster. */
   private static final int EVENTS = 4_000;
 
   private TapReaders() {}
 
-  /** What is asked of collections; close it behind the tap. */
+  /** Connects to the source. The caller closes the result after the run. */
   public static Tables tables(TapConfig config) {
     return MongoFailures.opened("the source", () -> new MongoTables(config.uri().reveal()));
   }
 
-  /** A run that reads nothing yet. */
+  /** Creates the tap without starting it. */
   public static Tap tap(
       TapConfig config,
       Tables tables,

@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets a run outlive what passes by itself: it tries again behind a pause that grows, and gives up
- * after some minutes without progress. For one thread.
+ * Retries transient errors with exponential backoff, and gives up after five minutes without
+ * progress. Not thread-safe.
  */
 final class TapRetries {
   private static final Logger LOG = LoggerFactory.getLogger(TapRetries.class);
@@ -25,20 +25,20 @@ final class TapRetries {
   private int failures;
 
   /**
-   * @param none give up at once
-   * @param stop ends a pause
+   * @param none whether retries are disabled
+   * @param stop interrupts a pause
    */
   TapRetries(boolean none, CountDownLatch stop) {
     this.none = none;
     this.stop = stop;
   }
 
-  /** Something was read. */
+  /** Resets the backoff after a successful read. */
   void worked() {
     failures = 0;
   }
 
-  /** Asks until there is an answer. */
+  /** Calls the supplier, with retries. */
   <T> T answer(Supplier<T> question) throws InterruptedException {
     while (true) {
       try {
@@ -52,10 +52,9 @@ final class TapRetries {
   }
 
   /**
-   * Waits before another try.
+   * Waits before the next attempt.
    *
-   * @throws MillraceException the failure itself, where trying again is of no use or has been of
-   *     none
+   * @throws MillraceException the given one, if it is not transient or the time limit has passed
    */
   void failed(MillraceException e) throws InterruptedException {
     boolean passes =

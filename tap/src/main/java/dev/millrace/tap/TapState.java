@@ -23,9 +23,9 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * What a run goes on from, as tap-mongodb keeps it, with the resume token beside the time: {@code
- * {"bookmarks": {"db-collection": {…}}, "currently_syncing": …}}. What it does not know it leaves
- * as it is.
+ * The Singer state that a run resumes from: {@code {"bookmarks": {"db-collection": {…}},
+ * "currently_syncing": …}}. The format is that of tap-mongodb, plus a resume token. Unknown keys
+ * are preserved.
  */
 public final class TapState {
   private static final String METHOD = "last_replication_method";
@@ -44,27 +44,29 @@ public final class TapState {
   private static final String SCOPE = "resume_scope";
   private static final String DEPLOYMENT = "resume_deployment";
 
-  /** What the target knows of a stream with {@code describe_all_fields}. */
+  /** This key and the next three are used only with {@code describe_all_fields}. */
   private static final String STREAM_NAME = "stream_name";
 
   private static final String TYPES = "column_types";
   private static final String NAMES = "column_names";
   private static final String OUTDATED = "columns_changed";
 
-  /** What orchestrators and targets put a state into. */
+  /** Keys under which orchestrators and targets nest the state. */
   private static final List<String> WRAPPERS = List.of("singer_state", "value", "state");
 
-  /** Meltano's parts of one, the later ones of more recent runs. */
+  /** Keys of Meltano's state. Later ones come from more recent runs. */
   private static final List<String> PARTS =
       List.of("completed", "completed_state", "partial", "partial_state");
 
   private final ObjectNode root;
   private final ObjectNode bookmarks;
 
-  /** Where a stream's changes go on. */
+  /** The resume position of a LOG_BASED stream. */
   record Place(long time, @Nullable Position token, String scope, String deployment) {}
 
-  /** An empty one, or the one that a run left; also in the message that told of it. */
+  /**
+   * @param state an empty object, the state of an earlier run, or a whole STATE message
+   */
   public TapState(JsonNode state) {
     this.root =
         value(state) instanceof ObjectNode object
@@ -96,7 +98,7 @@ public final class TapState {
     return merged;
   }
 
-  /** Bookmark by bookmark: a partial state has those of one run. */
+  /** Merges each bookmark separately, because a partial state has only those of one run. */
   private static void merge(JsonNode from, ObjectNode into) {
     from.properties()
         .forEach(field -> {
@@ -112,7 +114,7 @@ public final class TapState {
         });
   }
 
-  /** What is wrong with one from outside; empty where nothing is. */
+  /** Validates a state file, and returns all its errors. */
   public static List<ConfigProblem> faults(JsonNode state) {
     List<ConfigProblem> faults = new ArrayList<>();
     if (!value(state).isObject()) {
@@ -146,7 +148,7 @@ public final class TapState {
     return faults;
   }
 
-  /** What is not there is as good as what was not told of yet. */
+  /** Adds an error if a value is present and invalid. Every value may be missing. */
   private static void demand(
       String key, JsonNode found, boolean isSound, String expected, List<ConfigProblem> faults) {
     if (!isSound && !found.isMissingNode() && !found.isNull()) {
@@ -154,7 +156,7 @@ public final class TapState {
     }
   }
 
-  /** The streams in the order in which they are due: the interrupted one, new ones, the others. */
+  /** Sorts streams for reading: first the interrupted one, then new ones, then the others. */
   List<TapStream> inOrder(List<TapStream> streams) {
     String interrupted = root.path("currently_syncing").asString("");
     List<TapStream> order = new ArrayList<>();
@@ -183,9 +185,9 @@ public final class TapState {
   }
 
   /**
-   * Begins a stream: what was kept for another method, or by another key, says nothing.
+   * Resets the stream's bookmark if its replication method or key has changed.
    *
-   * @return why everything is read anew; empty where it is not
+   * @return the reason for the reset, if there was one
    */
   Optional<String> begin(TapStream stream) {
     ObjectNode bookmark = of(stream);
@@ -225,7 +227,7 @@ public final class TapState {
     return of(stream).path(COMPLETE).asBoolean(false);
   }
 
-  /** All of it is to be read again; the target's rows stay until then. */
+  /** Marks the stream for a new snapshot. The target keeps its rows until that completes. */
   void incomplete(TapStream stream) {
     ObjectNode bookmark = of(stream);
     for (String key : List.of(COMPLETE, TIME, INCREMENT, TOKEN, SCOPE, DEPLOYMENT)) {
@@ -255,7 +257,7 @@ public final class TapState {
     of(stream).put(COMPLETE, true);
   }
 
-  /** It is read from its beginning. */
+  /** Makes the next read start at the first document. */
   void forgetIds(TapStream stream) {
     forgetIds(of(stream));
   }
@@ -274,7 +276,7 @@ public final class TapState {
     put(stream, value, KEY_VALUE, KEY_TYPE);
   }
 
-  /** Where its changes go on; empty before a first copy. */
+  /** Returns the stream's resume position; empty before its first snapshot. */
   Optional<Place> place(TapStream stream) {
     ObjectNode bookmark = of(stream);
     JsonNode seconds = bookmark.path(TIME);
@@ -292,7 +294,10 @@ public final class TapState {
             bookmark.path(DEPLOYMENT).asString("")));
   }
 
-  /** Of another time, as when somebody went back to another tap meanwhile, it says nothing. */
+  /**
+   * Returns null if the token is invalid or does not match the bookmark's time, as after a run of
+   * another tap.
+   */
   private static @Nullable Position token(ObjectNode bookmark) {
     if (!bookmark.path(TOKEN).isObject()) {
       return null;
@@ -342,9 +347,9 @@ public final class TapState {
   }
 
   /**
-   * Gives streams with described fields names that targets do not confuse, and takes hyphens and
-   * dots out, by which targets tell schemas from tables. Names that a target knows stay, and those
-   * that a person wrote in the catalog.
+   * Gives distinct names to streams with described fields. Hyphens and dots are replaced, because
+   * targets read them as the end of a schema name. A name stays if the target already uses it or
+   * the user chose it in the catalog.
    */
   List<TapStream> named(List<TapStream> streams) {
     DistinctNames names = new DistinctNames();
@@ -362,11 +367,11 @@ public final class TapState {
     return isOfCollection ? stream.name().replaceAll("[-.]", "_") : stream.name();
   }
 
-  /** Empty where no target has a table for it. */
+  /** Returns the name under which earlier runs emitted the stream. */
   private Optional<String> knownName(TapStream stream) {
     JsonNode bookmark = bookmarks.path(stream.id());
     String kept = bookmark.path(STREAM_NAME).asString("");
-    // Unless the name in the catalog is another one now.
+    // The stored name is obsolete if the user has changed the name in the catalog.
     if (kept.matches(Pattern.quote(cleanName(stream)) + "(_\\d+)?")) {
       return Optional.of(kept);
     }
@@ -381,7 +386,7 @@ public final class TapState {
   /** The columns that earlier runs described, with the types that the catalog declares. */
   SingerColumns columns(TapStream stream) {
     ObjectNode bookmark = of(stream);
-    // Without their types, the target has them from a release that did not store any.
+    // A version without column types comes from a release that did not store them.
     SingerColumns columns = new SingerColumns(bookmark.has(VERSION) && !hasColumns(stream));
     Map<String, SingerColumns.Type> declared = stream.fields().declared();
     bookmark
@@ -406,7 +411,7 @@ public final class TapState {
     return columns;
   }
 
-  /** What the target knows of the stream from now on. */
+  /** Stores the names and types of the columns that the target has received. */
   void columns(TapStream stream, SingerColumns columns) {
     ObjectNode bookmark = of(stream).put(STREAM_NAME, stream.name());
     ObjectNode types = bookmark.putObject(TYPES);
@@ -424,7 +429,7 @@ public final class TapState {
     }
   }
 
-  /** The type of a column changed: what the target has in it may be lost. */
+  /** Records that a column changed its type, so the target may have lost its values. */
   void outdated(TapStream stream) {
     of(stream).put(OUTDATED, true);
   }
@@ -433,11 +438,7 @@ public final class TapState {
     return of(stream).path(OUTDATED).asBoolean(false);
   }
 
-  /**
-   * All of it is read again, because columns changed.
-   *
-   * @return whether that is so
-   */
+  /** Resets the stream's progress if a column changed its type, and returns whether it did. */
   boolean startAgainIfOutdated(TapStream stream) {
     if (!isOutdated(stream)) {
       return false;
@@ -448,7 +449,7 @@ public final class TapState {
     return true;
   }
 
-  /** Appends it as one JSON object. */
+  /** Appends the state as one JSON object. */
   void write(JsonBuffer out) {
     out.raw(JsonMapper.shared().writeValueAsBytes(root));
   }

@@ -12,9 +12,8 @@ import java.util.Optional;
  *
  * @param id its name in catalog and state: {@code database-collection}
  * @param name its name at the target
- * @param replicationKey the field that {@link Method#INCREMENTAL} goes by
- * @param subset what of each document
- * @param fields how its fields are described
+ * @param replicationKey the field that {@link Method#INCREMENTAL} sorts by
+ * @param subset the projection of its documents
  */
 public record TapStream(
     String id,
@@ -25,18 +24,18 @@ public record TapStream(
     Subset subset,
     Fields fields) {
   /**
-   * What is said of a stream's fields.
+   * How a stream's fields are described and filtered.
    *
    * @param described whether the schema has one type for every field
-   * @param declared types that the catalog's schema has, by field
-   * @param omitted the paths of fields that are left out here, since no projection can do it
+   * @param declared the types in the catalog's schema, by field
+   * @param omitted paths that the tap removes itself, because no projection can
    */
   public record Fields(
       boolean described, Map<String, SingerColumns.Type> declared, List<List<String>> omitted) {
-    /** As tap-mongodb describes them. */
+    /** Schemas as tap-mongodb writes them. */
     public static final Fields PLAIN = new Fields(false, Map.of(), List.of());
 
-    /** With one type for each. */
+    /** Schemas with one type for every field. */
     public static final Fields DESCRIBED = new Fields(true, Map.of(), List.of());
 
     public Fields {
@@ -63,13 +62,13 @@ public record TapStream(
             .anyMatch(path -> path.equals(field) || path.startsWith(field + "."));
   }
 
-  /** How it is replicated. */
+  /** Singer's replication methods. */
   public enum Method {
-    /** Everything, each time. */
+    /** Each run reads all documents. */
     FULL_TABLE,
-    /** What has a replication key of at least the last one. */
+    /** Each run reads the documents whose replication key is at least the bookmarked value. */
     INCREMENTAL,
-    /** Everything once, and then every change. */
+    /** One snapshot, then the change stream. */
     LOG_BASED
   }
 }

@@ -54,7 +54,7 @@ final class TypeScan {
     }
   }
 
-  /** Without rows at the end. */
+  /** Returns the next rows; empty only at the end of the collection. */
   private static List<Row> page(Tables.Ordered read) {
     List<Row> rows = new ArrayList<>();
     while (rows.isEmpty() && read.hasNext()) {

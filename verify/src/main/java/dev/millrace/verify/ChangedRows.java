@@ -18,11 +18,11 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What of some rows' documents changed behind a position of the stream, by the stream itself: to
- * read a document twice and find it the same does not say that it was not another one in between.
+ * Finds in the change stream which suspected rows changed after a checkpoint. Reading a document
+ * twice would not do: it may have changed and changed back in between.
  */
 final class ChangedRows {
-  /** Of more changes to one document the others are not kept. */
+  /** The maximum number of change times that are kept per document. */
   private static final int MOST_TIMES = 100;
 
   private static final long POLL_MILLIS = 50;
@@ -39,11 +39,11 @@ final class ChangedRows {
   }
 
   /**
-   * Reads all changes behind the checkpoint up to a time.
+   * Reads all changes after the checkpoint, up to a cluster time.
    *
-   * @return empty where that took longer than anybody waits
-   * @throws dev.millrace.model.MillraceException with {@code PositionLost} where the source no
-   *     longer has them
+   * @return empty if the time limit passed first
+   * @throws dev.millrace.model.MillraceException with {@code PositionLost} if the oplog no longer
+   *     has them
    */
   static Optional<ChangedRows> between(
       Checkpoint checkpoint,
@@ -67,7 +67,7 @@ final class ChangedRows {
     return Optional.of(changed);
   }
 
-  /** Returns a time before which nothing will come any more. */
+  /** Records the batch's changes, and returns the cluster time that the stream has reached. */
   private long note(Batch batch) {
     long reached = ClusterTime.NONE;
     for (Iterator<Change.Streamed> changes = batch.changes(); changes.hasNext(); ) {
@@ -111,8 +111,8 @@ final class ChangedRows {
   }
 
   /**
-   * When its document changed since it was as the row has it: the first of these cluster times.
-   * Changes of its collection are not among them.
+   * The first cluster times at which the document changed since the row's version. Drops and
+   * renames are not included.
    */
   List<Long> times(RowId row) {
     return rows.getOrDefault(row, List.of());

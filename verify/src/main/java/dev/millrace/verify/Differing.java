@@ -3,8 +3,8 @@ package dev.millrace.verify;
 import org.bson.BsonValue;
 
 /**
- * One row that differs from its document.
+ * A row that differs from its document.
  *
- * @param id what to ask for the document by
+ * @param id the document's {@code _id}
  */
 public record Differing(Difference how, BsonValue id) {}

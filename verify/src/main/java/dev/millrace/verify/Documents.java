@@ -8,7 +8,7 @@ import dev.millrace.table.TableView;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** Documents of the source as the sink spells them. For one thread. */
+/** Converts source documents to the target's JSON, to compare them with rows. Not thread-safe. */
 final class Documents {
   private final TableView tables;
   private final JsonBuffer buffer = new JsonBuffer();
@@ -17,19 +17,22 @@ final class Documents {
     this.tables = tables;
   }
 
-  /** Whether a row has this document; one that is no BSON is in no row. */
+  /** Whether the row has the document's content. Invalid BSON equals no row. */
   boolean isSame(Namespace namespace, RawValue document, byte @Nullable [] row) {
     if (row == null || !spell(namespace, document)) {
       return false;
     }
-    // As it was written, where the sink keeps texts as they are; that is most often enough.
+    // Equal bytes avoid parsing. That is the usual case if the target stores JSON as text.
     if (Arrays.equals(buffer.array(), 0, buffer.size(), row, 0, row.length)) {
       return true;
     }
     return JsonValue.text(buffer.toByteArray()).equals(JsonValue.text(row));
   }
 
-  /** As {@link JsonValue#hash} of a row that has it; of one that is no BSON, that of no row. */
+  /**
+   * Returns the {@link JsonValue#hash} of the expected row. For invalid BSON, no row has the
+   * result.
+   */
   String hash(Namespace namespace, RawValue document) {
     return spell(namespace, document) ? JsonValue.hash(buffer.toByteArray()) : "no BSON";
   }

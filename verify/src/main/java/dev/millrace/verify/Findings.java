@@ -5,18 +5,16 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * What came of comparing.
+ * The result of a verification.
  *
- * @param collections how many were compared
- * @param leftOut how many could not be
- * @param documents that were read of the source
- * @param differing the rows that differ, with how
- * @param unsettled rows that may differ: they kept changing, or nobody can ask for their {@code
- *     _id}
- * @param undelivered rows of which the newest change is not delivered yet
- * @param deadLetters rows that differ because their table does not take their documents
- * @param complete false where so many rows differed that it was looked no further
- * @param time all that happened at the source up to this time counts; as the server's 64 bits
+ * @param collections the number of compared collections
+ * @param leftOut the number of collections that could not be compared
+ * @param documents the number of documents read from the source
+ * @param unsettled rows that may differ: they kept changing, or their {@code _id} cannot be queried
+ * @param undelivered rows whose newest change is not delivered yet
+ * @param deadLetters rows that differ because the target rejected their documents
+ * @param complete false if the comparison stopped early because too many rows differed
+ * @param time the cluster time up to which the source's changes are covered
  */
 public record Findings(
     int collections,
@@ -36,7 +34,7 @@ public record Findings(
     return differing.values().stream().filter(each -> each.how() == how).count();
   }
 
-  /** Whether it is known of every row whether it differs. */
+  /** Whether every row was compared, with a definite result. */
   public boolean isDecided() {
     return complete && unsettled == 0 && leftOut == 0;
   }

@@ -14,7 +14,7 @@ import java.util.Set;
 import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 
-/** Looks up single documents and their rows, and holds them against each other by their hashes. */
+/** Looks up single documents and their rows, and compares their hashes. */
 final class HashComparison {
   private static final int ROWS_AT_ONCE = 500;
 
@@ -26,9 +26,8 @@ final class HashComparison {
   /**
    * How a row differs.
    *
-   * @param held the hash of what it has; null where there is no row
-   * @param since the document was so at this cluster time, or became so later; {@link
-   *     ClusterTime#NONE} where the row does not say
+   * @param held the hash of the row; null if there is no row
+   * @param since the cluster time of the row's version; {@link ClusterTime#NONE} if it has none
    */
   record Differs(Difference how, @Nullable String held, long since) {}
 
@@ -43,10 +42,10 @@ final class HashComparison {
   }
 
   /**
-   * Those that differ now.
+   * Returns the suspects that still differ.
    *
-   * @param suspects with the {@code _id}s to ask for them by
-   * @param after documents are as they are at that time or later
+   * @param suspects rows, with the {@code _id}s of their documents
+   * @param after documents are read as of this cluster time or later
    */
   Map<RowId, Differs> at(Map<RowId, BsonValue> suspects, long after) {
     Map<Namespace, List<RowId>> byNamespace = new LinkedHashMap<>();
@@ -64,7 +63,7 @@ final class HashComparison {
     return found;
   }
 
-  /** Documents first: the sink is behind, and so has the better chance to have the same. */
+  /** Reads documents before rows, which gives a lagging target time to catch up. */
   private void compare(
       Namespace namespace,
       List<RowId> rows,

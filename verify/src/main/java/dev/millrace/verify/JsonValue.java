@@ -14,19 +14,19 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * One text for all JSON of the same value, whatever a database makes of the spelling: fields in any
- * order, of fields of one name the last; numbers in any spelling, so that {@code 1}, {@code 1.0}
- * and {@code 1E0} are one, and both zeros; and a string that a database does not take as <code>
- * {"$escaped": "…"}</code> with its JSON spelling. What is no JSON has a text of its own.
+ * Normalizes JSON, so that equal values have equal text however a database reformats them. Fields
+ * are sorted, and the last of duplicate names wins. Numbers count by value: {@code 1}, {@code 1.0}
+ * and {@code 1E0} are equal. A string stored as {@code {"$escaped": "…"}} equals the original
+ * string.
  *
- * <p>A DBPointer is equal to a reference with the same content: Millrace 0.1.0 wrote it so in
- * relaxed JSON, and such rows do not differ.
+ * <p>A DBPointer equals a reference with the same content, because Millrace 0.1.0 wrote it so in
+ * relaxed JSON.
  */
 final class JsonValue {
   private static final String ESCAPED = "$escaped";
   private static final String POINTER = "$dbPointer";
 
-  /** A number of so many digits is written out; beyond them with an exponent. */
+  /** Numbers with more digits get an exponent. */
   private static final int PLAIN_DIGITS = 40;
 
   private static final int MOST_DEPTH = 2_000;
@@ -47,11 +47,11 @@ final class JsonValue {
 
   private JsonValue() {}
 
-  /** The text of this JSON in UTF-8. */
+  /** Returns the normalized text of JSON in UTF-8. Invalid JSON equals only the same text. */
   static String text(byte[] json) {
     JsonNode node = parse(json);
     if (node == null) {
-      // No text below begins so.
+      // No normalized JSON begins with this character.
       return "!" + new String(json, StandardCharsets.UTF_8);
     }
     StringBuilder out = new StringBuilder(json.length);
@@ -59,7 +59,7 @@ final class JsonValue {
     return out.toString();
   }
 
-  /** A hash of the text, to be kept in its place. */
+  /** Returns a hash of the normalized text. */
   static String hash(byte[] json) {
     return RowKey.sha256(text(json));
   }

@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.bson.BsonValue;
 
-/** Looks single documents up, one reply of the source after another. */
+/** Reads single documents from the source by {@code _id}. */
 final class Lookup {
   private final CopySource source;
 
@@ -24,12 +24,11 @@ final class Lookup {
   }
 
   /**
-   * Finds documents by their {@code _id}s. In a collection whose own collation takes several texts
-   * for the same, also one that was not asked for may come.
+   * Finds documents. The collection's collation may also match ids that were not requested.
    *
-   * @param idsAlone whether all else may be left out of the documents
-   * @param after as they are at that cluster time or later
-   * @param found is told of those that there are, in no order
+   * @param idsAlone whether the caller needs only the {@code _id}s
+   * @param after documents are read as of this cluster time or later
+   * @param found receives each document, in any order
    */
   void find(
       Namespace namespace,
@@ -71,9 +70,9 @@ final class Lookup {
   }
 
   /**
-   * Finds a document as it was.
+   * Finds a document as of exactly this cluster time.
    *
-   * @return whether the source still, or already, has that time; nothing was found where not
+   * @return false if the source cannot read at that time
    */
   boolean findAt(Namespace namespace, BsonValue id, long time, Consumer<Row> found) {
     if (source.find(new Wanted(namespace, List.of(id), time, true, false))

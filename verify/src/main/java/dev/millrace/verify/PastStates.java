@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Set;
 import org.bson.BsonValue;
 
-/** What documents were a moment ago, as far as the source still knows. */
+/** Compares a row with recent versions of its document, as far as MongoDB still has them. */
 final class PastStates {
   private final Lookup lookup;
   private final Documents documents;
@@ -18,15 +18,15 @@ final class PastStates {
   }
 
   /**
-   * Whether a row has what its document was at a position of the stream, or became behind it. Of a
-   * document that changes all the time nothing more can be told, and nothing more is promised.
+   * Whether the row equals its document as of the resume position or a later change. No more can be
+   * required if a document never stops changing.
    *
-   * @param position the cluster time of the position
-   * @param changes when the document changed behind it
+   * @param position the cluster time of the resume position
+   * @param changes the cluster times of the document's later changes
    */
   boolean had(
       RowId row, BsonValue id, HashComparison.Differs compared, long position, List<Long> changes) {
-    // What the row says of itself first: it is nearly always that.
+    // The time of the row's own version comes first, because it nearly always matches.
     Set<Long> times =
         new LinkedHashSet<>(List.of(compared.since(), ClusterTime.before(position), position));
     times.addAll(changes);

@@ -2,9 +2,9 @@ package dev.millrace.verify;
 
 import dev.millrace.model.Namespace;
 
-/** Is told how far it is, by the thread that does it. */
+/** Receives the progress of a verification, on the verifying thread. */
 public interface Progress {
-  /** What is gone through. */
+  /** The side that is being scanned. */
   enum Part {
     DOCUMENTS,
     ROWS
@@ -12,10 +12,10 @@ public interface Progress {
 
   /**
    * @param done documents or rows so far
-   * @param estimated all of them; below 0 where not known
+   * @param estimated their total; negative if unknown
    */
   void at(Namespace namespace, Part part, long done, long estimated);
 
-  /** Something that a person should know of. */
+  /** Shows a notice to the user. */
   void say(String line);
 }

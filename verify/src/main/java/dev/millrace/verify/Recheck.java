@@ -18,21 +18,19 @@ import java.util.Set;
 import org.bson.BsonValue;
 
 /**
- * Looks again at rows that differed at first sight, until it is known of each whether it does, or
- * only had not come so far.
+ * Checks suspected rows again, to separate real differences from replication lag.
  *
- * <p>A round: the position P that is stored, then documents and rows, then the present time N, then
- * the stream from P to N. All of the source up to P is in the sink. Of a row without a change
- * between P and N the document was the same all the time, so the row must have it, and what differs
- * then does. One with a change is looked at again, behind a later P; where nobody moves that on,
- * the change is only not delivered yet. A document that changes all the time is the same as its row
- * where that has one of its states from P to N.
+ * <p>Each round reads the stored position P, then documents and rows, then the present time N, then
+ * the change stream from P to N. The target has all changes up to P. So if a document did not
+ * change between P and N, its difference is real. If it changed, a later round checks it again; if
+ * the pipeline is not running, it counts as undelivered. A document that never stops changing
+ * counts as equal if its row has any of its versions from P to N.
  */
 final class Recheck {
-  /** After so many, a document that still changes will not stop for us. */
+  /** After this many rounds, rows that still change are compared with past versions. */
   private static final int PATIENT_ROUNDS = 2;
 
-  /** Of so many at most, for each takes a number of reads. */
+  /** The maximum of such rows per round, because each needs several reads. */
   private static final int MOST_RESTLESS = 50;
 
   private final VerificationParts parts;
@@ -68,7 +66,7 @@ final class Recheck {
   }
 
   /**
-   * @param suspects with the {@code _id}s to ask for them by
+   * @param suspects rows, with the {@code _id}s of their documents
    */
   RecheckResult settle(Map<RowId, BsonValue> suspects) {
     GrowingPause patience = new GrowingPause(wait);
@@ -86,7 +84,7 @@ final class Recheck {
     return new RecheckResult(differing, unsettled, undelivered, letters);
   }
 
-  /** Returns what is to be looked at again. */
+  /** Returns the suspects that need another round. */
   private Map<RowId, BsonValue> round(Map<RowId, BsonValue> suspects, GrowingPause patience) {
     Stored stored = parts.store().read().orElseThrow(Verification::neverRan);
     Checkpoint checkpoint = stored.checkpoint().orElseThrow(Verification::neverRan);
@@ -104,7 +102,7 @@ final class Recheck {
     Map<RowId, Differing> real = new LinkedHashMap<>();
     now.forEach((row, compared) -> {
       BsonValue id = Objects.requireNonNull(suspects.get(row));
-      // Until it is copied, a row may be of an older state without a change to tell of it.
+      // Until the snapshot completes, a row may be outdated although the stream has no change.
       if (changed.get().has(row) || Selection.isPending(checkpoint.copy(), row.namespace())) {
         moving.put(row, id);
       } else {
@@ -163,7 +161,7 @@ final class Recheck {
     }
   }
 
-  /** What is among the dead letters differs, and is known. */
+  /** Separates differences that a dead letter explains from the others. */
   private void setApart(Map<RowId, Differing> real) {
     Map<Namespace, List<String>> keys = new LinkedHashMap<>();
     real.keySet()

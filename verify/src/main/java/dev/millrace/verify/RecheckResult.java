@@ -4,12 +4,12 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What became of rows that differed at first sight. Those that are nowhere here are the same.
+ * The outcome for suspected rows. A row in none of these sets equals its document.
  *
- * @param differing they differ, and nothing is under way that would change it
- * @param unsettled they kept changing, or it cannot be told
- * @param undelivered they changed at the source behind the position of a pipeline that nobody runs
- * @param deadLetters they differ, and are among the dead letters
+ * @param differing no pending change explains their difference
+ * @param unsettled they kept changing, or could not be checked
+ * @param undelivered they changed after the position of a pipeline that is not running
+ * @param deadLetters the target rejected their documents
  */
 record RecheckResult(
     Map<RowId, Differing> differing,

@@ -3,8 +3,8 @@ package dev.millrace.verify;
 import dev.millrace.model.Namespace;
 
 /**
- * Which document, or row.
+ * Identifies a row and its document.
  *
- * @param key what its row is known by
+ * @param key the row's primary key in the target
  */
 public record RowId(Namespace namespace, String key) {}

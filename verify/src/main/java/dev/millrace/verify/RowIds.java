@@ -12,8 +12,8 @@ import java.util.Map;
 import org.bson.BsonValue;
 
 /**
- * From rows back to the {@code _id}s of their documents: by the key; where that does not say all,
- * as when it is a hash, by the {@code _id} that the row's document has.
+ * Recovers the {@code _id}s of rows from their keys, or from the stored document if the key is a
+ * hash.
  */
 final class RowIds {
   private final TableView tables;
@@ -22,12 +22,12 @@ final class RowIds {
     this.tables = tables;
   }
 
-  /** Whether the key may not say all of the {@code _id}; of hardly any it does not. */
+  /** Whether this is one of the rare keys from which the {@code _id} may not be recoverable. */
   static boolean mayBeUnreadable(String key) {
     return key.startsWith("{") && (key.startsWith("{\"$sha256\"") || key.contains("$utf8"));
   }
 
-  /** The {@code _id}s of these keys; without those that nobody can tell. */
+  /** Returns the {@code _id} of each key, if it can be recovered. */
   Map<String, BsonValue> of(Namespace namespace, List<String> keys) {
     Map<String, BsonValue> ids = new LinkedHashMap<>();
     List<String> unread = new ArrayList<>();

@@ -13,7 +13,10 @@ import java.util.Map;
 import java.util.Set;
 import org.bson.BsonValue;
 
-/** A first look at one collection, from both sides, while both move. */
+/**
+ * The first pass over a collection: scans documents and rows while both change, and collects
+ * suspected differences.
+ */
 final class Scan {
   private static final int KEYS = 2_000;
   private static final int MOST_PAIRED = 100_000;
@@ -27,14 +30,14 @@ final class Scan {
   private final Documents documents;
   private final RowIds ids;
 
-  /** Rows seen beside their documents, of which that may not be seen from the row. */
+  /** Keys whose {@code _id} may not be recoverable, but whose document the scan has found. */
   private final Set<String> paired = new HashSet<>();
 
   private long documentsSeen;
   private long unreadable;
 
   /**
-   * @param since documents are looked at as they are at that time or later
+   * @param since documents are read as of this cluster time or later
    */
   Scan(
       Namespace namespace,
@@ -54,9 +57,9 @@ final class Scan {
   }
 
   /**
-   * Holds each document against its row.
+   * Compares each document with its row.
    *
-   * @return whether all could be read
+   * @return false if the collection could not be read
    */
   boolean documents(SourcePages pages, long estimated) {
     while (pages.hasNext() && !suspects.isFull()) {
@@ -114,7 +117,7 @@ final class Scan {
     if (tables.key(RawValue.of(value)).equals(key)) {
       suspects.add(new RowId(namespace, key), value);
     } else {
-      // Text in it that is not UTF-8: it can be read, but not asked for.
+      // The _id contains invalid UTF-8, so no query can name it.
       unreadable++;
     }
   }
@@ -154,7 +157,7 @@ final class Scan {
     return documentsSeen;
   }
 
-  /** Rows, and documents without their row, whose {@code _id} nobody can ask for. */
+  /** The number of unmatched rows and documents whose {@code _id} cannot be queried. */
   long unreadable() {
     return unreadable;
   }

@@ -16,11 +16,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Which collections are compared.
+ * The collections to compare.
  *
- * @param followed those of the source
- * @param gone those that the source has no longer, and of which the sink should have nothing
- * @param leftOut those of which it cannot be told now what the sink should have
+ * @param followed replicated collections that exist in the source
+ * @param gone collections that no longer exist, and should have no rows in the target
+ * @param leftOut the number of collections that cannot be compared at present
  */
 record Selection(Map<Namespace, Entry.Copyable> followed, Set<Namespace> gone, int leftOut) {
 
@@ -68,7 +68,7 @@ record Selection(Map<Namespace, Entry.Copyable> followed, Set<Namespace> gone, i
     return new Selection(followed, gone, pending.size());
   }
 
-  /** Also where it is not even known yet which there are. */
+  /** Whether the collection's snapshot is incomplete, or the collections are not listed yet. */
   static boolean isPending(CopyState copy, Namespace namespace) {
     CollectionCopy known = copy.collections().get(namespace);
     return copy.active() && (known == null ? !copy.listed() : known.isPending());

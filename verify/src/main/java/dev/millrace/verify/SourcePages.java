@@ -13,8 +13,8 @@ import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A collection's documents as a majority has them, page by page in the order of their {@code _id},
- * one page ahead. A page is a reply of the server, of 16 MB at most.
+ * Reads a collection's majority-committed documents in {@code _id} order, one page ahead of the
+ * caller. A page is one reply of at most 16 MB.
  */
 final class SourcePages {
   private static final int ROWS = 2_000;
@@ -27,7 +27,7 @@ final class SourcePages {
   private @Nullable CompletableFuture<Outcome> ahead;
 
   /**
-   * @param since documents are as they are at that time or later
+   * @param since documents are read as of this cluster time or later
    */
   SourcePages(CopySource source, Executor reader, Namespace namespace, UUID uuid, long since) {
     this.source = source;
@@ -47,7 +47,7 @@ final class SourcePages {
     return ahead != null;
   }
 
-  /** The next page, or why there is none; nothing comes behind that. */
+  /** Returns the next page, or the reason why reading has ended. */
   Outcome next() {
     CompletableFuture<Outcome> reading = ahead;
     if (reading == null) {

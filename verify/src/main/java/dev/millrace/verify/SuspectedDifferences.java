@@ -5,8 +5,8 @@ import java.util.Map;
 import org.bson.BsonValue;
 
 /**
- * What differed at first sight: each row with the {@code _id} to ask for it by. Only so much is
- * kept that it fits a small heap.
+ * The rows that differed in the first pass, with their {@code _id}s. Limited in size, to fit a
+ * small heap.
  */
 final class SuspectedDifferences {
   private static final int MOST = 100_000;
@@ -21,7 +21,7 @@ final class SuspectedDifferences {
     }
   }
 
-  /** Whether more are not kept. */
+  /** Whether further rows are ignored. */
   boolean isFull() {
     return found.size() >= MOST || characters >= MOST_CHARACTERS;
   }

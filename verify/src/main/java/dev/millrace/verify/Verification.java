@@ -15,9 +15,8 @@ import java.util.concurrent.Executors;
 import org.bson.BsonValue;
 
 /**
- * Compares a source with the tables that a pipeline keeps of it, while both move. Every document is
- * held against its row and every row against its document; what differs is looked at again until it
- * is known that it is not only under way ({@link Recheck}).
+ * Compares a pipeline's source with its target while both change. {@link Scan} compares all
+ * documents and rows; {@link Recheck} then removes the differences that are only replication lag.
  */
 public final class Verification implements AutoCloseable {
   private final VerificationParts parts;
@@ -31,11 +30,11 @@ public final class Verification implements AutoCloseable {
           Thread.ofPlatform().daemon().name("millrace-verify").factory());
 
   /**
-   * Looks where the pipeline stands.
+   * Reads the pipeline's checkpoint and opens the source.
    *
-   * @param drops whether rows go with their collection
-   * @param wait how long rows are looked at again that keep changing
-   * @throws MillraceException {@code Fatal} where the pipeline never ran
+   * @param drops whether dropping a collection deletes its rows
+   * @param wait how long to recheck rows that keep changing
+   * @throws MillraceException {@code Fatal} if the pipeline never ran
    */
   public Verification(VerificationParts parts, boolean drops, Duration wait, Progress progress) {
     this.parts = parts;
@@ -117,7 +116,7 @@ public final class Verification implements AutoCloseable {
     return new Recheck(parts, source, drops, progress, wait).settle(suspects);
   }
 
-  /** Looks once more at rows that differed: how many of them do no longer. */
+  /** Checks rows again after a repair, and returns how many are equal. */
   public long mended(Map<RowId, Differing> differing) {
     Map<RowId, BsonValue> again = new LinkedHashMap<>();
     differing.forEach((row, each) -> again.put(row, each.id()));

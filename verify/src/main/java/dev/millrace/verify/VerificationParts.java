@@ -9,13 +9,13 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * What is looked at, and through what.
+ * The parts of a pipeline that a verification reads.
  *
- * @param store where the pipeline's position is; everything up to it is in the sink
- * @param opener of the source's collections, and of what changed since a position
- * @param scope what is followed by this configuration with these edits, as checkpoints have it
- * @param tables the sink
- * @param moving whether somebody runs the pipeline, so that its position will move
+ * @param store has the position up to which the target is complete
+ * @param opener opens the source's collections and change stream
+ * @param scope computes a checkpoint's scope from the configuration and these edits
+ * @param tables the target's rows
+ * @param moving whether an instance runs the pipeline, so that its position will advance
  */
 public record VerificationParts(
     CheckpointStore store,

@@ -106,7 +106,7 @@ public final class CollectionsBench {
       crowded.snapshot(shapes);
       BsonDouble snapshot = new BsonDouble(many.snapshot(shapes));
       crowded.addTablesOf(many);
-      // In turn, so that all meet the machine in the same state.
+      // Alternate, so that the machine's load affects all alike.
       for (RawBsonDocument document : waiting) {
         results.add(name(CROWDED, count) + RESTART, crowded.restart(document));
         results.add(name(FEW, count) + RESTART, few.restart(document));

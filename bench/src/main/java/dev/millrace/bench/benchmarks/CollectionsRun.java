@@ -96,7 +96,7 @@ final class CollectionsRun implements AutoCloseable {
         .append("seconds", new BsonDouble(nanos / 1e9));
   }
 
-  /** Before Millrace starts, because it makes SQLite parse all definitions. */
+  /** Call this before Millrace starts, because it makes SQLite parse all table definitions. */
   private static PreparedStatement find(Connection target) throws SQLException {
     return target.prepareStatement("SELECT 1 FROM c0 WHERE id = ?");
   }

@@ -11,9 +11,11 @@ import dev.millrace.bench.setup.Course;
 import java.util.List;
 import java.util.Locale;
 
-/** Whether what a copy takes of memory depends on how much there is to copy. */
+/** Measures whether a snapshot's memory grows with the size of the collection. */
 final class CopyMemory {
-  /** What a collection leaves differs from one to the next by what is just under way. */
+  /**
+   * The tolerated growth: the heap after a garbage collection varies with the batches in flight.
+   */
   private static final double FLAT = 1.25;
 
   private final Rounds rounds;

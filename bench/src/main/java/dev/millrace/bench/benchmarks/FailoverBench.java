@@ -124,9 +124,7 @@ public final class FailoverBench {
     try (AutoCloseable watch = receiver.watch(terms)) {
       for (int i = 0; i < millis.length; i++) {
         Instance leader = instances.awaitLeader();
-        // So that whoever was started or woken has come to rest (a JVM compiles for so long), and
-        // at
-        // any time between two heartbeats.
+        // Let the restarted JVM finish compiling, and fail at a random time between heartbeats.
         TimeUnit.MILLISECONDS.sleep(COMES_TO_REST_MILLIS + random.nextInt(1_000));
         millis[i] = fail(leader, terms);
         Rounds.say(

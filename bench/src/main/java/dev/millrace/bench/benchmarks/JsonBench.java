@@ -19,9 +19,9 @@ import org.bson.codecs.BsonDocumentCodec;
 import org.bson.json.JsonWriter;
 
 /**
- * BSON to relaxed Extended JSON: the driver in both of its ways, and ours, over the same documents,
- * in one JVM and by one thread, taking turns after a warm-up. The driver's ways end with a string,
- * ours with the UTF-8 bytes that a message needs; its further step to bytes is not held against it.
+ * Compares Millrace's conversion of BSON to relaxed Extended JSON with the driver's two, in turns
+ * on one thread. Millrace produces UTF-8 bytes. The driver produces a string, whose encoding is not
+ * measured.
  */
 final class JsonBench {
   private static final int DOCUMENTS = 3_000;
@@ -76,7 +76,7 @@ final class JsonBench {
     };
   }
 
-  /** All three must say the same, or their times could not be compared. */
+  /** All three must produce the same JSON, or their times are not comparable. */
   private void check() {
     for (int i = 0; i < DOCUMENTS; i++) {
       String wanted = toJson(raw.get(i));

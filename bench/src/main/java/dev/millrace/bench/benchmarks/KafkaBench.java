@@ -66,7 +66,7 @@ public final class KafkaBench {
   private static final String AT_LEAST_ONCE = "--at-least-once";
   private static final String MONGO_KAFKA = "mongo-kafka";
 
-  /** The round that is not measured has one part in so many of the documents and changes. */
+  /** The warm-up round divides the number of documents and changes by this. */
   private static final int WARM_UP_PART = 4;
 
   private static final double TASKS_BAR = 2;
@@ -261,7 +261,7 @@ public final class KafkaBench {
     return table;
   }
 
-  /** What {@code bench/run} built and fetched. */
+  /** Installs the connectors that {@code bench/run} built and downloaded. */
   private static String plugins(Path folder) throws IOException {
     Path ours = Files.createDirectories(folder.resolve("millrace"));
     try (ZipInputStream zip =

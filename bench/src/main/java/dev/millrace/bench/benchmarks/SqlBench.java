@@ -123,7 +123,10 @@ public final class SqlBench {
         + (BareCrate.URL.isPresent() ? ", CrateDB " + BareCrate.version() : "");
   }
 
-  /** As small as the lab has it, it would write its checkpoints while we measure. */
+  /**
+   * Starts PostgreSQL with larger buffers than the lab's, so that no checkpoint disturbs a
+   * measurement.
+   */
   private static PostgresServer server() {
     return PostgresServer.builder()
         .setting("shared_buffers", "512MB")

@@ -92,7 +92,7 @@ public final class TapBench {
 
   private Report run() throws Exception {
     Path folder = Files.createTempDirectory("millrace-bench-tap-");
-    // Both collections' changes have to be in it.
+    // The oplog must hold the changes of both collections.
     try (MongoServers mongo =
         MeasuredMongo.start(
             MongoServers.builder().oplogMegabytes((int) (documents * size * 40 / 1_000_000)))) {
@@ -106,7 +106,7 @@ public final class TapBench {
   }
 
   private void compare(MongoServers mongo, Path folder) throws Exception {
-    // The small one last: behind its state stand no changes but its own.
+    // Fill the small collection last, so that only its own changes follow its state.
     Input large =
         only.contains(OURS) ? fill(mongo, folder, LARGE, TIMES * documents) : new Input(0, folder);
     Input small = fill(mongo, folder, SMALL, documents);
@@ -191,7 +191,7 @@ public final class TapBench {
     rounds.add(as, round, tap.run(arguments, input.documents(), mongo.pid(0)), results);
   }
 
-  /** Before anything is measured; it warms mongod up as well. */
+  /** Checks that the tap emits every document. This also warms up mongod. */
   private static void demandAll(TapProcess tap, String as, Input input, List<String> arguments)
       throws IOException, InterruptedException {
     long records = tap.records(arguments);
@@ -228,9 +228,7 @@ public final class TapBench {
     }
   }
 
-  /**
-   * The collection, and what the taps are told of it; the state is of before its first document.
-   */
+  /** Fills a collection and writes the taps' input files. The state precedes the first document. */
   private Input fill(MongoServers mongo, Path folder, String database, long count)
       throws IOException {
     Rounds.say(String.format(Locale.ROOT, "writing %,d documents", count));

@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 import org.bson.BsonDocument;
 import org.jspecify.annotations.Nullable;
 
-/** Three processes of Millrace with one pipeline, of which one leads. They end with this JVM. */
+/** A cluster of three Millrace processes with one pipeline. They end with this JVM. */
 public final class Instances implements AutoCloseable {
   private static final int COUNT = Schedule.INSTANCES;
   private static final long PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(3);
@@ -36,10 +36,8 @@ public final class Instances implements AutoCloseable {
   }
 
   /**
-   * Starts them.
-   *
-   * @param snapshot whether they copy, as the configuration has it
-   * @param throughLinks whether each is reached by the others through {@link Instance#link}
+   * @param snapshot the value of the pipeline's setting {@code snapshot}
+   * @param throughLinks whether the instances reach each other through {@link Instance#link}
    */
   public static Instances start(
       MongoServers mongo, Receiver receiver, String snapshot, boolean throughLinks)
@@ -88,7 +86,7 @@ public final class Instances implements AutoCloseable {
     return all;
   }
 
-  /** One of them, which can be broken. */
+  /** One process, which can be killed, paused or disconnected. */
   public final class Instance {
     private final int number;
     private final Path file;
@@ -140,7 +138,7 @@ public final class Instances implements AutoCloseable {
       paused = false;
     }
 
-    /** What the others reach it through. */
+    /** The proxy through which the other instances reach this one. */
     public TcpProxy link() {
       if (link == null) {
         throw new IllegalStateException(this + " is reached without a proxy");
@@ -148,7 +146,7 @@ public final class Instances implements AutoCloseable {
       return link;
     }
 
-    /** Nobody else would answer. */
+    /** Whether it is neither killed nor paused. */
     private boolean isRunning() {
       return process != null && !paused;
     }
@@ -157,7 +155,7 @@ public final class Instances implements AutoCloseable {
       return isRunning() && new RunningInstance(http).leads();
     }
 
-    /** Whom it follows; empty while it follows nobody, or does not answer. */
+    /** The id of its leader; empty if it has none or does not answer. */
     private String leader() {
       return isRunning()
           ? new RunningInstance(http).cluster().map(it -> it.path("leader").asString("")).orElse("")
@@ -205,7 +203,7 @@ public final class Instances implements AutoCloseable {
     return leaders.size() == 1 && !leaders.contains("");
   }
 
-  /** What it says of its pipeline; empty while it does not answer. */
+  /** Reads a field of the instance's pipeline status; empty if it does not answer. */
   private static String pipeline(Instance one, String field) {
     return new RunningInstance(one.http)
         .pipelines()
@@ -229,7 +227,6 @@ public final class Instances implements AutoCloseable {
         });
   }
 
-  /** What is waited for. */
   @FunctionalInterface
   private interface Condition {
     boolean holds();

@@ -6,7 +6,7 @@ import dev.millrace.lab.Comparison;
 import dev.millrace.lab.SinkImage;
 import java.util.List;
 
-/** A server of a trial's own that instances deliver to, and what they stored there. */
+/** The target server of a cluster trial. It shows which term wrote each batch. */
 public interface Receiver extends AutoCloseable {
   /** The name of the pipeline's database, and of the stream or the schema. */
   String DATABASE = "soak";
@@ -23,26 +23,24 @@ public interface Receiver extends AutoCloseable {
     };
   }
 
-  /** What a pipeline is told of it. */
+  /** Returns the pipeline's {@code sink} setting. */
   String configured();
 
-  /** For people: of the server and of its client. */
+  /** The versions of server and client, for the report. */
   String versions();
 
-  /**
-   * Begins to keep in which terms it is written to. A pipeline has run, and nothing was written.
-   */
+  /** Starts to record terms. Call it after the pipeline has started and before the first write. */
   void observe() throws Exception;
 
-  /** Notes each parcel at its arrival, until what it returns is closed. */
+  /** Records each batch when it arrives, until the result is closed. */
   AutoCloseable watch(Terms terms) throws Exception;
 
-  /** Of all parcels since {@link #observe}; when they arrived is not known any more. */
+  /** Returns the terms of all batches since {@link #observe}, without arrival times. */
   Terms terms() throws Exception;
 
   SinkImage image() throws Exception;
 
-  /** All that arrived with all that there is, when nobody writes any more. */
+  /** Compares target and source. Writes to the source must have stopped. */
   default Comparison compare(MongoClient client) throws Exception {
     return Comparison.compare(client, DATABASE, List.of(), List.of(POSITIONS), image());
   }
@@ -50,7 +48,7 @@ public interface Receiver extends AutoCloseable {
   /** SIGKILL. */
   void kill();
 
-  /** Again, with what it stored. */
+  /** Starts the server again with its data. */
   void restart();
 
   @Override

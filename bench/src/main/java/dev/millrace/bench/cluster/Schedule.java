@@ -6,9 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Random;
 
-/**
- * What befalls instances and their servers, and when: several things at a time, by a seed alone.
- */
+/** Derives from a seed when instances and servers fail and recover. Failures may overlap. */
 public final class Schedule {
   static final int INSTANCES = 3;
 
@@ -16,7 +14,7 @@ public final class Schedule {
   private static final int LONGEST_PEACE_MILLIS = 12_000;
   private static final int LONGEST_FAULT_MILLIS = 8_000;
 
-  /** What may happen; the first four to an instance. */
+  /** The kinds of failure. The first four affect an instance. */
   public enum Fault {
     KILL("%s is killed", "%s restarts"),
     STOP("%s is suspended", "%s continues"),
@@ -33,7 +31,7 @@ public final class Schedule {
       this.ends = ends;
     }
 
-    /** Whom it hurts: instances by their number, then the servers. */
+    /** Numbers the affected process: instances first, then the servers. */
     private int victim(int instance) {
       return switch (this) {
         case KILL, STOP, CUT, STALL -> instance;
@@ -42,16 +40,16 @@ public final class Schedule {
       };
     }
 
-    /** For people, in the plural. */
+    /** The plural name for the report. */
     public String word() {
       return name().toLowerCase(Locale.ROOT) + "s";
     }
   }
 
   /**
-   * A fault begins or ends.
+   * The start or end of a failure.
    *
-   * @param instance which one it befalls, from 0; of no meaning where it befalls a server
+   * @param instance the affected instance, from 0; ignored if a server fails
    */
   public record Step(long atMillis, Fault fault, int instance, boolean begins) {
     public String text(Object befallen) {

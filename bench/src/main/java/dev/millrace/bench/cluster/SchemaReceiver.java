@@ -12,8 +12,8 @@ import java.sql.Statement;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * A schema of PostgreSQL. Whoever writes rows moves the position in the same transaction, which a
- * trigger notes: its order is that of the commits, for they wait for each other at that row.
+ * A PostgreSQL schema as target. Each batch updates the position row, and a trigger records its
+ * term. The row's lock puts these records in commit order.
  */
 final class SchemaReceiver implements Receiver {
   private static final String TRIGGER =
@@ -73,7 +73,7 @@ final class SchemaReceiver implements Receiver {
     return connection;
   }
 
-  /** As often as a millisecond matters. */
+  /** Polls for new batches, often enough to measure milliseconds. */
   private static void look(Connection connection, Terms terms) {
     try (PreparedStatement select =
         connection.prepareStatement(
@@ -91,7 +91,7 @@ final class SchemaReceiver implements Receiver {
         LockSupport.parkNanos(LOOK_NANOS);
       }
     } catch (SQLException e) {
-      // Closed: it is looked at no more. Whoever waits for another term gives up in a minute.
+      // The connection was closed, which ends the polling.
     }
   }
 

@@ -16,7 +16,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.OptionalLong;
 
-/** A JetStream stream. The last message of each parcel says in which term it was written. */
+/** A JetStream stream as target. The last message of each batch contains its term. */
 final class StreamReceiver implements Receiver {
   private static final Duration SILENCE = Duration.ofSeconds(30);
 
@@ -40,7 +40,7 @@ final class StreamReceiver implements Receiver {
     return Broker.versions(nats);
   }
 
-  /** The stream keeps that by itself. */
+  /** Does nothing, because the messages contain their terms. */
   @Override
   public void observe() {}
 
@@ -85,7 +85,7 @@ final class StreamReceiver implements Receiver {
     return term == null ? OptionalLong.empty() : OptionalLong.of(Long.parseLong(term));
   }
 
-  // Closing may be interrupted; so may all of it.
+  // The suppressed warning is about an interruptible close.
   @SuppressWarnings("try")
   @Override
   public Terms terms() throws Exception {

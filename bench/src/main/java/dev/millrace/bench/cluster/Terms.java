@@ -3,10 +3,7 @@ package dev.millrace.bench.cluster;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 
-/**
- * In which terms parcels were stored, in the order in which they were. Each term begins once, and
- * nothing of an older one comes behind that.
- */
+/** Tracks the terms of stored batches, to detect a write of an old leader after a newer one. */
 public final class Terms {
   private static final long PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
@@ -16,9 +13,9 @@ public final class Terms {
   private long late;
 
   /**
-   * One more parcel.
+   * Records a batch.
    *
-   * @param arrived its first change, by {@link System#nanoTime}
+   * @param arrived when its first change arrived, as {@link System#nanoTime}
    */
   synchronized void note(long term, long arrived) {
     if (term > latest) {
@@ -31,22 +28,22 @@ public final class Terms {
     }
   }
 
-  /** The newest of which there is anything. */
+  /** The highest term that has written. */
   public synchronized long latest() {
     return latest;
   }
 
-  /** How many there were. */
+  /** The number of terms that have written. */
   public synchronized long count() {
     return count;
   }
 
-  /** Parcels of an older term behind the first of a newer one: written by who leads no more. */
+  /** The number of batches that an old leader stored after a newer leader's first. */
   public synchronized long late() {
     return late;
   }
 
-  /** When the first change of a newer term than this arrived, for which it waits. */
+  /** Waits for a newer term, and returns when its first change arrived. */
   public synchronized long beganAfter(long term) throws IOException, InterruptedException {
     long end = System.nanoTime() + PATIENCE_NANOS;
     while (latest <= term) {

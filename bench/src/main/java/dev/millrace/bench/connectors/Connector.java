@@ -37,7 +37,7 @@ public enum Connector {
   }
 
   /**
-   * What the worker is sent.
+   * Returns the connector's configuration.
    *
    * @param prefix of its topics: PREFIX.DATABASE.COLLECTION
    */

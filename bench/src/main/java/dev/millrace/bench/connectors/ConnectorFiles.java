@@ -6,7 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 
-/** What the build of the connector made, and the peers that it fetched. */
+/** Locates Millrace's connector zip, and the other connectors that its build downloads. */
 public final class ConnectorFiles {
   private static final Path BUILT = Program.home().resolve("connect/target");
 
@@ -24,7 +24,7 @@ public final class ConnectorFiles {
     return BUILT.resolve("debezium");
   }
 
-  /** For people: the names of their jars. */
+  /** The names of the other connectors' jars, for the report. */
   public static String versionsOfPeers() throws IOException {
     Path debezium = find(debeziumFolder(), "debezium-connector-mongodb-.*\\.jar");
     return mongoKafkaJar().getFileName() + ", " + debezium.getFileName();

@@ -37,9 +37,9 @@ public final class ConnectorTrial {
   private ConsumerRecords<byte[], byte[]> last = ConsumerRecords.empty();
 
   /**
-   * Makes its topics, of one partition each.
+   * Creates the connector's topics, with one partition each.
    *
-   * @param name that no other one has
+   * @param name must be unique in the worker
    */
   public ConnectorTrial(
       String name,
@@ -102,7 +102,7 @@ public final class ConnectorTrial {
       demand(System.nanoTime() - start < DEADLINE_NANOS, "did not stop");
       Thread.sleep(LOOK);
     }
-    // Some have records beside the documents.
+    // Some connectors write extra records; skip them.
     consumer.seekToEnd(consumer.assignment());
     consumer.assignment().forEach(consumer::position);
   }
@@ -165,7 +165,7 @@ public final class ConnectorTrial {
         ProcStat.cpuSeconds(kafka.pid()));
   }
 
-  /** Right after its creation there is none yet. */
+  /** Right after its creation, a connector has no status yet. */
   private String status() {
     return worker.request("GET", "/connectors/" + name + "/status", "").body();
   }

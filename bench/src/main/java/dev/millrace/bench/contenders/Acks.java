@@ -5,7 +5,7 @@ import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 
-/** Publishes under way, at most {@value #MOST}, their acknowledgements checked in order. */
+/** Limits publishes in flight to {@value #MOST}, and checks their acknowledgements in order. */
 final class Acks {
   static final int MOST = 1_000;
 

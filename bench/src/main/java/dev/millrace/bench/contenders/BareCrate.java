@@ -17,11 +17,11 @@ import java.util.concurrent.CompletableFuture;
 import org.bson.BsonDocument;
 
 /**
- * A table in a schema of its own, which stays, in the CrateDB that is given; written as Millrace
- * writes changes: bulks of a thousand rows over HTTP, two under way, by the same upsert.
+ * The baseline table for CrateDB, in its own schema. It uses Millrace's upsert, in HTTP requests of
+ * a thousand rows with two in flight.
  */
 public final class BareCrate implements BareTable {
-  /** The CrateDB, which nothing here starts. */
+  /** The address of an existing CrateDB; benchmarks never start one. */
   public static final Optional<String> URL =
       Optional.ofNullable(System.getenv("CRATEDB_URL")).filter(url -> !url.isBlank());
 
@@ -79,7 +79,7 @@ public final class BareCrate implements BareTable {
     }
   }
 
-  /** Where it is, with a path behind it. */
+  /** The URL of the SQL endpoint. */
   static URI sql() {
     return URI.create(URL.orElseThrow()).resolve("/_sql");
   }
@@ -113,7 +113,7 @@ public final class BareCrate implements BareTable {
     }
   }
 
-  /** There are no transactions: all that was sent is answered. */
+  /** Waits for all replies, because CrateDB has no transactions. */
   @Override
   public void commit() {
     while (!underWay.isEmpty()) {

@@ -22,15 +22,14 @@ import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The floor of a copy: {@code find} and {@code getMore} by so many threads, each over its part of
- * the {@code _id}s, with nothing done but counting. Or in pages instead, each a {@code find} of its
- * own behind the page before and all as of one cluster time, as a copy that can stop anywhere has
- * to.
+ * The baseline for snapshots: threads read ranges of {@code _id}s with {@code find} and {@code
+ * getMore}, and only count. The paged variant sends one {@code find} per page, all as of one
+ * cluster time, as a resumable snapshot must.
  */
 final class BareFind implements Contender {
   private static final int PAGE = 4_000;
 
-  /** So large that a round trip costs nothing, and not so large that arrays are hard to come by. */
+  /** Large enough to hide round trips, and small enough to allocate cheaply. */
   private static final int BATCH = 2_000;
 
   private static final ClientSessionOptions PLAIN =
@@ -99,8 +98,7 @@ final class BareFind implements Contender {
     if (!bounds.isEmpty()) {
       find.append("filter", new BsonDocument("_id", bounds));
     }
-    // Also without bounds: what lies on the disk first cannot be gone on with after an
-    // interruption.
+    // Use the index even without bounds, because a scan in disk order cannot be resumed.
     find.append("hint", new BsonDocument("_id", new BsonInt32(1)));
     BsonInt32 batch = new BsonInt32(BATCH);
     RawBatch reply = RawBatch.run(database, session, find.append("batchSize", batch));

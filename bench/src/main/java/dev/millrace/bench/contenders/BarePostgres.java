@@ -8,7 +8,7 @@ import java.sql.Statement;
 import java.util.Arrays;
 import java.util.List;
 
-/** A table in a schema of its own, which stays. */
+/** The baseline table for PostgreSQL, in its own schema. Closing does not drop it. */
 final class BarePostgres implements BareTable {
   private static final String ON_CONFLICT =
       " ON CONFLICT (id) DO UPDATE SET document = excluded.document, version = excluded.version"
@@ -18,13 +18,13 @@ final class BarePostgres implements BareTable {
   private final Connection connection;
   private final PreparedStatement upsert;
 
-  /** How a batch gets there. */
+  /** How a batch is sent. */
   enum Way {
     /** A row is a statement of the driver's batch. */
     BATCH,
     /** As in {@link #BATCH}, and the driver makes statements of many rows of it. */
     REWRITTEN_BATCH,
-    /** The statement that Millrace has: a column of all rows is an array. */
+    /** One array per column, as Millrace sends it. */
     ARRAYS
   }
 

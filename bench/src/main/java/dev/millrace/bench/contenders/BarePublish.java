@@ -13,14 +13,14 @@ import java.util.List;
 import org.bson.RawBsonDocument;
 
 /**
- * The broker's side alone: the bodies that the plain relay would send, ready made, published as it
- * does. There are {@value #POOL} different ones; each message has an id of its own, as long as a
- * token. Reading the pool is within the time: a few milliseconds.
+ * The baseline for NATS: publishes prepared messages as {@link PlainRelay} does. It cycles through
+ * {@value #POOL} bodies, and gives each message a unique id as long as a resume token. The measured
+ * time includes a few milliseconds to read the bodies.
  */
 final class BarePublish implements Contender {
   private static final int POOL = 1_000;
 
-  /** A message to be: its subject, the end of its token, its body. */
+  /** A prepared message; {@code tail} is the end of its resume token. */
   @SuppressWarnings("ArrayRecordComponent") // read, never compared
   private record Ready(String subject, String tail, byte[] body) {}
 

@@ -11,7 +11,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
 
-/** A table in a file of its own. */
+/** The baseline table for SQLite, in its own file. */
 final class BareSqlite implements BareTable {
   /** As Millrace sets them. */
   static final List<String> SETTINGS =

@@ -5,17 +5,17 @@ import java.sql.SQLException;
 import java.util.List;
 
 /**
- * A new table such as Millrace makes, as durable as Millrace has it, by its driver alone, and how
- * ready JSON gets into it.
+ * A baseline table: it has the layout and durability of Millrace's tables, but only a driver writes
+ * to it.
  */
 interface BareTable extends AutoCloseable {
-  /** All rows have it. */
+  /** The version of every row. */
   String VERSION = "0000000000000001-ffffffff";
 
-  /** Upserts rows, in the transaction that is open where there are any. */
+  /** Upserts rows, in the open transaction if the database has transactions. */
   void upsert(List<String> ids, List<Json> documents) throws SQLException;
 
-  /** What was upserted is durable. */
+  /** Returns when the upserted rows are durable. */
   void commit() throws SQLException;
 
   @Override
@@ -25,7 +25,6 @@ interface BareTable extends AutoCloseable {
   @SuppressWarnings("ArrayRecordComponent") // carried, never compared
   record Json(byte[] utf8, String text) {}
 
-  /** Makes it. */
   @FunctionalInterface
   interface Opener {
     BareTable open(Course course) throws SQLException;

@@ -27,15 +27,15 @@ import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The floor of tables with typed columns: ready values upserted in batches, a transaction each, by
- * a statement that a person writes for these documents. The table is such as Millrace makes.
+ * The baseline for typed columns: upserts prepared values with a fixed statement, one transaction
+ * per batch, into a table like Millrace's.
  */
 final class BareTypedUpsert implements Contender {
   private static final int BATCH = 5_000;
   private static final String VERSION = "0000000000000001FFFFFFFF";
   private static final String CHANGED_AT = "2025-01-01T00:00:00Z";
 
-  /** One of the table; the name is the field's in {@link Orders}, except for {@code version}. */
+  /** A column, named like its field in {@link Orders}, except for {@code version}. */
   private enum Column {
     NUMBER("numeric"),
     STATUS("text"),
@@ -75,7 +75,6 @@ final class BareTypedUpsert implements Contender {
     }
   }
 
-  /** Ready to be written. */
   @SuppressWarnings("ArrayRecordComponent") // carried, never compared
   private record Row(byte[] json, @Nullable String[] values) {}
 

@@ -10,8 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The floor of a SQL sink: ready JSON upserted in batches, a transaction each. Nothing is read and
- * nothing converted.
+ * The baseline for SQL targets: upserts prepared JSON, one transaction per batch, without reading
+ * or converting documents.
  */
 final class BareUpsert implements Contender {
   private static final int BATCH = 5_000;

@@ -4,13 +4,12 @@ import dev.millrace.bench.setup.Course;
 import java.util.List;
 import org.bson.BsonDocument;
 
-/** One way to read the course, or to deliver it. */
+/** A program that a benchmark measures. */
 @FunctionalInterface
 public interface Contender {
   /**
-   * Opens its own connections, runs the whole course once, and returns when its last event or
-   * document is counted or acknowledged. Called several times in a process: to warm up, and to be
-   * measured.
+   * Connects, runs the whole scenario, and returns when the last event or document is counted or
+   * acknowledged. One process calls this several times, first to warm up.
    */
   void run(Course course) throws Exception;
 
@@ -24,7 +23,7 @@ public interface Contender {
     return List.of();
   }
 
-  /** What else it found out in its last run. */
+  /** Additional measurements of the last run. */
   default BsonDocument figures() {
     return new BsonDocument();
   }

@@ -6,9 +6,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** All that read or deliver a stream, by name, in the order of a round. */
+/** The contenders of the stream benchmark, in the order of a round. */
 public final class Contenders {
-  /** One of them; see {@link Contender}. */
   public record Entry(
       String name, Supplier<Contender> contender, String anchor, String heap, String what) {}
 
@@ -53,7 +52,7 @@ public final class Contenders {
     return ALL;
   }
 
-  /** One of these or of {@link CopyContenders}; null where there is none of that name. */
+  /** Finds a contender here or in {@link CopyContenders}; null if the name is unknown. */
   public static @Nullable Entry find(String name) {
     return Stream.concat(ALL.stream(), CopyContenders.all().stream())
         .filter(entry -> entry.name().equals(name))

@@ -6,7 +6,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/** All that copy a collection, by name, in the order of a round. */
+/** The contenders of the snapshot benchmarks, in the order of a round. */
 public final class CopyContenders {
   public static final List<Integer> READERS = List.of(1, 2, 4);
   public static final String UPSERT = "upsert";
@@ -59,7 +59,7 @@ public final class CopyContenders {
     return names;
   }
 
-  /** With all the memory they like. */
+  /** The contenders that run with a large heap. */
   public static List<Entry> compared() {
     List<Entry> all = new ArrayList<>();
     for (int readers : READERS) {
@@ -106,7 +106,7 @@ public final class CopyContenders {
     return new Entry(SQLITE, () -> CopyRun.toSqlite(4), find(4), HEAP, "Millrace to SQLite");
   }
 
-  /** Into databases, with what their drivers do alone. */
+  /** The contenders that write to databases, and their baselines. */
   public static List<Entry> databases() {
     List<Entry> all =
         new ArrayList<>(

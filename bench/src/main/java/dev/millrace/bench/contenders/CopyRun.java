@@ -30,17 +30,17 @@ import java.util.function.Supplier;
 import org.bson.BsonDocument;
 
 /**
- * Millrace's own engine over a collection: copies it beside its stream, and is done when the sink
- * has all of it and the commit point that says so.
+ * Takes a snapshot with Millrace's engine. A run ends when the target has all rows and a commit
+ * point.
  */
 final class CopyRun implements Contender {
   private static final TableOptions TYPED = TableOptions.USUAL.with(ColumnOptions.USUAL);
   private static final long PREFETCH_BYTES = 32L << 20;
 
-  /** Where to, and where progress is kept. */
+  /** The sink and the checkpoint store of a run. */
   private record Target(Supplier<Sink> sink, Supplier<CheckpointStore> store) {}
 
-  /** What a run writes to; {@code folder} is its own and goes with it. */
+  /** Creates the target of a run. The folder is deleted afterwards. */
   @FunctionalInterface
   private interface Targets {
     Target of(Course course, Path folder);

@@ -18,9 +18,8 @@ import java.util.List;
 import org.bson.BsonDocument;
 
 /**
- * What one change costs in time: from an insert to its arrival behind JetStream, and from the start
- * of the process to the first change delivered. Millrace runs as a whole: by its launcher where
- * there is one, else as a child of ours.
+ * Measures a whole Millrace process: the time from an insert to its arrival at a JetStream
+ * consumer, and from the process start to the first delivered change.
  */
 public final class Latency implements AutoCloseable {
   private static final int WARM_UP = 1_000;
@@ -79,7 +78,7 @@ public final class Latency implements AutoCloseable {
     return Program.relay(command, uri, nats.url(), name);
   }
 
-  /** Writes now and then until something is in the stream: then it runs, and has a position. */
+  /** Inserts until a change arrives, which shows that the pipeline runs and has a position. */
   private void awaitFirst() throws IOException, InterruptedException {
     long end = System.nanoTime() + 60_000_000_000L;
     try (Broker broker = Broker.connect(nats.url())) {
@@ -91,7 +90,7 @@ public final class Latency implements AutoCloseable {
             return;
           }
         } catch (io.nats.client.JetStreamApiException e) {
-          // Not there yet.
+          // The stream does not exist yet.
         }
         program.demandAlive(process);
         if (System.nanoTime() > end) {
@@ -137,7 +136,7 @@ public final class Latency implements AutoCloseable {
   public double[] firsts(int rounds) throws Exception {
     double[] seconds = new double[rounds];
     for (int i = 0; i < rounds; i++) {
-      // Let what arrived be noted as delivered.
+      // Give Millrace time to save its position.
       Thread.sleep(1_000);
       Jvm.stop(process);
       try (Arrivals arrivals = Arrivals.watch(nats.url(), name)) {

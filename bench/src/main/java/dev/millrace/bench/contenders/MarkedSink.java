@@ -16,7 +16,7 @@ import java.util.Arrays;
 import java.util.Optional;
 import java.util.Set;
 
-/** Notes of every write that the stream brings when it was made and when the sink had it. */
+/** Wraps a sink, and records for each marked write how long it took until it was stored. */
 final class MarkedSink implements Sink {
   private static final byte[] MARK = Writer.MARK.getBytes(StandardCharsets.US_ASCII);
 

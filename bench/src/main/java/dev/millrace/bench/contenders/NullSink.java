@@ -13,11 +13,11 @@ import dev.millrace.sink.Sink;
 import java.util.Optional;
 import java.util.function.ToIntFunction;
 
-/** Takes changes, decoded, and counts them. */
+/** A sink that counts changes and stores nothing. */
 final class NullSink implements Sink {
   private static final int FULL = 1_000;
 
-  /** Does with an event what there is to do; returns its size. */
+  /** Processes an event, and returns its size. */
   private final ToIntFunction<Event> work;
 
   NullSink() {
@@ -42,7 +42,7 @@ final class NullSink implements Sink {
     return stored;
   }
 
-  /** As the sinks do that take part in a copy: nobody waits for the store beside it. */
+  /** True as for real targets, so that a snapshot does not wait for the checkpoint store. */
   @Override
   public boolean keepsCheckpoint() {
     return true;

@@ -13,9 +13,9 @@ import org.bson.json.JsonMode;
 import org.bson.json.JsonWriterSettings;
 
 /**
- * What a good engineer writes in an afternoon: the driver's {@code watch}, its JSON, asynchronous
- * publishing with the resume token as message id, {@value Acks#MOST} in flight, every
- * acknowledgement checked. It keeps no position, which only makes it faster.
+ * A simple relay for comparison: the driver's {@code watch} and JSON, and asynchronous publishes
+ * with the resume token as message id. It has {@value Acks#MOST} in flight, checks every
+ * acknowledgement, and stores no position.
  */
 public final class PlainRelay implements Contender {
   public static final JsonWriterSettings RELAXED =

@@ -32,7 +32,7 @@ import java.util.function.Supplier;
 
 /** Millrace's parts, put together with the limits that the program sets by default. */
 public final class Plans {
-  /** Beside the followed database, so that no contender's stream meets another's positions. */
+  /** A separate database, so that no contender reads another's positions as changes. */
   private static final String STATE_DATABASE = "bench_state";
 
   private static final String POSITIONS = "cs_resume_tokens";

@@ -17,8 +17,8 @@ import org.bson.codecs.configuration.CodecRegistry;
 import org.bson.io.BsonInput;
 
 /**
- * A reply to {@code find} or {@code getMore} as cheap as it can be had: its bytes copied once, its
- * documents counted by their lengths. The driver's raw documents cost twice as much.
+ * A reply to {@code find} or {@code getMore} that is copied once and not decoded. The driver's raw
+ * documents cost twice as much.
  */
 final class RawBatch {
   private static final byte[] CURSOR = name("cursor");
@@ -58,7 +58,6 @@ final class RawBatch {
     return BsonBytes.findField(bytes, document, field) + field.length + 2;
   }
 
-  /** How many documents. */
   int count() {
     return count;
   }

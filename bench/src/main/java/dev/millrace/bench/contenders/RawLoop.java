@@ -13,7 +13,9 @@ import org.bson.BsonInt64;
 import org.bson.BsonString;
 import org.bson.RawBsonDocument;
 
-/** The floor: {@code aggregate} and {@code getMore} with nothing done but counting. */
+/**
+ * The baseline for streams: sends {@code aggregate} and {@code getMore}, and only counts events.
+ */
 final class RawLoop implements Contender {
   @Override
   public void run(Course course) {

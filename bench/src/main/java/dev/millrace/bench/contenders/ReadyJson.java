@@ -11,7 +11,7 @@ import dev.millrace.model.RawValue;
 import java.util.function.BiConsumer;
 import org.bson.BsonDocument;
 
-/** Documents of the workload with their JSON, for floors that neither read nor convert. */
+/** Prepares documents as JSON, for baselines that neither read nor convert. */
 final class ReadyJson {
   private static final int POOL = 20_000;
 

@@ -10,10 +10,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
-/**
- * Starts processes that end with this one: children of our own by the end of their input, all of
- * them by a shutdown hook.
- */
+/** Starts child processes, and ends them when this JVM exits. */
 public final class Jvm {
   /** Those of {@code ./millrace run} that bear on its speed. */
   public static final List<String> OPTIONS_OF_MILLRACE =
@@ -62,7 +59,7 @@ public final class Jvm {
     return Path.of(System.getProperty("java.home"), "bin", "java");
   }
 
-  /** Asks it to end, and ends it where it does not. */
+  /** Sends SIGTERM, and SIGKILL after 15 seconds. */
   public static void stop(Process process) throws InterruptedException {
     process.destroy();
     if (!process.waitFor(15, TimeUnit.SECONDS)) {
@@ -75,7 +72,7 @@ public final class Jvm {
     process.destroyForcibly().waitFor();
   }
 
-  /** This process's environment, without what would configure a Millrace started from here. */
+  /** Removes the variables that would configure a child Millrace. */
   static void cleanEnvironment(Map<String, String> environment) {
     environment
         .keySet()

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** What Linux knows of a process. Fields are those of proc(5). */
+/** Reads the CPU time and memory of a process from {@code /proc}; see proc(5). */
 public final class ProcStat {
   /** The unit of the times in {@code stat}: 100 on every Linux that Java runs on. */
   private static final double TICKS_PER_SECOND = 100;
@@ -25,7 +25,7 @@ public final class ProcStat {
         .orElse(0.0);
   }
 
-  /** With those that it started, that are gone, and whose end it knows of. */
+  /** The CPU seconds of a process and of its children that have exited. */
   private static double own(long pid) {
     String stat;
     try {

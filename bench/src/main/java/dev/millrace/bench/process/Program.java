@@ -30,7 +30,7 @@ public final class Program {
     return Path.of(System.getProperty("millrace.home", "."));
   }
 
-  /** Relays one database to one stream, told by environment variables alone. */
+  /** Replicates one database to one stream, configured by environment variables. */
   public static Program relay(List<String> command, String mongoUri, String natsUrl, String stream)
       throws IOException {
     Map<String, String> environment = new TreeMap<>();
@@ -42,7 +42,7 @@ public final class Program {
     return new Program(command, environment, log());
   }
 
-  /** Told by a file. */
+  /** Runs the jar with a configuration file. */
   public static Program file(Path file) throws IOException {
     List<String> command = new ArrayList<>(jar());
     command.add(file.toString());
@@ -96,7 +96,7 @@ public final class Program {
     Jvm.cleanEnvironment(builder.environment());
     builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
     builder.environment().putAll(environment);
-    // Its input stays a pipe: a child of ours ends when that does.
+    // The input stays a pipe, because a benchmark child exits when that closes.
     return builder.redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()));
   }
 
@@ -124,7 +124,7 @@ public final class Program {
     }
   }
 
-  /** The end of what it logged. */
+  /** Returns the last lines of the log. */
   public String said() throws IOException {
     List<String> lines = Files.readAllLines(log);
     return String.join("\n", lines.subList(Math.max(0, lines.size() - 20), lines.size()));

@@ -19,14 +19,12 @@ public record TapProcess(List<String> command) {
   private static final long LOOK_MILLIS = 20;
 
   /**
-   * Runs it from its start to its end.
+   * Runs the tap to its end.
    *
    * @param arguments config, catalog and state
-   * @param documents that it tells of
-   * @param mongodPid of the server that it reads from
-   * @return what {@link Results} has of a run; the peak of memory is that of up to 20 ms before the
-   *     end
-   * @throws IOException when it does not end well; with what it said last
+   * @param documents the number that it will emit
+   * @return the measurements; memory is sampled every 20 ms
+   * @throws IOException with the end of the log, if the tap fails
    */
   public BsonDocument run(List<String> arguments, long documents, long mongodPid)
       throws IOException, InterruptedException {
@@ -75,7 +73,7 @@ public record TapProcess(List<String> command) {
         .append("rss", new BsonInt64(peak));
   }
 
-  /** How many records it tells of: what is measured has to be all of it. */
+  /** Runs the tap and counts its records. */
   public long records(List<String> arguments) throws IOException, InterruptedException {
     List<String> line = new ArrayList<>(command);
     line.addAll(arguments);

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 
-/** What was measured on, and with what. */
+/** Describes the hardware and software versions for the report. */
 public final class Machine {
   private Machine() {}
 

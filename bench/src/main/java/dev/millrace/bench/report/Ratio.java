@@ -3,9 +3,9 @@ package dev.millrace.bench.report;
 import java.util.Arrays;
 
 /**
- * What the ratios of several rounds say.
+ * The median of the ratios of several rounds.
  *
- * @param error the standard error of the median; NaN if the rounds are too few to tell
+ * @param error the standard error of the median; NaN if there are too few rounds
  */
 public record Ratio(double median, double error) {
   private static final int FEWEST_FOR_ERROR = 4;

@@ -15,7 +15,7 @@ import java.util.function.DoubleFunction;
 import org.bson.BsonDocument;
 import org.bson.BsonValue;
 
-/** Everything that was measured, as tables; and the bars that it meets or does not. */
+/** Formats the measurements as tables, and shows which goals they meet. */
 public final class Report {
   private final Results results;
   private final String unit;
@@ -67,7 +67,7 @@ public final class Report {
     head.addAll(lines);
   }
 
-  /** A table of its own, shown behind the contenders'. */
+  /** Adds a table after that of the contenders. */
   public void table(Table table) {
     more.add(table);
   }

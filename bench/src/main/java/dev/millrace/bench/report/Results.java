@@ -29,7 +29,7 @@ public final class Results {
     return of(name, run -> field(run, "events") / field(run, "seconds"));
   }
 
-  /** The median of them. */
+  /** The median events per second of all rounds. */
   public double rate(String name) {
     return median(rates(name));
   }
@@ -51,7 +51,7 @@ public final class Results {
     return compare(name, anchor).median();
   }
 
-  /** As {@link #ratio}, with how exact it is. */
+  /** Like {@link #ratio}, with the standard error. */
   public Ratio compare(String name, String anchor) {
     return Ratio.of(ratios(name, List.of(anchor)));
   }
@@ -78,7 +78,7 @@ public final class Results {
     return median(of(name, run -> field(run, whose) / field(run, "events") * 1e6));
   }
 
-  /** Of all three together. */
+  /** Microseconds of CPU per event of contender, source and target together. */
   double cpuMicros(String name) {
     return median(
         of(

@@ -15,9 +15,9 @@ import org.bson.BsonDouble;
 import org.bson.BsonInt64;
 
 /**
- * One contender in a JVM of its own. It runs the beginning of the course to warm up. Then each line
- * of its input names a stream: it runs all of the course into that, and prints one line of figures.
- * Ends with its parent, whose end closes its input.
+ * Runs one contender in its own JVM. After a warm-up, each input line names a stream: the contender
+ * runs the scenario into it, and the child prints the measurements. It exits when its parent closes
+ * the input.
  */
 public final class Child {
   static final String WARMED_UP = "warmed up";
@@ -52,7 +52,7 @@ public final class Child {
       System.gc();
       System.out.println(MEASURED + measured(contender, course.into(stream)).toJson());
     }
-    // Whatever threads a contender's client left running; a flight recording is written still.
+    // Exit although a client may have left threads running. A flight recording is still written.
     System.exit(0);
   }
 
@@ -91,7 +91,7 @@ public final class Child {
                     .lines()
                     .forEach(orders::add);
               } catch (UncheckedIOException e) {
-                // Then it is gone as well.
+                // A read error also means that the parent has ended.
               }
               Runtime.getRuntime().halt(3);
             },

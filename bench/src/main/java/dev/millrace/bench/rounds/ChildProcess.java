@@ -34,7 +34,7 @@ final class ChildProcess {
     return child;
   }
 
-  /** Has it run its course into this stream; returns what it measured. */
+  /** Runs the scenario into this stream, and returns the measurements. */
   BsonDocument run(String stream) throws IOException, InterruptedException {
     order(stream);
     String answer = await(line -> line.startsWith(Child.MEASURED));
@@ -64,7 +64,7 @@ final class ChildProcess {
     throw failure();
   }
 
-  /** What it complained of went to standard error. */
+  /** The child has already written the cause to stderr. */
   private IOException failure() throws InterruptedException {
     return new IOException("%s failed with exit code %d".formatted(name, process.waitFor()));
   }

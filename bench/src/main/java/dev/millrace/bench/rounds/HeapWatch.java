@@ -15,7 +15,7 @@ import javax.management.Notification;
 import javax.management.NotificationEmitter;
 import javax.management.openmbean.CompositeData;
 
-/** Looks now and then how much of the heap is used, and after each collection how much was left. */
+/** Samples the used heap, and records how much survives each garbage collection. */
 final class HeapWatch {
   private static final long EVERY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
@@ -71,7 +71,7 @@ final class HeapWatch {
     return most;
   }
 
-  /** Bytes that a collection left; 0 where there was none. */
+  /** The most bytes that survived a garbage collection; 0 if none ran. */
   synchronized long mostKept() {
     return mostKept;
   }

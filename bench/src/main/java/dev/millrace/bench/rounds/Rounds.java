@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs contenders in turn, each in a JVM of its own, and notes what each did. */
 public final class Rounds {
-  /** The options that say how; see {@link #USAGE}. */
+  /** The options that take a value; see {@link #USAGE}. */
   public static final Set<String> VALUED =
       Set.of(
           "--rounds",
@@ -58,7 +58,7 @@ public final class Rounds {
   private final @Nullable Path jsonLines;
 
   /**
-   * @param warmUp events or documents, unless said otherwise
+   * @param warmUp the default number of events or documents for the warm-up
    */
   public Rounds(Options options, int usualRounds, long warmUp) {
     this.rounds = (int) options.number("--rounds", usualRounds);
@@ -84,23 +84,23 @@ public final class Rounds {
     return flags;
   }
 
-  /** For people: how long a process is kept. */
+  /** Describes for the report how long a JVM is reused. */
   public String processes() {
     return roundsPerJvm == 1
         ? "each run has its own JVM"
         : "each program has a new JVM every %d rounds".formatted(roundsPerJvm);
   }
 
-  /** For people: which flags there are beside the usual ones, led by a comma. */
+  /** Describes the JVM options for the report. */
   public String moreFlags() {
     return (flags.isEmpty() ? "" : ", " + String.join(" ", flags))
         + "; Millrace with the options of `millrace run`";
   }
 
   /**
-   * The names asked for; all where none are.
+   * Returns the names in {@code --only}, or all if it is missing.
    *
-   * @throws UsageException for one that is none of them
+   * @throws UsageException if a name is unknown
    */
   public Set<String> only(Set<String> known) {
     if (only == null) {
@@ -120,7 +120,7 @@ public final class Rounds {
   @FunctionalInterface
   public interface Leftovers {
     /**
-     * @param stream of the run's course, be there anything of it or not
+     * @param stream the run's stream or schema, which may not exist
      */
     void delete(String stream) throws Exception;
   }
@@ -181,7 +181,7 @@ public final class Rounds {
     return child;
   }
 
-  /** Keeps what a run did, and tells of it. */
+  /** Records and prints the result of a run. */
   public void add(String as, int round, BsonDocument run, Results results) throws IOException {
     results.add(as, run);
     note(as, round, run);

@@ -22,7 +22,7 @@ public final class Arrivals implements AutoCloseable {
     this.broker = broker;
   }
 
-  /** Of messages that come from now on; the stream must be there. */
+  /** Records the arrival of new messages. The stream must exist. */
   public static Arrivals watch(String url, String stream) throws Exception {
     Arrivals arrivals = new Arrivals(Broker.connect(url));
     tell(arrivals.broker, stream, message -> arrivals.nanos.add(System.nanoTime()));
@@ -30,9 +30,8 @@ public final class Arrivals implements AutoCloseable {
   }
 
   /**
-   * Has each change told of that comes from now on, until the connection is closed.
-   *
-   * @param told on one thread, in the stream's order
+   * Passes each new change to the listener, on one thread and in order, until the connection
+   * closes.
    */
   public static void tell(Broker broker, String stream, Consumer<Message> told) throws Exception {
     Dispatcher dispatcher = broker.connection().createDispatcher();
@@ -50,7 +49,7 @@ public final class Arrivals implements AutoCloseable {
             stream + ".>",
             dispatcher,
             message -> {
-              // What the sink stores for itself is no change.
+              // Skip the messages with Millrace's own state.
               if (message.isJetStream() && !message.getSubject().contains(".$")) {
                 told.accept(message);
               }
@@ -59,7 +58,7 @@ public final class Arrivals implements AutoCloseable {
             options);
   }
 
-  /** When the next one came, by {@link System#nanoTime}. */
+  /** Waits for the next message, and returns its arrival as {@link System#nanoTime}. */
   public long next() throws InterruptedException {
     Long arrived = nanos.poll(60, TimeUnit.SECONDS);
     if (arrived == null) {

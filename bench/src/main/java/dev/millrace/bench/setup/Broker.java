@@ -12,7 +12,7 @@ import io.nats.client.api.StreamConfiguration;
 import io.nats.client.api.StreamState;
 import java.io.IOException;
 
-/** A connection to the nats-server, and the few things done with it beside publishing. */
+/** A connection to nats-server that also creates, inspects and deletes streams. */
 public final class Broker implements AutoCloseable {
   private static final int NO_SUCH_STREAM = 10059;
 
@@ -26,7 +26,7 @@ public final class Broker implements AutoCloseable {
     return new Broker(Nats.connect(Options.builder().server(url).build()));
   }
 
-  /** For people: of the server and of its client. */
+  /** The versions of server and client, for the report. */
   public static String versions(NatsServer nats) {
     return "nats-server %s, jnats %s".formatted(nats.version(), Nats.CLIENT_VERSION);
   }

@@ -7,15 +7,14 @@ import org.bson.BsonString;
 import org.bson.BsonTimestamp;
 
 /**
- * What every contender runs, and where to: the same for all but the names of what each writes.
+ * The task that all contenders of a benchmark run.
  *
- * @param database whose stream is read, or whose one collection is copied
- * @param from the cluster time before the first event of a stream
- * @param events how many there are; of a copy, how many documents
- * @param sinkUrl of the server that is delivered to: NATS, or by JDBC a database
- * @param stream name of the JetStream stream or the schema and of the pipeline, new for each run
- * @param mongodPid of the one mongod
- * @param sinkPid of that server
+ * @param database the source database
+ * @param from the cluster time at which the change stream starts
+ * @param events the number of events, or of documents in a snapshot
+ * @param sinkUrl the NATS or JDBC URL of the target
+ * @param stream names the pipeline and its stream or schema; new for each run
+ * @param sinkPid the process id of the target's server
  */
 public record Course(
     String mongoUri,
@@ -27,16 +26,16 @@ public record Course(
     String stream,
     long mongodPid,
     long sinkPid) {
-  /** Where copies find what they warm up with. */
+  /** The database that snapshots read during the warm-up. */
   public static final String WARM_UP_DATABASE = "bench_warm";
 
   private static final String WARM_UP = "_warm";
 
-  /** What there is to do. */
+  /** What a contender reads. */
   public enum Task {
     /** A stretch of oplog. */
     STREAM,
-    /** The same, of updates whose documents the server looks up. */
+    /** A stretch of oplog with updates whose documents are looked up. */
     LOOKUP,
     /** A collection at rest. */
     COPY,
@@ -50,10 +49,10 @@ public record Course(
   }
 
   /**
-   * The beginning of it, or something like it, into streams of their own. Twice, because the JVM
-   * throws compiled code away when it first meets an end and a new start, and compiles it again.
+   * Returns two short scenarios for the warm-up. One is not enough, because the JVM discards
+   * compiled code at the first restart.
    *
-   * @param count of both together
+   * @param count the events of both together
    */
   public List<Course> warmUps(long count) {
     return warmUpStreams(stream).stream()

@@ -7,7 +7,7 @@ import org.bson.BsonDocument;
 import org.bson.BsonDouble;
 import org.bson.BsonInt64;
 
-/** How long writes took from {@link Writer}'s call to the sink's word that they are durable. */
+/** Collects the times from a write of {@link Writer} until the target has stored it. */
 public final class Lags {
   public static final String MARKS = "marks";
   public static final String P50 = "lagP50";
@@ -30,7 +30,7 @@ public final class Lags {
     micros[count++] = lag;
   }
 
-  /** Milliseconds; nothing where there were none. */
+  /** Returns percentiles in milliseconds; empty without samples. */
   public synchronized BsonDocument figures() {
     if (count == 0) {
       return new BsonDocument();

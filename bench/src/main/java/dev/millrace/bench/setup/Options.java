@@ -62,7 +62,7 @@ public final class Options {
         return value;
       }
     } catch (NumberFormatException e) {
-      // Said below.
+      // The exception below reports it.
     }
     throw new UsageException(name + ": found " + text + "; expected a number above 0");
   }

@@ -178,7 +178,7 @@ public final class Orders {
     return last ? collection.withWriteConcern(WriteConcern.MAJORITY) : collection;
   }
 
-  /** A cluster time that all that was written is at or before, and all that will be behind. */
+  /** Returns a cluster time that separates all earlier writes from all later ones. */
   private BsonTimestamp now() {
     BsonDocument marker = new BsonDocument("ping", new BsonInt32(1));
     try (ClientSession session = client.startSession()) {
@@ -192,18 +192,17 @@ public final class Orders {
     }
   }
 
-  /** The {@code _id} of one document, in this process: part of it is the process's own. */
+  /** The {@code _id} of the n-th document. It differs between processes. */
   public static BsonObjectId id(long n) {
     return new BsonObjectId(new ObjectId((int) (START_MILLIS / 1000 + n / 100), (int) (n % 100)));
   }
 
-  /** What lies between the {@code _id}s of documents before the n-th and of those from it on. */
+  /** An id that separates the documents before the n-th from the others. */
   public static BsonObjectId bound(long n) {
     return new BsonObjectId(
         new ObjectId("%08x%016x".formatted((int) (START_MILLIS / 1000 + n / 100), 0L)));
   }
 
-  /** One document. */
   public BsonDocument document(long n) {
     BsonDocument document =
         new BsonDocument("_id", id(n))

@@ -1,6 +1,6 @@
 package dev.millrace.bench.setup;
 
-/** The command line asks for what there is not. */
+/** The command line is invalid. */
 public final class UsageException extends RuntimeException {
   private static final long serialVersionUID = 1;
 

@@ -32,7 +32,7 @@ public final class Writer implements AutoCloseable {
 
   private static final int MOST_AT_ONCE = 500;
 
-  /** So many are gone at any time: those that come back have been away for a while. */
+  /** The number of deleted documents that wait to be inserted again. */
   private static final int GONE = 1_000;
 
   private final Orders orders;
@@ -84,7 +84,7 @@ public final class Writer implements AutoCloseable {
   private void write(int count) {
     List<WriteModel<BsonDocument>> batch = new ArrayList<>(count);
     BsonInt64 now = new BsonInt64(Lags.now());
-    // Of one document once in a batch, which is in no order.
+    // A batch is unordered, so it may write each document only once.
     Set<Long> touched = new HashSet<>();
     for (int i = 0; i < count; i++) {
       int kind = random.nextInt(10);

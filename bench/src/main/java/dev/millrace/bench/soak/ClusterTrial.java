@@ -20,9 +20,8 @@ import org.bson.BsonDocument;
 import org.bson.BsonInt64;
 
 /**
- * Three instances copy and follow a database that is written to, while now one, now several of them
- * are killed, stand still or cannot be reached, and their servers fail as well. When all is mended,
- * what arrived is compared with what there is.
+ * Three instances replicate a changing database while they are killed, paused or disconnected, and
+ * their servers fail too. After recovery, the target must equal the source.
  */
 final class ClusterTrial {
   private static final int DOCUMENTS = 10_000;

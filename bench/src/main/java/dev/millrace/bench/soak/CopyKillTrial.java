@@ -30,10 +30,9 @@ import org.bson.BsonInt32;
 import org.bson.BsonInt64;
 
 /**
- * Kills Millrace without warning while it copies and all of it is written to, into one kind of sink
- * after the other. After each kill the stored state is looked at: what was copied must stay copied.
- * When a copy is complete, all that arrived is compared with all that MongoDB holds, and the next
- * one begins, of another database into another sink.
+ * Kills Millrace during snapshots of changing collections, for each kind of target in turn. After
+ * each kill, the stored progress must not have moved back. After each snapshot, the target must
+ * equal the source.
  */
 final class CopyKillTrial {
   private static final int DOCUMENTS = 200_000;
@@ -65,7 +64,7 @@ final class CopyKillTrial {
       List<Kind> kinds = kinds(wish);
       long killed = 0;
       for (int copy = 0; killed < rounds || copy < kinds.size(); copy++) {
-        // Every kind of sink gets its share, however fast copies are.
+        // Each kind of target gets its share of the kills, however fast its snapshot is.
         long share = copy < kinds.size() ? (rounds + copy) / kinds.size() : rounds;
         Kind kind = kinds.get(copy % kinds.size());
         killed += trial.copy(copy, kind, Math.min(share, rounds - killed));
@@ -89,7 +88,7 @@ final class CopyKillTrial {
                 "--sink: found " + wish.sink() + "; expected sqlite, postgres or jetstream"));
   }
 
-  /** One copy from nothing to its end, killed at most so many times; returns how often it was. */
+  /** Runs one snapshot to its end, and returns the number of kills. */
   private long copy(int number, Kind kind, long mostKills) throws Exception {
     String database = "soak" + number;
     Soak.say("snapshot %d: to %s".formatted(number + 1, kind));
@@ -123,7 +122,7 @@ final class CopyKillTrial {
     }
   }
 
-  /** From amid its start to well into its stride, which takes its time on a busy machine. */
+  /** Kills the process at a random moment, usually after it has made progress, and restarts it. */
   private Process killed(CopyTarget target, Process process, long kill) throws Exception {
     Optional<Checkpoint> before = target.checkpoint();
     if (random.nextInt(4) > 0) {
@@ -170,7 +169,7 @@ final class CopyKillTrial {
     await(target, process, "the snapshot made no progress", () -> isCopied(target, database));
   }
 
-  /** Waits for a commit point behind all that was written until now. */
+  /** Waits for a commit point that covers all writes so far. */
   private void awaitAll(CopyTarget target, Process process)
       throws IOException, InterruptedException {
     long newest =
@@ -179,7 +178,7 @@ final class CopyKillTrial {
             .runOnPrimary(new BsonDocument("hello", new BsonInt32(1)))
             .getTimestamp("operationTime")
             .getValue();
-    // Nothing is written any more, and so nothing delivered that a commit point would follow.
+    // A commit point follows only a delivery, so one more write is needed.
     servers
         .mongo()
         .client()
@@ -199,7 +198,6 @@ final class CopyKillTrial {
                 .isPresent());
   }
 
-  /** What is waited for. */
   @FunctionalInterface
   private interface Condition {
     boolean holds();

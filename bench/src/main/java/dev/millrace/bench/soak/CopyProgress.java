@@ -13,17 +13,17 @@ import org.bson.BsonObjectId;
 import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 
-/** Compares two stored states of one copy: what the earlier has as copied, the later must have. */
+/** Checks that the stored progress of a snapshot never moves back. */
 final class CopyProgress {
   private CopyProgress() {}
 
-  /** What of the earlier state the later one has to copy again; empty when nothing. */
+  /** Describes the progress that the later state has lost, if any. */
   static Optional<String> lost(CopyState earlier, CopyState later) {
     for (Map.Entry<Namespace, CollectionCopy> each : earlier.collections().entrySet()) {
       CollectionCopy before = each.getValue();
       CollectionCopy after = later.collections().get(each.getKey());
       if (after == null || !after.generation().equals(before.generation())) {
-        // Nobody drops or renames here.
+        // The trial never drops or renames, so the generation must stay.
         return Optional.of(each.getKey() + ": its generation");
       }
       if (before.status() == Status.DONE && after.status() != Status.DONE) {
@@ -44,7 +44,7 @@ final class CopyProgress {
     return Optional.empty();
   }
 
-  /** Whether any of what is copied of the range is still to be copied. */
+  /** Whether a delivered part of the range is pending again. */
   private static boolean isLost(KeyRange range, CollectionCopy after) {
     if (range.done() == null && !range.complete()) {
       return false;
@@ -60,8 +60,8 @@ final class CopyProgress {
   }
 
   /**
-   * Whether a lower bound lies before an upper one; null is no bound. Only object ids are ordered
-   * here as the server orders them; of others it is not known, and not claimed.
+   * Whether a lower bound precedes an upper one; null is unbounded. False for ids other than
+   * ObjectIds, whose order is not implemented.
    */
   private static boolean isBefore(@Nullable BsonValue low, @Nullable BsonValue high) {
     if (low instanceof BsonObjectId from && high instanceof BsonObjectId to) {
@@ -78,7 +78,7 @@ final class CopyProgress {
         .sum();
   }
 
-  /** For people: how much is copied. */
+  /** Formats the progress for the log. */
   static String text(Checkpoint checkpoint) {
     StringBuilder text = new StringBuilder();
     checkpoint

@@ -26,7 +26,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/** A sink of its own, the program that copies into it, and what became durable of that. */
+/** A target of {@link CopyKillTrial}, with the Millrace process that writes to it. */
 final class CopyTarget implements AutoCloseable {
   private static final String PIPELINE = "soak";
   private static final String POSITIONS = "cs_resume_tokens";
@@ -37,7 +37,6 @@ final class CopyTarget implements AutoCloseable {
   private final Path folder;
   private final Program program;
 
-  /** Where to. */
   enum Kind {
     SQLITE,
     POSTGRES,
@@ -52,10 +51,10 @@ final class CopyTarget implements AutoCloseable {
     this.program = program;
   }
 
-  /** The source, and what sinks need. */
+  /** The servers of the source and the targets. */
   record Servers(MongoServers mongo, NatsServer nats, PostgresServer postgres) {}
 
-  /** With nothing in it; the database names the stream and the schema, too. */
+  /** Creates an empty target. Its stream or schema is named after the database. */
   static CopyTarget open(Kind kind, Servers servers, String database) throws IOException {
     Path folder = Files.createTempDirectory("millrace-soak-");
     String sink =
@@ -91,8 +90,8 @@ final class CopyTarget implements AutoCloseable {
   }
 
   /**
-   * The newest that is stored. A database's is of one unit with the rows; JetStream's own is, and
-   * this one, beside it, is stored behind that.
+   * Reads the stored checkpoint. Databases store it with the rows; for JetStream, MongoDB stores it
+   * after the batch.
    */
   Optional<Checkpoint> checkpoint() {
     try (CheckpointStore store = store()) {
@@ -117,7 +116,7 @@ final class CopyTarget implements AutoCloseable {
     };
   }
 
-  /** All that arrived with all that there is, of a database that nobody writes to. */
+  /** Compares target and source. Writes to the source must have stopped. */
   Comparison compare() throws Exception {
     SinkImage image =
         switch (kind) {

@@ -18,9 +18,8 @@ import org.bson.BsonInt64;
 import org.bson.BsonTimestamp;
 
 /**
- * Nothing happens: how often does Millrace write all the same? Read from the oplog, where a write
- * that changes nothing does not show and every other does. The server's own notes move the stream
- * every ten seconds, and at most so often may a position be saved.
+ * Counts in the oplog how often Millrace writes while the source is idle. MongoDB advances an idle
+ * stream every ten seconds, and Millrace may save its position at most that often.
  */
 final class IdleTrial {
   private static final String DATABASE = "soak";

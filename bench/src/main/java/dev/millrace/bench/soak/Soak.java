@@ -16,10 +16,9 @@ import org.bson.BsonString;
  * one line of JSON, and with a status other than 0 where it found a fault.
  */
 public final class Soak {
-  /** One trial, by name. */
   private record Entry(String name, String what, Trial trial) {}
 
-  /** What a trial is asked for; the ones left out are up to it. */
+  /** The options of a trial. The trial has defaults for those that are missing. */
   record Wish(long rounds, long minutes, long seed, String sink, Options options) {
     long roundsOr(long usual) {
       return rounds > 0 ? rounds : usual;
@@ -37,7 +36,6 @@ public final class Soak {
   /** A trial's figures, and whether they are as they must be. */
   record Outcome(BsonDocument figures, boolean good) {}
 
-  /** Runs once, to its end. */
   @FunctionalInterface
   interface Trial {
     Outcome run(Wish wish) throws Exception;
@@ -89,7 +87,7 @@ public final class Soak {
             .collect(Collectors.joining());
   }
 
-  /** Returns whether all was well. */
+  /** Returns whether the trial passed. */
   public static boolean main(List<String> args) throws Exception {
     Options options =
         new Options(

@@ -31,10 +31,9 @@ import org.bson.BsonString;
 import org.bson.BsonValue;
 
 /**
- * A reader of Millrace's standard output stops reading for longer than an unused session lives.
- * Behind it the pipe fills, then the read-ahead, and then nothing is read from MongoDB any more.
- * Whether the wait was long enough is shown by another cursor that nobody kept alive: it must be
- * gone. Then everything must still come, once and in order.
+ * Stops reading Millrace's stdout for longer than an idle session lives, so that Millrace stops
+ * reading MongoDB. A control cursor must expire meanwhile, which proves that the pause was long
+ * enough. All changes must then arrive once and in order.
  */
 final class StallTrial {
   private static final String DATABASE = "soak";
@@ -46,7 +45,7 @@ final class StallTrial {
   private static final int CURSOR_NOT_FOUND = 43;
   private static final long READ_MILLIS = 300_000;
 
-  /** What came out. */
+  /** Counts of the output. */
   private record Tally(Set<BsonValue> ids, long lines, long outOfOrder, long again) {}
 
   private StallTrial() {}
@@ -164,7 +163,7 @@ final class StallTrial {
             Thread.sleep(READ_MILLIS);
             process.destroyForcibly();
           } catch (InterruptedException e) {
-            // It came in time.
+            // All output arrived in time.
           }
         });
   }

@@ -13,9 +13,9 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 
-/** Topics for the demo, one for each collection. */
+/** Provides temporary Kafka topics as the demo's target, one for each collection. */
 public final class KafkaDemo implements DemoTargetType {
-  /** Order is to hold where several consumers share the work. */
+  /** Several partitions, so that the demo also tests the order across them. */
   private static final int PARTITIONS = 3;
 
   @Override

@@ -27,8 +27,8 @@ import org.bson.BsonTimestamp;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads what the change events in topics amount to, as a consumer with {@code read_committed} does.
- * Kafka keeps the order within a partition; between partitions, cluster times tell it.
+ * Rebuilds the documents from the change events in topics, as a {@code read_committed} consumer
+ * sees them. It merges the partitions by cluster time.
  */
 final class KafkaImage {
   private static final Duration POLL = Duration.ofMillis(200);
@@ -37,7 +37,7 @@ final class KafkaImage {
   private final Consumer<byte[], byte[]> consumer;
   private final List<Partition> partitions;
 
-  /** What is said of a whole collection is in each partition. */
+  /** Applied events about whole collections. Every partition repeats them. */
   private final Set<String> ofCollections = new HashSet<>();
 
   private final SinkImage image = new SinkImage();
@@ -63,7 +63,7 @@ final class KafkaImage {
       return new Item(event, time.getValue(), token.isEmpty(), token);
     }
 
-    /** It stays behind the one before it, whatever its time. */
+    /** Keeps this event after its predecessor in the partition, even if its time is earlier. */
     Item after(@Nullable Item before) {
       return before == null || ORDER.compare(this, before) >= 0
           ? this
@@ -71,7 +71,7 @@ final class KafkaImage {
     }
   }
 
-  /** One that is read, and its events that wait for older ones of others. */
+  /** A partition, and its events that wait for older events of other partitions. */
   private static final class Partition {
     final TopicPartition id;
     final long endOffset;

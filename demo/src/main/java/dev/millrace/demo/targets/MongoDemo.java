@@ -10,7 +10,7 @@ import dev.millrace.lab.MongoServers;
 import dev.millrace.lab.SinkImage;
 import java.util.Optional;
 
-/** Databases for the demo, of the same name as in the source. */
+/** Provides a temporary MongoDB database, named like the source's, as the demo's target. */
 public final class MongoDemo implements DemoTargetType {
   @Override
   public String name() {

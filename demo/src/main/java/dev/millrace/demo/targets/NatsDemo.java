@@ -13,7 +13,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
-/** Streams for the demo. */
+/** Provides a temporary JetStream stream as the demo's target. */
 public final class NatsDemo implements DemoTargetType {
   private static final String STREAM = "cs";
 
@@ -74,7 +74,7 @@ public final class NatsDemo implements DemoTargetType {
       return "{type: nats, url: \"%s\", stream: %s}".formatted(reference, stream);
     }
 
-    /** Variables say all of it. */
+    /** These variables suffice to run Millrace without a file. */
     @Override
     public List<String> exports() {
       return List.of(

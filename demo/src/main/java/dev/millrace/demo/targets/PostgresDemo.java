@@ -13,7 +13,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Optional;
 
-/** Schemas for the demo. */
+/** Provides a temporary PostgreSQL schema as the demo's target. */
 public final class PostgresDemo implements DemoTargetType {
   @Override
   public String name() {

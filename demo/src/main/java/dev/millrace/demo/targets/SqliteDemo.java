@@ -13,7 +13,7 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.Optional;
 
-/** Files for the demo, which go with its folder. */
+/** Provides a SQLite file in the demo's folder as its target. */
 public final class SqliteDemo implements DemoTargetType {
   @Override
   public String name() {

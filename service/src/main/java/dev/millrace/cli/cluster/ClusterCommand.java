@@ -6,7 +6,6 @@ import dev.millrace.cli.common.ExitCode;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** Several instances, of which one leads. */
 @Command(
     name = "cluster",
     description = "Shows the instances of a cluster, or removes one.",

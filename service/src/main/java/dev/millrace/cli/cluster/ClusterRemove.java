@@ -18,7 +18,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** For one that will not come back, where a newcomer is not to wait for the stated time. */
+/** Frees the place of an instance that will not return, so that its replacement need not wait. */
 @Command(
     name = "remove",
     description = {

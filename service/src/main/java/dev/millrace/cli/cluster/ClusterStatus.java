@@ -22,7 +22,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import tools.jackson.databind.JsonNode;
 
-/** Asks every instance that registered. */
 @Command(
     name = "status",
     description = "Shows each instance of the cluster, and which one is the leader.",
@@ -68,14 +67,14 @@ final class ClusterStatus implements Callable<Integer> {
     return leads ? ExitCode.OK : ExitCode.FAILED;
   }
 
-  /** All that registered, whether or not they run. */
+  /** Returns all registered instances, running or not. */
   static Collection<Instance> registered(Wiring wiring, ClusterConfig cluster) {
     try (RosterStore store = wiring.roster(cluster)) {
       return store.read().map(Roster::instances).map(Map::values).orElse(List.of());
     }
   }
 
-  /** What an instance says of itself; empty where nobody answers, or another one. */
+  /** Returns the member's view of the cluster; empty if no process or a different one answers. */
   static Optional<JsonNode> says(Instance member, RunningInstance process) {
     return process.cluster().filter(it -> it.path("instance").asString("").equals(member.id()));
   }

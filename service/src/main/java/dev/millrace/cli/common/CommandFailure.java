@@ -4,7 +4,7 @@ import dev.millrace.config.ConfigProblem;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** A command ends with a sentence and an exit code; no trace, for nothing is broken. */
+/** Ends a command with a message and an exit code. It is an expected outcome, not a bug. */
 public final class CommandFailure extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
@@ -19,7 +19,7 @@ public final class CommandFailure extends RuntimeException {
     return exitCode;
   }
 
-  /** All faults of a configuration, below a line on how many there are where. */
+  /** Lists all errors of a configuration, under a line with their number and origin. */
   public static CommandFailure faults(String where, List<ConfigProblem> problems) {
     String head =
         problems.size() == 1 ? "1 error in " + where : problems.size() + " errors in " + where;

@@ -6,7 +6,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** A command that requires one of those below it. */
+/** A command that requires a subcommand. */
 public abstract class CommandGroup implements Runnable {
   @Spec private CommandSpec spec;
 

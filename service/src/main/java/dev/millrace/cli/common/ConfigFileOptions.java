@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** What every command that needs a configuration takes. */
+/** The {@code --file} option, and the loading of the configuration. */
 public class ConfigFileOptions extends LogOptions {
   @Option(
       names = {"-f", "--file"},
@@ -24,7 +24,7 @@ public class ConfigFileOptions extends LogOptions {
       })
   @Nullable Path file;
 
-  /** The file that is meant; null where environment variables say all. */
+  /** Returns null if the configuration comes from environment variables. */
   @Nullable Path file() {
     return file;
   }
@@ -47,7 +47,7 @@ public class ConfigFileOptions extends LogOptions {
     return others;
   }
 
-  /** Reads it, and nothing more. */
+  /** Reads the configuration without applying its log settings. */
   public ConfigResult read(Console console) {
     ConfigReader reader = new ConfigReader(console.environment());
     Path from = file();
@@ -55,10 +55,9 @@ public class ConfigFileOptions extends LogOptions {
   }
 
   /**
-   * Reads it, and sets the logging up as it says.
+   * Reads the configuration and applies its log settings.
    *
-   * @param most the most that is logged, whatever the configuration wants: commands that answer a
-   *     question say little else
+   * @param most the most verbose level that the configuration may choose
    */
   public MillraceConfig load(Console console, LogConfig.Level most) {
     return switch (read(console)) {
@@ -73,7 +72,7 @@ public class ConfigFileOptions extends LogOptions {
     };
   }
 
-  /** The one that is meant. */
+  /** Returns the named pipeline, or the only one if the name is null. */
   public static PipelineConfig one(MillraceConfig config, @Nullable String name) {
     String all =
         config.pipelines().stream().map(PipelineConfig::name).collect(Collectors.joining(", "));

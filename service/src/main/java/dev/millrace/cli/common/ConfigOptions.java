@@ -4,7 +4,9 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Parameters;
 
-/** The same for commands that take no names: the file may stand alone. */
+/**
+ * Also accepts the configuration file as an argument, for commands that have no other arguments.
+ */
 public final class ConfigOptions extends ConfigFileOptions {
   @Parameters(
       paramLabel = "FILE",

@@ -6,13 +6,13 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What a command sees of the world around it.
+ * The environment variables and output streams of a command.
  *
- * @param out results for whoever called; in `run` it belongs to the stdout sink alone
- * @param err everything else
+ * @param out for results; during {@code run}, only the stdout target writes to it
+ * @param err for all other output
  */
 public record Console(Map<String, String> environment, PrintStream out, PrintStream err) {
-  /** The environment, with the options that were given instead of the variables of those names. */
+  /** Returns the environment, in which each given option overrides the variable of that name. */
   public Map<String, String> environmentWith(Map<String, Optional<String>> options) {
     Map<String, String> variables = new HashMap<>(environment);
     options.forEach((name, option) -> option.ifPresent(value -> variables.put(name, value)));

@@ -3,11 +3,11 @@ package dev.millrace.cli.common;
 import dev.millrace.model.Failure;
 import java.util.Set;
 
-/** What the process ends with; every command's help lists them. */
+/** The exit codes of all commands. The constants {@code L…} are their lines in the help. */
 public final class ExitCode {
   public static final int OK = 0;
 
-  /** It was done and did not succeed, or two things that should be equal are not. */
+  /** The command failed, or a comparison found differences. */
   public static final int FAILED = 1;
 
   /** Wrong arguments or configuration; nothing was begun. */
@@ -45,7 +45,7 @@ public final class ExitCode {
 
   private ExitCode() {}
 
-  /** Of a refusal by a running instance. */
+  /** Maps the HTTP status with which an instance refused a request. */
   public static int ofHttp(int status) {
     return switch (status) {
       case 400, 401, 403, 404 -> USAGE;

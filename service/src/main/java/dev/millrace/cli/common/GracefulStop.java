@@ -4,8 +4,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * While it is open, SIGINT and SIGTERM are no failure but the way to end: the command is told to
- * stop, says its last words, and the process ends with exit code 0.
+ * While this is open, SIGINT and SIGTERM end a command normally: it stops, writes its final output,
+ * and exits with code 0.
  */
 public final class GracefulStop implements AutoCloseable {
   private static final long PATIENCE_SECONDS = 10;
@@ -33,16 +33,16 @@ public final class GracefulStop implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    // Nothing else sets the code of a process that a signal ends.
+    // Only halt can set the exit code after a signal.
     Runtime.getRuntime().halt(code);
   }
 
-  /** Whether the process was told to end. */
+  /** Whether a signal has arrived. */
   public boolean isAsked() {
     return asked;
   }
 
-  /** To be called behind the last words. */
+  /** Call this after the command's final output. */
   @Override
   public void close() {
     try {

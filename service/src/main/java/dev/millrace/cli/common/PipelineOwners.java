@@ -6,13 +6,13 @@ import dev.millrace.client.RunningInstance;
 import java.util.Optional;
 import java.util.Set;
 
-/** Finds out whether whoever is noted as a pipeline's owner is still there. */
+/** Asks the instance that is stored as a pipeline's owner whether it still runs the pipeline. */
 public final class PipelineOwners {
   private static final Set<String> OVER = Set.of("stopped", "ended");
 
   private PipelineOwners() {}
 
-  /** The owner, if it answers where it said that it would, as the very same process. */
+  /** Returns the owner if the same process still answers at its stored address. */
   public static Optional<Owner> running(Stored stored) {
     return stored
         .owner()
@@ -24,7 +24,7 @@ public final class PipelineOwners {
                 .isPresent());
   }
 
-  /** Whether the owner, which answers, says that the pipeline has stopped there. */
+  /** Whether the owner reports the pipeline as stopped or ended. */
   public static boolean isOver(Owner owner, String pipeline) {
     return RunningInstance.patient(owner.address())
         .pipelines()
@@ -35,7 +35,7 @@ public final class PipelineOwners {
         .isPresent();
   }
 
-  /** Whether the owner answers, and its pipeline is one that will move on. */
+  /** Whether the owner answers and has not stopped the pipeline. */
   public static boolean isMoving(Stored stored, String pipeline) {
     return running(stored)
         .flatMap(owner -> RunningInstance.patient(owner.address()).pipelines())

@@ -3,7 +3,7 @@ package dev.millrace.cli.common;
 import java.io.PrintStream;
 import java.util.List;
 
-/** Columns for a terminal. */
+/** Prints rows as aligned columns. */
 public final class Table {
   private Table() {}
 

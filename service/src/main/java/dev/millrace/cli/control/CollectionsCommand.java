@@ -11,7 +11,6 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** Changes what a running pipeline follows. */
 @Command(
     name = "collections",
     description = "Adds collections to a running pipeline, or removes them.",
@@ -30,7 +29,6 @@ public final class CollectionsCommand extends CommandGroup {
         .addSubcommand(new Remove(console));
   }
 
-  /** Follows more. */
   @Command(
       name = "add",
       description = {
@@ -64,7 +62,6 @@ public final class CollectionsCommand extends CommandGroup {
     }
   }
 
-  /** Follows less. */
   @Command(
       name = "remove",
       description = {

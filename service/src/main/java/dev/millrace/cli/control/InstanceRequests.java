@@ -8,19 +8,17 @@ import dev.millrace.config.MillraceConfig;
 import dev.millrace.config.PipelineConfig;
 import java.util.Map;
 
-/** The instance that a configuration starts, asked to do something; who refuses is told of. */
+/** Sends requests to the instance that runs a configuration, or to the leader of its cluster. */
 public final class InstanceRequests {
   private InstanceRequests() {}
 
-  /** A path that is about one pipeline. */
+  /** Returns the API path of an action on a pipeline. */
   public static String path(PipelineConfig pipeline, String what) {
     return RequestCommand.path(pipeline.name(), what);
   }
 
   /**
-   * What it said.
-   *
-   * @throws CommandFailure when nobody answers, or the answer is no
+   * @throws CommandFailure if no instance answers, or it refuses
    */
   public static Told ask(MillraceConfig config, String path, Map<String, ?> body) {
     RunningInstance instance = RunningInstance.of(config.http()).leading();

@@ -4,7 +4,6 @@ import dev.millrace.cli.common.Console;
 import dev.millrace.cli.common.ExitCode;
 import picocli.CommandLine.Command;
 
-/** Has copying wait. */
 @Command(
     name = "pause",
     description = {

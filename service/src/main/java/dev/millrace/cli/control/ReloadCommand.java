@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
 
-/** Makes the configuration hold. */
 @Command(
     name = "reload",
     description = {

@@ -18,9 +18,9 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 
-/** A command that has the running instance change something about a pipeline. */
+/** A command that asks the running instance to change a pipeline. */
 public abstract class RequestCommand implements Callable<Integer> {
-  /** Below the help of each. */
+  /** Ends the help of each such command. */
   public static final String FOOTER =
       "The running instance does the work. This command connects to it at `http.host` and `http.port`, and sends `http.token` or the variable HTTP_TOKEN.";
 
@@ -30,9 +30,7 @@ public abstract class RequestCommand implements Callable<Integer> {
   @Mixin private final PipelineOption which;
 
   /**
-   * @param what the last part of the path
-   * @param options how the command takes its configuration
-   * @param which how it takes the name of a pipeline
+   * @param what the last segment of the API path
    */
   RequestCommand(Console console, String what, ConfigFileOptions options, PipelineOption which) {
     this.console = console;
@@ -48,7 +46,7 @@ public abstract class RequestCommand implements Callable<Integer> {
     return false;
   }
 
-  /** Whether it is on all pipelines where none is named. */
+  /** Whether the command applies to all pipelines if none is named. */
   boolean isForAll() {
     return false;
   }
@@ -63,8 +61,8 @@ public abstract class RequestCommand implements Callable<Integer> {
   }
 
   /**
-   * Each has a configuration of its own, which it goes by once it leads. One that does not answer
-   * reads it when it starts.
+   * Sends the request to the followers, which use their own configuration if they become leader. A
+   * follower that is down reads it at its start.
    *
    * @return whether none refused
    */
@@ -96,7 +94,7 @@ public abstract class RequestCommand implements Callable<Integer> {
     return path(name, what);
   }
 
-  /** Where a pipeline of this name is asked. */
+  /** Returns the API path of an action on a pipeline. */
   public static String path(String pipeline, String what) {
     return "/api/pipelines/"
         + URLEncoder.encode(pipeline, StandardCharsets.UTF_8).replace("+", "%20")
@@ -104,7 +102,7 @@ public abstract class RequestCommand implements Callable<Integer> {
         + what;
   }
 
-  /** What is said where nobody answers. */
+  /** The error for an instance that does not answer. */
   public static CommandFailure noInstance(RunningInstance instance) {
     return new CommandFailure(
         ExitCode.UNREACHABLE,

@@ -15,7 +15,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** Stops and starts pipelines, and no others. */
 @Command(
     name = "restart",
     description = {

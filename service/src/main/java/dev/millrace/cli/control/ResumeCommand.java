@@ -4,7 +4,6 @@ import dev.millrace.cli.common.Console;
 import dev.millrace.cli.common.ExitCode;
 import picocli.CommandLine.Command;
 
-/** Has copying go on. */
 @Command(
     name = "resume",
     description = "Resumes snapshots that `millrace pause` stopped.",

@@ -10,7 +10,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** What commands on dead letters take to say which. */
+/** The options {@code --collection} and {@code --id}, which select dead letters. */
 final class DeadLetterSelection {
   @Option(
       names = "--collection",
@@ -41,7 +41,7 @@ final class DeadLetterSelection {
                     .formatted(collection)));
   }
 
-  /** The same for a request. */
+  /** Returns the selection as the body of an HTTP request. */
   Map<String, Object> body() {
     Map<String, Object> body = new LinkedHashMap<>();
     if (collection != null) {
@@ -56,7 +56,10 @@ final class DeadLetterSelection {
     return body;
   }
 
-  /** For those that change something: all of them are meant only where that is said. */
+  /**
+   * Requires either a selection or {@code --all}, so that no command changes all dead letters by
+   * accident.
+   */
   void demand(boolean all) {
     if (all == isAny()) {
       throw CommandFailure.usage(
@@ -66,7 +69,7 @@ final class DeadLetterSelection {
     }
   }
 
-  /** There is nothing of what was named. */
+  /** The error for a selection that matches no dead letter. */
   CommandFailure none(PipelineConfig pipeline) {
     StringBuilder which = new StringBuilder();
     if (id != null) {

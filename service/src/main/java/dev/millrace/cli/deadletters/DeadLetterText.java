@@ -4,7 +4,7 @@ import dev.millrace.deadletters.DeadLetter;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Dead letters for a terminal. */
+/** Formats dead letters for a terminal. */
 final class DeadLetterText {
   private static final int WIDEST_ID = 60;
 
@@ -29,7 +29,7 @@ final class DeadLetterText {
     return List.of(plain(collection), abbreviated(plain(id)), at, code, plain(reason));
   }
 
-  /** Names and values are a stranger's: nothing of theirs moves the cursor. */
+  /** Replaces control characters, so that document content cannot control the terminal. */
   static String plain(String text) {
     return text.codePoints()
         .map(c -> Character.isISOControl(c) ? ' ' : c)

@@ -6,7 +6,6 @@ import dev.millrace.cli.common.ExitCode;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** Documents that a sink did not take. */
 @Command(
     name = "deadletters",
     description = {

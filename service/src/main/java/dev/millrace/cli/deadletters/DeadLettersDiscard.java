@@ -20,7 +20,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Removes them, also while the pipeline runs. */
 @Command(
     name = "discard",
     description = {

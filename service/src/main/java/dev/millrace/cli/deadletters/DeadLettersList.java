@@ -25,7 +25,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Lists them, also while the pipeline runs. */
 @Command(
     name = "list",
     description = "Lists the dead letters of a pipeline, sorted by collection and id.",

@@ -21,7 +21,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import tools.jackson.databind.JsonNode;
 
-/** Has the running instance tell their documents again. */
 @Command(
     name = "replay",
     description = {
@@ -86,7 +85,7 @@ final class DeadLettersReplay implements Callable<Integer> {
     return tally.told();
   }
 
-  /** What came of it, over all portions. */
+  /** Adds up the results of all replay requests. */
   private final class Tally {
     private long replayed;
     private long ended;

@@ -19,7 +19,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** All that is known of one; also while the pipeline runs. */
 @Command(
     name = "show",
     description = "Shows a dead letter with its document.",
@@ -31,7 +30,7 @@ import picocli.CommandLine.Parameters;
       "  ./millrace deadletters show 42 -f millrace.yaml"
     })
 final class DeadLettersShow implements Callable<Integer> {
-  /** Of one id in several collections. */
+  /** The maximum to show: several collections can have the same id. */
   private static final int MOST = 100;
 
   private final Console console;

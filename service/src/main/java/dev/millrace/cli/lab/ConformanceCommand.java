@@ -21,7 +21,6 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** What Millrace relies on, tried. */
 @Command(
     name = "conformance",
     description = "Tests whether a MongoDB deployment behaves as Millrace requires.",

@@ -23,7 +23,6 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Gives whoever follows a collection something to follow. */
 @Command(
     name = "db-workload",
     description = {
@@ -145,7 +144,7 @@ public final class DbWorkloadCommand implements Callable<Integer> {
       try {
         line.showUntil(workload.start());
       } catch (ExecutionException e) {
-        // The write that the end came upon may have failed for it.
+        // Stopping may have interrupted the last write; that is no error.
         if (!end.isAsked()) {
           throw failed(e);
         }

@@ -36,7 +36,6 @@ import picocli.CommandLine.Model.ISetter;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 
-/** Everything at work on real servers, with one command and nothing set up. */
 @Command(
     name = "demo",
     description = {
@@ -57,7 +56,7 @@ public final class DemoCommand implements Callable<Integer> {
   private final Console console;
   private final DemoTargets targets = new DemoTargets();
 
-  /** The word behind {@code --sink}; null if it is missing. */
+  /** The value of {@code --sink}; null if it is missing. */
   private @Nullable String sink;
 
   /** The addresses of existing servers, by the options that have them. */
@@ -317,7 +316,7 @@ public final class DemoCommand implements Callable<Integer> {
         console.err()::println);
   }
 
-  /** Prints what to paste; returns only when the process is told to end. */
+  /** Prints the servers' addresses as shell variables, and waits until the process is stopped. */
   private int waitBeside(DemoServers servers) throws InterruptedException {
     servers.exports().forEach(console.out()::println);
     console.out().flush();

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import tools.jackson.databind.json.JsonMapper;
 
-/** One line per event, whatever is in it: a stack trace too, its frames set apart by arrows. */
+/** Encodes each log event as one line. Arrows separate the frames of a stack trace. */
 public final class LineEncoder extends EncoderBase<ILoggingEvent> {
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSS'Z'").withZone(ZoneOffset.UTC);
@@ -27,7 +27,7 @@ public final class LineEncoder extends EncoderBase<ILoggingEvent> {
     this.format = format;
   }
 
-  /** How many were written so far, by all of them. */
+  /** The number of lines that this process has logged. */
   public static long lines() {
     return LINES.get();
   }

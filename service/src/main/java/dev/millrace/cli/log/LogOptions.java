@@ -18,11 +18,9 @@ public class LogOptions {
   boolean logJson;
 
   /**
-   * Sets the logging up.
+   * Applies the log settings, overridden by these options.
    *
-   * @param log as the configuration has it
-   * @param most the most that is logged, whatever the configuration wants: commands that answer a
-   *     question say little else
+   * @param most the most verbose level that the configuration may choose
    */
   public final void useLog(LogConfig log, LogConfig.Level most) {
     LogConfig.Level level =

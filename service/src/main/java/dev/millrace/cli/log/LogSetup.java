@@ -18,8 +18,8 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
   private static final String OWN = "dev.millrace";
 
   /**
-   * Elections, and clients of some targets. They tell of every server that does not answer yet, and
-   * of every request that they repeat by themselves, as errors and with their stacks.
+   * Libraries for elections and some targets. They log each of their own retries as an error with a
+   * stack trace.
    */
   private static final String CHATTER = "org.apache";
 
@@ -32,7 +32,7 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
     return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
   }
 
-  /** From now on. Does nothing where a logback file of the operator's own is in charge. */
+  /** Applies the settings, unless the user has given logback a configuration file. */
   public static void use(LogConfig log) {
     if (System.getProperty("logback.configurationFile") == null
         && LoggerFactory.getILoggerFactory() instanceof LoggerContext context) {
@@ -52,7 +52,7 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
     Logger root = context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
     root.detachAndStopAllAppenders();
     root.addAppender(stderr);
-    // Libraries tell of every connection; what matters of it, Millrace says itself.
+    // Libraries log every connection. Millrace logs the relevant events itself.
     root.setLevel(log.level() == LogConfig.Level.ERROR ? Level.ERROR : Level.WARN);
     Level own = Level.toLevel(log.level().name());
     context.getLogger(OWN).setLevel(own);

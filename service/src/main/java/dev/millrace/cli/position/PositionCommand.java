@@ -6,7 +6,6 @@ import dev.millrace.cli.common.ExitCode;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** Shows and changes where a pipeline goes on. */
 @Command(
     name = "position",
     description = "Shows or changes the resume position of a pipeline.",

@@ -24,7 +24,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Has the pipeline go on from elsewhere. The source is opened there first: it must still reach. */
+/**
+ * Changes the resume position. It first opens the change stream there, to check that the oplog has
+ * it.
+ */
 @Command(
     name = "set",
     description = {
@@ -56,7 +59,7 @@ final class PositionSet implements Callable<Integer> {
     this.console = console;
   }
 
-  /** Exactly one of them. */
+  /** The options that name the new position; exactly one is required. */
   static final class Target {
     @Option(
         names = "--token",

@@ -20,7 +20,6 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** Reads and prints; also while the pipeline runs. */
 @Command(
     name = "show",
     description = "Shows the stored resume position of one pipeline, or of all.",

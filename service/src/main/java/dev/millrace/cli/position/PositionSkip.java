@@ -26,7 +26,6 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** Leaves out one change, which is in the way. */
 @Command(
     name = "skip",
     description = {
@@ -97,7 +96,7 @@ final class PositionSkip implements Callable<Integer> {
         "no change follows the stored position, so there is nothing to skip");
   }
 
-  /** Which change, never what is in the document. */
+  /** Names the operation, collection and id, but never the document's content. */
   private static String told(Change.Streamed change) {
     Event event = change.event();
     String where = event.operation().wireName() + " in " + event.namespace();

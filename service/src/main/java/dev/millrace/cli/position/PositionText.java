@@ -3,7 +3,7 @@ package dev.millrace.cli.position;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.Position;
 
-/** Positions for people. */
+/** Formats a position as its token and time. */
 final class PositionText {
   private PositionText() {}
 

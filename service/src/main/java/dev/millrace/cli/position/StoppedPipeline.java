@@ -21,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A pipeline that nobody runs, as far as one can ask. Whoever runs it all the same is shut out: the
- * position is changed in a term of its own, and an older term can write no more.
+ * Lets a command change a pipeline that no reachable instance runs. The command takes a new term,
+ * which fences any instance that runs the pipeline unnoticed.
  */
 public final class StoppedPipeline implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(StoppedPipeline.class);
@@ -38,10 +38,7 @@ public final class StoppedPipeline implements AutoCloseable {
   }
 
   /**
-   * Opens it.
-   *
-   * @throws CommandFailure {@code MR-RUNNING} when its owner answers, and the pipeline is not
-   *     stopped there
+   * @throws CommandFailure {@code MR-RUNNING} if the pipeline's owner still runs it
    */
   public static StoppedPipeline open(Wiring wiring, PipelineConfig pipeline) {
     CheckpointStore store = wiring.store(pipeline);
@@ -65,7 +62,7 @@ public final class StoppedPipeline implements AutoCloseable {
     }
   }
 
-  /** Takes the pipeline, as a run would: nobody else writes from now on. */
+  /** Takes a new term, as a start of the pipeline does. */
   public Begun take() {
     return store.begin(new Owner(UUID.randomUUID().toString(), ""));
   }
@@ -76,8 +73,8 @@ public final class StoppedPipeline implements AutoCloseable {
   }
 
   /**
-   * Where a run would go on from. The sink is asked too: what it keeps with its rows may be later
-   * than what was last stored, as after a kill.
+   * Fences the target and returns the checkpoint that a start would resume from. After a kill, the
+   * target's checkpoint may be later than the stored one.
    */
   Optional<Checkpoint> next(Begun begun) {
     try (Sink sink = wiring.sink(pipeline)) {
@@ -86,8 +83,8 @@ public final class StoppedPipeline implements AutoCloseable {
   }
 
   /**
-   * Sets the position, as one of what this source follows, and prints old and new. The sink's mark
-   * is left out, so that a sink that was made anew is accepted as it is.
+   * Stores the position with this source's scope, and prints the old and new one. It clears the
+   * target's mark, so that a recreated target is accepted.
    */
   void move(
       Begun begun, Optional<Checkpoint> was, Position position, Source source, Console console) {

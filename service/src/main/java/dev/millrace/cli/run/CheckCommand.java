@@ -15,7 +15,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Tries everything without moving data, and says in words what to type. */
 @Command(
     name = "check",
     description = "Checks configuration, connections and permissions without moving data.",

@@ -18,7 +18,10 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Shows beside a run how far copies are: bars on a terminal, lines in the log elsewhere. */
+/**
+ * Shows the progress of snapshots during {@code run}: as bars in a terminal, otherwise as log
+ * lines.
+ */
 final class CopyWatch implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(CopyWatch.class);
   private static final long EVERY_MILLIS = 500;
@@ -39,7 +42,7 @@ final class CopyWatch implements AutoCloseable {
     CopyWatch watch =
         new CopyWatch(
             pipelines,
-            // Said by the launcher, which sees what stderr is.
+            // The launcher sets this if stderr is a terminal.
             Boolean.getBoolean("millrace.terminal")
                 ? CopyBars.on(console.err(), LineEncoder::lines)
                 : new CopyLines(LOG::info));
@@ -59,7 +62,7 @@ final class CopyWatch implements AutoCloseable {
       long now = System.nanoTime();
       display.show(rates.at(views, now), now);
     } catch (RuntimeException e) {
-      // Nobody's data depends on it, and a fault that repeats twice a second helps nobody.
+      // Replication does not need the display, and the error would repeat twice a second.
       LOG.warn("cannot show the progress of snapshots any more", e);
       thread.shutdown();
     }

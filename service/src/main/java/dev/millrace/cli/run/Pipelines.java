@@ -26,14 +26,13 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * The pipelines of this process. Each is stopped and started alone, in the same way as with the
- * whole process, so nothing of an earlier run is left in a new one but its counters. Changes come
- * from one thread at a time; any thread may look.
+ * Starts and stops the pipelines of this process individually. A restarted pipeline keeps only its
+ * counters. One thread at a time may make changes; any thread may read.
  */
 final class Pipelines implements Reloader.Steered {
   private static final long FIRST_WRITE_SECONDS = 2;
 
-  /** Together less than the time after which a request is answered as still running. */
+  /** All waits together must be shorter than the time limit of an HTTP request. */
   private static final int FIRST_WRITE_WAITS = 12;
 
   private final Leadership leadership;
@@ -49,7 +48,7 @@ final class Pipelines implements Reloader.Steered {
   private boolean closed;
 
   /**
-   * @param whenChanged gets what they run with after some were added, removed or restarted
+   * @param whenChanged receives all configurations after pipelines were added, removed or restarted
    */
   Pipelines(Leadership leadership, Owner owner, Consumer<List<PipelineConfig>> whenChanged) {
     this.leadership = leadership;
@@ -57,12 +56,12 @@ final class Pipelines implements Reloader.Steered {
     this.whenChanged = whenChanged;
   }
 
-  /** In the order in which they were started first; it changes as they do. */
+  /** A live list, in the order of the pipelines' first start. */
   List<Supervisor> supervisors() {
     return supervisors;
   }
 
-  /** The same, for HTTP. */
+  /** A live list of the pipelines for the HTTP API. */
   List<PipelineHandle> watched() {
     return watched;
   }
@@ -85,7 +84,7 @@ final class Pipelines implements Reloader.Steered {
         .collect(Collectors.toSet());
   }
 
-  /** All at once: each may take as long as its configuration says. */
+  /** Stops them in parallel, because each may use its whole timeout. */
   private static void stopAll(List<Supervisor> those) {
     List<Thread> stops = new ArrayList<>();
     for (Supervisor one : those) {
@@ -135,8 +134,8 @@ final class Pipelines implements Reloader.Steered {
   }
 
   /**
-   * Some targets show only when they are written to that they cannot be. So this waits a moment,
-   * and longer while the first rows of a snapshot are on their way.
+   * Waits briefly for a started pipeline to fail, because some targets report errors only at the
+   * first write. Waits longer while the first rows of a snapshot are being read.
    */
   private static CompletableFuture<PipelineState> settled(
       Supervisor one, PipelineState state, BooleanSupplier isAboutToWrite, int waits) {
@@ -198,7 +197,7 @@ final class Pipelines implements Reloader.Steered {
     return CompletableFuture.anyOf(change, CompletableFuture.allOf(ends));
   }
 
-  /** Whether each of them ended, and nobody has to look at any of them. */
+  /** Whether all pipelines have ended and the process may exit. */
   synchronized boolean isOver() {
     return !changing
         && !supervisors.isEmpty()
@@ -206,13 +205,16 @@ final class Pipelines implements Reloader.Steered {
         && supervisors.stream().allMatch(one -> one.end().isDone());
   }
 
-  /** Whether nobody has to look at the pipeline once it has ended. */
+  /**
+   * Whether the process may exit when this pipeline ends, instead of staying up to report its
+   * state.
+   */
   private static boolean canEnd(PipelineConfig pipeline) {
     return pipeline.target().endsWithItsReader()
         || pipeline.copy().snapshot() == CopyPlan.Snapshot.ONLY;
   }
 
-  /** Stops all of them, for good. */
+  /** Stops all pipelines and prevents new starts. */
   void close() {
     synchronized (this) {
       closed = true;

@@ -31,8 +31,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has each pipeline run with the configuration as it is now. A pipeline whose configuration changed
- * is stopped and started, as with the whole process; the others run on.
+ * Applies a changed configuration. It restarts the pipelines whose settings changed; the others
+ * continue.
  */
 final class Reloader implements Reload {
   private static final Logger LOG = LoggerFactory.getLogger(Reloader.class);
@@ -41,40 +41,40 @@ final class Reloader implements Reload {
   private final Steered steered;
   private final MillraceConfig begun;
 
-  /** What each pipeline runs with; as all below, for the thread alone. */
+  /** The settings that each pipeline runs with. Only the reload thread uses this. */
   private final Map<String, Held> held = new HashMap<>();
 
-  /** One change after the other: each may take as long as a pipeline takes to stop. */
+  /** Runs one reload at a time. Each may take as long as a pipeline needs to stop. */
   private final ExecutorService thread =
       Executors.newSingleThreadExecutor(
           Thread.ofPlatform().daemon().name("millrace-reload").factory());
 
   /**
-   * @param own the collections that Millrace itself writes to, which it does not follow
+   * @param own the collections that Millrace itself writes to, and therefore does not replicate
    */
   private record Held(PipelineConfig config, Set<Namespace> own) {}
 
-  /** The pipelines, stopped and started; by one thread. */
+  /** Stops and starts pipelines. Called by one thread. */
   interface Steered {
     /**
-     * Stops these, if there are any, and returns when that is done or takes too long. Until {@link
-     * #changed}, nobody takes them for ended.
+     * Stops these pipelines, and waits until they have stopped or time out. The process does not
+     * exit because of them before {@link #changed}.
      *
-     * @return those that have stopped
+     * @return the pipelines that have stopped
      */
     Set<String> stop(Collection<String> names);
 
     /**
-     * Starts a new one, or one that has stopped.
+     * Starts a new or stopped pipeline.
      *
-     * @return completes with what came of it
+     * @return completes with its state after the start
      */
     CompletableFuture<PipelineState> start(PipelineConfig config, Wiring wiring);
 
-    /** Forgets one that has stopped. */
+    /** Removes a stopped pipeline. */
     void remove(String name);
 
-    /** All is stopped and started that was to be. */
+    /** Signals that all stops and starts of this reload are done. */
     void changed();
 
     /** Whether its collections were changed by command while it ran. */
@@ -84,9 +84,8 @@ final class Reloader implements Reload {
   }
 
   /**
-   * @param begun the configuration that the process was started with
-   * @param again reads it anew
-   * @param steered its pipelines, which run with it
+   * @param begun the configuration that the process started with
+   * @param again reads the current configuration
    */
   Reloader(MillraceConfig begun, Supplier<ConfigResult> again, Steered steered) {
     this.begun = begun;
@@ -219,7 +218,7 @@ final class Reloader implements Reload {
         });
   }
 
-  /** What the file says holds again, in place of what was changed while running. */
+  /** Discards collections that commands added or removed, so that the file applies again. */
   private CompletableFuture<Void> withoutEdits(String name) {
     return steered.isEdited(name)
         ? steered.request(name, new CopyRequest.Reload())
@@ -232,7 +231,10 @@ final class Reloader implements Reload {
         : " and is %s (%s)".formatted(state.name(), state.detail());
   }
 
-  /** Also where another pipeline keeps its position in what this one would follow from now on. */
+  /**
+   * Also true if another pipeline starts to store its position in a collection that this one
+   * follows.
+   */
   private boolean isChanged(PipelineConfig pipeline, Set<Namespace> own) {
     Held now = held.get(pipeline.name());
     return now == null
@@ -249,9 +251,10 @@ final class Reloader implements Reload {
   }
 
   /**
-   * Stops all of them before any is started: one may take over the other's file or table.
+   * Stops all affected pipelines before it starts any, because one may take over another's file or
+   * table.
    *
-   * @return those that were started, each with what comes of it
+   * @return the started pipelines, each with its state after the start
    */
   private Map<String, CompletableFuture<PipelineState>> replace(
       MillraceConfig next, List<PipelineConfig> changed, Set<String> removed) {

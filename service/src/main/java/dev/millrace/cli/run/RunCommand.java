@@ -17,7 +17,6 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** Runs every pipeline of the configuration until it is told to stop. */
 @Command(
     name = "run",
     description = {
@@ -90,9 +89,9 @@ public final class RunCommand implements Callable<Integer> {
   }
 
   /**
-   * Runs all of it until the process is told to stop.
+   * Runs the pipelines until they end or the process is stopped.
    *
-   * @param again reads the configuration anew, for a reload
+   * @param again reads the current configuration, for a reload
    * @return the exit code
    */
   static int run(MillraceConfig config, Supplier<ConfigResult> again, Console console) {

@@ -27,7 +27,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** All of one process: its pipelines and its HTTP, running. */
+/** A running instance: its pipelines, its part in leader election, and its HTTP server. */
 public final class RunningProgram implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RunningProgram.class);
 
@@ -53,20 +53,20 @@ public final class RunningProgram implements AutoCloseable {
   }
 
   /**
-   * Starts all of it, with a configuration that is never another.
+   * Starts an instance whose configuration never changes.
    *
-   * @throws MillraceException when the port cannot be taken; nothing runs then
+   * @throws MillraceException if the port cannot be bound; nothing runs then
    */
   public static RunningProgram start(MillraceConfig config) {
     return start(config, () -> new ConfigResult.Valid(config));
   }
 
   /**
-   * Starts all of it. The HTTP server proper comes up beside the pipelines: loading it takes longer
-   * than delivering the first change should.
+   * Starts an instance. The HTTP server loads in the background, so that it does not delay the
+   * first change.
    *
-   * @param again reads the configuration anew, for a reload
-   * @throws MillraceException when the port cannot be taken; nothing runs then
+   * @param again reads the current configuration, for a reload
+   * @throws MillraceException if the port cannot be bound; nothing runs then
    */
   public static RunningProgram start(MillraceConfig config, Supplier<ConfigResult> again) {
     Listener listener = Listener.bind(config.http());
@@ -101,7 +101,7 @@ public final class RunningProgram implements AutoCloseable {
             new Reloader(config, again, pipelines),
             ControlOptions.PATIENCE,
             new BackgroundVerifications(config),
-            // The launcher says where; several instances can share a machine.
+            // The launcher sets the folder. The port separates instances on one machine.
             Optional.ofNullable(System.getProperty("millrace.state"))
                 .map(folder -> Path.of(folder, "http-" + config.http().port())));
     Thread.ofPlatform()
@@ -136,16 +136,16 @@ public final class RunningProgram implements AutoCloseable {
     return pipelines.supervisors();
   }
 
-  /** For a browser on this machine. */
+  /** The address of the web page, for a browser on this machine. */
   public String url() {
     return listener.url();
   }
 
   /**
-   * Waits for the end: for {@link #close}, or where the only reader was stdout's, or a copy was all
-   * that was wanted, for the last pipeline's.
+   * Waits for {@link #close}, or for the end of all pipelines if they only take a snapshot or write
+   * to stdout.
    *
-   * @return whether it ended as it was told
+   * @return false if a pipeline failed
    */
   public boolean await() {
     while (!closed.isDone() && !pipelines.isOver()) {
@@ -156,8 +156,8 @@ public final class RunningProgram implements AutoCloseable {
   }
 
   /**
-   * Stops every pipeline at once, each in two stages; then another instance may lead. HTTP last, so
-   * that all can be watched.
+   * Stops the pipelines, then gives up leadership. HTTP stops last, so that the shutdown can be
+   * observed.
    */
   @Override
   public void close() {
@@ -168,7 +168,7 @@ public final class RunningProgram implements AutoCloseable {
     relief.ifPresent(Relief::close);
     pipelines.close();
     leadership.close();
-    // One that is still starting is waited for: if its port closed first, its acceptor never rests.
+    // Wait for a server that is still starting: its acceptor would spin on a closed port.
     ControlServer up = server.exceptionally(e -> null).join();
     if (up != null) {
       up.close();

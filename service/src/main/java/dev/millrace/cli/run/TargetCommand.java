@@ -13,7 +13,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** Runs what a command says that came with a target. */
+/** Runs the pipelines of a command that a target provides. */
 @Command
 public final class TargetCommand implements Callable<Integer> {
   private final PipelineCommand command;

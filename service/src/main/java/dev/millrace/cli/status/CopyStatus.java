@@ -12,7 +12,10 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import tools.jackson.databind.JsonNode;
 
-/** What the running instance says of copying, beside the configuration that is at hand here. */
+/**
+ * Prints the snapshot progress of a running pipeline, and how its collections differ from the local
+ * configuration.
+ */
 final class CopyStatus {
   private static final String RELOAD = "`millrace reload` applies the file";
 
@@ -24,7 +27,7 @@ final class CopyStatus {
     this.out = out;
   }
 
-  /** Nothing for a pipeline that neither copies nor differs. */
+  /** Prints nothing if there is neither a snapshot nor a difference. */
   void print(JsonNode pipeline) {
     List<String> lines = new ArrayList<>();
     JsonNode copy = pipeline.path("copy");
@@ -67,7 +70,7 @@ final class CopyStatus {
     return rows;
   }
 
-  /** What it was once estimated at means nothing once it is done. */
+  /** Formats the row count, with the estimated total while the snapshot is pending. */
   private static String copied(JsonNode one) {
     boolean pending = one.path("status").asString("").equals("pending");
     long estimated = pending ? one.path("estimated").asLong(-1) : -1;

@@ -5,7 +5,6 @@ import dev.millrace.cli.common.Console;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** Work on the tables of a target. */
 @Command(
     name = "tables",
     description = "Changes the tables of a target.",

@@ -24,7 +24,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Gives the tables of a pipeline the columns that its configuration asks for. */
 @Command(
     name = "upgrade",
     description = {
@@ -34,7 +33,7 @@ import picocli.CommandLine.Option;
     exitCodeList = {ExitCode.L0, ExitCode.L2, ExitCode.L3, ExitCode.L4},
     footer = {"", "Example:", "  ./millrace tables upgrade --dry-run millrace.yaml"})
 final class TablesUpgrade implements Callable<Integer> {
-  /** For the forecast alone; while it works, the command measures. */
+  /** Assumed speed for the estimate in advance. Progress lines use the measured speed. */
   private static final long ROWS_PER_SECOND = 10_000;
 
   private static final long BYTES_PER_SECOND = 10L << 20;

@@ -13,7 +13,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 
-/** A comparison of a pipeline's source with its target, with all that it reads open. */
+/** Owns a verification of one pipeline and the connections that it needs. */
 final class Comparison implements AutoCloseable {
   private static final Set<Operation> OF_DOCUMENTS =
       Set.of(Operation.INSERT, Operation.UPDATE, Operation.REPLACE, Operation.DELETE);
@@ -28,7 +28,7 @@ final class Comparison implements AutoCloseable {
     this.verification = verification;
   }
 
-  /** Why a pipeline's target always differs from its source; empty if it need not. */
+  /** Returns why the pipeline cannot be verified, if its settings make the target differ. */
   static Optional<String> obstacle(PipelineConfig pipeline) {
     return pipeline.source().operations().containsAll(OF_DOCUMENTS)
         ? Optional.empty()

@@ -17,7 +17,7 @@ import org.bson.BsonDocument;
 import org.bson.json.JsonMode;
 import org.bson.json.JsonWriterSettings;
 
-/** Has the running instance bring rows up to date, through its pipeline. */
+/** Asks the running instance to refresh rows through its pipeline. */
 final class RepairRequest {
   private static final int ACCEPTED = 202;
   private static final int MOST_IDS = 500;
@@ -38,14 +38,13 @@ final class RepairRequest {
     this.path = RequestCommand.path(pipeline, "renew");
   }
 
-  /** One request's. */
   private record Batch(Namespace namespace, List<String> ids) {}
 
   /**
-   * Asks for all of them.
+   * Requests a refresh of all these rows.
    *
-   * @return whether it is done; false where it takes longer than the instance waits
-   * @throws CommandFailure where the instance refuses, or none answers
+   * @return false if the instance is still working on it
+   * @throws CommandFailure if the instance refuses, or none answers
    */
   boolean ask(Map<RowId, Differing> rows) {
     boolean done = true;

@@ -22,7 +22,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Compares what a pipeline keeps with what it follows. */
 @Command(
     name = "verify",
     description = {
@@ -122,7 +121,7 @@ public final class VerifyCommand implements Callable<Integer> {
             .println("the instance is still repairing rows: run `millrace verify` again later");
       }
     } catch (CommandFailure refusal) {
-      // What was found is told all the same.
+      // The differences are reported even if the repair is refused.
       console.out().println(report.json());
       throw refusal;
     }

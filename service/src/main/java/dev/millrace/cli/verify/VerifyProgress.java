@@ -11,7 +11,7 @@ import java.io.PrintStream;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Shows how far comparing is: a bar on a terminal, lines elsewhere. */
+/** Shows the progress of a verification: as a bar in a terminal, otherwise as lines. */
 final class VerifyProgress implements Progress, AutoCloseable {
   private static final long EVERY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
@@ -26,7 +26,7 @@ final class VerifyProgress implements Progress, AutoCloseable {
     this.pipeline = pipeline;
     this.err = err;
     this.display =
-        // Said by the launcher, which sees what stderr is.
+        // The launcher sets this if stderr is a terminal.
         Boolean.getBoolean("millrace.terminal")
             ? CopyBars.on(err, LineEncoder::lines)
             : new CopyLines("verifying", err::println);
@@ -50,14 +50,13 @@ final class VerifyProgress implements Progress, AutoCloseable {
     display.show(List.of(new Copying(pipeline, what, done, estimated, perSecond, 0, 0)), now);
   }
 
-  /** Takes the bar away for it. */
+  /** Removes the bar before it prints the line. */
   @Override
   public void say(String line) {
     display.close();
     err.println(line);
   }
 
-  /** All that comes after it is something else. */
   void end() {
     display.close();
   }

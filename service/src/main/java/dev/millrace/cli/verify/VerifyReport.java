@@ -12,7 +12,7 @@ import java.util.Locale;
 import java.util.Map;
 import tools.jackson.databind.json.JsonMapper;
 
-/** What a comparison came to: for people, for machines, and as an exit code. */
+/** Presents the findings of a verification as text, JSON and exit code. */
 final class VerifyReport {
   private static final int MOST_EXAMPLES = 10;
   private static final int SHOWN_KEY = 100;
@@ -36,7 +36,7 @@ final class VerifyReport {
     repaired = rows;
   }
 
-  /** Some of each kind, by their keys alone: what is in documents is nobody's business here. */
+  /** Prints some keys for each kind of difference, but never the content of documents. */
   void examples(PrintStream err) {
     for (Difference how : Difference.values()) {
       found.differing().entrySet().stream()
@@ -88,7 +88,7 @@ final class VerifyReport {
     return key.length() <= SHOWN_KEY ? key : key.substring(0, SHOWN_KEY) + "…";
   }
 
-  /** One line. */
+  /** Returns the findings as one line of JSON. */
   String json() {
     Map<String, Object> line = new LinkedHashMap<>();
     line.put("pipeline", pipeline);
