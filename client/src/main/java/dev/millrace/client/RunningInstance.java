@@ -130,7 +130,7 @@ public final class RunningInstance {
    * @param status the HTTP status
    * @param code the error code; empty if the request was accepted
    */
-  public record Told(int status, String code, String message, JsonNode body) {
+  public record Response(int status, String code, String message, JsonNode body) {
     private static final int ACCEPTED = 202;
     private static final int FIRST_REFUSAL = 300;
 
@@ -149,7 +149,7 @@ public final class RunningInstance {
    *
    * @return empty if no Millrace process answers
    */
-  public Optional<Told> ask(String path, Map<String, ?> body, Optional<Secret> token) {
+  public Optional<Response> ask(String path, Map<String, ?> body, Optional<Secret> token) {
     if (id().isEmpty()) {
       return Optional.empty();
     }
@@ -163,16 +163,16 @@ public final class RunningInstance {
     return send(request.build()).map(RunningInstance::told);
   }
 
-  private static Told told(HttpResponse<String> response) {
+  private static Response told(HttpResponse<String> response) {
     try {
       JsonNode node = JsonMapper.shared().readTree(response.body());
-      return new Told(
+      return new Response(
           response.statusCode(),
           node.path("code").asString(""),
           node.path("message").asString(""),
           node);
     } catch (JacksonException e) {
-      return new Told(
+      return new Response(
           response.statusCode(),
           "",
           "the instance returns HTTP status " + response.statusCode(),

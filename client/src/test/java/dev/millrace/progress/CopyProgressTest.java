@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 class CopyProgressTest {
   private static final long SECOND = 1_000_000_000L;
 
-  private final CopyRates rates = new CopyRates();
+  private final SnapshotRates rates = new SnapshotRates();
 
   private static CopyView.Collection one(String name, Status status, long copied, boolean paused) {
     return new CopyView.Collection(
@@ -44,12 +44,13 @@ class CopyProgressTest {
 
   @Test
   void lineContainsAllKnownFigures() {
-    assertThat(new Copying("p", "shop.orders", 1_200_000, 3_000_000, 85_000, 3, 8).line())
+    assertThat(
+            new CollectionProgress("p", "shop.orders", 1_200_000, 3_000_000, 85_000, 3, 8).line())
         .isEqualTo(
             "pipeline p: snapshot of shop.orders: 1,200,000 of about 3,000,000 (40 %), 85,000/s, about 22 s left, 3 of 8 ranges");
-    assertThat(new Copying("p", "shop.orders", 1_200_000, -1, -1, 0, 0).line())
+    assertThat(new CollectionProgress("p", "shop.orders", 1_200_000, -1, -1, 0, 0).line())
         .isEqualTo("pipeline p: snapshot of shop.orders: 1,200,000");
-    assertThat(new Copying("p", "c", 10, 5, 100, 0, 1).line())
+    assertThat(new CollectionProgress("p", "c", 10, 5, 100, 0, 1).line())
         .isEqualTo(
             "pipeline p: snapshot of c: 10 of about 5 (100 %), 100/s, about 0 s left, 0 of 1 range");
   }
@@ -94,7 +95,7 @@ class CopyProgressTest {
   @Test
   void logsEveryTenSecondsWhileASnapshotIsInProgress() {
     List<String> said = new ArrayList<>();
-    CopyLines lines = new CopyLines(said::add);
+    ProgressLines lines = new ProgressLines(said::add);
     for (int half = 0; half <= 50; half++) {
       lines.show(rates.at(orders(half * 1_000L + 1), half * SECOND / 2), half * SECOND / 2);
     }
@@ -110,8 +111,9 @@ class CopyProgressTest {
   void redrawsBarsInPlaceWithoutOverwritingLogLines() {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     AtomicLong others = new AtomicLong();
-    CopyBars bars =
-        new CopyBars(new PrintStream(out, true, StandardCharsets.UTF_8), () -> 120, others::get);
+    ProgressBars bars =
+        new ProgressBars(
+            new PrintStream(out, true, StandardCharsets.UTF_8), () -> 120, others::get);
 
     bars.show(rates.at(orders(1_200_000), 0), 0);
     assertThat(drawn(out))

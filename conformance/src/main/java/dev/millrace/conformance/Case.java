@@ -65,7 +65,7 @@ record Case(
     String id();
 
     /**
-     * @param observed the kinds of events to check; see {@link Seen#KINDS}
+     * @param observed the kinds of events to check; see {@link EventRecorder#KINDS}
      * @param allRouters whether to use all routers, or only the one with the fail point
      */
     record Client(String id, boolean retryWrites, Set<String> observed, boolean allRouters)

@@ -56,7 +56,7 @@ final class CaseRun {
         entities.create(one.entities());
         one.steps().forEach(this::take);
       } finally {
-        deployment.failPoints().offBehind();
+        deployment.failPoints().offAfterWrites();
       }
       one.events().forEach(this::compare);
       one.outcome().forEach(this::compare);
@@ -91,12 +91,12 @@ final class CaseRun {
 
   private void compare(Case.Events expected) {
     Entities.Client client = entities.client(expected.client());
-    List<Seen.Event> events =
+    List<EventRecorder.Event> events =
         client
-            .seen()
+            .recorder()
             .events(event ->
                 client.observed().contains(event.kind())
-                    && event.kind().equals(Seen.CHECK_OUT) == expected.pool());
+                    && event.kind().equals(EventRecorder.CHECK_OUT) == expected.pool());
     boolean equal = events.size() == expected.events().size();
     for (int i = 0; equal && i < events.size(); i++) {
       equal = isOne(expected.events().get(i), events.get(i));
@@ -109,7 +109,7 @@ final class CaseRun {
     }
   }
 
-  private static boolean isOne(BsonDocument expected, Seen.Event event) {
+  private static boolean isOne(BsonDocument expected, EventRecorder.Event event) {
     Fields body = Fields.only("an event", expected);
     if (!body.of().equals(event.kind())) {
       return false;

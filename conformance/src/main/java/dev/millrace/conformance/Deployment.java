@@ -36,7 +36,8 @@ final class Deployment implements AutoCloseable {
   /** The default test database. Files in the unified format name their own. */
   static final String DATABASE = "millrace_conformance";
 
-  private static final Set<String> NOBODYS = Set.of("admin", "config", "local", DATABASE);
+  private static final Set<String> NON_USER_DATABASES =
+      Set.of("admin", "config", "local", DATABASE);
 
   private static final Set<BsonValue> ENABLED = Set.of(BsonBoolean.TRUE, new BsonInt32(1));
 
@@ -82,7 +83,7 @@ final class Deployment implements AutoCloseable {
     try {
       demandTestCommands(client);
       Set<String> foreign = client.listDatabaseNames().into(new TreeSet<>());
-      foreign.removeAll(NOBODYS);
+      foreign.removeAll(NON_USER_DATABASES);
       if (!anyway && !foreign.isEmpty()) {
         throw Failure.fatal(
             "MR-CONFORMANCE-DATABASES",
@@ -154,7 +155,7 @@ final class Deployment implements AutoCloseable {
    *
    * @param allRouters whether to use all routers, or only the one with the fail point
    */
-  MongoClientSettings.Builder tried(boolean allRouters) {
+  MongoClientSettings.Builder underTest(boolean allRouters) {
     MongoClientSettings.Builder settings = settings(uri);
     if (!allRouters && topology().equals("sharded")) {
       settings.applyToClusterSettings(cluster -> cluster.hosts(List.of(addresses().getFirst())));

@@ -28,7 +28,7 @@ final class Entities implements AutoCloseable {
    * @param observed the kinds of events that the case checks; all are recorded for the failure
    *     report
    */
-  record Client(MongoClient client, Seen seen, Set<String> observed) {}
+  record Client(MongoClient client, EventRecorder recorder, Set<String> observed) {}
 
   Entities(Deployment deployment) {
     this.deployment = deployment;
@@ -48,16 +48,16 @@ final class Entities implements AutoCloseable {
   }
 
   private Client open(Entity.Client client) {
-    Seen seen = new Seen();
+    EventRecorder recorder = new EventRecorder();
     MongoClient opened =
         MongoClients.create(
             deployment
-                .tried(client.allRouters())
+                .underTest(client.allRouters())
                 .retryWrites(client.retryWrites() && deployment.retryWrites())
-                .addCommandListener(seen)
-                .applyToConnectionPoolSettings(pool -> pool.addConnectionPoolListener(seen))
+                .addCommandListener(recorder)
+                .applyToConnectionPoolSettings(pool -> pool.addConnectionPoolListener(recorder))
                 .build());
-    return new Client(opened, seen, client.observed());
+    return new Client(opened, recorder, client.observed());
   }
 
   private MongoCollection<BsonDocument> collection(Entity.Collection entity) {
@@ -88,7 +88,7 @@ final class Entities implements AutoCloseable {
 
   /** The commands of all clients with their outcomes, for the failure report. */
   List<String> lines() {
-    return clients.values().stream().flatMap(client -> client.seen().lines().stream()).toList();
+    return clients.values().stream().flatMap(client -> client.recorder().lines().stream()).toList();
   }
 
   @Override

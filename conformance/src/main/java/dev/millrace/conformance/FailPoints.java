@@ -67,7 +67,7 @@ final class FailPoints implements AutoCloseable {
    * Switches all fail points off after a test. It first waits briefly for writes whose connection
    * broke, because they would otherwise succeed late.
    */
-  void offBehind() {
+  void offAfterWrites() {
     long end = System.nanoTime() + LONGEST_WRITE_NANOS;
     while (members.stream().anyMatch(Member::isWriting) && System.nanoTime() - end < 0) {
       LockSupport.parkNanos(PAUSE_NANOS);

@@ -5,7 +5,7 @@ import com.mongodb.ServerAddress;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoDatabase;
 import com.mongodb.connection.ServerMonitoringMode;
-import dev.millrace.conformance.ProseTests.Bench;
+import dev.millrace.conformance.ProseTests.Fixture;
 import dev.millrace.lab.Poll;
 import java.time.Duration;
 import java.util.List;
@@ -31,11 +31,11 @@ final class Failover {
 
   private Failover() {}
 
-  static void run(Bench bench) {
-    Deployment deployment = bench.deployment();
+  static void run(Fixture fixture) {
+    Deployment deployment = fixture.deployment();
     ServerAddress old = deployment.primary();
-    try (MongoClient tried =
-            bench.client(settings ->
+    try (MongoClient underTest =
+            fixture.client(settings ->
                 // With streaming monitoring, the client would notice the election at once.
                 settings.applyToServerSettings(server ->
                     server
@@ -43,17 +43,17 @@ final class Failover {
                         .serverMonitoringMode(ServerMonitoringMode.POLL)));
         MongoClient asking = deployment.direct(old);
         MongoClient steppingDown = deployment.direct(old)) {
-      bench.by(tried).insertOne(new BsonDocument());
+      fixture.by(underTest).insertOne(new BsonDocument());
       deployment.failPoints().set(asking, BsonDocument.parse(HANG));
       CompletableFuture<Void> down = CompletableFuture.runAsync(() -> stepDown(steppingDown));
       await("the old primary to step down", () -> !isPrimary(asking.getDatabase("admin")));
       await("a new primary", () -> !deployment.primary().equals(old));
-      bench.by(tried).insertOne(new BsonDocument());
+      fixture.by(underTest).insertOne(new BsonDocument());
       deployment.failPoints().off();
       down.join();
       asking.getDatabase("admin").runCommand(BsonDocument.parse("{replSetFreeze: 0}"));
     }
-    compare(bench.seen(), old.toString());
+    compare(fixture.recorder(), old.toString());
   }
 
   private static void stepDown(MongoClient client) {
@@ -80,15 +80,20 @@ final class Failover {
         () -> new Matching.Mismatch("waiting", what, "did not happen within a minute"));
   }
 
-  private static void compare(Seen seen, String old) {
-    List<Seen.Event> inserts = seen.events(event -> event.isOf("insert"));
+  private static void compare(EventRecorder recorder, String old) {
+    List<EventRecorder.Event> inserts = recorder.events(event -> event.isOf("insert"));
     ProseTests.expect(
         "results of the inserts",
         List.of(
-            Seen.STARTED, Seen.SUCCEEDED, Seen.STARTED, Seen.FAILED, Seen.STARTED, Seen.SUCCEEDED),
-        inserts.stream().map(Seen.Event::kind).toList());
-    Seen.Event attempt = inserts.get(2);
-    Seen.Event retry = inserts.get(4);
+            EventRecorder.STARTED,
+            EventRecorder.SUCCEEDED,
+            EventRecorder.STARTED,
+            EventRecorder.FAILED,
+            EventRecorder.STARTED,
+            EventRecorder.SUCCEEDED),
+        inserts.stream().map(EventRecorder.Event::kind).toList());
+    EventRecorder.Event attempt = inserts.get(2);
+    EventRecorder.Event retry = inserts.get(4);
     ProseTests.expect("server where the second insert failed", old, attempt.server());
     ProseTests.expect("retried on the same server", false, retry.server().equals(old));
     ProseTests.expect(
@@ -96,7 +101,7 @@ final class Failover {
   }
 
   /** Returns the session and transaction number, by which the server recognizes a retry. */
-  private static BsonDocument identity(Seen.Event started) {
+  private static BsonDocument identity(EventRecorder.Event started) {
     BsonDocument command = started.body().getDocument("command");
     return new BsonDocument("lsid", command.getDocument("lsid"))
         .append("txnNumber", command.getInt64("txnNumber"));

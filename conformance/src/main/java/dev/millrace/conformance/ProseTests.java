@@ -93,24 +93,25 @@ final class ProseTests {
 
   /** The steps of a test. It fails by throwing. */
   interface Body {
-    void run(Bench bench) throws Exception;
+    void run(Fixture fixture) throws Exception;
   }
 
   /**
    * The fixture of a test.
    *
    * @param collection accessed through the setup client; empty at first
-   * @param seen the events of the client under test
+   * @param recorder the events of the client under test
    */
-  record Bench(Deployment deployment, MongoCollection<BsonDocument> collection, Seen seen) {
+  record Fixture(
+      Deployment deployment, MongoCollection<BsonDocument> collection, EventRecorder recorder) {
     /** Creates the client under test. The caller closes it. */
     MongoClient client(UnaryOperator<MongoClientSettings.Builder> more) {
       return MongoClients.create(
           more.apply(
                   deployment
-                      .tried(false)
+                      .underTest(false)
                       .retryWrites(deployment.retryWrites())
-                      .addCommandListener(seen))
+                      .addCommandListener(recorder))
               .build());
     }
 
@@ -122,7 +123,7 @@ final class ProseTests {
     }
 
     void expectStarted(String command, int times) {
-      expect("number of " + command + " commands", times, seen.started(command));
+      expect("number of " + command + " commands", times, recorder.started(command));
     }
   }
 
@@ -149,21 +150,21 @@ final class ProseTests {
 
   private static Verdict run(Deployment deployment, Body body) {
     deployment.failPoints().off();
-    Seen seen = new Seen();
+    EventRecorder recorder = new EventRecorder();
     MongoCollection<BsonDocument> collection =
         deployment.fill(new Case.Contents(NAMESPACE, List.of()));
     long before = deployment.failPoints().fired();
     try {
       try {
-        body.run(new Bench(deployment, collection, seen));
+        body.run(new Fixture(deployment, collection, recorder));
       } finally {
-        deployment.failPoints().offBehind();
+        deployment.failPoints().offAfterWrites();
       }
       return deployment.failPoints().fired() == before
           ? new Verdict.Vacuous()
           : new Verdict.Passed("");
     } catch (Exception e) {
-      return new Verdict.Failed(String.valueOf(e.getMessage()), seen.lines());
+      return new Verdict.Failed(String.valueOf(e.getMessage()), recorder.lines());
     }
   }
 
@@ -172,45 +173,45 @@ final class ProseTests {
   }
 
   /** The server commits the documents of an insert together: one commit for the first command. */
-  private static void inserts(Bench bench) {
+  private static void inserts(Fixture fixture) {
     BsonString text = new BsonString(NINE_MIB);
     List<InsertOneModel<BsonDocument>> three =
         IntStream.range(0, 3)
             .mapToObj(i -> new InsertOneModel<>(id(i).append("text", text)))
             .toList();
-    split(bench, 1, three);
+    split(fixture, 1, three);
     // The fail point stays on: the second and the third command need two attempts.
-    bench.expectStarted("insert", 5);
-    expect("documents", 3L, bench.collection().countDocuments());
+    fixture.expectStarted("insert", 5);
+    expect("documents", 3L, fixture.collection().countDocuments());
   }
 
   /** The server commits each update by itself: skip those of the first command. */
-  private static void updates(Bench bench) {
+  private static void updates(Fixture fixture) {
     List<BsonDocument> documents = IntStream.range(0, 3).mapToObj(ProseTests::id).toList();
-    bench.collection().insertMany(documents);
+    fixture.collection().insertMany(documents);
     BsonDocument once =
         new BsonDocument("$inc", new BsonDocument("n", new BsonInt32(1)))
             .append("$set", new BsonDocument("text", new BsonString(SEVEN_MIB)));
     split(
-        bench,
+        fixture,
         2,
         documents.stream().map(each -> new UpdateOneModel<BsonDocument>(each, once)).toList());
-    bench.expectStarted("update", 3);
+    fixture.expectStarted("update", 3);
     expect(
         "documents updated exactly once",
         3L,
-        bench.collection().countDocuments(BsonDocument.parse("{n: 1}")));
+        fixture.collection().countDocuments(BsonDocument.parse("{n: 1}")));
   }
 
   /**
    * Sends more deletes than fit into one command. Two of the first command match, and the last
    * delete.
    */
-  private static void deletes(Bench bench) {
+  private static void deletes(Fixture fixture) {
     List<BsonDocument> documents = IntStream.range(0, 3).mapToObj(ProseTests::id).toList();
-    bench.collection().insertMany(documents);
+    fixture.collection().insertMany(documents);
     int most =
-        bench
+        fixture
             .deployment()
             .admin(new BsonDocument("hello", new BsonInt32(1)))
             .getInt32("maxWriteBatchSize")
@@ -220,9 +221,9 @@ final class ProseTests {
     requests.set(0, new DeleteOneModel<>(documents.get(0)));
     requests.set(1, new DeleteOneModel<>(documents.get(1)));
     requests.set(most, new DeleteOneModel<>(documents.get(2)));
-    split(bench, 2, requests);
-    bench.expectStarted("delete", 3);
-    expect("documents", 0L, bench.collection().countDocuments());
+    split(fixture, 2, requests);
+    fixture.expectStarted("delete", 3);
+    expect("documents", 0L, fixture.collection().countDocuments());
   }
 
   /**
@@ -231,14 +232,14 @@ final class ProseTests {
    * @param skip how many commits the first one makes
    */
   private static void split(
-      Bench bench, int skip, List<? extends WriteModel<BsonDocument>> requests) {
-    bench
+      Fixture fixture, int skip, List<? extends WriteModel<BsonDocument>> requests) {
+    fixture
         .deployment()
         .failPoint(
             "{configureFailPoint: 'onPrimaryTransactionalWrite', mode: {skip: %d}}"
                 .formatted(skip));
-    try (MongoClient client = bench.client(settings -> settings)) {
-      bench.by(client).bulkWrite(requests);
+    try (MongoClient client = fixture.client(settings -> settings)) {
+      fixture.by(client).bulkWrite(requests);
     }
   }
 }

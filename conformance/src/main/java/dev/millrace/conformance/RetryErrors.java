@@ -6,8 +6,8 @@ import com.mongodb.event.CommandFailedEvent;
 import com.mongodb.event.CommandListener;
 import com.mongodb.event.CommandStartedEvent;
 import com.mongodb.event.CommandSucceededEvent;
-import dev.millrace.conformance.ProseTests.Bench;
 import dev.millrace.conformance.ProseTests.Body;
+import dev.millrace.conformance.ProseTests.Fixture;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,19 +40,19 @@ final class RetryErrors {
   }
 
   /** Two threads share one connection: the second one waits for it while the pool is cleared. */
-  static void poolCleared(Bench bench) {
+  static void poolCleared(Fixture fixture) {
     TwoThreadPool listener = new TwoThreadPool();
-    bench
+    fixture
         .deployment()
         .failPoint(
             "{configureFailPoint: 'failCommand', mode: {times: 1}, data: {failCommands: ['insert'], errorCode: 91, errorLabels: ['RetryableWriteError'], blockConnection: true, blockTimeMS: 1000}}");
     try (MongoClient client =
-        bench.client(settings ->
+        fixture.client(settings ->
             settings.applyToConnectionPoolSettings(
                 each -> each.maxSize(1).addConnectionPoolListener(listener)))) {
       CompletableFuture<?> other =
-          CompletableFuture.runAsync(() -> bench.by(client).insertOne(new BsonDocument()));
-      bench.by(client).insertOne(new BsonDocument());
+          CompletableFuture.runAsync(() -> fixture.by(client).insertOne(new BsonDocument()));
+      fixture.by(client).insertOne(new BsonDocument());
       other.join();
     }
     List<String> pool = listener.events();
@@ -62,11 +62,11 @@ final class RetryErrors {
         "the pool's next events",
         Set.of("cleared", "check-out failed: CONNECTION_ERROR"),
         pool.stream().skip(1).limit(2).collect(Collectors.toSet()));
-    bench.expectStarted("insert", 3);
+    fixture.expectStarted("insert", 3);
   }
 
-  static void originalError(Bench bench) {
-    bench
+  static void originalError(Fixture fixture) {
+    fixture
         .deployment()
         .failPoint(
             "{configureFailPoint: 'failCommand', mode: {times: 1}, data: {failCommands: ['insert'], errorLabels: ['RetryableWriteError'], writeConcernError: {code: 91, errmsg: ''}}}");
@@ -75,7 +75,7 @@ final class RetryErrors {
           @Override
           public void commandSucceeded(CommandSucceededEvent event) {
             if (event.getResponse().containsKey("writeConcernError")) {
-              bench
+              fixture
                   .deployment()
                   .failPoint(
                       failInserts(
@@ -85,14 +85,14 @@ final class RetryErrors {
             }
           }
         };
-    ProseTests.expect("the error's code", SHUTDOWN_IN_PROGRESS, failure(bench, then).getCode());
-    bench.expectStarted("insert", 2);
+    ProseTests.expect("the error's code", SHUTDOWN_IN_PROGRESS, failure(fixture, then).getCode());
+    fixture.expectStarted("insert", 2);
   }
 
   /** The error that an insert ends with. */
-  private static MongoException failure(Bench bench, CommandListener listener) {
-    try (MongoClient client = bench.client(settings -> settings.addCommandListener(listener))) {
-      bench.by(client).insertOne(new BsonDocument());
+  private static MongoException failure(Fixture fixture, CommandListener listener) {
+    try (MongoClient client = fixture.client(settings -> settings.addCommandListener(listener))) {
+      fixture.by(client).insertOne(new BsonDocument());
     } catch (MongoException e) {
       return e;
     }
@@ -105,28 +105,30 @@ final class RetryErrors {
     Map<String, Body> cases = new LinkedHashMap<>();
     cases.put(
         "case 1",
-        bench -> {
-          MongoException e = twoErrors(bench, OVERLOADED, NOT_WRITABLE_PRIMARY, OVERLOADED).error();
+        fixture -> {
+          MongoException e =
+              twoErrors(fixture, OVERLOADED, NOT_WRITABLE_PRIMARY, OVERLOADED).error();
           ProseTests.expect("the error's code", NOT_WRITABLE_PRIMARY, e.getCode());
         });
     cases.put(
         "case 2",
-        bench -> {
-          MongoException e = twoErrors(bench, none, NOT_WRITABLE_PRIMARY, none).error();
+        fixture -> {
+          MongoException e = twoErrors(fixture, none, NOT_WRITABLE_PRIMARY, none).error();
           ProseTests.expect("the error's code", SHUTDOWN_IN_PROGRESS, e.getCode());
         });
     cases.put(
         "case 3",
-        bench -> {
-          MongoException e = twoErrors(bench, OVERLOADED, SHUTDOWN_IN_PROGRESS, none).error();
+        fixture -> {
+          MongoException e = twoErrors(fixture, OVERLOADED, SHUTDOWN_IN_PROGRESS, none).error();
           ProseTests.expect("the error's code", SHUTDOWN_IN_PROGRESS, e.getCode());
           ProseTests.expect("error label " + NO_WRITES, false, e.hasErrorLabel(NO_WRITES));
         });
     cases.put(
         "case 4",
-        bench -> {
-          twoErrors(bench, OVERLOADED, SHUTDOWN_IN_PROGRESS, RETRYABLE + ", 'RetryableWriteError'");
-          bench.expectStarted("insert", RETRIES + 1);
+        fixture -> {
+          twoErrors(
+              fixture, OVERLOADED, SHUTDOWN_IN_PROGRESS, RETRYABLE + ", 'RetryableWriteError'");
+          fixture.expectStarted("insert", RETRIES + 1);
         });
     cases.put("case 5", RetryErrors::backoff);
     return cases;
@@ -136,15 +138,16 @@ final class RetryErrors {
    * Tests the backoff after overload errors. It is random and overlaps with server discovery, so
    * only the sum over several writes shows it.
    */
-  private static void backoff(Bench bench) {
+  private static void backoff(Fixture fixture) {
     long overloaded = 0;
     long others = 0;
     for (int i = 0; i < ROUNDS; i++) {
       Pauses pauses =
-          twoErrors(bench, OVERLOADED, SHUTDOWN_IN_PROGRESS, RETRYABLE + ", 'RetryableWriteError'");
+          twoErrors(
+              fixture, OVERLOADED, SHUTDOWN_IN_PROGRESS, RETRYABLE + ", 'RetryableWriteError'");
       overloaded += pauses.nanos().getFirst();
       others += pauses.nanos().get(1);
-      bench.deployment().failPoints().off();
+      fixture.deployment().failPoints().off();
     }
     if (others >= overloaded) {
       throw new Matching.Mismatch(
@@ -162,8 +165,8 @@ final class RetryErrors {
    */
   private record Pauses(MongoException error, List<Long> nanos) {}
 
-  private static Pauses twoErrors(Bench bench, String labels, int thenCode, String thenLabels) {
-    bench.deployment().failPoint(failInserts("{times: 1}", SHUTDOWN_IN_PROGRESS, labels));
+  private static Pauses twoErrors(Fixture fixture, String labels, int thenCode, String thenLabels) {
+    fixture.deployment().failPoint(failInserts("{times: 1}", SHUTDOWN_IN_PROGRESS, labels));
     AtomicBoolean first = new AtomicBoolean(true);
     List<Long> pauses = new CopyOnWriteArrayList<>();
     CommandListener listener =
@@ -180,11 +183,11 @@ final class RetryErrors {
           @Override
           public void commandFailed(CommandFailedEvent event) {
             if (first.getAndSet(false)) {
-              bench.deployment().failPoint(failInserts("'alwaysOn'", thenCode, thenLabels));
+              fixture.deployment().failPoint(failInserts("'alwaysOn'", thenCode, thenLabels));
             }
             failed = System.nanoTime();
           }
         };
-    return new Pauses(failure(bench, listener), pauses);
+    return new Pauses(failure(fixture, listener), pauses);
   }
 }

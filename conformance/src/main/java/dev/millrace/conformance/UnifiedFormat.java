@@ -107,7 +107,7 @@ final class UnifiedFormat implements TestFiles.Format {
     options.finish();
     Set<String> observed = Set.copyOf(fields.texts("observeEvents"));
     observed.stream()
-        .filter(kind -> !Seen.KINDS.contains(kind))
+        .filter(kind -> !EventRecorder.KINDS.contains(kind))
         .findFirst()
         .ifPresent(kind -> {
           throw new Fields.NotUnderstood("observing " + kind);

@@ -1,7 +1,7 @@
 package dev.millrace.demo;
 
 import com.mongodb.client.MongoClient;
-import dev.millrace.demo.WatchedPipeline.Standing;
+import dev.millrace.demo.WatchedPipeline.PipelineStatus;
 import dev.millrace.lab.Comparison;
 import dev.millrace.lab.Workload;
 import dev.millrace.lab.WorkloadBuilder;
@@ -91,19 +91,19 @@ public final class Demo implements AutoCloseable {
         if (finished && newest < 0) {
           newest = newestTime();
         }
-        if (kills.isDue(progress(relay), () -> relay.standing().isRunning(), System.nanoTime())) {
+        if (kills.isDue(progress(relay), () -> relay.status().isRunning(), System.nanoTime())) {
           kill.run();
         }
         line.show(workload.operations(), kills.done());
-        Standing standing = relay.standing();
-        if (standing.isStopped()) {
-          out.println(standing.detail());
+        PipelineStatus status = relay.status();
+        if (status.isStopped()) {
+          out.println(status.detail());
           return false;
         }
-        if (finished && work.untilOver() && kills.isOver() && standing.hasDelivered(newest)) {
+        if (finished && work.untilOver() && kills.isOver() && status.hasDelivered(newest)) {
           seconds = (System.nanoTime() - startedNanos) / 1e9;
-          relayed = standing.events();
-          copied = standing.copied();
+          relayed = status.events();
+          copied = status.copied();
           line.last(workload.operations(), kills.done());
           return true;
         }
@@ -125,12 +125,12 @@ public final class Demo implements AutoCloseable {
     int toWrite = work.documents() - work.preload();
     double written =
         toWrite <= 0 ? 1 : (workload.documentsTouched() - work.preload()) / (double) toWrite;
-    return (written + relay.standing().copyProgress()) / 2;
+    return (written + relay.status().snapshotProgress()) / 2;
   }
 
   private static boolean awaitRunning(WatchedPipeline relay) throws InterruptedException {
-    while (!relay.standing().isRunning()) {
-      if (relay.standing().isStopped()) {
+    while (!relay.status().isRunning()) {
+      if (relay.status().isStopped()) {
         return false;
       }
       TimeUnit.MILLISECONDS.sleep(10);

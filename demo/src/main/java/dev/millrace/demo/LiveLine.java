@@ -1,6 +1,6 @@
 package dev.millrace.demo;
 
-import dev.millrace.demo.WatchedPipeline.Standing;
+import dev.millrace.demo.WatchedPipeline.PipelineStatus;
 import dev.millrace.progress.TerminalLine;
 import dev.millrace.progress.Wording;
 import java.io.PrintStream;
@@ -25,28 +25,28 @@ final class LiveLine {
     if (!line.isDue(now)) {
       return;
     }
-    Standing standing = relay.standing();
-    rate = Math.max(0, (standing.events() - shownEvents) * 1e9 / (now - shownNanos));
-    shownEvents = standing.events();
+    PipelineStatus status = relay.status();
+    rate = Math.max(0, (status.events() - shownEvents) * 1e9 / (now - shownNanos));
+    shownEvents = status.events();
     shownNanos = now;
-    line.show(text(standing, operations, kills), now);
+    line.show(text(status, operations, kills), now);
   }
 
   void last(long operations, int kills) {
-    line.last(text(relay.standing(), operations, kills));
+    line.last(text(relay.status(), operations, kills));
   }
 
-  private String text(Standing standing, long operations, int kills) {
+  private String text(PipelineStatus status, long operations, int kills) {
     return "%s  written %,d  snapshot %s  delivered %,d  %,.0f/s  lag %d s%s  page %s"
         .formatted(
-            standing.state(),
+            status.state(),
             operations,
-            standing.copyDone()
-                ? Wording.number(standing.copied())
-                : Wording.rows(standing.copied(), standing.estimated()),
-            standing.events(),
+            status.snapshotDone()
+                ? Wording.number(status.copied())
+                : Wording.rows(status.copied(), status.estimated()),
+            status.events(),
             rate,
-            Math.max(0, standing.lagSeconds()),
+            Math.max(0, status.lagSeconds()),
             kills > 0 ? "  kills " + kills : "",
             relay.page());
   }

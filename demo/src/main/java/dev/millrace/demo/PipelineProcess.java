@@ -29,7 +29,7 @@ public final class PipelineProcess implements WatchedPipeline, AutoCloseable {
   private final String address;
   private final Path log;
   private ServerProcess process;
-  private Standing last = starting(0, 0, 0);
+  private PipelineStatus last = starting(0, 0, 0);
   private long lastNanos = System.nanoTime();
   private long eventsBefore;
 
@@ -92,7 +92,7 @@ public final class PipelineProcess implements WatchedPipeline, AutoCloseable {
   }
 
   @Override
-  public Standing standing() {
+  public PipelineStatus status() {
     long now = System.nanoTime();
     if (now - lastNanos < FRESH_NANOS) {
       return last;
@@ -100,7 +100,7 @@ public final class PipelineProcess implements WatchedPipeline, AutoCloseable {
     lastNanos = now;
     if (!process.isAlive()) {
       last =
-          new Standing(
+          new PipelineStatus(
               "stopped",
               "the pipeline's process ended unexpectedly: " + tail(),
               0,
@@ -112,11 +112,11 @@ public final class PipelineProcess implements WatchedPipeline, AutoCloseable {
       return last;
     }
     Optional<JsonNode> answer = new RunningInstance(address).pipelines();
-    answer.map(pipelines -> pipelines.path(0)).ifPresent(pipeline -> last = standing(pipeline));
+    answer.map(pipelines -> pipelines.path(0)).ifPresent(pipeline -> last = status(pipeline));
     return last;
   }
 
-  private Standing standing(JsonNode pipeline) {
+  private PipelineStatus status(JsonNode pipeline) {
     JsonNode copy = pipeline.path("copy");
     long copied = 0;
     long estimated = 0;
@@ -129,7 +129,7 @@ public final class PipelineProcess implements WatchedPipeline, AutoCloseable {
     }
     boolean known = copy.path("active").asBoolean(false) && copy.path("listed").asBoolean(false);
     String position = pipeline.path("position").asString("");
-    return new Standing(
+    return new PipelineStatus(
         pipeline.path("state").asString(""),
         pipeline.path("detail").asString(""),
         eventsBefore + pipeline.path("events").asLong(0),
@@ -140,8 +140,8 @@ public final class PipelineProcess implements WatchedPipeline, AutoCloseable {
         estimated);
   }
 
-  private static Standing starting(long events, long copied, long estimated) {
-    return new Standing("starting", "", events, -1, null, false, copied, estimated);
+  private static PipelineStatus starting(long events, long copied, long estimated) {
+    return new PipelineStatus("starting", "", events, -1, null, false, copied, estimated);
   }
 
   private String tail() {

@@ -37,12 +37,12 @@ public final class PipelineProcesses implements WatchedPipeline, AutoCloseable {
   void killLeaderAndStart() {
     Poll.until(
         ELECTED_WITHIN,
-        this::isLeaderKilled,
+        this::tryKillLeader,
         () -> new IllegalStateException("no leader was elected within two minutes"));
   }
 
   /** Returns false if there is no leader to kill. */
-  private boolean isLeaderKilled() {
+  private boolean tryKillLeader() {
     Optional<PipelineProcess> elected = all.stream().filter(PipelineProcess::leads).findFirst();
     elected.ifPresent(PipelineProcess::killAndStart);
     return elected.isPresent();
@@ -50,15 +50,15 @@ public final class PipelineProcesses implements WatchedPipeline, AutoCloseable {
 
   /** The leader's status, with the delivered changes of all instances. */
   @Override
-  public Standing standing() {
-    if (!leader.standing().isRunning()) {
+  public PipelineStatus status() {
+    if (!leader.status().isRunning()) {
       leader =
           all.stream()
-              .filter(one -> one.standing().isRunning() || one.standing().isStopped())
+              .filter(one -> one.status().isRunning() || one.status().isStopped())
               .findFirst()
               .orElse(leader);
     }
-    return leader.standing().having(all.stream().mapToLong(PipelineProcess::events).sum());
+    return leader.status().withEvents(all.stream().mapToLong(PipelineProcess::events).sum());
   }
 
   @Override

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /** The pipeline that a demo watches, in this process or in another. */
 public interface WatchedPipeline {
   /** Returns the last known status. */
-  Standing standing();
+  PipelineStatus status();
 
   /** The address of the web page, for a browser on this machine. */
   String page();
@@ -17,20 +17,21 @@ public interface WatchedPipeline {
   /**
    * @param events changes delivered since the process started
    * @param position all changes up to it are delivered; null if unknown
-   * @param copyDone whether all snapshots are complete
+   * @param snapshotDone whether all snapshots are complete
    * @param estimated the total rows of the snapshots; 0 if unknown
    */
-  record Standing(
+  record PipelineStatus(
       String state,
       String detail,
       long events,
       long lagSeconds,
       @Nullable Position position,
-      boolean copyDone,
+      boolean snapshotDone,
       long copied,
       long estimated) {
-    Standing having(long events) {
-      return new Standing(state, detail, events, lagSeconds, position, copyDone, copied, estimated);
+    PipelineStatus withEvents(long events) {
+      return new PipelineStatus(
+          state, detail, events, lagSeconds, position, snapshotDone, copied, estimated);
     }
 
     boolean isRunning() {
@@ -43,14 +44,14 @@ public interface WatchedPipeline {
 
     /** Whether the target has the snapshot and all changes up to this cluster time. */
     boolean hasDelivered(long time) {
-      return copyDone
+      return snapshotDone
           && position != null
           && Long.compareUnsigned(position.clusterTime(), time) >= 0;
     }
 
     /** From 0 to 1. */
-    double copyProgress() {
-      return copyDone ? 1 : estimated <= 0 ? 0 : Math.min(1, (double) copied / estimated);
+    double snapshotProgress() {
+      return snapshotDone ? 1 : estimated <= 0 ? 0 : Math.min(1, (double) copied / estimated);
     }
   }
 
@@ -58,11 +59,11 @@ public interface WatchedPipeline {
   static WatchedPipeline of(Supervisor pipeline, String page) {
     return new WatchedPipeline() {
       @Override
-      public Standing standing() {
+      public PipelineStatus status() {
         PipelineState state = pipeline.state();
         CopyView copy = pipeline.copy();
         boolean pending = copy.collections().stream().anyMatch(c -> c.status().isPending());
-        return new Standing(
+        return new PipelineStatus(
             state.name(),
             state.detail(),
             pipeline.metrics().events(),

@@ -90,15 +90,15 @@ public final class Main implements Runnable {
 
   private static int badArguments(ParameterException e, String[] args) {
     CommandLine line = e.getCommandLine();
-    StringBuilder said =
+    StringBuilder message =
         new StringBuilder("MR-USAGE: ")
             .append(String.valueOf(e.getMessage()).replaceFirst("^Error: ", ""));
     if (e instanceof UnmatchedArgumentException unmatched
         && !unmatched.getSuggestions().isEmpty()) {
-      said.append("; did you mean: ").append(String.join(", ", unmatched.getSuggestions()));
+      message.append("; did you mean: ").append(String.join(", ", unmatched.getSuggestions()));
     }
-    said.append(" (see ").append(line.getCommandSpec().qualifiedName()).append(" --help)");
-    line.getErr().println(said);
+    message.append(" (see ").append(line.getCommandSpec().qualifiedName()).append(" --help)");
+    line.getErr().println(message);
     return ExitCode.USAGE;
   }
 

@@ -18,7 +18,7 @@ import dev.millrace.tap.Tap;
 import dev.millrace.tap.TapCatalog;
 import dev.millrace.tap.TapConfig;
 import dev.millrace.tap.TapConfigReader;
-import dev.millrace.tap.TapReaders;
+import dev.millrace.tap.TapFactory;
 import dev.millrace.tap.TapState;
 import dev.millrace.tap.TapStream;
 import java.io.FileDescriptor;
@@ -152,7 +152,7 @@ final class TapCommand implements Callable<Integer> {
           "--catalog is missing: create the file with --discover > catalog.json");
     }
     Input input = input(config);
-    try (Tables tables = TapReaders.tables(input.config())) {
+    try (Tables tables = TapFactory.tables(input.config())) {
       if (discover) {
         console.out().println(Discovery.catalog(tables, input.config()));
         return ExitCode.OK;
@@ -165,23 +165,23 @@ final class TapCommand implements Callable<Integer> {
 
   /** Reads config, catalog and state, and reports the errors of all three together. */
   private Input input(Path configFile) {
-    List<String> faults = new ArrayList<>();
-    TapConfigReader reader = new TapConfigReader(json(configFile, faults));
-    add(configFile, faults.isEmpty() ? reader.faults() : List.of(), faults);
+    List<String> errors = new ArrayList<>();
+    TapConfigReader reader = new TapConfigReader(json(configFile, errors));
+    add(configFile, errors.isEmpty() ? reader.problems() : List.of(), errors);
     TapConfig read = reader.read();
     List<TapStream> streams = List.of();
     if (catalog != null) {
-      int before = faults.size();
-      TapCatalog selection = new TapCatalog(json(catalog, faults), read);
-      add(catalog, faults.size() == before ? selection.faults() : List.of(), faults);
+      int before = errors.size();
+      TapCatalog selection = new TapCatalog(json(catalog, errors), read);
+      add(catalog, errors.size() == before ? selection.problems() : List.of(), errors);
       streams = selection.selected();
     }
-    JsonNode kept = state == null ? JsonMapper.shared().createObjectNode() : lastOf(state, faults);
+    JsonNode kept = state == null ? JsonMapper.shared().createObjectNode() : lastOf(state, errors);
     if (state != null) {
-      add(state, TapState.faults(kept), faults);
+      add(state, TapState.problems(kept), errors);
     }
-    if (!faults.isEmpty()) {
-      throw new CommandFailure(ExitCode.USAGE, "MR-CONFIG", String.join("; ", faults));
+    if (!errors.isEmpty()) {
+      throw new CommandFailure(ExitCode.USAGE, "MR-CONFIG", String.join("; ", errors));
     }
     Set<String> unknown = reader.unknown();
     if (!unknown.isEmpty()) {
@@ -190,25 +190,25 @@ final class TapCommand implements Callable<Integer> {
     return new Input(read, streams, new TapState(kept));
   }
 
-  private static void add(Path file, List<ConfigProblem> problems, List<String> faults) {
-    problems.forEach(problem -> faults.add(file + ": " + problem));
+  private static void add(Path file, List<ConfigProblem> problems, List<String> errors) {
+    problems.forEach(problem -> errors.add(file + ": " + problem));
   }
 
   /** A state file may have a state in each line, as targets write them; the last one counts. */
-  private static JsonNode lastOf(Path file, List<String> faults) {
+  private static JsonNode lastOf(Path file, List<String> errors) {
     try {
       List<String> lines =
           SavedText.of(Files.readAllBytes(file)).lines().filter(it -> !it.isBlank()).toList();
       return lines.size() > 1 && lines.getFirst().strip().endsWith("}")
           ? JsonMapper.shared().readTree(lines.getLast())
-          : json(file, faults);
+          : json(file, errors);
     } catch (IOException | JacksonException e) {
-      return json(file, faults);
+      return json(file, errors);
     }
   }
 
   /** Parses a file. If that fails, adds an error and returns an empty object. */
-  private static JsonNode json(Path file, List<String> faults) {
+  private static JsonNode json(Path file, List<String> errors) {
     try {
       String text = SavedText.of(Files.readAllBytes(file));
       // A first run may get an empty state file.
@@ -216,14 +216,14 @@ final class TapCommand implements Callable<Integer> {
           ? JsonMapper.shared().createObjectNode()
           : JsonMapper.shared().readTree(text);
     } catch (NoSuchFileException e) {
-      faults.add(file + ": the file does not exist");
+      errors.add(file + ": the file does not exist");
     } catch (CharacterCodingException e) {
-      faults.add(file + ": the text is neither UTF-8 nor UTF-16");
+      errors.add(file + ": the text is neither UTF-8 nor UTF-16");
     } catch (IOException e) {
-      faults.add(file + ": cannot be read: " + e.getMessage());
+      errors.add(file + ": cannot be read: " + e.getMessage());
     } catch (JacksonException e) {
       // The parser's message may quote a password.
-      faults.add("%s: invalid JSON at line %d".formatted(file, e.getLocation().getLineNr()));
+      errors.add("%s: invalid JSON at line %d".formatted(file, e.getLocation().getLineNr()));
     }
     return JsonMapper.shared().createObjectNode();
   }
@@ -251,7 +251,7 @@ final class TapCommand implements Callable<Integer> {
           "these collections do not exist, or the MongoDB user cannot see them: "
               + String.join(", ", missing));
     }
-    Tap.demandChanges(tables, input.streams());
+    Tap.requireChangeStreams(tables, input.streams());
     console.err().printf("%s answers and has %d collections%n", version, there.size());
     return ExitCode.OK;
   }
@@ -262,7 +262,8 @@ final class TapCommand implements Callable<Integer> {
           "MR-TAP-NOTHING: the catalog selects no stream: set selected: true in the metadata of the streams to read");
     }
     Tap tap =
-        TapReaders.tap(input.config(), tables, input.state(), input.streams(), stdout(), lives());
+        TapFactory.tap(
+            input.config(), tables, input.state(), input.streams(), stdout(), sessionPolicy());
     GracefulStop end = GracefulStop.with(tap::stop);
     try (end) {
       tap.run(follow);
@@ -284,11 +285,11 @@ final class TapCommand implements Callable<Integer> {
         : console.out();
   }
 
-  private Tap.Lives lives() {
+  private Tap.SessionPolicy sessionPolicy() {
     String name = console.environment().getOrDefault(LIVES, "kept").toUpperCase(Locale.ROOT);
-    for (Tap.Lives lives : Tap.Lives.values()) {
-      if (lives.name().equals(name)) {
-        return lives;
+    for (Tap.SessionPolicy sessionPolicy : Tap.SessionPolicy.values()) {
+      if (sessionPolicy.name().equals(name)) {
+        return sessionPolicy;
       }
     }
     throw CommandFailure.usage(LIVES + ": found " + name + "; expected kept, resumed or lost");

@@ -138,7 +138,7 @@ class TapColumnsTest extends TapFixture {
     insert("a", "{_id: 1, n: 1, secret: 'x'}", "{_id: 2, m: 1}");
     TapConfig config = new TapConfig(config().uri(), Optional.empty(), false, true);
     JsonNode stream;
-    try (Tables tables = TapReaders.tables(config)) {
+    try (Tables tables = TapFactory.tables(config)) {
       stream =
           MAPPER.readTree(Discovery.catalog(tables, config)).path("streams").values().stream()
               .filter(it -> it.path("tap_stream_id").asString().equals(database + "-a"))

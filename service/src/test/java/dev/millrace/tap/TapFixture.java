@@ -70,8 +70,13 @@ abstract class TapFixture {
     return TapStream.Fields.PLAIN;
   }
 
-  final Tap tap(Tables tables, TapState state, OutputStream out, Tap.Lives lives, TapStream... of) {
-    return TapReaders.tap(config(), tables, state, List.of(of), out, lives);
+  final Tap tap(
+      Tables tables,
+      TapState state,
+      OutputStream out,
+      Tap.SessionPolicy sessionPolicy,
+      TapStream... of) {
+    return TapFactory.tap(config(), tables, state, List.of(of), out, sessionPolicy);
   }
 
   final TapConfig config() {
@@ -81,9 +86,9 @@ abstract class TapFixture {
   /** One run from a state, as a target reads it. */
   final Told run(@Nullable JsonNode state, TapStream... streams) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    try (Tables tables = TapReaders.tables(config())) {
+    try (Tables tables = TapFactory.tables(config())) {
       TapState from = new TapState(state == null ? MAPPER.createObjectNode() : state);
-      tap(tables, from, out, Tap.Lives.KEPT, streams).run(false);
+      tap(tables, from, out, Tap.SessionPolicy.KEPT, streams).run(false);
     }
     return Told.of(out.toString(StandardCharsets.UTF_8));
   }

@@ -28,12 +28,12 @@ class TapInputTest {
 
   private static TapConfig config(String text) {
     TapConfigReader reader = new TapConfigReader(json(text));
-    assertThat(reader.faults()).isEmpty();
+    assertThat(reader.problems()).isEmpty();
     return reader.read();
   }
 
-  private static List<String> keys(List<ConfigProblem> faults) {
-    return faults.stream().map(ConfigProblem::key).toList();
+  private static List<String> keys(List<ConfigProblem> problems) {
+    return problems.stream().map(ConfigProblem::key).toList();
   }
 
   @Test
@@ -93,11 +93,11 @@ class TapInputTest {
         .isEqualTo("mongodb://u:p@h:27017/?replicaSet=x&authSource=admin&tls=true");
     assertThat(config("{\"host\": \"mongodb://a:b@h/\", " + keys + "}").uri().reveal())
         .isEqualTo("mongodb://a:b@h:27017/?replicaSet=rs0&tls=true");
-    List<ConfigProblem> faults =
-        new TapConfigReader(json("{\"host\": \"mongodb://u:hun/ter2@h\"}")).faults();
-    assertThat(keys(faults)).containsExactly("host");
-    assertThat(faults.toString()).doesNotContain("hun", "ter2");
-    assertThat(keys(new TapConfigReader(json("{\"host\": \"h:99999\"}")).faults()))
+    List<ConfigProblem> problems =
+        new TapConfigReader(json("{\"host\": \"mongodb://u:hun/ter2@h\"}")).problems();
+    assertThat(keys(problems)).containsExactly("host");
+    assertThat(problems.toString()).doesNotContain("hun", "ter2");
+    assertThat(keys(new TapConfigReader(json("{\"host\": \"h:99999\"}")).problems()))
         .containsExactly("host");
   }
 
@@ -110,13 +110,13 @@ class TapInputTest {
                 {"host": "a b", "port": "x", "user": "u", "ssl": "perhaps", "verify_mode": [1],
                  "other": 1, "ost": 2}
                 """));
-    assertThat(keys(reader.faults()))
+    assertThat(keys(reader.problems()))
         .containsExactlyInAnyOrder("host", "port", "password", "ssl", "verify_mode");
     assertThat(reader.unknown()).containsExactly("ost", "other");
-    List<ConfigProblem> faults =
-        new TapConfigReader(json("{\"connection_string\": \"mongodb://u:hun/ter2@h\"}")).faults();
-    assertThat(keys(faults)).containsExactly("connection_string");
-    assertThat(faults.toString()).doesNotContain("hun", "ter2");
+    List<ConfigProblem> problems =
+        new TapConfigReader(json("{\"connection_string\": \"mongodb://u:hun/ter2@h\"}")).problems();
+    assertThat(keys(problems)).containsExactly("connection_string");
+    assertThat(problems.toString()).doesNotContain("hun", "ter2");
   }
 
   private static TapCatalog catalog(String metadata) {
@@ -137,7 +137,7 @@ class TapInputTest {
     TapCatalog catalog =
         catalog(
             "\"replication-method\": \"INCREMENTAL\", \"replication-key\": \"at\", \"tap-mongodb.projection\": \"{\\\"a\\\": true, \\\"_id\\\": 1}\"");
-    assertThat(catalog.faults()).isEmpty();
+    assertThat(catalog.problems()).isEmpty();
     TapStream stream = catalog.selected().getFirst();
     assertThat(stream.id()).isEqualTo("shop-orders");
     assertThat(stream.name()).isEqualTo("shop_orders");
@@ -158,7 +158,7 @@ class TapInputTest {
                 """
                     .formatted(metadata, fields)),
             PLAIN);
-    assertThat(catalog.faults()).isEmpty();
+    assertThat(catalog.problems()).isEmpty();
     return catalog.selected().getFirst();
   }
 
@@ -224,7 +224,7 @@ class TapInputTest {
         catalog(
             "\"replication-method\": \"FULL_TABLE\", \"tap-mongodb.projection\": "
                 + new JsonMapper().writeValueAsString(text));
-    assertThat(catalog.faults()).isEmpty();
+    assertThat(catalog.problems()).isEmpty();
     assertThat(catalog.selected().getFirst().subset()).isEqualTo(Subset.ALL);
   }
 
@@ -244,19 +244,19 @@ class TapInputTest {
       })
   void reportsInvalidStreamMetadata(String metadata, String key) {
     TapCatalog catalog = catalog(metadata);
-    assertThat(keys(catalog.faults())).hasSize(1).first().asString().contains(key);
+    assertThat(keys(catalog.problems())).hasSize(1).first().asString().contains(key);
     assertThat(catalog.selected()).isEmpty();
   }
 
   @Test
   void requiresACatalogWithUniqueStreamNames() {
-    assertThat(keys(new TapCatalog(json("{}"), PLAIN).faults())).containsExactly("streams");
+    assertThat(keys(new TapCatalog(json("{}"), PLAIN).problems())).containsExactly("streams");
     String one =
         "{\"table_name\": \"a\", \"tap_stream_id\": \"%s-a\", \"metadata\": [{\"breadcrumb\": [], \"metadata\": {\"database-name\": \"%s\", \"selected\": true, \"replication-method\": \"FULL_TABLE\"}}]}";
     JsonNode two =
         json("{\"streams\": [" + one.formatted("x", "x") + "," + one.formatted("y", "y") + "]}");
-    assertThat(keys(new TapCatalog(two, PLAIN).faults())).containsExactly("streams[1].stream");
-    assertThat(new TapCatalog(two, IN_NAMES).faults()).isEmpty();
+    assertThat(keys(new TapCatalog(two, PLAIN).problems())).containsExactly("streams[1].stream");
+    assertThat(new TapCatalog(two, IN_NAMES).problems()).isEmpty();
   }
 
   @Test
@@ -267,13 +267,13 @@ class TapInputTest {
     assertThat(json(state.toString())).isEqualTo(json(text));
     TapState wrapped = new TapState(json("{\"type\": \"STATE\", \"value\": " + text + "}"));
     assertThat(json(wrapped.toString())).isEqualTo(json(text));
-    assertThat(keys(TapState.faults(json("{\"bookmarks\": {\"x-y\": 1}}"))))
+    assertThat(keys(TapState.problems(json("{\"bookmarks\": {\"x-y\": 1}}"))))
         .containsExactly("bookmarks.x-y");
-    assertThat(keys(TapState.faults(json("[]")))).containsExactly("state");
-    assertThat(keys(TapState.faults(json("{\"bookmarks\": [1]}")))).containsExactly("bookmarks");
+    assertThat(keys(TapState.problems(json("[]")))).containsExactly("state");
+    assertThat(keys(TapState.problems(json("{\"bookmarks\": [1]}")))).containsExactly("bookmarks");
     assertThat(
             keys(
-                TapState.faults(
+                TapState.problems(
                     json(
                         """
                         {"bookmarks": {"x-y": {"version": 9223372036854775808, "oplog_ts_time": "5", "oplog_ts_inc": [1],
@@ -284,7 +284,7 @@ class TapInputTest {
             "bookmarks.x-y.oplog_ts_time",
             "bookmarks.x-y.oplog_ts_inc",
             "bookmarks.x-y.last_id_fetched");
-    assertThat(TapState.faults(json("{}"))).isEmpty();
+    assertThat(TapState.problems(json("{}"))).isEmpty();
   }
 
   @ParameterizedTest
@@ -301,7 +301,7 @@ class TapInputTest {
   void readsStatesAsOrchestratorsWrapThem(String wrapped) {
     String text = "{\"bookmarks\": {\"x-y\": {\"version\": 5}}, \"currently_syncing\": null}";
     JsonNode state = json(wrapped.formatted(text));
-    assertThat(TapState.faults(state)).isEmpty();
+    assertThat(TapState.problems(state)).isEmpty();
     assertThat(json(new TapState(state).toString())).isEqualTo(json(text));
   }
 
@@ -319,9 +319,9 @@ class TapInputTest {
   /** Or everything would be read again without a word. */
   @Test
   void refusesAStateWithoutBookmarks() {
-    assertThat(keys(TapState.faults(json("{\"something\": {\"else\": 1}}"))))
+    assertThat(keys(TapState.problems(json("{\"something\": {\"else\": 1}}"))))
         .containsExactly("bookmarks");
-    assertThat(TapState.faults(json("{\"singer_state\": {}}"))).isEmpty();
+    assertThat(TapState.problems(json("{\"singer_state\": {}}"))).isEmpty();
   }
 
   @Test

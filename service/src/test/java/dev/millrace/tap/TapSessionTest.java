@@ -71,7 +71,7 @@ class TapSessionTest extends TapFixture {
 
   @Test
   void serverClosesTheCursorOfAnIdleSession() {
-    Stalled run = stalled(Tap.Lives.LOST);
+    Stalled run = stalled(Tap.SessionPolicy.LOST);
     assertThat(isKilled(run.cursor())).isTrue();
     assertThatThrownBy(run::goOn)
         .isInstanceOf(MillraceException.class)
@@ -83,7 +83,7 @@ class TapSessionTest extends TapFixture {
 
   @Test
   void reopensAClosedCursorWithoutGapsOrRepeats() throws Exception {
-    Stalled run = stalled(Tap.Lives.RESUMED);
+    Stalled run = stalled(Tap.SessionPolicy.RESUMED);
     assertThat(isKilled(run.cursor())).isTrue();
     run.goOn();
     assertThat(versions(run.told())).isEqualTo(allVersions());
@@ -91,7 +91,7 @@ class TapSessionTest extends TapFixture {
 
   @Test
   void serverKeepsTheCursorOfARefreshedSession() throws Exception {
-    Stalled run = stalled(Tap.Lives.KEPT);
+    Stalled run = stalled(Tap.SessionPolicy.KEPT);
     assertThat(isKilled(run.cursor())).isFalse();
     run.goOn();
     assertThat(versions(run.told())).isEqualTo(allVersions());
@@ -119,7 +119,7 @@ class TapSessionTest extends TapFixture {
    * A run whose output stands still, and on whose server a cursor that was left alone for less long
    * has been killed.
    */
-  private Stalled stalled(Tap.Lives lives) {
+  private Stalled stalled(Tap.SessionPolicy sessionPolicy) {
     TapStream stream = stream("a", Method.LOG_BASED);
     mongo().client().getDatabase(database).createCollection("a");
     TapState state = new TapState(run(null, stream).state());
@@ -141,8 +141,8 @@ class TapSessionTest extends TapFixture {
     HeldOutput out = new HeldOutput();
     FutureTask<Void> run =
         new FutureTask<>(() -> {
-          try (Tables tables = TapReaders.tables(config())) {
-            tap(tables, state, out, lives, stream).run(false);
+          try (Tables tables = TapFactory.tables(config())) {
+            tap(tables, state, out, sessionPolicy, stream).run(false);
           }
           return null;
         });
@@ -150,7 +150,7 @@ class TapSessionTest extends TapFixture {
     // The first reply is held in the output, and the second was read meanwhile.
     long cursor = awaitIdle(documents -> documents > 17);
     long witness = openAndLeave();
-    forgetIdleSessions(lives == Tap.Lives.KEPT);
+    forgetIdleSessions(sessionPolicy == Tap.SessionPolicy.KEPT);
     assertThat(isKilled(witness)).isTrue();
     return new Stalled(run, out, cursor);
   }

@@ -117,8 +117,9 @@ class TapTest extends TapFixture {
     TapStream a = stream("a", FULL_TABLE);
     for (int most : new int[] {1, 200_000, 500_000}) {
       Broken pipe = new Broken(most);
-      try (Tables tables = TapReaders.tables(config())) {
-        Tap tap = tap(tables, new TapState(MAPPER.createObjectNode()), pipe, Tap.Lives.KEPT, a);
+      try (Tables tables = TapFactory.tables(config())) {
+        Tap tap =
+            tap(tables, new TapState(MAPPER.createObjectNode()), pipe, Tap.SessionPolicy.KEPT, a);
         assertThatThrownBy(() -> tap.run(false))
             .isInstanceOfSatisfying(
                 MillraceException.class,
@@ -145,14 +146,14 @@ class TapTest extends TapFixture {
           }
         };
     TapState state = new TapState(MAPPER.createObjectNode());
-    try (Tables tables = TapReaders.tables(config());
+    try (Tables tables = TapFactory.tables(config());
         ReadAhead<Void> reading =
             new ReadAhead<>(
                 () -> {
                   throw new OutOfMemoryError("Java heap space");
                 },
                 () -> {})) {
-      Tap tap = tap(tables, state, output, Tap.Lives.KEPT, stream("a", FULL_TABLE));
+      Tap tap = tap(tables, state, output, Tap.SessionPolicy.KEPT, stream("a", FULL_TABLE));
       assertThatThrownBy(() -> tap.run(false)).hasMessageStartingWith("MR-OUT-OF-MEMORY: ");
       assertThatThrownBy(reading::next).isInstanceOf(OutOfMemoryError.class);
     }
@@ -211,9 +212,9 @@ class TapTest extends TapFixture {
 
   private Told runKilled(@Nullable JsonNode state, TapStream stream) {
     Killing out = new Killing(1 << 20);
-    try (Tables tables = TapReaders.tables(config())) {
+    try (Tables tables = TapFactory.tables(config())) {
       TapState from = new TapState(state == null ? MAPPER.createObjectNode() : state);
-      tap(tables, from, out, Tap.Lives.KEPT, stream).run(false);
+      tap(tables, from, out, Tap.SessionPolicy.KEPT, stream).run(false);
     }
     assertThat(out.left).isNotPositive();
     return Told.of(out.toString(StandardCharsets.UTF_8));

@@ -53,13 +53,14 @@ final class FieldSelection {
       case "unsupported" -> false;
       case "automatic" -> true;
       default ->
-          truth(metadata.path("selected"), truth(metadata.path("selected-by-default"), true));
+          booleanOr(
+              metadata.path("selected"), booleanOr(metadata.path("selected-by-default"), true));
     };
   }
 
   /** Reads a boolean. Orchestrators write null for a value that is not set. */
-  static boolean truth(JsonNode said, boolean otherwise) {
-    return (said.isNull() || said.isMissingNode()) ? otherwise : said.asBoolean(otherwise);
+  static boolean booleanOr(JsonNode node, boolean otherwise) {
+    return (node.isNull() || node.isMissingNode()) ? otherwise : node.asBoolean(otherwise);
   }
 
   private void leaveOut(List<String> path) {

@@ -36,17 +36,19 @@ import org.slf4j.LoggerFactory;
 final class LogSync implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LogSync.class);
 
-  private static final Comparator<TapState.Place> BY_PLACE =
-      Comparator.<TapState.Place, Long>comparing(TapState.Place::time, Long::compareUnsigned)
+  private static final Comparator<TapState.LogPosition> BY_POSITION =
+      Comparator.<TapState.LogPosition, Long>comparing(
+              TapState.LogPosition::time, Long::compareUnsigned)
           .thenComparing(
-              TapState.Place::token, Comparator.nullsFirst(Comparator.<Position>naturalOrder()));
+              TapState.LogPosition::token,
+              Comparator.nullsFirst(Comparator.<Position>naturalOrder()));
 
-  private final Job job;
+  private final TapContext context;
   private final Subset subset;
   private final Map<Namespace, TapStream> followed = new HashMap<>();
-  private final Map<TapStream, TapState.Place> began = new HashMap<>();
-  private final Set<TapStream> toCopy = new LinkedHashSet<>();
-  private final TapRetries patience;
+  private final Map<TapStream, TapState.LogPosition> began = new HashMap<>();
+  private final Set<TapStream> needingSnapshot = new LinkedHashSet<>();
+  private final TapRetries retries;
 
   /**
    * Up to this cluster time, a change may precede its own stream's position, and is then skipped.
@@ -75,20 +77,20 @@ final class LogSync implements AutoCloseable {
    *
    * @param streams must all have a position, and the same projection
    */
-  LogSync(Job job, List<TapStream> streams) {
-    this.job = job;
+  LogSync(TapContext context, List<TapStream> streams) {
+    this.context = context;
     this.subset = streams.getFirst().subset();
-    this.patience = job.patience();
+    this.retries = context.retries();
     for (TapStream stream : streams) {
-      TapState.Place place = job.state().place(stream).orElseThrow();
+      TapState.LogPosition place = context.state().place(stream).orElseThrow();
       followed.put(stream.namespace(), stream);
       began.put(stream, place);
       begunUntil = ClusterTime.later(begunUntil, place.time());
-      job.messages().schema(stream);
-      if (job.state().version(stream).isEmpty()) {
-        job.state().version(stream, job.newVersion(stream));
+      context.messages().schema(stream);
+      if (context.state().version(stream).isEmpty()) {
+        context.state().version(stream, context.newVersion(stream));
       }
-      job.messages().activate(stream, version(stream));
+      context.messages().activate(stream, version(stream));
     }
     boolean alike = began.values().stream().distinct().count() == 1;
     if (alike && began.values().iterator().next().token() != null) {
@@ -97,8 +99,8 @@ final class LogSync implements AutoCloseable {
   }
 
   /** The streams that need a new snapshot before they can continue. */
-  Set<TapStream> toCopy() {
-    return toCopy;
+  Set<TapStream> needingSnapshot() {
+    return needingSnapshot;
   }
 
   /**
@@ -121,19 +123,19 @@ final class LogSync implements AutoCloseable {
       if (batch == null) {
         return Step.IDLE;
       }
-      patience.worked();
-      Step step = tell(batch, end);
-      job.messages().describeIn(job.state());
+      retries.succeeded();
+      Step step = emit(batch, end);
+      context.messages().describeIn(context.state());
       List.copyOf(followed.values()).stream()
-          .filter(job.state()::isOutdated)
-          .forEach(this::copyAgain);
+          .filter(context.state()::isOutdated)
+          .forEach(this::requireSnapshot);
       return step;
     } catch (MillraceException e) {
       close();
       if (e.failure() instanceof Failure.PositionLost lost) {
         lost(lost);
       } else {
-        patience.failed(explained(e));
+        retries.failed(explained(e));
       }
       return Step.WORKED;
     }
@@ -147,8 +149,8 @@ final class LogSync implements AutoCloseable {
             .map(name -> ofOne ? name.collection() : name.toString())
             .sorted()
             .toList();
-    SourceOpener opener = job.readers().of(database, names, subset);
-    TapState.Place from = from();
+    SourceOpener opener = context.sources().of(database, names, subset);
+    TapState.LogPosition from = from();
     Position token = reached != null ? reached : from.token();
     Source source;
     if (token == null) {
@@ -164,19 +166,19 @@ final class LogSync implements AutoCloseable {
     }
     return new Open(
         source,
-        new ReadAhead<>(() -> source.poll(awaitMillis), job.keepingAlive(source::keepAlive)));
+        new ReadAhead<>(() -> source.poll(awaitMillis), context.keepingAlive(source::keepAlive)));
   }
 
   /** The oldest position of all streams. */
-  private TapState.Place from() {
+  private TapState.LogPosition from() {
     return followed.values().stream()
-        .map(stream -> job.state().place(stream).orElseThrow())
-        .min(BY_PLACE)
+        .map(stream -> context.state().place(stream).orElseThrow())
+        .min(BY_POSITION)
         .orElseThrow();
   }
 
   private void refuseForeign(String deployment) {
-    if (job.tables().isAnotherThan(deployment)) {
+    if (context.tables().isAnotherThan(deployment)) {
       throw Failure.fatal("MR-POSITION-FOREIGN", "the state belongs to another MongoDB deployment");
     }
   }
@@ -198,8 +200,8 @@ final class LogSync implements AutoCloseable {
     };
   }
 
-  private Step tell(Batch batch, long end) {
-    long extracted = job.clock().millis();
+  private Step emit(Batch batch, long end) {
+    long extracted = context.clock().millis();
     Iterator<Change.Streamed> changes = batch.changes();
     Change.Streamed last = null;
     while (changes.hasNext()) {
@@ -208,11 +210,11 @@ final class LogSync implements AutoCloseable {
         reached(last == null ? reached : last.event().position());
         return Step.OVER;
       }
-      tell(change, extracted);
+      emit(change, extracted);
       last = change;
-      if (sinceState >= Job.RECORDS_PER_STATE) {
+      if (sinceState >= TapContext.RECORDS_PER_STATE) {
         reached(change.event().position());
-        job.messages().state(job.state());
+        context.messages().state(context.state());
         sinceState = 0;
       }
     }
@@ -229,23 +231,23 @@ final class LogSync implements AutoCloseable {
       return;
     }
     reached = position;
-    TapState.Place place =
-        new TapState.Place(
+    TapState.LogPosition place =
+        new TapState.LogPosition(
             position.clusterTime(),
             position,
             stream.source().scope(),
             stream.source().deployment());
     for (TapStream each : followed.values()) {
-      if (BY_PLACE.compare(place, job.state().place(each).orElse(place)) >= 0) {
-        job.state().place(each, place);
+      if (BY_POSITION.compare(place, context.state().place(each).orElse(place)) >= 0) {
+        context.state().place(each, place);
       }
     }
   }
 
-  private void tell(Change.Streamed change, long extracted) {
+  private void emit(Change.Streamed change, long extracted) {
     TapStream stream = followed.get(change.namespace());
     if (stream != null && !wasTold(stream, change)) {
-      tell(stream, change, extracted);
+      emit(stream, change, extracted);
     }
     TapStream overwritten =
         change instanceof Change.Renamed renamed ? followed.get(renamed.to()) : null;
@@ -254,23 +256,25 @@ final class LogSync implements AutoCloseable {
           "{}: the tap reads the collection again in full, because {} was renamed to this name",
           overwritten.namespace(),
           change.namespace());
-      copyAgain(overwritten);
+      requireSnapshot(overwritten);
     }
   }
 
-  private void tell(TapStream stream, Change.Streamed change, long extracted) {
+  private void emit(TapStream stream, Change.Streamed change, long extracted) {
     switch (change) {
       case Change.Upsert upsert -> {
-        job.messages().record(stream, upsert.document(), version(stream), extracted);
+        context.messages().record(stream, upsert.document(), version(stream), extracted);
         count();
       }
       case Change.Delete delete -> {
         long seconds = ClusterTime.seconds(delete.event().clusterTime());
-        job.messages().deleted(stream, delete.id(), 1_000 * seconds, version(stream), extracted);
+        context
+            .messages()
+            .deleted(stream, delete.id(), 1_000 * seconds, version(stream), extracted);
         count();
       }
-      case Change.Dropped dropped -> gone(stream);
-      case Change.Renamed renamed -> gone(stream);
+      case Change.Dropped dropped -> deleteAllRows(stream);
+      case Change.Renamed renamed -> deleteAllRows(stream);
       case Change.Created created -> created(stream, created);
       case Change.DatabaseDropped dropped -> {}
       case Change.Patch patch ->
@@ -283,7 +287,7 @@ final class LogSync implements AutoCloseable {
       LOG.warn(
           "{}: the tap reads the collection again in full, because it is a new capped collection or was moved to another shard",
           stream.namespace());
-      copyAgain(stream);
+      requireSnapshot(stream);
     }
   }
 
@@ -292,7 +296,7 @@ final class LogSync implements AutoCloseable {
     if (begunUntil == ClusterTime.NONE || ClusterTime.isAfter(time, begunUntil)) {
       return false;
     }
-    TapState.Place place = Objects.requireNonNull(began.get(stream));
+    TapState.LogPosition place = Objects.requireNonNull(began.get(stream));
     Position token = place.token();
     return token == null
         ? ClusterTime.isAfter(place.time(), time)
@@ -300,7 +304,7 @@ final class LogSync implements AutoCloseable {
   }
 
   private long version(TapStream stream) {
-    return job.state().version(stream).orElseThrow();
+    return context.state().version(stream).orElseThrow();
   }
 
   private void count() {
@@ -309,31 +313,31 @@ final class LogSync implements AutoCloseable {
   }
 
   /** Makes the target delete all rows of the stream, by activating an empty version. */
-  private void gone(TapStream stream) {
+  private void deleteAllRows(TapStream stream) {
     LOG.warn(
         "{}: the tap tells the target to delete all rows, because the collection was dropped or renamed",
         stream.namespace());
-    long version = job.newVersion(stream);
-    job.state().version(stream, version);
-    job.messages().activate(stream, version);
+    long version = context.newVersion(stream);
+    context.state().version(stream, version);
+    context.messages().activate(stream, version);
   }
 
-  private void copyAgain(TapStream stream) {
-    job.state().incomplete(stream);
+  private void requireSnapshot(TapStream stream) {
+    context.state().incomplete(stream);
     followed.remove(stream.namespace());
-    toCopy.add(stream);
+    needingSnapshot.add(stream);
   }
 
   private void lost(Failure.PositionLost failure) {
-    TapState.Place from = from();
+    TapState.LogPosition from = from();
     for (TapStream stream : List.copyOf(followed.values())) {
-      if (BY_PLACE.compare(job.state().place(stream).orElseThrow(), from) <= 0) {
+      if (BY_POSITION.compare(context.state().place(stream).orElseThrow(), from) <= 0) {
         LOG.warn(
             "{}: {}: the tap reads the collection again in full, because {}",
             failure.code(),
             stream.id(),
             failure.message());
-        copyAgain(stream);
+        requireSnapshot(stream);
       }
     }
     reached = null;

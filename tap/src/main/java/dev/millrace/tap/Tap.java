@@ -22,7 +22,7 @@ public final class Tap {
   private static final Logger LOG = LoggerFactory.getLogger(Tap.class);
   private static final long IDLE_STATE_NANOS = 10_000_000_000L;
 
-  private final Job job;
+  private final TapContext context;
   private final List<TapStream> streams;
   private final CountDownLatch stop = new CountDownLatch(1);
   private volatile Thread runner = Thread.currentThread();
@@ -34,18 +34,19 @@ public final class Tap {
    */
   public Tap(
       Tables tables,
-      Readers readers,
+      SourceFactory sources,
       TapState state,
       List<TapStream> streams,
       OutputStream out,
-      Lives lives,
+      SessionPolicy sessionPolicy,
       InstantSource clock) {
-    this.job = new Job(state, new Messages(out), tables, readers, lives, clock, stop);
+    this.context =
+        new TapContext(state, new MessageWriter(out), tables, sources, sessionPolicy, clock, stop);
     this.streams = state.named(streams);
   }
 
   /** How the tap treats server sessions and cursors while a slow target leaves them idle. */
-  public enum Lives {
+  public enum SessionPolicy {
     /** Keeps sessions alive, and reopens a cursor that is lost anyway. */
     KEPT,
     /** Only reopens lost cursors. For the reproduction in {@code repro/session-timeout}. */
@@ -58,7 +59,7 @@ public final class Tap {
    * @throws MillraceException if a stream is {@code LOG_BASED} and the deployment has no change
    *     streams
    */
-  public static void demandChanges(Tables tables, List<TapStream> streams) {
+  public static void requireChangeStreams(Tables tables, List<TapStream> streams) {
     if (streams.stream().anyMatch(it -> it.method() == TapStream.Method.LOG_BASED)) {
       tables
           .noChanges()
@@ -84,7 +85,7 @@ public final class Tap {
     runner = Thread.currentThread();
     try {
       sync(follow);
-      job.state().syncing(null);
+      context.state().syncing(null);
     } catch (InterruptedException e) {
       if (!isStopping()) {
         Thread.currentThread().interrupt();
@@ -92,8 +93,8 @@ public final class Tap {
     } catch (OutOfMemoryError e) {
       throw Failure.outOfMemory(e);
     }
-    job.messages().state(job.state());
-    LOG.info("{} records written{}", job.messages().records(), isStopping() ? ", stopped" : "");
+    context.messages().state(context.state());
+    LOG.info("{} records written{}", context.messages().records(), isStopping() ? ", stopped" : "");
   }
 
   private boolean isStopping() {
@@ -102,56 +103,57 @@ public final class Tap {
 
   private void sync(boolean follow) throws InterruptedException {
     List<TapStream> logged = new ArrayList<>();
-    List<TapStream> ordered = job.state().inOrder(streams);
+    List<TapStream> ordered = context.state().inOrder(streams);
     // The end is fixed before reading, so later changes belong to the next run.
-    long end = job.patience().answer(() -> end(follow));
+    long end = context.retries().answer(() -> end(follow));
     for (TapStream stream : ordered) {
-      job.state()
+      context
+          .state()
           .begin(stream)
           .ifPresent(why ->
               LOG.info(
                   "{}: the tap reads the collection again in full, because {}", stream.id(), why));
-      job.state().syncing(stream);
+      context.state().syncing(stream);
       describe(stream);
       switch (stream.method()) {
-        case FULL_TABLE -> new TableSync(job, stream).run();
-        case INCREMENTAL -> new KeySync(job, stream).run();
+        case FULL_TABLE -> new FullTableSync(context, stream).run();
+        case INCREMENTAL -> new IncrementalSync(context, stream).run();
         case LOG_BASED -> {
-          if (job.state().isOutdated(stream)) {
-            job.state().incomplete(stream);
+          if (context.state().isOutdated(stream)) {
+            context.state().incomplete(stream);
           }
-          if (!job.state().isComplete(stream) || job.state().place(stream).isEmpty()) {
-            copy(stream);
+          if (!context.state().isComplete(stream) || context.state().place(stream).isEmpty()) {
+            snapshot(stream);
           }
           logged.add(stream);
         }
       }
-      job.messages().state(job.state());
+      context.messages().state(context.state());
     }
-    job.state().syncing(null);
-    Set<TapStream> toCopy = follow(logged, end);
-    while (!toCopy.isEmpty()) {
-      for (TapStream stream : toCopy) {
-        copy(stream);
+    context.state().syncing(null);
+    Set<TapStream> needingSnapshot = follow(logged, end);
+    while (!needingSnapshot.isEmpty()) {
+      for (TapStream stream : needingSnapshot) {
+        snapshot(stream);
       }
-      toCopy = follow ? follow(logged, end) : Set.of();
+      needingSnapshot = follow ? follow(logged, end) : Set.of();
     }
   }
 
   /** With {@code describe_all_fields}, determines the column types before the first schema. */
   private void describe(TapStream stream) throws InterruptedException {
     if (stream.fields().described()) {
-      boolean isKnown = job.state().hasColumns(stream);
-      SingerColumns columns = job.state().columns(stream);
+      boolean isKnown = context.state().hasColumns(stream);
+      SingerColumns columns = context.state().columns(stream);
       if (!isKnown) {
-        new TypeScan(job, stream).into(columns);
+        new TypeScan(context, stream).into(columns);
       }
-      job.messages().describe(stream, columns);
+      context.messages().describe(stream, columns);
     }
   }
 
   private long end(boolean follow) {
-    demandChanges(job.tables(), streams);
+    requireChangeStreams(context.tables(), streams);
     return streams.stream()
         .filter(stream -> stream.method() == TapStream.Method.LOG_BASED && !follow)
         .findFirst()
@@ -160,7 +162,7 @@ public final class Tap {
   }
 
   private long now(TapStream stream) {
-    try (CopySource source = job.opener(stream).copying(CopyState.Edits.NONE)) {
+    try (CopySource source = context.opener(stream).copying(CopyState.Edits.NONE)) {
       return source.now();
     }
   }
@@ -168,27 +170,29 @@ public final class Tap {
   /**
    * Takes a snapshot. The position is recorded first, so no change during the snapshot is missed.
    */
-  private void copy(TapStream stream) throws InterruptedException {
-    if (job.state().place(stream).isEmpty()) {
-      TapState.Place now =
-          job.patience()
-              .answer(() -> new TapState.Place(now(stream), null, "", job.tables().deployment()));
-      job.state().place(stream, now);
+  private void snapshot(TapStream stream) throws InterruptedException {
+    if (context.state().place(stream).isEmpty()) {
+      TapState.LogPosition now =
+          context
+              .retries()
+              .answer(() ->
+                  new TapState.LogPosition(now(stream), null, "", context.tables().deployment()));
+      context.state().place(stream, now);
     }
-    new TableSync(job, stream).run();
+    new FullTableSync(context, stream).run();
   }
 
   /** Emits changes up to the end time. Returns the streams that need a new snapshot. */
   private Set<TapStream> follow(List<TapStream> logged, long end) throws InterruptedException {
     List<LogSync> open = new ArrayList<>();
-    Set<TapStream> toCopy = new LinkedHashSet<>();
+    Set<TapStream> needingSnapshot = new LinkedHashSet<>();
     try {
       for (List<TapStream> group : LogSync.groups(logged)) {
-        open.add(new LogSync(job, group));
+        open.add(new LogSync(context, group));
       }
       List<LogSync> left = new ArrayList<>(open);
       long statedAt = System.nanoTime();
-      while (!left.isEmpty() && (end != ClusterTime.NONE || toCopy.isEmpty())) {
+      while (!left.isEmpty() && (end != ClusterTime.NONE || needingSnapshot.isEmpty())) {
         boolean idle = true;
         for (LogSync each : List.copyOf(left)) {
           LogSync.Step step = each.step(end, 1_000 / left.size());
@@ -196,18 +200,18 @@ public final class Tap {
           if (step == LogSync.Step.OVER) {
             left.remove(each);
           }
-          toCopy.addAll(each.toCopy());
+          needingSnapshot.addAll(each.needingSnapshot());
         }
         if (idle && System.nanoTime() - statedAt > IDLE_STATE_NANOS) {
-          job.messages().state(job.state());
+          context.messages().state(context.state());
           statedAt = System.nanoTime();
         } else if (idle) {
-          job.messages().flush();
+          context.messages().flush();
         }
       }
     } finally {
       open.forEach(LogSync::close);
     }
-    return toCopy;
+    return needingSnapshot;
   }
 }

@@ -43,14 +43,14 @@ public final class TapCatalog {
     Set<String> names = new HashSet<>();
     for (int i = 0; i < streams.size(); i++) {
       JsonNode metadata = ofTheStream(streams.get(i).path("metadata"));
-      boolean usual = FieldSelection.truth(metadata.path("selected-by-default"), false);
-      if (FieldSelection.truth(metadata.path("selected"), usual)) {
+      boolean usual = FieldSelection.booleanOr(metadata.path("selected-by-default"), false);
+      if (FieldSelection.booleanOr(metadata.path("selected"), usual)) {
         read(streams.get(i), metadata, "streams[" + i + "]", names);
       }
     }
   }
 
-  public List<ConfigProblem> faults() {
+  public List<ConfigProblem> problems() {
     return List.copyOf(problems);
   }
 
@@ -78,13 +78,13 @@ public final class TapCatalog {
     demand(at + ".table_name", collection, "a collection name");
     demand(at + ".metadata database-name", database, "a database name");
     if (!database.isEmpty() && !isDatabase(database)) {
-      fault(at + ".metadata database-name", "\"" + database + "\"", "a database name");
+      addProblem(at + ".metadata database-name", "\"" + database + "\"", "a database name");
     }
     Optional<TapStream.Method> method = method(at, metadata);
     Optional<String> key =
         Optional.of(metadata.path("replication-key").asString("")).filter(name -> !name.isBlank());
     if (method.filter(TapStream.Method.INCREMENTAL::equals).isPresent() && key.isEmpty()) {
-      fault(
+      addProblem(
           at + ".metadata replication-key",
           "nothing",
           "the name of a field, which INCREMENTAL requires");
@@ -97,7 +97,7 @@ public final class TapCatalog {
     String called = stream.path("stream").asString(collection);
     String name = config.databaseInNames() ? database + "_" + called : called;
     if (!names.add(name)) {
-      fault(
+      addProblem(
           at + ".stream",
           "\"" + name + "\", which another selected stream already has",
           "a unique name (include_schemas_in_destination_stream_name: true adds the database name)");
@@ -138,7 +138,7 @@ public final class TapCatalog {
 
   private void demand(String key, String value, String expected) {
     if (value.isEmpty()) {
-      fault(key, "nothing", expected);
+      addProblem(key, "nothing", expected);
     }
   }
 
@@ -161,7 +161,7 @@ public final class TapCatalog {
         return Optional.of(method);
       }
     }
-    fault(
+    addProblem(
         at + ".metadata replication-method",
         text.isEmpty() ? "nothing" : "\"" + text + "\"",
         METHODS);
@@ -178,7 +178,7 @@ public final class TapCatalog {
     try {
       projection = BsonDocument.parse(text);
     } catch (JsonParseException | BsonInvalidOperationException | IllegalArgumentException e) {
-      fault(key, "a text that is not valid JSON", PROJECTION);
+      addProblem(key, "a text that is not valid JSON", PROJECTION);
       return Subset.ALL;
     }
     BsonValue id = projection.remove("_id");
@@ -191,7 +191,7 @@ public final class TapCatalog {
     if (!plain
         || (id != null && !Subset.isTrue(id))
         || (taken != 0 && taken != projection.size())) {
-      fault(key, text, PROJECTION);
+      addProblem(key, text, PROJECTION);
       return Subset.ALL;
     }
     if (projection.isEmpty() && id != null) {
@@ -204,7 +204,7 @@ public final class TapCatalog {
     return !path.isEmpty() && !path.startsWith("_id.") && !path.contains("$");
   }
 
-  private void fault(String key, String found, String expected) {
+  private void addProblem(String key, String found, String expected) {
     problems.add(new ConfigProblem(key, found, expected));
   }
 }

@@ -57,7 +57,7 @@ public final class TapConfigReader {
   }
 
   /** Returns all errors; empty if the settings are valid. */
-  public List<ConfigProblem> faults() {
+  public List<ConfigProblem> problems() {
     read();
     return problems;
   }
@@ -74,13 +74,13 @@ public final class TapConfigReader {
   /** The result is meaningful only if {@link #problems} is empty. */
   public TapConfig read() {
     problems.clear();
-    boolean inNames = truth("include_schemas_in_destination_stream_name", false);
-    boolean everyField = truth("describe_all_fields", false);
+    boolean inNames = booleanOr("include_schemas_in_destination_stream_name", false);
+    boolean everyField = booleanOr("describe_all_fields", false);
     for (String key : URIS) {
       Optional<String> uri = text(key);
       if (uri.isPresent()) {
         return new TapConfig(
-            new Secret(judged(key, uri.get())), text("database"), inNames, everyField);
+            new Secret(validated(key, uri.get())), text("database"), inNames, everyField);
       }
     }
     return new TapConfig(
@@ -116,15 +116,15 @@ public final class TapConfigReader {
     uri.append(scheme.contains("+srv") ? hosts : withPorts(hosts));
     uri.append('/').append(isUri ? orNothing(whole.group(4)) : "");
     text("replica_set").ifPresent(set -> add("replicaSet", set, options));
-    boolean verifies = truth("verify_mode", true);
-    if (truth("ssl", false)) {
+    boolean verifies = booleanOr("verify_mode", true);
+    if (booleanOr("ssl", false)) {
       add("tls", "true", options);
       if (!verifies) {
         add("tlsInsecure", "true", options);
       }
     }
     uri.append(options.isEmpty() ? "" : "?").append(options);
-    return problems.isEmpty() ? judged("host", uri.toString()) : uri.toString();
+    return problems.isEmpty() ? validated("host", uri.toString()) : uri.toString();
   }
 
   /** Reads {@code host}, which is a string or a list of strings. */
@@ -169,7 +169,7 @@ public final class TapConfigReader {
         .collect(Collectors.joining(","));
   }
 
-  private String judged(String key, String uri) {
+  private String validated(String key, String uri) {
     try {
       if (!uri.startsWith("mongodb+srv://")) {
         new ConnectionString(uri);
@@ -199,15 +199,15 @@ public final class TapConfigReader {
 
   private int port() {
     String port = text("port").orElse("27017");
-    boolean sound =
+    boolean valid =
         port.matches("\\d{1,5}") && Integer.parseInt(port) >= 1 && Integer.parseInt(port) <= 65_535;
-    if (!sound) {
+    if (!valid) {
       problems.add(new ConfigProblem("port", "\"" + port + "\"", "a number from 1 to 65535"));
     }
-    return sound ? Integer.parseInt(port) : 27_017;
+    return valid ? Integer.parseInt(port) : 27_017;
   }
 
-  private boolean truth(String key, boolean usual) {
+  private boolean booleanOr(String key, boolean usual) {
     String text = text(key).orElse(Boolean.toString(usual)).toLowerCase(Locale.ROOT);
     if (!text.equals("true") && !text.equals("false")) {
       problems.add(new ConfigProblem(key, "\"" + text + "\"", "true or false"));

@@ -15,26 +15,26 @@ import org.slf4j.LoggerFactory;
  */
 final class TapRetries {
   private static final Logger LOG = LoggerFactory.getLogger(TapRetries.class);
-  private static final Duration MOST = Duration.ofMinutes(5);
+  private static final Duration GIVE_UP_AFTER = Duration.ofMinutes(5);
   private static final long FIRST_PAUSE = 100;
   private static final long LONGEST_PAUSE = 10_000;
 
-  private final boolean none;
+  private final boolean disabled;
   private final CountDownLatch stop;
   private long failingSince;
   private int failures;
 
   /**
-   * @param none whether retries are disabled
+   * @param disabled whether retries are disabled
    * @param stop interrupts a pause
    */
-  TapRetries(boolean none, CountDownLatch stop) {
-    this.none = none;
+  TapRetries(boolean disabled, CountDownLatch stop) {
+    this.disabled = disabled;
     this.stop = stop;
   }
 
   /** Resets the backoff after a successful read. */
-  void worked() {
+  void succeeded() {
     failures = 0;
   }
 
@@ -43,7 +43,7 @@ final class TapRetries {
     while (true) {
       try {
         T answer = question.get();
-        worked();
+        succeeded();
         return answer;
       } catch (MillraceException e) {
         failed(e);
@@ -57,13 +57,13 @@ final class TapRetries {
    * @throws MillraceException the given one, if it is not transient or the time limit has passed
    */
   void failed(MillraceException e) throws InterruptedException {
-    boolean passes =
+    boolean isTransient =
         e.failure() instanceof Failure.Transient || e.failure() instanceof Failure.Again;
     long now = System.nanoTime();
     if (failures == 0) {
       failingSince = now;
     }
-    if (!passes || none || now - failingSince > MOST.toNanos()) {
+    if (!isTransient || disabled || now - failingSince > GIVE_UP_AFTER.toNanos()) {
       throw e;
     }
     long pause = Math.min(FIRST_PAUSE << Math.min(failures, 10), LONGEST_PAUSE);

@@ -62,7 +62,7 @@ public final class TapState {
   private final ObjectNode bookmarks;
 
   /** The resume position of a LOG_BASED stream. */
-  record Place(long time, @Nullable Position token, String scope, String deployment) {}
+  record LogPosition(long time, @Nullable Position token, String scope, String deployment) {}
 
   /**
    * @param state an empty object, the state of an earlier run, or a whole STATE message
@@ -115,10 +115,10 @@ public final class TapState {
   }
 
   /** Validates a state file, and returns all its errors. */
-  public static List<ConfigProblem> faults(JsonNode state) {
-    List<ConfigProblem> faults = new ArrayList<>();
+  public static List<ConfigProblem> problems(JsonNode state) {
+    List<ConfigProblem> problems = new ArrayList<>();
     if (!value(state).isObject()) {
-      faults.add(
+      problems.add(
           new ConfigProblem(
               "state", "no JSON object", "the last STATE message that the tap wrote"));
     }
@@ -128,31 +128,32 @@ public final class TapState {
             && value(state).propertyNames().stream()
                 .anyMatch(name -> !name.equals("currently_syncing") && !name.equals("format"));
     if (isOther) {
-      faults.add(new ConfigProblem("bookmarks", "nothing", "the state that an earlier run wrote"));
+      problems.add(
+          new ConfigProblem("bookmarks", "nothing", "the state that an earlier run wrote"));
     }
-    demand("bookmarks", found, found.isObject(), "a JSON object", faults);
+    demand("bookmarks", found, found.isObject(), "a JSON object", problems);
     for (String id : found.propertyNames()) {
       JsonNode bookmark = found.path(id);
       String at = "bookmarks." + id;
-      demand(at, bookmark, bookmark.isObject(), "a JSON object", faults);
+      demand(at, bookmark, bookmark.isObject(), "a JSON object", problems);
       for (String key : List.of(VERSION, TIME, INCREMENT)) {
         JsonNode number = bookmark.path(key);
         boolean isWhole = number.isNumber() && number.canConvertToLong();
-        demand(at + "." + key, number, isWhole, "a whole number", faults);
+        demand(at + "." + key, number, isWhole, "a whole number", problems);
       }
       for (String key : List.of(MAX_ID, LAST_ID, KEY_VALUE)) {
         JsonNode text = bookmark.path(key);
-        demand(at + "." + key, text, text.isValueNode(), "a string", faults);
+        demand(at + "." + key, text, text.isValueNode(), "a string", problems);
       }
     }
-    return faults;
+    return problems;
   }
 
   /** Adds an error if a value is present and invalid. Every value may be missing. */
   private static void demand(
-      String key, JsonNode found, boolean isSound, String expected, List<ConfigProblem> faults) {
-    if (!isSound && !found.isMissingNode() && !found.isNull()) {
-      faults.add(new ConfigProblem(key, found.toString(), expected));
+      String key, JsonNode found, boolean isValid, String expected, List<ConfigProblem> problems) {
+    if (!isValid && !found.isMissingNode() && !found.isNull()) {
+      problems.add(new ConfigProblem(key, found.toString(), expected));
     }
   }
 
@@ -277,7 +278,7 @@ public final class TapState {
   }
 
   /** Returns the stream's resume position; empty before its first snapshot. */
-  Optional<Place> place(TapStream stream) {
+  Optional<LogPosition> place(TapStream stream) {
     ObjectNode bookmark = of(stream);
     JsonNode seconds = bookmark.path(TIME);
     if (!seconds.isNumber()) {
@@ -287,7 +288,7 @@ public final class TapState {
         new BsonTimestamp((int) seconds.asLong(), (int) bookmark.path(INCREMENT).asLong(0))
             .getValue();
     return Optional.of(
-        new Place(
+        new LogPosition(
             time,
             token(bookmark),
             bookmark.path(SCOPE).asString(""),
@@ -315,7 +316,7 @@ public final class TapState {
     return same ? token : null;
   }
 
-  void place(TapStream stream, Place place) {
+  void place(TapStream stream, LogPosition place) {
     ObjectNode bookmark = of(stream);
     bookmark.put(TIME, ClusterTime.seconds(place.time()));
     bookmark.put(INCREMENT, place.time() & 0xFFFF_FFFFL);

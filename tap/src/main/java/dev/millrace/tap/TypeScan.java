@@ -17,11 +17,11 @@ import org.slf4j.LoggerFactory;
 final class TypeScan {
   private static final Logger LOG = LoggerFactory.getLogger(TypeScan.class);
 
-  private final Job job;
+  private final TapContext context;
   private final TapStream stream;
 
-  TypeScan(Job job, TapStream stream) {
-    this.job = job;
+  TypeScan(TapContext context, TapStream stream) {
+    this.context = context;
     this.stream = stream;
   }
 
@@ -32,16 +32,16 @@ final class TypeScan {
    */
   void into(SingerColumns columns) throws InterruptedException {
     LOG.info("{}: reading the collection to find the type of each field", stream.id());
-    TapRetries patience = job.patience();
+    TapRetries retries = context.retries();
     boolean over = false;
     while (!over) {
       try (Tables.Ordered read =
-              job.tables().inOrder(stream.namespace(), "_id", null, true, stream.subset());
+              context.tables().inOrder(stream.namespace(), "_id", null, true, stream.subset());
           ReadAhead<List<Row>> ahead =
-              new ReadAhead<>(() -> page(read), job.keepingAlive(read::keepAlive))) {
+              new ReadAhead<>(() -> page(read), context.keepingAlive(read::keepAlive))) {
         while (!over) {
           List<Row> page = ahead.next();
-          patience.worked();
+          retries.succeeded();
           for (Row row : page) {
             RawValue document = FieldRemover.without(stream.fields().omitted(), row.document());
             columns.note(document.bytes(), document.offset());
@@ -49,7 +49,7 @@ final class TypeScan {
           over = page.isEmpty();
         }
       } catch (MillraceException e) {
-        patience.failed(e);
+        retries.failed(e);
       }
     }
   }

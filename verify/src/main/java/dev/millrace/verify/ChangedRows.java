@@ -50,7 +50,7 @@ final class ChangedRows {
       long until,
       VerificationParts parts,
       Map<RowId, HashComparison.Differs> asked,
-      GrowingPause patience) {
+      Backoff backoff) {
     ChangedRows changed = new ChangedRows(parts.tables(), asked);
     try (Source source =
         parts
@@ -58,7 +58,7 @@ final class ChangedRows {
             .open(Optional.of(checkpoint), new StartFrom.Now(), checkpoint.copy().edits())) {
       long reached = ClusterTime.NONE;
       while (!ClusterTime.isAfter(reached, until)) {
-        if (patience.isOver()) {
+        if (backoff.isOver()) {
           return Optional.empty();
         }
         reached = ClusterTime.later(reached, changed.note(source.poll(POLL_MILLIS)));

@@ -20,7 +20,7 @@ final class HashComparison {
 
   private final TableView tables;
   private final Lookup lookup;
-  private final Documents documents;
+  private final DocumentComparer documents;
   private final boolean extras;
 
   /**
@@ -34,7 +34,7 @@ final class HashComparison {
   /**
    * @param extras whether a row without a document differs
    */
-  HashComparison(TableView tables, Lookup lookup, Documents documents, boolean extras) {
+  HashComparison(TableView tables, Lookup lookup, DocumentComparer documents, boolean extras) {
     this.extras = extras;
     this.tables = tables;
     this.lookup = lookup;

@@ -39,13 +39,13 @@ final class Lookup {
     List<BsonValue> left = List.copyOf(ids);
     while (!left.isEmpty()) {
       Outcome.Rows rows = rows(new Wanted(namespace, left, after, false, idsAlone));
-      Set<String> told = new HashSet<>();
+      Set<String> returned = new HashSet<>();
       for (Row row : rows.rows()) {
         found.accept(row);
-        told.add(CanonicalKey.of(row.id()));
+        returned.add(CanonicalKey.of(row.id()));
       }
       List<BsonValue> rest = new ArrayList<>(left);
-      rest.removeIf(id -> rows.complete() || told.contains(CanonicalKey.of(id)));
+      rest.removeIf(id -> rows.complete() || returned.contains(CanonicalKey.of(id)));
       if (rest.size() == left.size()) {
         throw Failure.fatal(
             "MR-VERIFY-REFUSED",

@@ -10,9 +10,9 @@ import org.bson.BsonValue;
 /** Compares a row with recent versions of its document, as far as MongoDB still has them. */
 final class PastStates {
   private final Lookup lookup;
-  private final Documents documents;
+  private final DocumentComparer documents;
 
-  PastStates(Lookup lookup, Documents documents) {
+  PastStates(Lookup lookup, DocumentComparer documents) {
     this.lookup = lookup;
     this.documents = documents;
   }

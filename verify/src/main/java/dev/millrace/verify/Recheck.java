@@ -28,14 +28,14 @@ import org.bson.BsonValue;
  */
 final class Recheck {
   /** After this many rounds, rows that still change are compared with past versions. */
-  private static final int PATIENT_ROUNDS = 2;
+  private static final int ROUNDS_BEFORE_PAST = 2;
 
   /** The maximum of such rows per round, because each needs several reads. */
-  private static final int MOST_RESTLESS = 50;
+  private static final int MAX_PAST_COMPARISONS = 50;
 
   private final VerificationParts parts;
   private final CopySource source;
-  private final HashComparison look;
+  private final HashComparison comparison;
   private final PastStates past;
   private final Progress progress;
   private final Duration wait;
@@ -44,7 +44,7 @@ final class Recheck {
   private final Map<RowId, Differing> differing = new LinkedHashMap<>();
   private final Set<RowId> unsettled = new LinkedHashSet<>();
   private final Set<RowId> undelivered = new LinkedHashSet<>();
-  private final Set<RowId> letters = new LinkedHashSet<>();
+  private final Set<RowId> deadLetters = new LinkedHashSet<>();
 
   /**
    * @param extras whether a row without a document differs
@@ -57,9 +57,9 @@ final class Recheck {
       Duration wait) {
     this.parts = parts;
     this.source = source;
-    Documents documents = new Documents(parts.tables());
+    DocumentComparer documents = new DocumentComparer(parts.tables());
     Lookup lookup = new Lookup(source);
-    this.look = new HashComparison(parts.tables(), lookup, documents, extras);
+    this.comparison = new HashComparison(parts.tables(), lookup, documents, extras);
     this.past = new PastStates(lookup, documents);
     this.progress = progress;
     this.wait = wait;
@@ -69,31 +69,32 @@ final class Recheck {
    * @param suspects rows, with the {@code _id}s of their documents
    */
   RecheckResult settle(Map<RowId, BsonValue> suspects) {
-    GrowingPause patience = new GrowingPause(wait);
+    Backoff backoff = new Backoff(wait);
     Map<RowId, BsonValue> left = suspects;
     while (!left.isEmpty()) {
-      left = round(left, patience);
-      if (!left.isEmpty() && patience.isOver()) {
+      left = round(left, backoff);
+      if (!left.isEmpty() && backoff.isOver()) {
         unsettled.addAll(left.keySet());
         break;
       }
       if (!left.isEmpty()) {
-        patience.pause();
+        backoff.pause();
       }
     }
-    return new RecheckResult(differing, unsettled, undelivered, letters);
+    return new RecheckResult(differing, unsettled, undelivered, deadLetters);
   }
 
   /** Returns the suspects that need another round. */
-  private Map<RowId, BsonValue> round(Map<RowId, BsonValue> suspects, GrowingPause patience) {
+  private Map<RowId, BsonValue> round(Map<RowId, BsonValue> suspects, Backoff backoff) {
     Stored stored = parts.store().read().orElseThrow(Verification::neverRan);
     Checkpoint checkpoint = stored.checkpoint().orElseThrow(Verification::neverRan);
-    Map<RowId, HashComparison.Differs> now = look.at(suspects, checkpoint.position().clusterTime());
+    Map<RowId, HashComparison.Differs> now =
+        comparison.at(suspects, checkpoint.position().clusterTime());
     if (now.isEmpty()) {
       return Map.of();
     }
     long until = source.now();
-    Optional<ChangedRows> changed = changed(checkpoint, until, now, patience);
+    Optional<ChangedRows> changed = changed(checkpoint, until, now, backoff);
     if (changed.isEmpty()) {
       unsettled.addAll(now.keySet());
       return Map.of();
@@ -109,14 +110,14 @@ final class Recheck {
         real.put(row, new Differing(compared.how(), id));
       }
     });
-    setApart(real);
+    separateDeadLetters(real);
     if (moving.isEmpty()) {
       return moving;
     }
     if (parts.moving().test(stored)) {
       rounds++;
-      if (rounds > PATIENT_ROUNDS) {
-        leaveOutRestless(moving, now, checkpoint, changed.get());
+      if (rounds > ROUNDS_BEFORE_PAST) {
+        removeEqualToPast(moving, now, checkpoint, changed.get());
       }
       return moving;
     }
@@ -124,7 +125,7 @@ final class Recheck {
     return Map.of();
   }
 
-  private void leaveOutRestless(
+  private void removeEqualToPast(
       Map<RowId, BsonValue> moving,
       Map<RowId, HashComparison.Differs> now,
       Checkpoint checkpoint,
@@ -133,7 +134,7 @@ final class Recheck {
     List<RowId> some =
         moving.keySet().stream()
             .filter(row -> !changed.times(row).isEmpty())
-            .limit(MOST_RESTLESS)
+            .limit(MAX_PAST_COMPARISONS)
             .toList();
     for (RowId row : some) {
       BsonValue id = Objects.requireNonNull(moving.get(row));
@@ -145,12 +146,9 @@ final class Recheck {
   }
 
   private Optional<ChangedRows> changed(
-      Checkpoint checkpoint,
-      long until,
-      Map<RowId, HashComparison.Differs> rows,
-      GrowingPause patience) {
+      Checkpoint checkpoint, long until, Map<RowId, HashComparison.Differs> rows, Backoff backoff) {
     try {
-      return ChangedRows.between(checkpoint, until, parts, rows, patience);
+      return ChangedRows.between(checkpoint, until, parts, rows, backoff);
     } catch (MillraceException e) {
       if (!(e.failure() instanceof Failure.PositionLost)) {
         throw e;
@@ -162,7 +160,7 @@ final class Recheck {
   }
 
   /** Separates differences that a dead letter explains from the others. */
-  private void setApart(Map<RowId, Differing> real) {
+  private void separateDeadLetters(Map<RowId, Differing> real) {
     Map<Namespace, List<String>> keys = new LinkedHashMap<>();
     real.keySet()
         .forEach(
@@ -171,7 +169,7 @@ final class Recheck {
         parts.tables().deadLetters(namespace, all).stream()
             .map(key -> new RowId(namespace, key))
             .filter(row -> real.remove(row) != null)
-            .forEach(letters::add));
+            .forEach(deadLetters::add));
     differing.putAll(real);
   }
 }

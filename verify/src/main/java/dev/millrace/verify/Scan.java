@@ -27,7 +27,7 @@ final class Scan {
   private final Lookup lookup;
   private final SuspectedDifferences suspects;
   private final Progress progress;
-  private final Documents documents;
+  private final DocumentComparer documents;
   private final RowIds ids;
 
   /** Keys whose {@code _id} may not be recoverable, but whose document the scan has found. */
@@ -52,7 +52,7 @@ final class Scan {
     this.lookup = lookup;
     this.suspects = suspects;
     this.progress = progress;
-    this.documents = new Documents(tables);
+    this.documents = new DocumentComparer(tables);
     this.ids = new RowIds(tables);
   }
 

@@ -117,7 +117,7 @@ public final class Verification implements AutoCloseable {
   }
 
   /** Checks rows again after a repair, and returns how many are equal. */
-  public long mended(Map<RowId, Differing> differing) {
+  public long countRepaired(Map<RowId, Differing> differing) {
     Map<RowId, BsonValue> again = new LinkedHashMap<>();
     differing.forEach((row, each) -> again.put(row, each.id()));
     RecheckResult settled = settle(again);

@@ -7,10 +7,10 @@ import dev.millrace.bench.report.Report;
 import dev.millrace.bench.report.Results;
 import dev.millrace.bench.rounds.Rounds;
 import dev.millrace.bench.setup.Broker;
-import dev.millrace.bench.setup.Course;
 import dev.millrace.bench.setup.MeasuredMongo;
 import dev.millrace.bench.setup.Options;
 import dev.millrace.bench.setup.Orders;
+import dev.millrace.bench.setup.Scenario;
 import dev.millrace.bench.setup.UsageException;
 import dev.millrace.bench.setup.Writer;
 import dev.millrace.lab.MongoServers;
@@ -92,8 +92,8 @@ public final class CopyBench {
         Broker broker = Broker.connect(nats.url())) {
       report.versions(mongo.client(), Broker.versions(nats));
       report.head(setting());
-      new Orders(mongo.client(), Course.WARM_UP_DATABASE, size)
-          .insert(Course.eachWarmUp(rounds.warmUp()));
+      new Orders(mongo.client(), Scenario.WARM_UP_DATABASE, size)
+          .insert(Scenario.eachWarmUp(rounds.warmUp()));
       if (memory) {
         memory(mongo, nats, broker);
       } else {
@@ -124,13 +124,13 @@ public final class CopyBench {
             rounds.warmUp()));
   }
 
-  private Course course(MongoServers mongo, NatsServer nats, String database, long count) {
-    return new Course(
+  private Scenario scenario(MongoServers mongo, NatsServer nats, String database, long count) {
+    return new Scenario(
         mongo.uri(),
         database,
         new BsonTimestamp(),
         count,
-        writing ? Course.Task.COPY_WHILE_WRITING : Course.Task.COPY,
+        writing ? Scenario.Task.COPY_WHILE_WRITING : Scenario.Task.COPY,
         nats.url(),
         "",
         mongo.pid(0),
@@ -152,9 +152,9 @@ public final class CopyBench {
             .filter(entry -> !writing || !entry.name().equals(CopyContenders.UPSERT))
             .toList();
     Orders orders = fill(mongo, DATABASE, documents, size);
-    Course course = course(mongo, nats, DATABASE, documents);
+    Scenario scenario = scenario(mongo, nats, DATABASE, documents);
     if (!writing) {
-      rounds.run(entries, course, broker::delete, results);
+      rounds.run(entries, scenario, broker::delete, results);
       for (int readers : CopyContenders.READERS) {
         report.ratioBar(
             "reading a snapshot ÷ `find`, %d at once".formatted(readers),
@@ -170,7 +170,7 @@ public final class CopyBench {
       return;
     }
     try (Writer writer = new Writer(mongo.client(), DATABASE, orders, documents, writes)) {
-      rounds.run(entries, course, broker::delete, results);
+      rounds.run(entries, scenario, broker::delete, results);
       report.bar(Bar.atLeast("writes per second", writer.achieved(), 0.95 * writes, ""));
     }
     for (Entry entry : entries) {
@@ -188,8 +188,8 @@ public final class CopyBench {
     new CopyMemory(rounds, results, report)
         .run(
             entries,
-            course(mongo, nats, DATABASE + "_small", small),
-            course(mongo, nats, DATABASE, documents),
+            scenario(mongo, nats, DATABASE + "_small", small),
+            scenario(mongo, nats, DATABASE, documents),
             broker::delete);
   }
 }

@@ -7,7 +7,7 @@ import dev.millrace.bench.report.Results;
 import dev.millrace.bench.report.Table;
 import dev.millrace.bench.rounds.Rounds;
 import dev.millrace.bench.rounds.Rounds.Leftovers;
-import dev.millrace.bench.setup.Course;
+import dev.millrace.bench.setup.Scenario;
 import java.util.List;
 import java.util.Locale;
 
@@ -28,7 +28,8 @@ final class CopyMemory {
     this.report = report;
   }
 
-  void run(List<Entry> entries, Course small, Course large, Leftovers leftovers) throws Exception {
+  void run(List<Entry> entries, Scenario small, Scenario large, Leftovers leftovers)
+      throws Exception {
     Table table =
         new Table(
             "memory", "documents", "documents/s", "live heap MiB", "heap used MiB", "RSS MiB");
@@ -47,22 +48,22 @@ final class CopyMemory {
     report.table(table);
   }
 
-  private static String name(Entry entry, Course course) {
-    return entry.name() + "-" + course.events();
+  private static String name(Entry entry, Scenario scenario) {
+    return entry.name() + "-" + scenario.events();
   }
 
-  private void row(Table table, Entry entry, Course course) {
-    String name = name(entry, course);
+  private void row(Table table, Entry entry, Scenario scenario) {
+    String name = name(entry, scenario);
     table.row(
         entry.name() + ": " + entry.what(),
-        Report.thousands((double) course.events()),
+        Report.thousands((double) scenario.events()),
         Report.thousands(Results.median(results.rates(name))),
         Report.whole(results.mostMebibytes(name, "kept")),
         Report.whole(results.mostMebibytes(name, "heap")),
         Report.whole(results.mostMebibytes(name, "rss")));
   }
 
-  private void flat(Entry entry, Course small, Course large, String field, String what) {
+  private void flat(Entry entry, Scenario small, Scenario large, String field, String what) {
     double ratio =
         results.mostMebibytes(name(entry, large), field)
             / results.mostMebibytes(name(entry, small), field);

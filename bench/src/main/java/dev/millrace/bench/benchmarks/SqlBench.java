@@ -7,9 +7,9 @@ import dev.millrace.bench.process.SqlitePipeline;
 import dev.millrace.bench.report.Report;
 import dev.millrace.bench.report.Results;
 import dev.millrace.bench.rounds.Rounds;
-import dev.millrace.bench.setup.Course;
 import dev.millrace.bench.setup.MeasuredMongo;
 import dev.millrace.bench.setup.Options;
+import dev.millrace.bench.setup.Scenario;
 import dev.millrace.lab.MongoServers;
 import dev.millrace.lab.PostgresServer;
 import java.sql.Connection;
@@ -78,12 +78,12 @@ public final class SqlBench {
         PostgresServer postgres = server()) {
       report.versions(mongo.client(), versions(postgres));
       report.head(setting());
-      CopyBench.fill(mongo, Course.WARM_UP_DATABASE, Course.eachWarmUp(rounds.warmUp()), size);
+      CopyBench.fill(mongo, Scenario.WARM_UP_DATABASE, Scenario.eachWarmUp(rounds.warmUp()), size);
       CopyBench.fill(mongo, DATABASE, documents, size);
       List<Entry> entries =
           CopyContenders.databases().stream().filter(entry -> only.contains(entry.name())).toList();
       rounds.run(
-          entries, course(mongo, postgres), stream -> removeSchema(postgres, stream), results);
+          entries, scenario(mongo, postgres), stream -> removeSchema(postgres, stream), results);
       bars();
     }
     return rounds.conclude(report);
@@ -144,13 +144,13 @@ public final class SqlBench {
     }
   }
 
-  private Course course(MongoServers mongo, PostgresServer postgres) {
-    return new Course(
+  private Scenario scenario(MongoServers mongo, PostgresServer postgres) {
+    return new Scenario(
         mongo.uri(),
         DATABASE,
         new BsonTimestamp(),
         documents,
-        Course.Task.COPY,
+        Scenario.Task.COPY,
         postgres.url(),
         "",
         mongo.pid(0),

@@ -9,10 +9,10 @@ import dev.millrace.bench.report.Report;
 import dev.millrace.bench.report.Results;
 import dev.millrace.bench.rounds.Rounds;
 import dev.millrace.bench.setup.Broker;
-import dev.millrace.bench.setup.Course;
 import dev.millrace.bench.setup.MeasuredMongo;
 import dev.millrace.bench.setup.Options;
 import dev.millrace.bench.setup.Orders;
+import dev.millrace.bench.setup.Scenario;
 import dev.millrace.lab.MongoServers;
 import dev.millrace.lab.NatsServer;
 import java.util.HashSet;
@@ -159,19 +159,19 @@ public final class StreamBench {
     Orders orders = new Orders(mongo.client(), "bench", size);
     BsonTimestamp from = lookup ? orders.mix(events) : orders.insert(events);
     MeasuredMongo.settle(mongo);
-    Course course =
-        new Course(
+    Scenario scenario =
+        new Scenario(
             mongo.uri(),
             "bench",
             from,
             events,
-            lookup ? Course.Task.LOOKUP : Course.Task.STREAM,
+            lookup ? Scenario.Task.LOOKUP : Scenario.Task.STREAM,
             nats.url(),
             "",
             mongo.pid(0),
             nats.pid());
     try (Broker broker = Broker.connect(nats.url())) {
-      rounds.run(entries, course, broker::delete, results);
+      rounds.run(entries, scenario, broker::delete, results);
     }
   }
 

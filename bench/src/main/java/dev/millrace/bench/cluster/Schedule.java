@@ -52,8 +52,8 @@ public final class Schedule {
    * @param instance the affected instance, from 0; ignored if a server fails
    */
   public record Step(long atMillis, Fault fault, int instance, boolean begins) {
-    public String text(Object befallen) {
-      return (begins ? fault.begins : fault.ends).formatted(befallen);
+    public String text(Object affected) {
+      return (begins ? fault.begins : fault.ends).formatted(affected);
     }
   }
 

@@ -46,19 +46,19 @@ final class StreamReceiver implements Receiver {
 
   @Override
   public AutoCloseable watch(Terms terms) throws Exception {
-    Parcels parcels = new Parcels(terms);
+    Batches batches = new Batches(terms);
     Broker broker = Broker.connect(nats.url());
-    Arrivals.tell(broker, DATABASE, parcels::add);
+    Arrivals.tell(broker, DATABASE, batches::add);
     return broker;
   }
 
   /** For one thread. */
-  private static final class Parcels {
+  private static final class Batches {
     private final Terms terms;
     private long began;
     private boolean empty = true;
 
-    Parcels(Terms terms) {
+    Batches(Terms terms) {
       this.terms = terms;
     }
 

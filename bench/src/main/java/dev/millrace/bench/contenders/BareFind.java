@@ -5,8 +5,8 @@ import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
 import com.mongodb.client.MongoDatabase;
-import dev.millrace.bench.setup.Course;
 import dev.millrace.bench.setup.Orders;
+import dev.millrace.bench.setup.Scenario;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
@@ -44,17 +44,18 @@ final class BareFind implements Contender {
   }
 
   @Override
-  public void run(Course course) throws InterruptedException, ExecutionException {
-    try (MongoClient client = MongoClients.create(course.mongoUri());
+  public void run(Scenario scenario) throws InterruptedException, ExecutionException {
+    try (MongoClient client = MongoClients.create(scenario.mongoUri());
         ExecutorService threads = Executors.newFixedThreadPool(readers)) {
-      BsonTimestamp at = paged ? present(client, course) : null;
+      BsonTimestamp at = paged ? present(client, scenario) : null;
       List<Future<Long>> parts = new ArrayList<>();
       for (int i = 0; i < readers; i++) {
-        BsonValue from = i == 0 ? null : Orders.bound(course.events() * i / readers);
-        BsonValue to = i == readers - 1 ? null : Orders.bound(course.events() * (i + 1) / readers);
+        BsonValue from = i == 0 ? null : Orders.bound(scenario.events() * i / readers);
+        BsonValue to =
+            i == readers - 1 ? null : Orders.bound(scenario.events() * (i + 1) / readers);
         parts.add(
             threads.submit(() -> {
-              MongoDatabase database = client.getDatabase(course.database());
+              MongoDatabase database = client.getDatabase(scenario.database());
               try (ClientSession session = client.startSession(PLAIN)) {
                 return at == null
                     ? cursor(database, session, from, to)
@@ -66,17 +67,17 @@ final class BareFind implements Contender {
       for (Future<Long> part : parts) {
         seen += part.get();
       }
-      if (course.task() == Course.Task.COPY && seen != course.events()) {
+      if (scenario.task() == Scenario.Task.COPY && seen != scenario.events()) {
         throw new IllegalStateException(
-            "%,d documents instead of %,d".formatted(seen, course.events()));
+            "%,d documents instead of %,d".formatted(seen, scenario.events()));
       }
     }
   }
 
-  private static BsonTimestamp present(MongoClient client, Course course) {
+  private static BsonTimestamp present(MongoClient client, Scenario scenario) {
     try (ClientSession session = client.startSession()) {
       client
-          .getDatabase(course.database())
+          .getDatabase(scenario.database())
           .runCommand(session, new BsonDocument("ping", new BsonInt32(1)));
       return session.getOperationTime();
     }

@@ -53,12 +53,12 @@ final class BarePostgres implements BareTable {
   }
 
   static Opener by(Way way) {
-    return course ->
+    return scenario ->
         new BarePostgres(
             way,
             DriverManager.getConnection(
-                course.sinkUrl() + "&reWriteBatchedInserts=" + (way == Way.REWRITTEN_BATCH)),
-            course.stream());
+                scenario.sinkUrl() + "&reWriteBatchedInserts=" + (way == Way.REWRITTEN_BATCH)),
+            scenario.stream());
   }
 
   @Override

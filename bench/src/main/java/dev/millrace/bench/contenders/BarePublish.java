@@ -4,7 +4,7 @@ import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
 import com.mongodb.client.MongoCursor;
 import dev.millrace.bench.setup.Broker;
-import dev.millrace.bench.setup.Course;
+import dev.millrace.bench.setup.Scenario;
 import io.nats.client.JetStream;
 import io.nats.client.PublishOptions;
 import java.nio.charset.StandardCharsets;
@@ -25,13 +25,13 @@ final class BarePublish implements Contender {
   private record Ready(String subject, String tail, byte[] body) {}
 
   @Override
-  public void run(Course course) throws Exception {
-    List<Ready> pool = pool(course);
-    try (Broker broker = Broker.connect(course.sinkUrl())) {
-      broker.create(course.stream());
+  public void run(Scenario scenario) throws Exception {
+    List<Ready> pool = pool(scenario);
+    try (Broker broker = Broker.connect(scenario.sinkUrl())) {
+      broker.create(scenario.stream());
       JetStream jetStream = broker.jetStream();
       Acks acks = new Acks();
-      for (long sent = 0; sent < course.events(); sent++) {
+      for (long sent = 0; sent < scenario.events(); sent++) {
         Ready ready = pool.get((int) (sent % pool.size()));
         String id = "82%016X".formatted(sent) + ready.tail;
         acks.add(
@@ -42,16 +42,16 @@ final class BarePublish implements Contender {
     }
   }
 
-  private static List<Ready> pool(Course course) {
+  private static List<Ready> pool(Scenario scenario) {
     List<Ready> pool = new ArrayList<>();
-    try (MongoClient client = MongoClients.create(course.mongoUri());
-        MongoCursor<RawBsonDocument> events = DriverWatch.open(client, course)) {
-      while (pool.size() < Math.min(POOL, course.events())) {
+    try (MongoClient client = MongoClients.create(scenario.mongoUri());
+        MongoCursor<RawBsonDocument> events = DriverWatch.open(client, scenario)) {
+      while (pool.size() < Math.min(POOL, scenario.events())) {
         RawBsonDocument event = events.next();
         String token = event.getDocument("_id").getString("_data").getValue();
         String collection = event.getDocument("ns").getString("coll").getValue();
         byte[] body = event.toJson(PlainRelay.RELAXED).getBytes(StandardCharsets.UTF_8);
-        pool.add(new Ready(course.stream() + "." + collection, token.substring(18), body));
+        pool.add(new Ready(scenario.stream() + "." + collection, token.substring(18), body));
       }
     }
     return pool;

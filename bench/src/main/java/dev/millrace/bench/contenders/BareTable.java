@@ -1,6 +1,6 @@
 package dev.millrace.bench.contenders;
 
-import dev.millrace.bench.setup.Course;
+import dev.millrace.bench.setup.Scenario;
 import java.sql.SQLException;
 import java.util.List;
 
@@ -27,6 +27,6 @@ interface BareTable extends AutoCloseable {
 
   @FunctionalInterface
   interface Opener {
-    BareTable open(Course course) throws SQLException;
+    BareTable open(Scenario scenario) throws SQLException;
   }
 }

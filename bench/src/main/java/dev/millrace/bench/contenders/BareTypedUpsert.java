@@ -1,7 +1,7 @@
 package dev.millrace.bench.contenders;
 
-import dev.millrace.bench.setup.Course;
 import dev.millrace.bench.setup.Orders;
+import dev.millrace.bench.setup.Scenario;
 import dev.millrace.json.JsonBuffer;
 import dev.millrace.json.JsonMode;
 import dev.millrace.json.PlainJson;
@@ -94,18 +94,18 @@ final class BareTypedUpsert implements Contender {
   }
 
   @Override
-  public void run(Course course) throws SQLException, IOException {
+  public void run(Scenario scenario) throws SQLException, IOException {
     if (ready.isEmpty()) {
-      prepare(course);
+      prepare(scenario);
     }
     Path file = Files.createTempFile("millrace-bench-", ".db");
     try (Connection connection =
-        DriverManager.getConnection(sqlite ? "jdbc:sqlite:" + file : course.sinkUrl())) {
-      create(connection, course.stream());
+        DriverManager.getConnection(sqlite ? "jdbc:sqlite:" + file : scenario.sinkUrl())) {
+      create(connection, scenario.stream());
       connection.setAutoCommit(false);
-      try (PreparedStatement upsert = connection.prepareStatement(upsert(course.stream()))) {
-        for (long done = 0; done < course.events(); done += BATCH) {
-          write(connection, upsert, done, Math.min(done + BATCH, course.events()));
+      try (PreparedStatement upsert = connection.prepareStatement(upsert(scenario.stream()))) {
+        for (long done = 0; done < scenario.events(); done += BATCH) {
+          write(connection, upsert, done, Math.min(done + BATCH, scenario.events()));
           connection.commit();
         }
       }
@@ -219,9 +219,9 @@ final class BareTypedUpsert implements Contender {
     return Orders.id(n).getValue().toHexString();
   }
 
-  private void prepare(Course course) {
+  private void prepare(Scenario scenario) {
     ReadyJson.read(
-        course,
+        scenario,
         JsonMode.PLAIN,
         (document, json) -> {
           @Nullable String[] values = new String[Column.values().length];

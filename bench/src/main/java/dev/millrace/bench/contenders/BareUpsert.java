@@ -1,8 +1,8 @@
 package dev.millrace.bench.contenders;
 
 import dev.millrace.bench.contenders.BareTable.Json;
-import dev.millrace.bench.setup.Course;
 import dev.millrace.bench.setup.Orders;
+import dev.millrace.bench.setup.Scenario;
 import dev.millrace.json.JsonMode;
 import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
@@ -24,15 +24,15 @@ final class BareUpsert implements Contender {
   }
 
   @Override
-  public void run(Course course) throws SQLException {
+  public void run(Scenario scenario) throws SQLException {
     if (ready.isEmpty()) {
-      prepare(course);
+      prepare(scenario);
     }
-    try (BareTable table = opener.open(course)) {
-      for (long done = 0; done < course.events(); done += BATCH) {
+    try (BareTable table = opener.open(scenario)) {
+      for (long done = 0; done < scenario.events(); done += BATCH) {
         List<String> ids = new ArrayList<>(BATCH);
         List<Json> documents = new ArrayList<>(BATCH);
-        for (long i = done; i < Math.min(done + BATCH, course.events()); i++) {
+        for (long i = done; i < Math.min(done + BATCH, scenario.events()); i++) {
           ids.add(Orders.id(i).getValue().toHexString());
           documents.add(ready.get((int) (i % ready.size())));
         }
@@ -42,9 +42,9 @@ final class BareUpsert implements Contender {
     }
   }
 
-  private void prepare(Course course) {
+  private void prepare(Scenario scenario) {
     ReadyJson.read(
-        course,
+        scenario,
         JsonMode.RELAXED,
         (document, utf8) -> ready.add(new Json(utf8, new String(utf8, StandardCharsets.UTF_8))));
   }

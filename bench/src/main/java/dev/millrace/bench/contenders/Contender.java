@@ -1,6 +1,6 @@
 package dev.millrace.bench.contenders;
 
-import dev.millrace.bench.setup.Course;
+import dev.millrace.bench.setup.Scenario;
 import java.util.List;
 import org.bson.BsonDocument;
 
@@ -11,7 +11,7 @@ public interface Contender {
    * Connects, runs the whole scenario, and returns when the last event or document is counted or
    * acknowledged. One process calls this several times, first to warm up.
    */
-  void run(Course course) throws Exception;
+  void run(Scenario scenario) throws Exception;
 
   /** What its JVM needs on the class path, beside this program. */
   default List<String> libraries() {

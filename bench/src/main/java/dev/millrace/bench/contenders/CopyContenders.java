@@ -96,7 +96,7 @@ public final class CopyContenders {
   private static Entry upsert() {
     return new Entry(
         UPSERT,
-        () -> new BareUpsert(course -> BareSqlite.open()),
+        () -> new BareUpsert(scenario -> BareSqlite.open()),
         "",
         HEAP,
         "ready JSON upserted into SQLite, 5,000 at a time");
@@ -161,7 +161,7 @@ public final class CopyContenders {
     return List.of(
         new Entry(
             BULK_CRATE,
-            () -> new BareUpsert(course -> new BareCrate(course.stream())),
+            () -> new BareUpsert(scenario -> new BareCrate(scenario.stream())),
             "",
             HEAP,
             "ready JSON upserted into CrateDB, 1,000 at a time, two requests in parallel"),

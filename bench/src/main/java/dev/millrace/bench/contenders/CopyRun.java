@@ -1,8 +1,8 @@
 package dev.millrace.bench.contenders;
 
 import dev.millrace.bench.process.Jvm;
-import dev.millrace.bench.setup.Course;
 import dev.millrace.bench.setup.Lags;
+import dev.millrace.bench.setup.Scenario;
 import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.engine.CopyPlan;
 import dev.millrace.engine.PipelineState;
@@ -43,7 +43,7 @@ final class CopyRun implements Contender {
   /** Creates the target of a run. The folder is deleted afterwards. */
   @FunctionalInterface
   private interface Targets {
-    Target of(Course course, Path folder);
+    Target of(Scenario scenario, Path folder);
   }
 
   private final int readers;
@@ -58,7 +58,7 @@ final class CopyRun implements Contender {
   static CopyRun toNull(int readers) {
     return new CopyRun(
         readers,
-        (course, folder) -> {
+        (scenario, folder) -> {
           MemoryStore store = new MemoryStore();
           return new Target(NullSink::new, () -> store);
         });
@@ -76,12 +76,12 @@ final class CopyRun implements Contender {
   private static CopyRun toSqlite(int readers, TableOptions tables) {
     return new CopyRun(
         readers,
-        (course, folder) -> {
+        (scenario, folder) -> {
           Path file = folder.resolve("copy.db");
           SqliteTarget config = new SqliteTarget(file, tables);
           return new Target(
-              () -> SqliteSink.open(config, course.stream()),
-              () -> SqliteSink.store(file, course.stream()));
+              () -> SqliteSink.open(config, scenario.stream()),
+              () -> SqliteSink.store(file, scenario.stream()));
         });
   }
 
@@ -97,36 +97,37 @@ final class CopyRun implements Contender {
   private static CopyRun toPostgres(int readers, TableOptions tables) {
     return new CopyRun(
         readers,
-        (course, folder) -> {
+        (scenario, folder) -> {
           PostgresTarget config =
               new PostgresTarget(
-                  new Secret(course.sinkUrl()), Optional.empty(), course.stream(), tables);
+                  new Secret(scenario.sinkUrl()), Optional.empty(), scenario.stream(), tables);
           return new Target(
-              () -> PostgresSink.open(config, course.stream()),
-              () -> PostgresSink.store(config, course.stream()));
+              () -> PostgresSink.open(config, scenario.stream()),
+              () -> PostgresSink.store(config, scenario.stream()));
         });
   }
 
   static CopyRun toCrate(int readers) {
     return new CopyRun(
         readers,
-        (course, folder) -> {
+        (scenario, folder) -> {
           CrateTarget config =
               new CrateTarget(
                   List.of(BareCrate.sql().resolve("/")),
                   Optional.empty(),
-                  course.stream(),
+                  scenario.stream(),
                   TableOptions.USUAL,
                   CrateObjects.DYNAMIC,
                   OnMisfit.TEXT);
           return new Target(
-              () -> CrateSink.open(config, course.stream()), Plans.mongoStore(course));
+              () -> CrateSink.open(config, scenario.stream()), Plans.mongoStore(scenario));
         });
   }
 
   static CopyRun toJetStream(int readers) {
     return new CopyRun(
-        readers, (course, folder) -> new Target(Plans.jetStream(course), Plans.mongoStore(course)));
+        readers,
+        (scenario, folder) -> new Target(Plans.jetStream(scenario), Plans.mongoStore(scenario)));
   }
 
   @Override
@@ -135,24 +136,24 @@ final class CopyRun implements Contender {
   }
 
   @Override
-  public void run(Course course) throws IOException {
+  public void run(Scenario scenario) throws IOException {
     Path folder = Files.createTempDirectory("millrace-bench-");
     try {
-      run(course, targets.of(course, folder));
+      run(scenario, targets.of(scenario, folder));
     } finally {
       Folders.delete(folder);
     }
   }
 
-  private void run(Course course, Target target) {
+  private void run(Scenario scenario, Target target) {
     Lags lags = new Lags();
-    boolean marked = course.task() == Course.Task.COPY_WHILE_WRITING;
+    boolean marked = scenario.task() == Scenario.Task.COPY_WHILE_WRITING;
     Supplier<Sink> sink = marked ? () -> new MarkedSink(target.sink().get(), lags) : target.sink();
     CopyPlan copy =
         new CopyPlan(
             CopyPlan.Snapshot.ONLY, readers, PREFETCH_BYTES, true, CopyPlan.HistoryLost.FAIL);
     try (Supervisor supervisor =
-        Plans.supervisor(Plans.plan(course, sink, target.store(), new StartFrom.Now(), copy))) {
+        Plans.supervisor(Plans.plan(scenario, sink, target.store(), new StartFrom.Now(), copy))) {
       supervisor.start();
       PipelineState end = supervisor.end().join();
       if (!(end instanceof PipelineState.Ended)) {
@@ -162,7 +163,7 @@ final class CopyRun implements Contender {
         throw new IllegalStateException("the pipeline restarted, so the run is not comparable");
       }
       long delivered = supervisor.metrics().events();
-      if (!marked && delivered < course.events()) {
+      if (!marked && delivered < scenario.events()) {
         throw new IllegalStateException("only %,d documents arrived".formatted(delivered));
       }
     }

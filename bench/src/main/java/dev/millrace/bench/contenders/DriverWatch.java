@@ -5,29 +5,29 @@ import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
 import com.mongodb.client.MongoCursor;
 import com.mongodb.client.model.changestream.FullDocument;
-import dev.millrace.bench.setup.Course;
+import dev.millrace.bench.setup.Scenario;
 import org.bson.RawBsonDocument;
 
 /** The driver's {@code watch}, its events raw, counted. */
 final class DriverWatch implements Contender {
   @Override
-  public void run(Course course) {
-    try (MongoClient client = MongoClients.create(course.mongoUri());
-        MongoCursor<RawBsonDocument> events = open(client, course)) {
-      for (long seen = 0; seen < course.events(); seen++) {
+  public void run(Scenario scenario) {
+    try (MongoClient client = MongoClients.create(scenario.mongoUri());
+        MongoCursor<RawBsonDocument> events = open(client, scenario)) {
+      for (long seen = 0; seen < scenario.events(); seen++) {
         events.next();
       }
     }
   }
 
   /** The whole events of the course, as raw documents. */
-  static MongoCursor<RawBsonDocument> open(MongoClient client, Course course) {
+  static MongoCursor<RawBsonDocument> open(MongoClient client, Scenario scenario) {
     ChangeStreamIterable<RawBsonDocument> stream =
         client
-            .getDatabase(course.database())
+            .getDatabase(scenario.database())
             .watch(RawBsonDocument.class)
-            .startAtOperationTime(course.from());
-    if (course.lookup()) {
+            .startAtOperationTime(scenario.from());
+    if (scenario.lookup()) {
       stream = stream.fullDocument(FullDocument.UPDATE_LOOKUP);
     }
     return stream.withDocumentClass(RawBsonDocument.class).cursor();

@@ -1,7 +1,7 @@
 package dev.millrace.bench.contenders;
 
 import dev.millrace.bench.process.Jvm;
-import dev.millrace.bench.setup.Course;
+import dev.millrace.bench.setup.Scenario;
 import dev.millrace.engine.CopyPlan;
 import dev.millrace.engine.PipelineState;
 import dev.millrace.engine.Supervisor;
@@ -17,23 +17,23 @@ import java.util.function.Supplier;
 public final class EngineRun implements Contender {
   private static final long LOOK_EVERY_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
-  private final Function<Course, Supplier<Sink>> sink;
+  private final Function<Scenario, Supplier<Sink>> sink;
   private final boolean storeInMongo;
 
-  private EngineRun(Function<Course, Supplier<Sink>> sink, boolean storeInMongo) {
+  private EngineRun(Function<Scenario, Supplier<Sink>> sink, boolean storeInMongo) {
     this.sink = sink;
     this.storeInMongo = storeInMongo;
   }
 
   static EngineRun toNull() {
-    return new EngineRun(course -> NullSink::new, false);
+    return new EngineRun(scenario -> NullSink::new, false);
   }
 
   static EngineRun toJson() {
-    return new EngineRun(course -> NullSink::convertingToJson, false);
+    return new EngineRun(scenario -> NullSink::convertingToJson, false);
   }
 
-  static EngineRun to(Function<Course, Supplier<Sink>> sink) {
+  static EngineRun to(Function<Scenario, Supplier<Sink>> sink) {
     return new EngineRun(sink, true);
   }
 
@@ -43,10 +43,10 @@ public final class EngineRun implements Contender {
   }
 
   @Override
-  public void run(Course course) {
-    try (Supervisor supervisor = supervisor(course)) {
+  public void run(Scenario scenario) {
+    try (Supervisor supervisor = supervisor(scenario)) {
       supervisor.start();
-      while (supervisor.metrics().events() < course.events()) {
+      while (supervisor.metrics().events() < scenario.events()) {
         LockSupport.parkNanos(LOOK_EVERY_NANOS);
         if (supervisor.end().isDone()) {
           throw stopped(supervisor.state());
@@ -59,19 +59,19 @@ public final class EngineRun implements Contender {
   }
 
   /** Runs until the process is killed. */
-  public void serve(Course course) {
-    Supervisor supervisor = supervisor(course);
+  public void serve(Scenario scenario) {
+    Supervisor supervisor = supervisor(scenario);
     supervisor.start();
     throw stopped(supervisor.end().join());
   }
 
-  private Supervisor supervisor(Course course) {
+  private Supervisor supervisor(Scenario scenario) {
     return Plans.supervisor(
         Plans.plan(
-            course,
-            sink.apply(course),
-            storeInMongo ? Plans.mongoStore(course) : MemoryStore::new,
-            new StartFrom.At(course.from()),
+            scenario,
+            sink.apply(scenario),
+            storeInMongo ? Plans.mongoStore(scenario) : MemoryStore::new,
+            new StartFrom.At(scenario.from()),
             CopyPlan.none()));
   }
 

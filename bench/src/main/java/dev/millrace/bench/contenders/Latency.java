@@ -8,8 +8,8 @@ import dev.millrace.bench.process.Jvm;
 import dev.millrace.bench.process.Program;
 import dev.millrace.bench.setup.Arrivals;
 import dev.millrace.bench.setup.Broker;
-import dev.millrace.bench.setup.Course;
 import dev.millrace.bench.setup.Orders;
+import dev.millrace.bench.setup.Scenario;
 import dev.millrace.lab.MongoServers;
 import dev.millrace.lab.NatsServer;
 import java.io.IOException;
@@ -29,7 +29,7 @@ public final class Latency implements AutoCloseable {
   private final String name;
   private final Orders orders;
   private final MongoCollection<BsonDocument> collection;
-  private final Course course;
+  private final Scenario scenario;
   private final Program program;
   private Process process;
   private int written;
@@ -49,13 +49,13 @@ public final class Latency implements AutoCloseable {
             .getDatabase(name)
             .getCollection("orders", BsonDocument.class)
             .withWriteConcern(WriteConcern.MAJORITY);
-    this.course =
-        new Course(
+    this.scenario =
+        new Scenario(
             mongo.uri(),
             name,
             orders.insert(1),
             0,
-            Course.Task.STREAM,
+            Scenario.Task.STREAM,
             nats.url(),
             name,
             mongo.pid(0),
@@ -73,7 +73,7 @@ public final class Latency implements AutoCloseable {
     List<String> command =
         byLauncher()
             ? Program.launcher()
-            : Jvm.child("256m", List.of(), List.of(), List.of("serve", course.toJson()));
+            : Jvm.child("256m", List.of(), List.of(), List.of("serve", scenario.toJson()));
     String uri = new ConnectionString(mongo.uri(name)).getConnectionString();
     return Program.relay(command, uri, nats.url(), name);
   }

@@ -1,7 +1,7 @@
 package dev.millrace.bench.contenders;
 
 import dev.millrace.bench.connectors.Connector;
-import dev.millrace.bench.setup.Course;
+import dev.millrace.bench.setup.Scenario;
 import dev.millrace.lab.Binaries;
 import dev.millrace.lab.OtherConnector;
 import java.util.HashMap;
@@ -15,9 +15,9 @@ enum PeerRead implements Contender {
   DEBEZIUM;
 
   @Override
-  public void run(Course course) throws InterruptedException {
-    try (OtherConnector connector = start(course)) {
-      for (long seen = 0; seen < course.events(); ) {
+  public void run(Scenario scenario) throws InterruptedException {
+    try (OtherConnector connector = start(scenario)) {
+      for (long seen = 0; seen < scenario.events(); ) {
         seen += connector.skip();
       }
     }
@@ -28,11 +28,11 @@ enum PeerRead implements Contender {
     return List.of(Binaries.system().kafkaConnect() + "/*");
   }
 
-  private OtherConnector start(Course course) {
-    BsonTimestamp from = course.from();
+  private OtherConnector start(Scenario scenario) {
+    BsonTimestamp from = scenario.from();
     return switch (this) {
       case MONGO_KAFKA -> {
-        Map<String, String> config = config(Connector.MONGO_KAFKA, course);
+        Map<String, String> config = config(Connector.MONGO_KAFKA, scenario);
         config.put("startup.mode", "timestamp");
         config.put(
             "startup.mode.timestamp.start.at.operation.time",
@@ -40,7 +40,7 @@ enum PeerRead implements Contender {
         yield OtherConnector.mongoKafka(config, Map.of());
       }
       case DEBEZIUM -> {
-        Map<String, String> config = config(Connector.DEBEZIUM, course);
+        Map<String, String> config = config(Connector.DEBEZIUM, scenario);
         config.put("snapshot.mode", "no_data");
         config.put("capture.start.op.time", Long.toString(from.getValue()));
         yield OtherConnector.debezium(config, Map.of());
@@ -48,10 +48,10 @@ enum PeerRead implements Contender {
     };
   }
 
-  private static Map<String, String> config(Connector connector, Course course) {
+  private static Map<String, String> config(Connector connector, Scenario scenario) {
     Map<String, String> config = new HashMap<>();
     connector
-        .config(course.stream(), course.mongoUri(), course.database())
+        .config(scenario.stream(), scenario.mongoUri(), scenario.database())
         .forEach((key, value) -> config.put(key, value.asString().getValue()));
     return config;
   }

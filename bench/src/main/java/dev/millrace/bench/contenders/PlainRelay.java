@@ -4,7 +4,7 @@ import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
 import com.mongodb.client.MongoCursor;
 import dev.millrace.bench.setup.Broker;
-import dev.millrace.bench.setup.Course;
+import dev.millrace.bench.setup.Scenario;
 import io.nats.client.JetStream;
 import io.nats.client.PublishOptions;
 import java.nio.charset.StandardCharsets;
@@ -22,20 +22,20 @@ public final class PlainRelay implements Contender {
       JsonWriterSettings.builder().outputMode(JsonMode.RELAXED).build();
 
   @Override
-  public void run(Course course) throws Exception {
-    try (Broker broker = Broker.connect(course.sinkUrl());
-        MongoClient client = MongoClients.create(course.mongoUri())) {
-      broker.create(course.stream());
+  public void run(Scenario scenario) throws Exception {
+    try (Broker broker = Broker.connect(scenario.sinkUrl());
+        MongoClient client = MongoClients.create(scenario.mongoUri())) {
+      broker.create(scenario.stream());
       JetStream jetStream = broker.jetStream();
-      try (MongoCursor<RawBsonDocument> events = DriverWatch.open(client, course)) {
+      try (MongoCursor<RawBsonDocument> events = DriverWatch.open(client, scenario)) {
         Acks acks = new Acks();
-        for (long sent = 0; sent < course.events(); sent++) {
+        for (long sent = 0; sent < scenario.events(); sent++) {
           RawBsonDocument event = events.next();
           String token = event.getDocument("_id").getString("_data").getValue();
           String collection = event.getDocument("ns").getString("coll").getValue();
           acks.add(
               jetStream.publishAsync(
-                  course.stream() + "." + collection,
+                  scenario.stream() + "." + collection,
                   event.toJson(RELAXED).getBytes(StandardCharsets.UTF_8),
                   PublishOptions.builder().messageId(token).build()));
         }

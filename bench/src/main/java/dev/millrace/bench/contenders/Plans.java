@@ -1,6 +1,6 @@
 package dev.millrace.bench.contenders;
 
-import dev.millrace.bench.setup.Course;
+import dev.millrace.bench.setup.Scenario;
 import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.checkpoint.CheckpointStore.Owner;
 import dev.millrace.checkpoint.mongo.MongoCheckpointStore;
@@ -44,18 +44,18 @@ public final class Plans {
   }
 
   static PipelinePlan plan(
-      Course course,
+      Scenario scenario,
       Supplier<Sink> sink,
       Supplier<CheckpointStore> store,
       StartFrom from,
       CopyPlan copy) {
     return new PipelinePlan(
-        course.stream(),
+        scenario.stream(),
         new MongoSourceOpener(
             source(
-                course.mongoUri(),
-                course.database(),
-                course.lookup() || course.isCopy() ? FullDocument.LOOKUP : FullDocument.DELTA)),
+                scenario.mongoUri(),
+                scenario.database(),
+                scenario.lookup() || scenario.isCopy() ? FullDocument.LOOKUP : FullDocument.DELTA)),
         sink,
         store,
         from,
@@ -78,22 +78,22 @@ public final class Plans {
         0);
   }
 
-  static Supplier<CheckpointStore> mongoStore(Course course) {
+  static Supplier<CheckpointStore> mongoStore(Scenario scenario) {
     return () ->
         new MongoCheckpointStore(
-            course.mongoUri(), new Namespace(STATE_DATABASE, POSITIONS), course.stream());
+            scenario.mongoUri(), new Namespace(STATE_DATABASE, POSITIONS), scenario.stream());
   }
 
-  static Supplier<Sink> jetStream(Course course) {
+  static Supplier<Sink> jetStream(Scenario scenario) {
     NatsTarget config =
         new NatsTarget(
-            List.of(new Secret(course.sinkUrl())),
-            course.stream(),
+            List.of(new Secret(scenario.sinkUrl())),
+            scenario.stream(),
             new NatsLogin.None(),
             Optional.empty(),
             false,
             JsonMode.RELAXED,
             1);
-    return () -> JetStreamSink.open(config, course.stream());
+    return () -> JetStreamSink.open(config, scenario.stream());
   }
 }

@@ -4,7 +4,7 @@ import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
 import com.mongodb.client.MongoDatabase;
-import dev.millrace.bench.setup.Course;
+import dev.millrace.bench.setup.Scenario;
 import java.util.List;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
@@ -18,18 +18,18 @@ import org.bson.RawBsonDocument;
  */
 final class RawLoop implements Contender {
   @Override
-  public void run(Course course) {
-    try (MongoClient client = MongoClients.create(course.mongoUri());
+  public void run(Scenario scenario) {
+    try (MongoClient client = MongoClients.create(scenario.mongoUri());
         ClientSession session = client.startSession()) {
-      MongoDatabase database = client.getDatabase(course.database());
+      MongoDatabase database = client.getDatabase(scenario.database());
       BsonDocument cursor =
-          cursor(database.runCommand(session, open(course), RawBsonDocument.class));
+          cursor(database.runCommand(session, open(scenario), RawBsonDocument.class));
       BsonDocument more =
           new BsonDocument("getMore", new BsonInt64(cursor.getNumber("id").longValue()))
               .append("collection", new BsonString("$cmd.aggregate"))
               .append("maxTimeMS", new BsonInt64(1_000));
       long seen = cursor.getArray("firstBatch").size();
-      while (seen < course.events()) {
+      while (seen < scenario.events()) {
         seen +=
             cursor(database.runCommand(session, more, RawBsonDocument.class))
                 .getArray("nextBatch")
@@ -42,9 +42,9 @@ final class RawLoop implements Contender {
     return reply.getDocument("cursor");
   }
 
-  private static BsonDocument open(Course course) {
-    BsonDocument stage = new BsonDocument("startAtOperationTime", course.from());
-    if (course.lookup()) {
+  private static BsonDocument open(Scenario scenario) {
+    BsonDocument stage = new BsonDocument("startAtOperationTime", scenario.from());
+    if (scenario.lookup()) {
       stage.append("fullDocument", new BsonString("updateLookup"));
     }
     return new BsonDocument("aggregate", new BsonInt32(1))

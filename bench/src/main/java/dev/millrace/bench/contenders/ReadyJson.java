@@ -2,8 +2,8 @@ package dev.millrace.bench.contenders;
 
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
-import dev.millrace.bench.setup.Course;
 import dev.millrace.bench.setup.Orders;
+import dev.millrace.bench.setup.Scenario;
 import dev.millrace.json.BsonJson;
 import dev.millrace.json.JsonBuffer;
 import dev.millrace.json.JsonMode;
@@ -20,12 +20,12 @@ final class ReadyJson {
   /**
    * Hands over {@value #POOL} documents, or all if there are fewer, each with its JSON in UTF-8.
    */
-  static void read(Course course, JsonMode mode, BiConsumer<BsonDocument, byte[]> taker) {
+  static void read(Scenario scenario, JsonMode mode, BiConsumer<BsonDocument, byte[]> taker) {
     JsonBuffer json = new JsonBuffer();
-    try (MongoClient client = MongoClients.create(course.mongoUri())) {
+    try (MongoClient client = MongoClients.create(scenario.mongoUri())) {
       for (BsonDocument document :
           client
-              .getDatabase(course.database())
+              .getDatabase(scenario.database())
               .getCollection(Orders.COLLECTION, BsonDocument.class)
               .find()
               .limit(POOL)) {

@@ -3,7 +3,7 @@ package dev.millrace.bench.rounds;
 import dev.millrace.bench.contenders.Contender;
 import dev.millrace.bench.contenders.Contenders;
 import dev.millrace.bench.process.ProcStat;
-import dev.millrace.bench.setup.Course;
+import dev.millrace.bench.setup.Scenario;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
@@ -35,43 +35,43 @@ public final class Child {
    */
   public static void run(String[] args) throws Exception {
     BlockingQueue<String> orders = listenToParent();
-    Course course = Course.ofJson(args[1]);
+    Scenario scenario = Scenario.ofJson(args[1]);
     if (args[0].equals("serve")) {
-      Contenders.jetStream().serve(course);
+      Contenders.jetStream().serve(scenario);
       return;
     }
     Contender contender = Contenders.named(args[0]).contender().get();
-    long warmUp = Math.min(Long.parseLong(args[2]), course.events());
-    if (Course.eachWarmUp(warmUp) > 0) {
-      for (Course part : course.warmUps(warmUp)) {
+    long warmUp = Math.min(Long.parseLong(args[2]), scenario.events());
+    if (Scenario.eachWarmUp(warmUp) > 0) {
+      for (Scenario part : scenario.warmUps(warmUp)) {
         contender.run(part);
       }
     }
     System.out.println(WARMED_UP);
     for (String stream = orders.take(); !stream.equals(END); stream = orders.take()) {
       System.gc();
-      System.out.println(MEASURED + measured(contender, course.into(stream)).toJson());
+      System.out.println(MEASURED + measured(contender, scenario.into(stream)).toJson());
     }
     // Exit although a client may have left threads running. A flight recording is still written.
     System.exit(0);
   }
 
-  private static BsonDocument measured(Contender contender, Course course) throws Exception {
+  private static BsonDocument measured(Contender contender, Scenario scenario) throws Exception {
     long self = ProcessHandle.current().pid();
     HeapWatch heap = HeapWatch.start();
     double ownCpu = ProcStat.cpuSeconds(self);
-    double mongodCpu = ProcStat.cpuSeconds(course.mongodPid());
-    double sinkCpu = ProcStat.cpuSeconds(course.sinkPid());
+    double mongodCpu = ProcStat.cpuSeconds(scenario.mongodPid());
+    double sinkCpu = ProcStat.cpuSeconds(scenario.sinkPid());
     long start = System.nanoTime();
-    contender.run(course);
+    contender.run(scenario);
     double seconds = (System.nanoTime() - start) / 1e9;
     BsonDocument run =
-        new BsonDocument("events", new BsonInt64(course.events()))
+        new BsonDocument("events", new BsonInt64(scenario.events()))
             .append("seconds", new BsonDouble(seconds))
             .append("cpu", new BsonDouble(ProcStat.cpuSeconds(self) - ownCpu))
             .append(
-                "mongodCpu", new BsonDouble(ProcStat.cpuSeconds(course.mongodPid()) - mongodCpu))
-            .append("sinkCpu", new BsonDouble(ProcStat.cpuSeconds(course.sinkPid()) - sinkCpu))
+                "mongodCpu", new BsonDouble(ProcStat.cpuSeconds(scenario.mongodPid()) - mongodCpu))
+            .append("sinkCpu", new BsonDouble(ProcStat.cpuSeconds(scenario.sinkPid()) - sinkCpu))
             .append("heap", new BsonInt64(heap.most()))
             .append("kept", new BsonInt64(heap.mostKept()))
             .append("rss", new BsonInt64(ProcStat.ownPeakBytes()));

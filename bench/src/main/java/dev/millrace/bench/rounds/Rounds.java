@@ -6,8 +6,8 @@ import dev.millrace.bench.contenders.PlainRelay;
 import dev.millrace.bench.process.Jvm;
 import dev.millrace.bench.report.Report;
 import dev.millrace.bench.report.Results;
-import dev.millrace.bench.setup.Course;
 import dev.millrace.bench.setup.Options;
+import dev.millrace.bench.setup.Scenario;
 import dev.millrace.bench.setup.UsageException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -125,7 +125,7 @@ public final class Rounds {
     void delete(String stream) throws Exception;
   }
 
-  public void run(List<Entry> entries, Course course, Leftovers leftovers, Results results)
+  public void run(List<Entry> entries, Scenario scenario, Leftovers leftovers, Results results)
       throws Exception {
     Map<String, ChildProcess> kept = new HashMap<>();
     for (int round = 1; round <= rounds; round++) {
@@ -134,7 +134,7 @@ public final class Rounds {
         ChildProcess child = kept.remove(entry.name());
         String stream = stream(entry.name(), round);
         if (child == null) {
-          child = warmedUp(entry, course.into(stream), leftovers);
+          child = warmedUp(entry, scenario.into(stream), leftovers);
         }
         add(entry.name(), round, child.run(stream), results);
         if (round % roundsPerJvm == 0 || round == rounds) {
@@ -153,10 +153,10 @@ public final class Rounds {
    * @param as the name that the result is kept under
    */
   public void one(
-      Entry entry, String as, Course course, int round, Leftovers leftovers, Results results)
+      Entry entry, String as, Scenario scenario, int round, Leftovers leftovers, Results results)
       throws Exception {
     String stream = stream(as, round);
-    ChildProcess child = warmedUp(entry, course.into(stream), leftovers);
+    ChildProcess child = warmedUp(entry, scenario.into(stream), leftovers);
     add(as, round, child.run(stream), results);
     child.end();
     leftovers.delete(stream);
@@ -166,16 +166,17 @@ public final class Rounds {
     return name.replace('-', '_') + "_" + round;
   }
 
-  private ChildProcess warmedUp(Entry entry, Course course, Leftovers leftovers) throws Exception {
+  private ChildProcess warmedUp(Entry entry, Scenario scenario, Leftovers leftovers)
+      throws Exception {
     Contender contender = entry.contender().get();
     List<String> options = new ArrayList<>(contender.jvmOptions());
-    flags.forEach(flag -> options.add(flag.replace("NAME", course.stream())));
-    List<String> args = List.of(entry.name(), course.toJson(), Long.toString(warmUp));
+    flags.forEach(flag -> options.add(flag.replace("NAME", scenario.stream())));
+    List<String> args = List.of(entry.name(), scenario.toJson(), Long.toString(warmUp));
     ChildProcess child =
         ChildProcess.warmedUp(
             entry.name(), Jvm.child(entry.heap(), options, contender.libraries(), args));
     // Otherwise the server would hold it during the measurement, and need new memory for that.
-    for (String warmUpStream : Course.warmUpStreams(course.stream())) {
+    for (String warmUpStream : Scenario.warmUpStreams(scenario.stream())) {
       leftovers.delete(warmUpStream);
     }
     return child;

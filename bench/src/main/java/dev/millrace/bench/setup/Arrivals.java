@@ -33,7 +33,8 @@ public final class Arrivals implements AutoCloseable {
    * Passes each new change to the listener, on one thread and in order, until the connection
    * closes.
    */
-  public static void tell(Broker broker, String stream, Consumer<Message> told) throws Exception {
+  public static void tell(Broker broker, String stream, Consumer<Message> listener)
+      throws Exception {
     Dispatcher dispatcher = broker.connection().createDispatcher();
     PushSubscribeOptions options =
         PushSubscribeOptions.builder().stream(stream)
@@ -51,7 +52,7 @@ public final class Arrivals implements AutoCloseable {
             message -> {
               // Skip the messages with Millrace's own state.
               if (message.isJetStream() && !message.getSubject().contains(".$")) {
-                told.accept(message);
+                listener.accept(message);
               }
             },
             false,

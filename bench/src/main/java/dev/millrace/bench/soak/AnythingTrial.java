@@ -5,7 +5,7 @@ import dev.millrace.bench.anything.Tester;
 import dev.millrace.bench.setup.Options;
 import dev.millrace.bench.setup.UsageException;
 import dev.millrace.bench.soak.Soak.Outcome;
-import dev.millrace.bench.soak.Soak.Wish;
+import dev.millrace.bench.soak.Soak.TrialRequest;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -23,13 +23,13 @@ final class AnythingTrial {
 
   private AnythingTrial() {}
 
-  static Outcome run(Wish wish) {
-    return run(wish, wish.options().text("--sink"));
+  static Outcome run(TrialRequest request) {
+    return run(request, request.options().text("--sink"));
   }
 
   /** Runs seeds for {@code --rounds} and {@code --minutes}, up to the first failure. */
-  static Outcome run(Wish wish, @Nullable String sink) {
-    Options options = wish.options();
+  static Outcome run(TrialRequest request, @Nullable String sink) {
+    Options options = request.options();
     Tester tester =
         new Tester(
             choices(options, sink),
@@ -41,9 +41,9 @@ final class AnythingTrial {
     long seeds = 0;
     Optional<String> failure = Optional.empty();
     while (failure.isEmpty()
-        && (seeds < wish.roundsOr(1)
-            || System.nanoTime() - began < TimeUnit.MINUTES.toNanos(wish.minutes()))) {
-      failure = tester.run(wish.seedOr(1) + seeds++, (int) options.number("--steps", STEPS));
+        && (seeds < request.roundsOr(1)
+            || System.nanoTime() - began < TimeUnit.MINUTES.toNanos(request.minutes()))) {
+      failure = tester.run(request.seedOr(1) + seeds++, (int) options.number("--steps", STEPS));
     }
     failure.ifPresent(Soak::say);
     return new Outcome(

@@ -8,7 +8,7 @@ import dev.millrace.bench.cluster.Schedule.Fault;
 import dev.millrace.bench.cluster.Schedule.Step;
 import dev.millrace.bench.cluster.Terms;
 import dev.millrace.bench.soak.Soak.Outcome;
-import dev.millrace.bench.soak.Soak.Wish;
+import dev.millrace.bench.soak.Soak.TrialRequest;
 import dev.millrace.lab.Comparison;
 import dev.millrace.lab.MongoServers;
 import dev.millrace.lab.Workload;
@@ -37,11 +37,11 @@ final class ClusterTrial {
     this.instances = instances;
   }
 
-  static Outcome run(Wish wish) throws Exception {
+  static Outcome run(TrialRequest request) throws Exception {
     long started = System.nanoTime();
-    long seed = wish.seedOr(1);
-    List<Step> steps = Schedule.draw(seed, TimeUnit.MINUTES.toMillis(wish.minutesOr(2)));
-    try (Receiver receiver = Receiver.start(wish.sink());
+    long seed = request.seedOr(1);
+    List<Step> steps = Schedule.draw(seed, TimeUnit.MINUTES.toMillis(request.minutesOr(2)));
+    try (Receiver receiver = Receiver.start(request.sink());
         MongoServers mongo = MongoServers.builder().nodes(3).start()) {
       Workload workload =
           Workload.builder(mongo.client(), Receiver.DATABASE)

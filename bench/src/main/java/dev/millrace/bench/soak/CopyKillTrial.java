@@ -8,7 +8,7 @@ import dev.millrace.bench.setup.Writer;
 import dev.millrace.bench.soak.CopyTarget.Kind;
 import dev.millrace.bench.soak.CopyTarget.Servers;
 import dev.millrace.bench.soak.Soak.Outcome;
-import dev.millrace.bench.soak.Soak.Wish;
+import dev.millrace.bench.soak.Soak.TrialRequest;
 import dev.millrace.lab.Comparison;
 import dev.millrace.lab.MongoServers;
 import dev.millrace.lab.NatsServer;
@@ -53,15 +53,15 @@ final class CopyKillTrial {
     this.random = new Random(seed);
   }
 
-  static Outcome run(Wish wish) throws Exception {
+  static Outcome run(TrialRequest request) throws Exception {
     long started = System.nanoTime();
-    long rounds = wish.roundsOr(10);
+    long rounds = request.roundsOr(10);
     try (MongoServers mongo = MongoServers.replicaSet();
         NatsServer nats = NatsServer.builder().start();
         PostgresServer postgres = PostgresServer.builder().start()) {
       CopyKillTrial trial =
-          new CopyKillTrial(new Servers(mongo, nats, postgres), wish.seedOr(rounds));
-      List<Kind> kinds = kinds(wish);
+          new CopyKillTrial(new Servers(mongo, nats, postgres), request.seedOr(rounds));
+      List<Kind> kinds = kinds(request);
       long killed = 0;
       for (int copy = 0; killed < rounds || copy < kinds.size(); copy++) {
         // Each kind of target gets its share of the kills, however fast its snapshot is.
@@ -75,17 +75,17 @@ final class CopyKillTrial {
     }
   }
 
-  private static List<Kind> kinds(Wish wish) {
-    if (wish.sink().isEmpty()) {
+  private static List<Kind> kinds(TrialRequest request) {
+    if (request.sink().isEmpty()) {
       return List.of(Kind.values());
     }
     return Stream.of(Kind.values())
-        .filter(kind -> kind.name().equalsIgnoreCase(wish.sink()))
+        .filter(kind -> kind.name().equalsIgnoreCase(request.sink()))
         .findFirst()
         .map(List::of)
         .orElseThrow(() ->
             new UsageException(
-                "--sink: found " + wish.sink() + "; expected sqlite, postgres or jetstream"));
+                "--sink: found " + request.sink() + "; expected sqlite, postgres or jetstream"));
   }
 
   /** Runs one snapshot to its end, and returns the number of kills. */

@@ -7,7 +7,7 @@ import dev.millrace.bench.process.Program;
 import dev.millrace.bench.setup.Broker;
 import dev.millrace.bench.setup.Orders;
 import dev.millrace.bench.soak.Soak.Outcome;
-import dev.millrace.bench.soak.Soak.Wish;
+import dev.millrace.bench.soak.Soak.TrialRequest;
 import dev.millrace.lab.MongoServers;
 import dev.millrace.lab.NatsServer;
 import io.nats.client.api.StreamState;
@@ -29,8 +29,8 @@ final class IdleTrial {
 
   private IdleTrial() {}
 
-  static Outcome run(Wish wish) throws Exception {
-    long minutes = wish.minutesOr(1);
+  static Outcome run(TrialRequest request) throws Exception {
+    long minutes = request.minutesOr(1);
     try (MongoServers mongo = MongoServers.replicaSet();
         NatsServer nats = NatsServer.builder().start();
         Broker broker = Broker.connect(nats.url())) {

@@ -19,7 +19,7 @@ public final class Soak {
   private record Entry(String name, String what, Trial trial) {}
 
   /** The options of a trial. The trial has defaults for those that are missing. */
-  record Wish(long rounds, long minutes, long seed, String sink, Options options) {
+  record TrialRequest(long rounds, long minutes, long seed, String sink, Options options) {
     long roundsOr(long usual) {
       return rounds > 0 ? rounds : usual;
     }
@@ -38,7 +38,7 @@ public final class Soak {
 
   @FunctionalInterface
   interface Trial {
-    Outcome run(Wish wish) throws Exception;
+    Outcome run(TrialRequest request) throws Exception;
   }
 
   private static final List<Entry> TRIALS =
@@ -55,7 +55,7 @@ public final class Soak {
           new Entry(
               "kill",
               "`anything`, with JetStream as the target",
-              wish -> AnythingTrial.run(wish, "nats")),
+              request -> AnythingTrial.run(request, "nats")),
           new Entry(
               "copy-kill",
               "kills Millrace with SIGKILL, --rounds times (default 10), during snapshots of changing"
@@ -113,14 +113,14 @@ public final class Soak {
     if (sink != null && !entry.what().contains("--sink")) {
       throw new UsageException("do not use --sink with `%s`%n%s".formatted(name, usage()));
     }
-    Wish wish =
-        new Wish(
-            wish(options, "--rounds"),
-            wish(options, "--minutes"),
-            wish(options, "--seed"),
+    TrialRequest request =
+        new TrialRequest(
+            request(options, "--rounds"),
+            request(options, "--minutes"),
+            request(options, "--seed"),
             sink == null ? "" : sink,
             options);
-    Outcome outcome = entry.trial().run(wish);
+    Outcome outcome = entry.trial().run(request);
     BsonDocument line =
         new BsonDocument("trial", new BsonString(name))
             .append("good", BsonBoolean.valueOf(outcome.good()));
@@ -129,7 +129,7 @@ public final class Soak {
     return outcome.good();
   }
 
-  private static long wish(Options options, String name) {
+  private static long request(Options options, String name) {
     return options.has(name) ? options.number(name, 0) : 0;
   }
 

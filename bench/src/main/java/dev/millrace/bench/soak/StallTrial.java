@@ -8,7 +8,7 @@ import dev.millrace.bench.process.Jvm;
 import dev.millrace.bench.process.Program;
 import dev.millrace.bench.setup.Orders;
 import dev.millrace.bench.soak.Soak.Outcome;
-import dev.millrace.bench.soak.Soak.Wish;
+import dev.millrace.bench.soak.Soak.TrialRequest;
 import dev.millrace.lab.MongoServers;
 import dev.millrace.lab.Ports;
 import java.io.BufferedReader;
@@ -50,8 +50,8 @@ final class StallTrial {
 
   private StallTrial() {}
 
-  static Outcome run(Wish wish) throws Exception {
-    long rounds = wish.roundsOr(1);
+  static Outcome run(TrialRequest request) throws Exception {
+    long rounds = request.roundsOr(1);
     BsonDocument figures = new BsonDocument();
     boolean good = true;
     for (long round = 1; round <= rounds && good; round++) {

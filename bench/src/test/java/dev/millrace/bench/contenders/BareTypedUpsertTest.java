@@ -2,8 +2,8 @@ package dev.millrace.bench.contenders;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.millrace.bench.setup.Course;
 import dev.millrace.bench.setup.Orders;
+import dev.millrace.bench.setup.Scenario;
 import dev.millrace.lab.Lab;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -20,13 +20,13 @@ class BareTypedUpsertTest {
 
   private final String name = Lab.freshName("typed");
 
-  private Course course(String schema) {
-    return new Course(
+  private Scenario scenario(String schema) {
+    return new Scenario(
         Lab.mongo().uri(),
         name,
         new BsonTimestamp(),
         DOCUMENTS,
-        Course.Task.COPY,
+        Scenario.Task.COPY,
         Lab.postgres().url(),
         schema,
         ProcessHandle.current().pid(),
@@ -52,9 +52,9 @@ class BareTypedUpsertTest {
   @Test
   void writesTheSameRowsAsMillrace() throws Exception {
     new Orders(Lab.mongo().client(), name, 600).insert(DOCUMENTS);
-    BareTypedUpsert.toPostgres().run(course(name + "_bare"));
-    CopyRun.toTypedPostgres(1).run(course(name + "_millrace"));
+    BareTypedUpsert.toPostgres().run(scenario(name + "_bare"));
+    CopyRun.toTypedPostgres(1).run(scenario(name + "_millrace"));
     assertThat(rows(name + "_bare")).hasSize(DOCUMENTS).isEqualTo(rows(name + "_millrace"));
-    BareTypedUpsert.toSqlite().run(course(name));
+    BareTypedUpsert.toSqlite().run(scenario(name));
   }
 }

@@ -51,16 +51,16 @@ final class ClusterStatus implements Callable<Integer> {
     rows.add(List.of("INSTANCE", "HTTP", "ADDRESS", "ELECTION", "LOG", "ROLE"));
     boolean leads = false;
     for (Instance member : registered(new Wiring(config), config.cluster().get())) {
-      Optional<JsonNode> says = says(member, new RunningInstance(member.http()));
-      String role = says.map(it -> it.path("role").asString("")).orElse("no answer");
+      Optional<JsonNode> clusterView = clusterView(member, new RunningInstance(member.http()));
+      String role = clusterView.map(it -> it.path("role").asString("")).orElse("no answer");
       leads |= role.equals("leader");
       rows.add(
           List.of(
               member.id(),
               member.http(),
               member.raft(),
-              says.map(it -> it.path("election").asString("-")).orElse("-"),
-              says.map(it -> it.path("log_position").asString("-")).orElse("-"),
+              clusterView.map(it -> it.path("election").asString("-")).orElse("-"),
+              clusterView.map(it -> it.path("log_position").asString("-")).orElse("-"),
               role));
     }
     Table.print(rows, console.out());
@@ -75,7 +75,7 @@ final class ClusterStatus implements Callable<Integer> {
   }
 
   /** Returns the member's view of the cluster; empty if no process or a different one answers. */
-  static Optional<JsonNode> says(Instance member, RunningInstance process) {
+  static Optional<JsonNode> clusterView(Instance member, RunningInstance process) {
     return process.cluster().filter(it -> it.path("instance").asString("").equals(member.id()));
   }
 }

@@ -17,8 +17,8 @@ abstract class CollectionsRequestCommand extends RequestCommand {
       })
   private List<String> names = List.of();
 
-  CollectionsRequestCommand(Console console, String what) {
-    super(console, what, new ConfigFileOptions(), new PipelineOption.One());
+  CollectionsRequestCommand(Console console, String action) {
+    super(console, action, new ConfigFileOptions(), new PipelineOption.One());
   }
 
   @Override

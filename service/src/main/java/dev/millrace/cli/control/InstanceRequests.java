@@ -3,7 +3,7 @@ package dev.millrace.cli.control;
 import dev.millrace.cli.common.CommandFailure;
 import dev.millrace.cli.common.ExitCode;
 import dev.millrace.client.RunningInstance;
-import dev.millrace.client.RunningInstance.Told;
+import dev.millrace.client.RunningInstance.Response;
 import dev.millrace.config.MillraceConfig;
 import dev.millrace.config.PipelineConfig;
 import java.util.Map;
@@ -13,22 +13,23 @@ public final class InstanceRequests {
   private InstanceRequests() {}
 
   /** Returns the API path of an action on a pipeline. */
-  public static String path(PipelineConfig pipeline, String what) {
-    return RequestCommand.path(pipeline.name(), what);
+  public static String path(PipelineConfig pipeline, String action) {
+    return RequestCommand.path(pipeline.name(), action);
   }
 
   /**
    * @throws CommandFailure if no instance answers, or it refuses
    */
-  public static Told ask(MillraceConfig config, String path, Map<String, ?> body) {
+  public static Response ask(MillraceConfig config, String path, Map<String, ?> body) {
     RunningInstance instance = RunningInstance.of(config.http()).leading();
-    Told told =
+    Response response =
         instance
             .ask(path, body, config.http().token())
             .orElseThrow(() -> RequestCommand.noInstance(instance));
-    if (told.isRefusal()) {
-      throw new CommandFailure(ExitCode.ofHttp(told.status()), told.code(), told.message());
+    if (response.isRefusal()) {
+      throw new CommandFailure(
+          ExitCode.ofHttp(response.status()), response.code(), response.message());
     }
-    return told;
+    return response;
   }
 }

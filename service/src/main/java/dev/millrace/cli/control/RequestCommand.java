@@ -6,7 +6,7 @@ import dev.millrace.cli.common.Console;
 import dev.millrace.cli.common.ExitCode;
 import dev.millrace.cli.common.PipelineOption;
 import dev.millrace.client.RunningInstance;
-import dev.millrace.client.RunningInstance.Told;
+import dev.millrace.client.RunningInstance.Response;
 import dev.millrace.config.LogConfig;
 import dev.millrace.config.MillraceConfig;
 import java.net.URLEncoder;
@@ -25,16 +25,16 @@ public abstract class RequestCommand implements Callable<Integer> {
       "The running instance does the work. This command connects to it at `http.host` and `http.port`, and sends `http.token` or the variable HTTP_TOKEN.";
 
   private final Console console;
-  private final String what;
+  private final String action;
   @Mixin private final ConfigFileOptions options;
   @Mixin private final PipelineOption which;
 
   /**
-   * @param what the last segment of the API path
+   * @param action the last segment of the API path
    */
-  RequestCommand(Console console, String what, ConfigFileOptions options, PipelineOption which) {
+  RequestCommand(Console console, String action, ConfigFileOptions options, PipelineOption which) {
     this.console = console;
-    this.what = what;
+    this.action = action;
     this.options = options;
     this.which = which;
   }
@@ -55,8 +55,8 @@ public abstract class RequestCommand implements Callable<Integer> {
   public Integer call() {
     MillraceConfig config = options.load(console, LogConfig.Level.WARN);
     String path = path(config, which.pipeline());
-    Told told = InstanceRequests.ask(config, path, body());
-    console.out().println(told.message());
+    Response response = InstanceRequests.ask(config, path, body());
+    console.out().println(response.message());
     return isForFollowers() && !askFollowers(config, path) ? ExitCode.FAILED : ExitCode.OK;
   }
 
@@ -69,18 +69,18 @@ public abstract class RequestCommand implements Callable<Integer> {
   private boolean askFollowers(MillraceConfig config, String path) {
     boolean all = true;
     for (RunningInstance one : RunningInstance.of(config.http()).leading().others()) {
-      Optional<Told> told = one.ask(path, body(), config.http().token());
-      if (told.isEmpty()) {
+      Optional<Response> response = one.ask(path, body(), config.http().token());
+      if (response.isEmpty()) {
         console.out().println("follower %s does not answer".formatted(one.address()));
-      } else if (told.get().isRefusal()) {
+      } else if (response.get().isRefusal()) {
         all = false;
         console
             .err()
             .println(
                 "%s: follower %s: %s"
-                    .formatted(told.get().code(), one.address(), told.get().message()));
+                    .formatted(response.get().code(), one.address(), response.get().message()));
       } else {
-        console.out().println("follower %s: %s".formatted(one.address(), told.get().message()));
+        console.out().println("follower %s: %s".formatted(one.address(), response.get().message()));
       }
     }
     return all;
@@ -88,18 +88,18 @@ public abstract class RequestCommand implements Callable<Integer> {
 
   private String path(MillraceConfig config, @Nullable String pipeline) {
     if (isForAll() && pipeline == null) {
-      return "/api/" + what;
+      return "/api/" + action;
     }
     String name = ConfigFileOptions.one(config, pipeline).name();
-    return path(name, what);
+    return path(name, action);
   }
 
   /** Returns the API path of an action on a pipeline. */
-  public static String path(String pipeline, String what) {
+  public static String path(String pipeline, String action) {
     return "/api/pipelines/"
         + URLEncoder.encode(pipeline, StandardCharsets.UTF_8).replace("+", "%20")
         + "/"
-        + what;
+        + action;
   }
 
   /** The error for an instance that does not answer. */

@@ -32,7 +32,7 @@ final class DeadLettersDiscard implements Callable<Integer> {
   private final Console console;
   @Mixin private ConfigFileOptions options = new ConfigFileOptions();
   @Mixin private PipelineOption which = new PipelineOption.One();
-  @Mixin private DeadLetterSelection meant = new DeadLetterSelection();
+  @Mixin private DeadLetterSelection selection = new DeadLetterSelection();
 
   @Option(
       names = "--all",
@@ -52,14 +52,14 @@ final class DeadLettersDiscard implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    meant.demand(all);
+    selection.demand(all);
     MillraceConfig config = options.load(console, LogConfig.Level.WARN);
     PipelineConfig pipeline = ConfigFileOptions.one(config, which.pipeline());
-    DeadLetterFilter some = meant.of(pipeline);
+    DeadLetterFilter some = selection.of(pipeline);
     try (DeadLetterStore box = new Wiring(config).letters(pipeline)) {
       long count = box.count(some);
       if (count == 0 && !all) {
-        throw meant.none(pipeline);
+        throw selection.none(pipeline);
       }
       if (count > 1 && !yes) {
         throw CommandFailure.usage(

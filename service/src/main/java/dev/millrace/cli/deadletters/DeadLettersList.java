@@ -34,7 +34,7 @@ final class DeadLettersList implements Callable<Integer> {
   private final Console console;
   @Mixin private ConfigFileOptions options = new ConfigFileOptions();
   @Mixin private PipelineOption which = new PipelineOption.One();
-  @Mixin private DeadLetterSelection meant = new DeadLetterSelection();
+  @Mixin private DeadLetterSelection selection = new DeadLetterSelection();
 
   @Option(
       names = "--limit",
@@ -71,7 +71,7 @@ final class DeadLettersList implements Callable<Integer> {
     MillraceConfig config = options.load(console, LogConfig.Level.WARN);
     PipelineConfig pipeline = ConfigFileOptions.one(config, which.pipeline());
     try (DeadLetterStore box = new Wiring(config).letters(pipeline)) {
-      print(box, meant.of(pipeline));
+      print(box, selection.of(pipeline));
     }
     return ExitCode.OK;
   }

@@ -7,7 +7,7 @@ import dev.millrace.cli.common.PipelineOption;
 import dev.millrace.cli.common.Table;
 import dev.millrace.cli.control.InstanceRequests;
 import dev.millrace.cli.control.RequestCommand;
-import dev.millrace.client.RunningInstance.Told;
+import dev.millrace.client.RunningInstance.Response;
 import dev.millrace.config.LogConfig;
 import dev.millrace.config.MillraceConfig;
 import dev.millrace.config.PipelineConfig;
@@ -46,7 +46,7 @@ final class DeadLettersReplay implements Callable<Integer> {
   private final Console console;
   @Mixin private ConfigFileOptions options = new ConfigFileOptions();
   @Mixin private PipelineOption which = new PipelineOption.One();
-  @Mixin private DeadLetterSelection meant = new DeadLetterSelection();
+  @Mixin private DeadLetterSelection selection = new DeadLetterSelection();
 
   @Option(
       names = "--all",
@@ -59,30 +59,30 @@ final class DeadLettersReplay implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    meant.demand(all);
+    selection.demand(all);
     MillraceConfig config = options.load(console, LogConfig.Level.WARN);
     PipelineConfig pipeline = ConfigFileOptions.one(config, which.pipeline());
     String path = InstanceRequests.path(pipeline, "deadletters/replay");
-    Map<String, Object> body = meant.body();
+    Map<String, Object> body = selection.body();
     body.put("limit", DeadLetterStore.PAGE);
     Tally tally = new Tally();
     while (true) {
-      Told told = InstanceRequests.ask(config, path, body);
-      if (told.isPending()) {
-        console.out().println(told.message());
+      Response response = InstanceRequests.ask(config, path, body);
+      if (response.isPending()) {
+        console.out().println(response.message());
         return ExitCode.FAILED;
       }
-      tally.add(told.body());
-      JsonNode next = told.body().path("next");
+      tally.add(response.body());
+      JsonNode next = response.body().path("next");
       if (!next.isString()) {
         break;
       }
       body.put("after", next.asString());
     }
     if (tally.replayed == 0 && !all) {
-      throw meant.none(pipeline);
+      throw selection.none(pipeline);
     }
-    return tally.told();
+    return tally.response();
   }
 
   /** Adds up the results of all replay requests. */
@@ -109,7 +109,7 @@ final class DeadLettersReplay implements Callable<Integer> {
       }
     }
 
-    int told() {
+    int response() {
       long left = replayed - ended;
       console
           .out()

@@ -36,7 +36,7 @@ final class DeadLettersShow implements Callable<Integer> {
   private final Console console;
   @Mixin private ConfigFileOptions options = new ConfigFileOptions();
   @Mixin private PipelineOption which = new PipelineOption.One();
-  @Mixin private DeadLetterSelection meant = new DeadLetterSelection();
+  @Mixin private DeadLetterSelection selection = new DeadLetterSelection();
 
   @Parameters(
       paramLabel = "ID",
@@ -52,17 +52,17 @@ final class DeadLettersShow implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    if ((bare == null) == (meant.id == null)) {
+    if ((bare == null) == (selection.id == null)) {
       throw CommandFailure.usage(
           "name one dead letter by the ID that `millrace deadletters list` prints");
     }
-    meant.id = bare == null ? meant.id : bare;
+    selection.id = bare == null ? selection.id : bare;
     MillraceConfig config = options.load(console, LogConfig.Level.WARN);
     PipelineConfig pipeline = ConfigFileOptions.one(config, which.pipeline());
     try (DeadLetterStore box = new Wiring(config).letters(pipeline)) {
-      List<DeadLetter> letters = box.page(meant.of(pipeline), Optional.empty(), MOST);
+      List<DeadLetter> letters = box.page(selection.of(pipeline), Optional.empty(), MOST);
       if (letters.isEmpty()) {
-        throw meant.none(pipeline);
+        throw selection.none(pipeline);
       }
       for (DeadLetter letter : letters) {
         print(box.find(letter.address()).orElse(letter));

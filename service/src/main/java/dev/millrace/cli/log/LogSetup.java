@@ -21,7 +21,7 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
    * Libraries for elections and some targets. They log each of their own retries as an error with a
    * stack trace.
    */
-  private static final String CHATTER = "org.apache";
+  private static final String NOISY_LIBRARIES = "org.apache";
 
   @Override
   public ExecutionStatus configure(LoggerContext context) {
@@ -56,6 +56,8 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
     root.setLevel(log.level() == LogConfig.Level.ERROR ? Level.ERROR : Level.WARN);
     Level own = Level.toLevel(log.level().name());
     context.getLogger(OWN).setLevel(own);
-    context.getLogger(CHATTER).setLevel(own.isGreaterOrEqual(Level.INFO) ? Level.OFF : Level.WARN);
+    context
+        .getLogger(NOISY_LIBRARIES)
+        .setLevel(own.isGreaterOrEqual(Level.INFO) ? Level.OFF : Level.WARN);
   }
 }

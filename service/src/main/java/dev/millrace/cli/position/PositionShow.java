@@ -52,7 +52,7 @@ final class PositionShow implements Callable<Integer> {
   private void print(PipelineConfig pipeline, Optional<Stored> stored) {
     Optional<Checkpoint> checkpoint = stored.flatMap(Stored::checkpoint);
     console.out().println(pipeline.name());
-    line("position", checkpoint.map(c -> PositionText.told(c.position())).orElse("none"));
+    line("position", checkpoint.map(c -> PositionText.describe(c.position())).orElse("none"));
     stored.ifPresent(s -> line("term", s.term().toString()));
     checkpoint.map(Checkpoint::deployment).ifPresent(d -> line("deployment", d));
     checkpoint.map(Checkpoint::scope).ifPresent(s -> line("follows", s));

@@ -69,7 +69,7 @@ final class PositionSkip implements Callable<Integer> {
               .source(pipeline)
               .open(from, pipeline.source().start(), from.get().copy().edits())) {
         Change.Streamed next = next(source);
-        console.out().println("skipped     " + told(next));
+        console.out().println("skipped     " + describe(next));
         stopped.move(begun, from, next.event().position(), source, console);
       }
     }
@@ -97,7 +97,7 @@ final class PositionSkip implements Callable<Integer> {
   }
 
   /** Names the operation, collection and id, but never the document's content. */
-  private static String told(Change.Streamed change) {
+  private static String describe(Change.Streamed change) {
     Event event = change.event();
     String where = event.operation().wireName() + " in " + event.namespace();
     if (!(change instanceof Change.OnDocument one)) {

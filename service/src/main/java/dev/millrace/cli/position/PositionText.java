@@ -7,7 +7,7 @@ import dev.millrace.model.Position;
 final class PositionText {
   private PositionText() {}
 
-  static String told(Position position) {
+  static String describe(Position position) {
     return position.data() + " (" + ClusterTime.iso(position.clusterTime()) + ")";
   }
 }

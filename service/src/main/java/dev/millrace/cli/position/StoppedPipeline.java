@@ -88,7 +88,7 @@ public final class StoppedPipeline implements AutoCloseable {
    */
   void move(
       Begun begun, Optional<Checkpoint> was, Position position, Source source, Console console) {
-    String old = was.map(c -> PositionText.told(c.position())).orElse("none");
+    String old = was.map(c -> PositionText.describe(c.position())).orElse("none");
     store.save(
         new Checkpoint(
             position,
@@ -101,7 +101,7 @@ public final class StoppedPipeline implements AutoCloseable {
     LOG.info("pipeline {}: position set from {} to {}", pipeline.name(), old, position);
     console.out().println("pipeline    " + pipeline.name());
     console.out().println("was         " + old);
-    console.out().println("is now      " + PositionText.told(position));
+    console.out().println("is now      " + PositionText.describe(position));
   }
 
   @Override

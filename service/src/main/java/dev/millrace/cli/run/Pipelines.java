@@ -29,7 +29,7 @@ import java.util.stream.Collectors;
  * Starts and stops the pipelines of this process individually. A restarted pipeline keeps only its
  * counters. One thread at a time may make changes; any thread may read.
  */
-final class Pipelines implements Reloader.Steered {
+final class Pipelines implements Reloader.PipelineControl {
   private static final long FIRST_WRITE_SECONDS = 2;
 
   /** All waits together must be shorter than the time limit of an HTTP request. */

@@ -37,12 +37,12 @@ import org.slf4j.LoggerFactory;
 final class Reloader implements Reload {
   private static final Logger LOG = LoggerFactory.getLogger(Reloader.class);
 
-  private final Supplier<ConfigResult> again;
-  private final Steered steered;
-  private final MillraceConfig begun;
+  private final Supplier<ConfigResult> configReader;
+  private final PipelineControl control;
+  private final MillraceConfig initial;
 
   /** The settings that each pipeline runs with. Only the reload thread uses this. */
-  private final Map<String, Held> held = new HashMap<>();
+  private final Map<String, Applied> applied = new HashMap<>();
 
   /** Runs one reload at a time. Each may take as long as a pipeline needs to stop. */
   private final ExecutorService thread =
@@ -52,10 +52,10 @@ final class Reloader implements Reload {
   /**
    * @param own the collections that Millrace itself writes to, and therefore does not replicate
    */
-  private record Held(PipelineConfig config, Set<Namespace> own) {}
+  private record Applied(PipelineConfig config, Set<Namespace> own) {}
 
   /** Stops and starts pipelines. Called by one thread. */
-  interface Steered {
+  interface PipelineControl {
     /**
      * Stops these pipelines, and waits until they have stopped or time out. The process does not
      * exit because of them before {@link #changed}.
@@ -84,15 +84,15 @@ final class Reloader implements Reload {
   }
 
   /**
-   * @param begun the configuration that the process started with
-   * @param again reads the current configuration
+   * @param initial the configuration that the process started with
+   * @param configReader reads the current configuration
    */
-  Reloader(MillraceConfig begun, Supplier<ConfigResult> again, Steered steered) {
-    this.begun = begun;
-    this.again = again;
-    this.steered = steered;
-    for (PipelineConfig pipeline : begun.pipelines()) {
-      held.put(pipeline.name(), new Held(pipeline, begun.own()));
+  Reloader(MillraceConfig initial, Supplier<ConfigResult> configReader, PipelineControl control) {
+    this.initial = initial;
+    this.configReader = configReader;
+    this.control = control;
+    for (PipelineConfig pipeline : initial.pipelines()) {
+      applied.put(pipeline.name(), new Applied(pipeline, initial.own()));
     }
   }
 
@@ -107,13 +107,13 @@ final class Reloader implements Reload {
 
   private void refuseWhatNeedsARestart(MillraceConfig next) {
     List<String> needs = new ArrayList<>();
-    if (!begun.cluster().equals(next.cluster())) {
+    if (!initial.cluster().equals(next.cluster())) {
       needs.add("cluster");
     }
-    if (!begun.http().equals(next.http())) {
+    if (!initial.http().equals(next.http())) {
       needs.add("http");
     }
-    if (!begun.log().equals(next.log())) {
+    if (!initial.log().equals(next.log())) {
       needs.add("log");
     }
     if (!needs.isEmpty()) {
@@ -164,7 +164,7 @@ final class Reloader implements Reload {
   }
 
   private MillraceConfig read() {
-    return switch (again.get()) {
+    return switch (configReader.get()) {
       case ConfigResult.Valid valid -> valid.config();
       case ConfigResult.Faulty faulty ->
           throw Failure.fatal(
@@ -179,7 +179,7 @@ final class Reloader implements Reload {
         next.pipelines().stream().filter(pipeline -> meant.test(pipeline.name())).toList();
     List<PipelineConfig> changed =
         wanted.stream().filter(pipeline -> isChanged(pipeline, next.own())).toList();
-    Set<String> known = Set.copyOf(held.keySet());
+    Set<String> known = Set.copyOf(applied.keySet());
     Set<String> removed = known.stream().filter(meant).collect(Collectors.toSet());
     wanted.forEach(pipeline -> removed.remove(pipeline.name()));
     Map<String, CompletableFuture<PipelineState>> started =
@@ -220,8 +220,8 @@ final class Reloader implements Reload {
 
   /** Discards collections that commands added or removed, so that the file applies again. */
   private CompletableFuture<Void> withoutEdits(String name) {
-    return steered.isEdited(name)
-        ? steered.request(name, new CopyRequest.Reload())
+    return control.isEdited(name)
+        ? control.request(name, new CopyRequest.Reload())
         : CompletableFuture.completedFuture(null);
   }
 
@@ -236,7 +236,7 @@ final class Reloader implements Reload {
    * follows.
    */
   private boolean isChanged(PipelineConfig pipeline, Set<Namespace> own) {
-    Held now = held.get(pipeline.name());
+    Applied now = applied.get(pipeline.name());
     return now == null
         || !now.config().equals(pipeline)
         || own.stream().anyMatch(name -> !now.own().contains(name) && follows(pipeline, name));
@@ -260,24 +260,24 @@ final class Reloader implements Reload {
       MillraceConfig next, List<PipelineConfig> changed, Set<String> removed) {
     Set<String> stopping = new HashSet<>(removed);
     changed.forEach(pipeline -> stopping.add(pipeline.name()));
-    stopping.retainAll(held.keySet());
+    stopping.retainAll(applied.keySet());
     Map<String, CompletableFuture<PipelineState>> started = new LinkedHashMap<>();
     try {
-      Set<String> stopped = steered.stop(stopping);
+      Set<String> stopped = control.stop(stopping);
       for (String name : removed) {
-        steered.remove(name);
-        held.remove(name);
+        control.remove(name);
+        applied.remove(name);
       }
       Wiring wiring = new Wiring(next);
       for (PipelineConfig pipeline : changed) {
         String name = pipeline.name();
-        if (stopped.contains(name) || !held.containsKey(name)) {
-          started.put(name, steered.start(pipeline, wiring));
-          held.put(name, new Held(pipeline, next.own()));
+        if (stopped.contains(name) || !applied.containsKey(name)) {
+          started.put(name, control.start(pipeline, wiring));
+          applied.put(name, new Applied(pipeline, next.own()));
         }
       }
     } finally {
-      steered.changed();
+      control.changed();
     }
     return started;
   }

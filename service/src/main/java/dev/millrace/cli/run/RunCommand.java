@@ -91,13 +91,13 @@ public final class RunCommand implements Callable<Integer> {
   /**
    * Runs the pipelines until they end or the process is stopped.
    *
-   * @param again reads the current configuration, for a reload
+   * @param configReader reads the current configuration, for a reload
    * @return the exit code
    */
-  static int run(MillraceConfig config, Supplier<ConfigResult> again, Console console) {
-    RunningProgram running = RunningProgram.start(config, again);
+  static int run(MillraceConfig config, Supplier<ConfigResult> configReader, Console console) {
+    RunningProgram running = RunningProgram.start(config, configReader);
     Runtime.getRuntime().addShutdownHook(new Thread(running::close, "millrace-stop"));
-    CopyWatch watch = CopyWatch.start(running.supervisors(), console);
+    SnapshotWatch watch = SnapshotWatch.start(running.supervisors(), console);
     try {
       return running.await() ? ExitCode.OK : ExitCode.FAILED;
     } finally {

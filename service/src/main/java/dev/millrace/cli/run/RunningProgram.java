@@ -65,10 +65,10 @@ public final class RunningProgram implements AutoCloseable {
    * Starts an instance. The HTTP server loads in the background, so that it does not delay the
    * first change.
    *
-   * @param again reads the current configuration, for a reload
+   * @param configReader reads the current configuration, for a reload
    * @throws MillraceException if the port cannot be bound; nothing runs then
    */
-  public static RunningProgram start(MillraceConfig config, Supplier<ConfigResult> again) {
+  public static RunningProgram start(MillraceConfig config, Supplier<ConfigResult> configReader) {
     Listener listener = Listener.bind(config.http());
     Wiring wiring = new Wiring(config);
     Leadership leadership = leadership(wiring, listener);
@@ -98,7 +98,7 @@ public final class RunningProgram implements AutoCloseable {
     ControlOptions control =
         new ControlOptions(
             config.http().token(),
-            new Reloader(config, again, pipelines),
+            new Reloader(config, configReader, pipelines),
             ControlOptions.PATIENCE,
             new BackgroundVerifications(config),
             // The launcher sets the folder. The port separates instances on one machine.

@@ -50,7 +50,7 @@ public final class StatusCommand implements Callable<Integer> {
     Optional<JsonNode> running = instance.pipelines();
     if (running.isPresent()) {
       boolean all = live(running.get());
-      CopyStatus copies = new CopyStatus(config, console.out());
+      SnapshotStatus copies = new SnapshotStatus(config, console.out());
       running.get().values().forEach(copies::print);
       return all ? ExitCode.OK : ExitCode.FAILED;
     }

@@ -4,7 +4,7 @@ import dev.millrace.cli.common.CommandFailure;
 import dev.millrace.cli.common.ExitCode;
 import dev.millrace.cli.control.RequestCommand;
 import dev.millrace.client.RunningInstance;
-import dev.millrace.client.RunningInstance.Told;
+import dev.millrace.client.RunningInstance.Response;
 import dev.millrace.model.Namespace;
 import dev.millrace.settings.Secret;
 import dev.millrace.verify.Differing;
@@ -49,17 +49,18 @@ final class RepairRequest {
   boolean ask(Map<RowId, Differing> rows) {
     boolean done = true;
     for (Batch batch : batches(rows)) {
-      Told told =
+      Response response =
           instance
               .ask(
                   path,
                   Map.of("collection", batch.namespace().toString(), "ids", batch.ids()),
                   token)
               .orElseThrow(() -> RequestCommand.noInstance(instance));
-      if (told.isRefusal()) {
-        throw new CommandFailure(ExitCode.ofHttp(told.status()), told.code(), told.message());
+      if (response.isRefusal()) {
+        throw new CommandFailure(
+            ExitCode.ofHttp(response.status()), response.code(), response.message());
       }
-      done &= told.status() != ACCEPTED;
+      done &= response.status() != ACCEPTED;
     }
     return done;
   }

@@ -125,6 +125,6 @@ public final class VerifyCommand implements Callable<Integer> {
       console.out().println(report.json());
       throw refusal;
     }
-    report.repaired(verification.mended(report.found().differing()));
+    report.repaired(verification.countRepaired(report.found().differing()));
   }
 }

@@ -2,10 +2,10 @@ package dev.millrace.cli.verify;
 
 import dev.millrace.cli.log.LineEncoder;
 import dev.millrace.model.Namespace;
-import dev.millrace.progress.CopyBars;
-import dev.millrace.progress.CopyDisplay;
-import dev.millrace.progress.CopyLines;
-import dev.millrace.progress.Copying;
+import dev.millrace.progress.CollectionProgress;
+import dev.millrace.progress.ProgressBars;
+import dev.millrace.progress.ProgressDisplay;
+import dev.millrace.progress.ProgressLines;
 import dev.millrace.verify.Progress;
 import java.io.PrintStream;
 import java.util.List;
@@ -17,7 +17,7 @@ final class VerifyProgress implements Progress, AutoCloseable {
 
   private final String pipeline;
   private final PrintStream err;
-  private final CopyDisplay display;
+  private final ProgressDisplay display;
   private String shown = "";
   private long begun;
   private long nextNanos;
@@ -28,8 +28,8 @@ final class VerifyProgress implements Progress, AutoCloseable {
     this.display =
         // The launcher sets this if stderr is a terminal.
         Boolean.getBoolean("millrace.terminal")
-            ? CopyBars.on(err, LineEncoder::lines)
-            : new CopyLines("verifying", err::println);
+            ? ProgressBars.on(err, LineEncoder::lines)
+            : new ProgressLines("verifying", err::println);
   }
 
   @Override
@@ -47,7 +47,8 @@ final class VerifyProgress implements Progress, AutoCloseable {
     nextNanos = now + EVERY_NANOS;
     double seconds = (now - begun) / 1e9;
     double perSecond = seconds < 0.5 ? -1 : done / seconds;
-    display.show(List.of(new Copying(pipeline, what, done, estimated, perSecond, 0, 0)), now);
+    display.show(
+        List.of(new CollectionProgress(pipeline, what, done, estimated, perSecond, 0, 0)), now);
   }
 
   /** Removes the bar before it prints the line. */

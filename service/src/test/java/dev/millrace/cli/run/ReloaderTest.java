@@ -55,7 +55,7 @@ class ReloaderTest {
   @TempDir Path folder;
 
   /** Notes what is done with the pipelines. */
-  private static final class Noting implements Reloader.Steered {
+  private static final class Noting implements Reloader.PipelineControl {
     private final List<String> done = new ArrayList<>();
     private final Map<String, PipelineConfig> started = new HashMap<>();
     private final Set<String> edited = new HashSet<>();

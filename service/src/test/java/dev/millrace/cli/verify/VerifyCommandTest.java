@@ -191,9 +191,9 @@ class VerifyCommandTest {
       change(target);
       assertNine(verify());
 
-      Outcome mended = verify("--repair");
-      assertThat(mended.code()).as(mended.toString()).isZero();
-      assertThat(mended.told().getNumber("repaired").intValue()).isEqualTo(9);
+      Outcome countRepaired = verify("--repair");
+      assertThat(countRepaired.code()).as(countRepaired.toString()).isZero();
+      assertThat(countRepaired.told().getNumber("repaired").intValue()).isEqualTo(9);
       Outcome again = verify();
       assertThat(again.code()).as(again.toString()).isZero();
       assertThat(again.err()).doesNotContain("missing").doesNotContain("different");

@@ -20,26 +20,26 @@ import org.slf4j.LoggerFactory;
  * bookmarked value. The next run repeats documents with that value, because further documents may
  * have received it. Within a run, a lost cursor causes no duplicates.
  */
-final class KeySync {
-  private static final Logger LOG = LoggerFactory.getLogger(KeySync.class);
+final class IncrementalSync {
+  private static final Logger LOG = LoggerFactory.getLogger(IncrementalSync.class);
 
   /** If more documents than this share a key value, a lost cursor repeats some of them. */
   private static final int MOST_REMEMBERED = 1_000_000;
 
-  private final Job job;
+  private final TapContext context;
   private final TapStream stream;
   private final String field;
   private final byte[] fieldName;
 
   /** The ids of the emitted documents that have the newest key value. */
-  private final Set<String> told = new HashSet<>();
+  private final Set<String> emitted = new HashSet<>();
 
   private String newest = "";
   private long version;
   private long rows;
 
-  KeySync(Job job, TapStream stream) {
-    this.job = job;
+  IncrementalSync(TapContext context, TapStream stream) {
+    this.context = context;
     this.stream = stream;
     this.field = stream.replicationKey().orElseThrow();
     this.fieldName = field.getBytes(StandardCharsets.UTF_8);
@@ -51,20 +51,20 @@ final class KeySync {
    * @throws MillraceException if they cannot be read
    */
   void run() throws InterruptedException {
-    TapState state = job.state();
+    TapState state = context.state();
     Optional<Long> before = state.version(stream);
-    version = before.orElseGet(() -> job.newVersion(stream));
+    version = before.orElseGet(() -> context.newVersion(stream));
     state.version(stream, version);
-    job.messages().schema(stream);
+    context.messages().schema(stream);
     if (before.isEmpty()) {
-      job.messages().activate(stream, version);
+      context.messages().activate(stream, version);
     }
-    job.messages().state(state);
+    context.messages().state(state);
     do {
       state.startAgainIfOutdated(stream);
-      readOn(state);
+      readRemaining(state);
     } while (state.isOutdated(stream));
-    job.messages().activate(stream, version);
+    context.messages().activate(stream, version);
     LOG.info("{}: {} documents read", stream.id(), rows);
     if (rows > 0 && state.keyValue(stream).isEmpty()) {
       LOG.warn(
@@ -74,29 +74,29 @@ final class KeySync {
     }
   }
 
-  private void readOn(TapState state) throws InterruptedException {
+  private void readRemaining(TapState state) throws InterruptedException {
     newest = "";
-    told.clear();
-    TapRetries patience = job.patience();
+    emitted.clear();
+    TapRetries retries = context.retries();
     // Without a bookmark, keys of all BSON types must be read, also after a lost cursor.
     boolean allTypes = state.keyValue(stream).isEmpty();
     boolean over = false;
     while (!over) {
       BsonValue from = state.keyValue(stream).orElse(null);
       try (Tables.Ordered read =
-              job.tables().inOrder(stream.namespace(), field, from, allTypes, stream.subset());
+              context.tables().inOrder(stream.namespace(), field, from, allTypes, stream.subset());
           ReadAhead<Page> ahead =
               new ReadAhead<>(
                   () -> new Page(read.read(), !read.hasNext()),
-                  job.keepingAlive(read::keepAlive))) {
+                  context.keepingAlive(read::keepAlive))) {
         while (!over) {
           Page page = ahead.next();
-          patience.worked();
+          retries.succeeded();
           write(page.rows());
           over = page.isLast();
         }
       } catch (MillraceException e) {
-        patience.failed(e);
+        retries.failed(e);
       }
     }
   }
@@ -104,15 +104,15 @@ final class KeySync {
   private record Page(Iterable<Row> rows, boolean isLast) {}
 
   private void write(Iterable<Row> page) {
-    long extracted = job.clock().millis();
+    long extracted = context.clock().millis();
     Row last = null;
     for (Row row : page) {
       if (!isNew(row)) {
         continue;
       }
-      job.messages().record(stream, row.document(), version, extracted);
+      context.messages().record(stream, row.document(), version, extracted);
       last = row;
-      if (++rows % Job.RECORDS_PER_STATE == 0) {
+      if (++rows % TapContext.RECORDS_PER_STATE == 0) {
         reached(row);
         last = null;
       }
@@ -128,17 +128,17 @@ final class KeySync {
     String value = key == null || key.isNull() ? "" : CanonicalKey.of(key);
     if (!value.equals(newest)) {
       newest = value;
-      told.clear();
+      emitted.clear();
     }
-    return told.size() >= MOST_REMEMBERED || told.add(CanonicalKey.of(row.id()));
+    return emitted.size() >= MOST_REMEMBERED || emitted.add(CanonicalKey.of(row.id()));
   }
 
   private void reached(Row row) {
     RawValue key = key(row);
     if (key != null && !key.isNull()) {
-      job.state().keyValue(stream, key.toValue());
+      context.state().keyValue(stream, key.toValue());
     }
-    job.messages().state(job.state());
+    context.messages().state(context.state());
   }
 
   private @Nullable RawValue key(Row row) {

@@ -15,7 +15,7 @@ import org.bson.BsonDocument;
 import org.bson.BsonString;
 
 /** Records the command and connection pool events of a client. Thread-safe. */
-final class Seen implements CommandListener, ConnectionPoolListener {
+final class EventRecorder implements CommandListener, ConnectionPoolListener {
   static final String STARTED = "commandStartedEvent";
   static final String SUCCEEDED = "commandSucceededEvent";
   static final String FAILED = "commandFailedEvent";

@@ -4,31 +4,31 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /** Prints a line for each collection every ten seconds, for output that is not a terminal. */
-public final class CopyLines implements CopyDisplay {
+public final class ProgressLines implements ProgressDisplay {
   private static final long EVERY_NANOS = 10_000_000_000L;
   private static final long FIRST_NANOS = 1_000_000_000L;
   private static final int MOST_LINES = 8;
 
-  private final String doing;
+  private final String activity;
   private final Consumer<String> out;
   private boolean any;
   private long nextNanos;
 
-  public CopyLines(Consumer<String> out) {
-    this(Copying.SNAPSHOT, out);
+  public ProgressLines(Consumer<String> out) {
+    this(CollectionProgress.SNAPSHOT, out);
   }
 
   /**
-   * @param doing the activity, such as {@code verifying}
+   * @param activity the activity, such as {@code verifying}
    */
-  public CopyLines(String doing, Consumer<String> out) {
-    this.doing = doing;
+  public ProgressLines(String activity, Consumer<String> out) {
+    this.activity = activity;
     this.out = out;
   }
 
   @Override
-  public void show(List<Copying> copies, long nanos) {
-    if (copies.isEmpty()) {
+  public void show(List<CollectionProgress> inProgress, long nanos) {
+    if (inProgress.isEmpty()) {
       any = false;
       return;
     }
@@ -42,9 +42,9 @@ public final class CopyLines implements CopyDisplay {
       return;
     }
     nextNanos = nanos + EVERY_NANOS;
-    copies.stream().limit(MOST_LINES).map(copy -> copy.line(doing)).forEach(out);
-    if (copies.size() > MOST_LINES) {
-      out.accept(doing + " " + (copies.size() - MOST_LINES) + " more collections");
+    inProgress.stream().limit(MOST_LINES).map(copy -> copy.line(activity)).forEach(out);
+    if (inProgress.size() > MOST_LINES) {
+      out.accept(activity + " " + (inProgress.size() - MOST_LINES) + " more collections");
     }
   }
 

@@ -9,11 +9,11 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /** Converts source documents to the target's JSON, to compare them with rows. Not thread-safe. */
-final class Documents {
+final class DocumentComparer {
   private final TableView tables;
   private final JsonBuffer buffer = new JsonBuffer();
 
-  Documents(TableView tables) {
+  DocumentComparer(TableView tables) {
     this.tables = tables;
   }
 

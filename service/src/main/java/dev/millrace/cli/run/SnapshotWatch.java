@@ -5,10 +5,10 @@ import dev.millrace.cli.log.LineEncoder;
 import dev.millrace.engine.CopyView;
 import dev.millrace.engine.PipelineState;
 import dev.millrace.engine.Supervisor;
-import dev.millrace.progress.CopyBars;
-import dev.millrace.progress.CopyDisplay;
-import dev.millrace.progress.CopyLines;
-import dev.millrace.progress.CopyRates;
+import dev.millrace.progress.ProgressBars;
+import dev.millrace.progress.ProgressDisplay;
+import dev.millrace.progress.ProgressLines;
+import dev.millrace.progress.SnapshotRates;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,30 +22,30 @@ import org.slf4j.LoggerFactory;
  * Shows the progress of snapshots during {@code run}: as bars in a terminal, otherwise as log
  * lines.
  */
-final class CopyWatch implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(CopyWatch.class);
+final class SnapshotWatch implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(SnapshotWatch.class);
   private static final long EVERY_MILLIS = 500;
 
   private final List<Supervisor> pipelines;
-  private final CopyRates rates = new CopyRates();
-  private final CopyDisplay display;
+  private final SnapshotRates rates = new SnapshotRates();
+  private final ProgressDisplay display;
   private final ScheduledExecutorService thread =
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().daemon().name("millrace-progress").factory());
 
-  private CopyWatch(List<Supervisor> pipelines, CopyDisplay display) {
+  private SnapshotWatch(List<Supervisor> pipelines, ProgressDisplay display) {
     this.pipelines = pipelines;
     this.display = display;
   }
 
-  static CopyWatch start(List<Supervisor> pipelines, Console console) {
-    CopyWatch watch =
-        new CopyWatch(
+  static SnapshotWatch start(List<Supervisor> pipelines, Console console) {
+    SnapshotWatch watch =
+        new SnapshotWatch(
             pipelines,
             // The launcher sets this if stderr is a terminal.
             Boolean.getBoolean("millrace.terminal")
-                ? CopyBars.on(console.err(), LineEncoder::lines)
-                : new CopyLines(LOG::info));
+                ? ProgressBars.on(console.err(), LineEncoder::lines)
+                : new ProgressLines(LOG::info));
     watch.thread.scheduleWithFixedDelay(
         watch::look, EVERY_MILLIS, EVERY_MILLIS, TimeUnit.MILLISECONDS);
     return watch;

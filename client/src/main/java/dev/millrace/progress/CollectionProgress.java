@@ -9,7 +9,7 @@ import java.util.StringJoiner;
  * @param estimated the number of rows at the start; negative if unknown
  * @param perSecond rows per second; negative if unknown
  */
-public record Copying(
+public record CollectionProgress(
     String pipeline,
     String collection,
     long copied,
@@ -35,11 +35,11 @@ public record Copying(
   }
 
   /** Like {@link #line()}, for another activity such as {@code verifying}. */
-  String line(String doing) {
+  String line(String activity) {
     StringJoiner line = new StringJoiner(", ");
     line.add(
         "pipeline %s: %s %s: %s"
-            .formatted(pipeline, doing, collection, Wording.rows(copied, estimated)));
+            .formatted(pipeline, activity, collection, Wording.rows(copied, estimated)));
     rest(line);
     return line.toString();
   }

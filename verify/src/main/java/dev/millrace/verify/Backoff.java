@@ -5,14 +5,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /** Exponential backoff with a deadline. */
-final class GrowingPause {
+final class Backoff {
   private static final long FIRST_PAUSE = TimeUnit.MILLISECONDS.toNanos(50);
   private static final long LONGEST_PAUSE = TimeUnit.SECONDS.toNanos(1);
 
   private final long until;
   private long pause = FIRST_PAUSE;
 
-  GrowingPause(Duration most) {
+  Backoff(Duration most) {
     this.until = System.nanoTime() + most.toNanos();
   }
 

@@ -16,11 +16,11 @@ import java.util.List;
 import java.util.Set;
 
 /** Creates a tap that reads from MongoDB. */
-public final class TapReaders {
+public final class TapFactory {
   /** Events per reply. Two replies are in memory at a time, and larger ones are no faster. */
   private static final int EVENTS = 4_000;
 
-  private TapReaders() {}
+  private TapFactory() {}
 
   /** Connects to the source. The caller closes the result after the run. */
   public static Tables tables(TapConfig config) {
@@ -34,8 +34,8 @@ public final class TapReaders {
       TapState state,
       List<TapStream> streams,
       OutputStream out,
-      Tap.Lives lives) {
-    Readers readers =
+      Tap.SessionPolicy sessionPolicy) {
+    SourceFactory sources =
         (database, names, subset) ->
             new MongoSourceOpener(
                 new MongoSourceOptions(
@@ -46,6 +46,6 @@ public final class TapReaders {
                     FullDocument.LOOKUP,
                     PreImage.OFF,
                     EVENTS));
-    return new Tap(tables, readers, state, streams, out, lives, InstantSource.system());
+    return new Tap(tables, sources, state, streams, out, sessionPolicy, InstantSource.system());
   }
 }

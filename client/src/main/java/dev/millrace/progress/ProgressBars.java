@@ -15,13 +15,13 @@ import me.tongfei.progressbar.ProgressBarStyle;
  * Redraws progress bars in place at the bottom of a terminal. After a log line, it draws them below
  * that line.
  */
-public final class CopyBars implements CopyDisplay {
+public final class ProgressBars implements ProgressDisplay {
   private static final int MOST_BARS = 8;
 
   private final PrintStream terminal;
   private final IntSupplier width;
   private final LongSupplier linesOfOthers;
-  private final Map<String, CopyBar> bars = new LinkedHashMap<>();
+  private final Map<String, BarRenderer> bars = new LinkedHashMap<>();
   private int drawn;
   private long othersWhenDrawn;
 
@@ -29,27 +29,27 @@ public final class CopyBars implements CopyDisplay {
    * @param width of the terminal, in characters
    * @param linesOfOthers the number of log lines written to the terminal so far
    */
-  CopyBars(PrintStream terminal, IntSupplier width, LongSupplier linesOfOthers) {
+  ProgressBars(PrintStream terminal, IntSupplier width, LongSupplier linesOfOthers) {
     this.terminal = terminal;
     this.width = width;
     this.linesOfOthers = linesOfOthers;
   }
 
   /** Creates bars that follow the terminal's width. */
-  public static CopyBars on(PrintStream terminal, LongSupplier linesOfOthers) {
-    return new CopyBars(
+  public static ProgressBars on(PrintStream terminal, LongSupplier linesOfOthers) {
+    return new ProgressBars(
         terminal,
         () -> new ConsoleProgressBarConsumer(terminal).getMaxRenderedLength(),
         linesOfOthers);
   }
 
   @Override
-  public void show(List<Copying> copies, long nanos) {
+  public void show(List<CollectionProgress> inProgress, long nanos) {
     StringBuilder text = new StringBuilder();
     if (drawn > 0 && othersWhenDrawn == linesOfOthers.getAsLong()) {
       text.append("\r\u001b[").append(drawn).append('A').append("\u001b[J");
     }
-    List<String> lines = lines(copies);
+    List<String> lines = lines(inProgress);
     lines.forEach(line -> text.append(line).append('\n'));
     if (!text.isEmpty()) {
       terminal.print(text);
@@ -59,11 +59,11 @@ public final class CopyBars implements CopyDisplay {
     othersWhenDrawn = linesOfOthers.getAsLong();
   }
 
-  private List<String> lines(List<Copying> copies) {
-    Map<String, Copying> now = new LinkedHashMap<>();
-    copies.forEach(copy -> now.put(copy.pipeline() + " " + copy.collection(), copy));
-    for (Iterator<Map.Entry<String, CopyBar>> it = bars.entrySet().iterator(); it.hasNext(); ) {
-      Map.Entry<String, CopyBar> bar = it.next();
+  private List<String> lines(List<CollectionProgress> inProgress) {
+    Map<String, CollectionProgress> now = new LinkedHashMap<>();
+    inProgress.forEach(copy -> now.put(copy.pipeline() + " " + copy.collection(), copy));
+    for (Iterator<Map.Entry<String, BarRenderer>> it = bars.entrySet().iterator(); it.hasNext(); ) {
+      Map.Entry<String, BarRenderer> bar = it.next();
       if (!now.containsKey(bar.getKey())) {
         bar.getValue().close();
         it.remove();
@@ -71,9 +71,9 @@ public final class CopyBars implements CopyDisplay {
     }
     List<String> lines = new ArrayList<>();
     now.forEach((name, copy) -> {
-      CopyBar bar = bars.get(name);
+      BarRenderer bar = bars.get(name);
       if (bar == null && bars.size() < MOST_BARS) {
-        bar = new CopyBar(copy, ProgressBarStyle.ASCII, width.getAsInt());
+        bar = new BarRenderer(copy, ProgressBarStyle.ASCII, width.getAsInt());
         bars.put(name, bar);
       }
       if (bar != null) {

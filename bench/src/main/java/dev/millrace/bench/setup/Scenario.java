@@ -16,7 +16,7 @@ import org.bson.BsonTimestamp;
  * @param stream names the pipeline and its stream or schema; new for each run
  * @param sinkPid the process id of the target's server
  */
-public record Course(
+public record Scenario(
     String mongoUri,
     String database,
     BsonTimestamp from,
@@ -43,8 +43,8 @@ public record Course(
     COPY_WHILE_WRITING
   }
 
-  private Course of(String itsDatabase, long count, String intoStream) {
-    return new Course(
+  private Scenario of(String itsDatabase, long count, String intoStream) {
+    return new Scenario(
         mongoUri, itsDatabase, from, count, task, sinkUrl, intoStream, mongodPid, sinkPid);
   }
 
@@ -54,7 +54,7 @@ public record Course(
    *
    * @param count the events of both together
    */
-  public List<Course> warmUps(long count) {
+  public List<Scenario> warmUps(long count) {
     return warmUpStreams(stream).stream()
         .map(into -> of(isCopy() ? WARM_UP_DATABASE : database, eachWarmUp(count), into))
         .toList();
@@ -68,7 +68,7 @@ public record Course(
     return List.of(stream + WARM_UP + 1, stream + WARM_UP + 2);
   }
 
-  public Course into(String intoStream) {
+  public Scenario into(String intoStream) {
     return of(database, events, intoStream);
   }
 
@@ -94,9 +94,9 @@ public record Course(
         .toJson();
   }
 
-  public static Course ofJson(String json) {
+  public static Scenario ofJson(String json) {
     BsonDocument read = BsonDocument.parse(json);
-    return new Course(
+    return new Scenario(
         read.getString("mongo").getValue(),
         read.getString("database").getValue(),
         read.getTimestamp("from"),

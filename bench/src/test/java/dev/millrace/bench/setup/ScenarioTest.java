@@ -8,21 +8,21 @@ import java.util.Set;
 import org.bson.BsonTimestamp;
 import org.junit.jupiter.api.Test;
 
-final class CourseTest {
+final class ScenarioTest {
   @Test
   void survivesTheWayToTheChildProcess() {
-    Course course =
-        new Course(
+    Scenario scenario =
+        new Scenario(
             "mongodb://127.0.0.1:1/?replicaSet=lab",
             "db",
             new BsonTimestamp(7, 8),
             9,
-            Course.Task.COPY,
+            Scenario.Task.COPY,
             "nats://127.0.0.1:2",
             "s",
             10,
             11);
-    assertThat(Course.ofJson(course.toJson())).isEqualTo(course);
+    assertThat(Scenario.ofJson(scenario.toJson())).isEqualTo(scenario);
   }
 
   @Test

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * Renders one progress bar into a string. If the library wrote to the terminal itself, its thread
  * would overwrite log lines.
  */
-final class CopyBar implements AutoCloseable {
+final class BarRenderer implements AutoCloseable {
   /** An update interval that disables the library's own redrawing. */
   private static final int NEVER_MILLIS = Integer.MAX_VALUE;
 
@@ -20,7 +20,7 @@ final class CopyBar implements AutoCloseable {
   /** The thread whose rendering counts. The library also renders once on its own thread. */
   private volatile @Nullable Thread drawing;
 
-  CopyBar(Copying copy, ProgressBarStyle style, int width) {
+  BarRenderer(CollectionProgress copy, ProgressBarStyle style, int width) {
     this.bar =
         new ProgressBarBuilder()
             .setTaskName(copy.pipeline() + " " + copy.collection())
@@ -40,7 +40,7 @@ final class CopyBar implements AutoCloseable {
   }
 
   /** Returns the bar for this progress. */
-  String at(Copying copy) {
+  String at(CollectionProgress copy) {
     drawing = Thread.currentThread();
     bar.maxHint(copy.estimated() < 0 ? -1 : Math.max(copy.estimated(), copy.copied()));
     bar.stepTo(copy.copied());

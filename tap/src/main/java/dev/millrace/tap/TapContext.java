@@ -7,19 +7,19 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 
 /** The state, output and connections that all streams of one run share. */
-record Job(
+record TapContext(
     TapState state,
-    Messages messages,
+    MessageWriter messages,
     Tables tables,
-    Readers readers,
-    Tap.Lives lives,
+    SourceFactory sources,
+    Tap.SessionPolicy sessionPolicy,
     InstantSource clock,
     CountDownLatch stop) {
   /** The maximum number of records between two STATE messages. */
   static final int RECORDS_PER_STATE = 1_000;
 
-  TapRetries patience() {
-    return new TapRetries(lives == Tap.Lives.LOST, stop);
+  TapRetries retries() {
+    return new TapRetries(sessionPolicy == Tap.SessionPolicy.LOST, stop);
   }
 
   /** Returns a table version that is higher than any that the target has. */
@@ -29,11 +29,11 @@ record Job(
 
   /** Returns an opener for only this stream's collection. */
   SourceOpener opener(TapStream stream) {
-    return readers.of(
+    return sources.of(
         stream.namespace().database(), List.of(stream.namespace().collection()), stream.subset());
   }
 
   Runnable keepingAlive(Runnable keepAlive) {
-    return lives == Tap.Lives.KEPT ? keepAlive : () -> {};
+    return sessionPolicy == Tap.SessionPolicy.KEPT ? keepAlive : () -> {};
   }
 }

@@ -26,8 +26,8 @@ import org.slf4j.LoggerFactory;
  * none can time out. Reading ends at the greatest {@code _id} that existed at the start. An
  * interrupted run resumes after the last emitted {@code _id}.
  */
-final class TableSync {
-  private static final Logger LOG = LoggerFactory.getLogger(TableSync.class);
+final class FullTableSync {
+  private static final Logger LOG = LoggerFactory.getLogger(FullTableSync.class);
 
   private static final int FIRST_ROWS = 1_000;
   private static final int MOST_ROWS = 20_000;
@@ -35,13 +35,13 @@ final class TableSync {
   /** Large enough that writing a page takes as long as reading the next. */
   private static final long PAGE_BYTES = 4L << 20;
 
-  private final Job job;
+  private final TapContext context;
   private final TapStream stream;
   private long version;
   private long rows;
 
-  TableSync(Job job, TapStream stream) {
-    this.job = job;
+  FullTableSync(TapContext context, TapStream stream) {
+    this.context = context;
     this.stream = stream;
   }
 
@@ -51,42 +51,42 @@ final class TableSync {
    * @throws MillraceException if they cannot be read
    */
   void run() throws InterruptedException {
-    TapState state = job.state();
+    TapState state = context.state();
     state.startAgainIfOutdated(stream);
     Optional<Long> before = state.version(stream);
     boolean interrupted = before.isPresent() && state.lastId(stream).isPresent();
-    version = interrupted ? before.get() : job.newVersion(stream);
+    version = interrupted ? before.get() : context.newVersion(stream);
     state.version(stream, version);
-    job.messages().schema(stream);
-    job.messages().state(state);
+    context.messages().schema(stream);
+    context.messages().state(state);
     if (before.isEmpty()) {
       // The target has no older version, so it may show rows as they arrive.
-      job.messages().activate(stream, version);
+      context.messages().activate(stream, version);
     }
-    try (CopySource source = job.opener(stream).copying(CopyState.Edits.NONE)) {
-      TapRetries patience = job.patience();
+    try (CopySource source = context.opener(stream).copying(CopyState.Edits.NONE)) {
+      TapRetries retries = context.retries();
       boolean over = false;
       while (!over) {
         try {
-          over = readOn(source, patience);
+          over = readRemaining(source, retries);
         } catch (MillraceException e) {
-          patience.failed(e);
+          retries.failed(e);
         }
       }
     }
     state.complete(stream);
-    job.messages().activate(stream, version);
+    context.messages().activate(stream, version);
     LOG.info("{}: {} documents read", stream.id(), rows);
   }
 
   /** Returns false if reading must start again, for example because the collection was replaced. */
-  private boolean readOn(CopySource source, TapRetries patience) throws InterruptedException {
-    long now = job.tables().noChanges().isEmpty() ? source.now() : ClusterTime.NONE;
+  private boolean readRemaining(CopySource source, TapRetries retries) throws InterruptedException {
+    long now = context.tables().noChanges().isEmpty() ? source.now() : ClusterTime.NONE;
     Entry entry = source.list(now).collections().get(stream.namespace());
     if (!(entry instanceof Entry.Copyable copyable)) {
       String reason = entry instanceof Entry.NotCopyable not ? not.reason() : "it does not exist";
-      if (job.tables().greatestId(stream.namespace()).isPresent()) {
-        return !isCollection() && readAtOnce(reason, patience);
+      if (context.tables().greatestId(stream.namespace()).isPresent()) {
+        return !isCollection() && readAtOnce(reason, retries);
       }
       LOG.warn(
           "{}: the tap tells the target to delete all rows, because the collection has no documents ({})",
@@ -96,20 +96,20 @@ final class TableSync {
       return true;
     }
     Optional<BsonValue> last =
-        job.state().maxId(stream).or(() -> job.tables().greatestId(stream.namespace()));
+        context.state().maxId(stream).or(() -> context.tables().greatestId(stream.namespace()));
     if (last.isEmpty()) {
       return true;
     }
-    job.state().maxId(stream, last.get());
-    BsonValue after = job.state().lastId(stream).orElse(null);
+    context.state().maxId(stream, last.get());
+    BsonValue after = context.state().lastId(stream).orElse(null);
     Pages pages = new Pages(source, copyable.uuid(), now, after, last.get());
     try (ReadAhead<Page> ahead = new ReadAhead<>(pages::next, () -> {})) {
       while (true) {
         Page page = ahead.next();
-        patience.worked();
+        retries.succeeded();
         switch (page.outcome()) {
           case Outcome.Rows read -> write(read);
-          case Outcome.Gone gone -> {
+          case Outcome.Gone deleteAllRows -> {
             LOG.warn(
                 "{}: the collection was dropped or renamed during the read; the tap starts it again",
                 stream.namespace());
@@ -136,7 +136,7 @@ final class TableSync {
    * values.
    */
   private boolean isOver() {
-    if (!job.state().startAgainIfOutdated(stream)) {
+    if (!context.state().startAgainIfOutdated(stream)) {
       return true;
     }
     startOver();
@@ -144,14 +144,14 @@ final class TableSync {
   }
 
   private boolean isCollection() {
-    return job.tables().collections(stream.namespace().database()).stream()
+    return context.tables().collections(stream.namespace().database()).stream()
         .anyMatch(found -> found.namespace().equals(stream.namespace()));
   }
 
   /**
    * Reads a view or time-series collection with one cursor, because it has no order to resume in.
    */
-  private boolean readAtOnce(String reason, TapRetries patience) throws InterruptedException {
+  private boolean readAtOnce(String reason, TapRetries retries) throws InterruptedException {
     if (stream.method() == TapStream.Method.LOG_BASED) {
       throw Failure.fatal(
           "MR-TAP-REFUSED",
@@ -159,20 +159,21 @@ final class TableSync {
               .formatted(stream.namespace(), reason));
     }
     try (Tables.Ordered read =
-            job.tables().inOrder(stream.namespace(), "_id", null, true, stream.subset());
+            context.tables().inOrder(stream.namespace(), "_id", null, true, stream.subset());
         ReadAhead<Part> ahead =
             new ReadAhead<>(
-                () -> new Part(read.read(), !read.hasNext()), job.keepingAlive(read::keepAlive))) {
+                () -> new Part(read.read(), !read.hasNext()),
+                context.keepingAlive(read::keepAlive))) {
       boolean over = false;
       while (!over) {
         Part part = ahead.next();
-        patience.worked();
-        long extracted = job.clock().millis();
+        retries.succeeded();
+        long extracted = context.clock().millis();
         for (Row row : part.rows()) {
-          job.messages().record(stream, row.document(), version, extracted);
+          context.messages().record(stream, row.document(), version, extracted);
           rows++;
         }
-        job.messages().state(job.state());
+        context.messages().state(context.state());
         over = part.isLast();
       }
     }
@@ -183,32 +184,32 @@ final class TableSync {
 
   /** Starts a new table version, which will replace the rows emitted so far. */
   private void startOver() {
-    job.state().forgetIds(stream);
-    version = job.newVersion(stream);
-    job.state().version(stream, version);
+    context.state().forgetIds(stream);
+    version = context.newVersion(stream);
+    context.state().version(stream, version);
   }
 
   private void write(Outcome.Rows page) {
-    long extracted = job.clock().millis();
+    long extracted = context.clock().millis();
     Row last = null;
     int count = 0;
     for (Row row : page.rows()) {
-      job.messages().record(stream, row.document(), version, extracted);
+      context.messages().record(stream, row.document(), version, extracted);
       last = row;
-      if (++count % Job.RECORDS_PER_STATE == 0) {
-        told(row);
+      if (++count % TapContext.RECORDS_PER_STATE == 0) {
+        emitted(row);
         last = null;
       }
     }
     if (last != null) {
-      told(last);
+      emitted(last);
     }
     rows += count;
   }
 
-  private void told(Row row) {
-    job.state().lastId(stream, row.id().toValue());
-    job.messages().state(job.state());
+  private void emitted(Row row) {
+    context.state().lastId(stream, row.id().toValue());
+    context.messages().state(context.state());
   }
 
   private record Page(Outcome outcome, boolean isLast) {}
@@ -236,7 +237,7 @@ final class TableSync {
 
     Page next() {
       if (!beforeLast) {
-        return new Page(theLast(), true);
+        return new Page(lastDocument(), true);
       }
       Chunk chunk =
           new Chunk(stream.namespace(), uuid, new Span(after, null, last), at, false, size);
@@ -252,7 +253,7 @@ final class TableSync {
     }
 
     /** Reads the last document, unless an interrupted run has emitted it. */
-    private Outcome theLast() {
+    private Outcome lastDocument() {
       if (after != null && CanonicalKey.of(after).equals(CanonicalKey.of(last))) {
         return new Outcome.Rows(List.of(), 0, null, true, at, 0);
       }

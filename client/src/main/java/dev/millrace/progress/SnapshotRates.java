@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 
 /** Computes the rows per second of snapshots from successive samples. Not thread-safe. */
-public final class CopyRates {
+public final class SnapshotRates {
   private static final long WINDOW_NANOS = 10_000_000_000L;
   private static final long LEAST_NANOS = 500_000_000L;
 
@@ -24,8 +24,8 @@ public final class CopyRates {
    * @param views the snapshot state of each pipeline, by name
    * @param nanos from {@link System#nanoTime}
    */
-  public List<Copying> at(Map<String, CopyView> views, long nanos) {
-    List<Copying> all = new ArrayList<>();
+  public List<CollectionProgress> at(Map<String, CopyView> views, long nanos) {
+    List<CollectionProgress> all = new ArrayList<>();
     Map<String, Deque<Sample>> still = new HashMap<>();
     views.forEach((pipeline, view) -> {
       for (CopyView.Collection one : view.collections()) {
@@ -38,7 +38,7 @@ public final class CopyRates {
         Deque<Sample> seen = samples.getOrDefault(key, new ArrayDeque<>());
         still.put(key, seen);
         all.add(
-            new Copying(
+            new CollectionProgress(
                 pipeline,
                 one.namespace().toString(),
                 one.copied(),

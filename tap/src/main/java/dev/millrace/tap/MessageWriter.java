@@ -20,13 +20,13 @@ import org.slf4j.LoggerFactory;
  * Writes Singer messages, one per line, in the order of the calls. Output is buffered; a STATE
  * message or {@link #flush} flushes it. Not thread-safe.
  */
-final class Messages {
-  private static final Logger LOG = LoggerFactory.getLogger(Messages.class);
-  private static final int ENOUGH = 256 << 10;
+final class MessageWriter {
+  private static final Logger LOG = LoggerFactory.getLogger(MessageWriter.class);
+  private static final int BUFFER_BYTES = 256 << 10;
   private static final String DELETED_AT = "_sdc_deleted_at";
 
   private final OutputStream target;
-  private final JsonBuffer out = new JsonBuffer(2 * ENOUGH);
+  private final JsonBuffer out = new JsonBuffer(2 * BUFFER_BYTES);
   private final JsonBuffer scratch = new JsonBuffer();
   private final Map<TapStream, SingerSchema> schemas = new HashMap<>();
   private final Map<TapStream, byte[]> beginnings = new HashMap<>();
@@ -36,7 +36,7 @@ final class Messages {
   private final Set<TapStream> overfull = new HashSet<>();
   private long records;
 
-  Messages(OutputStream target) {
+  MessageWriter(OutputStream target) {
     this.target = target;
   }
 
@@ -188,14 +188,14 @@ final class Messages {
   }
 
   private void write() {
-    if (out.size() >= ENOUGH) {
-      hand();
+    if (out.size() >= BUFFER_BYTES) {
+      drain();
     }
   }
 
   /** Passes all buffered messages to the target. */
   void flush() {
-    hand();
+    drain();
     try {
       target.flush();
     } catch (IOException e) {
@@ -203,7 +203,7 @@ final class Messages {
     }
   }
 
-  private void hand() {
+  private void drain() {
     try {
       target.write(out.array(), 0, out.size());
     } catch (IOException e) {

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Creates the sources from which the tap reads documents and changes. */
 @FunctionalInterface
-public interface Readers {
+public interface SourceFactory {
   /**
    * @param database of all the collections; null if they are in several databases
    * @param names collection names, or {@code database.collection} if the database is null

@@ -16,13 +16,13 @@ import tools.jackson.databind.JsonNode;
  * Prints the snapshot progress of a running pipeline, and how its collections differ from the local
  * configuration.
  */
-final class CopyStatus {
+final class SnapshotStatus {
   private static final String RELOAD = "`millrace reload` applies the file";
 
   private final MillraceConfig config;
   private final PrintStream out;
 
-  CopyStatus(MillraceConfig config, PrintStream out) {
+  SnapshotStatus(MillraceConfig config, PrintStream out) {
     this.config = config;
     this.out = out;
   }
