@@ -92,7 +92,7 @@ class ArchitectureTest {
   static final ArchRule aTargetIsKnownToNobody =
       noClasses()
           .that()
-          .resideOutsideOfPackage("dev.millrace.targets..")
+          .resideOutsideOfPackages("dev.millrace.targets..", "dev.millrace.demo.targets")
           .should()
           .dependOnClassesThat()
           .resideInAPackage("dev.millrace.targets.(*)..");
@@ -100,6 +100,58 @@ class ArchitectureTest {
   @ArchTest
   static final ArchRule aTargetKnowsNoOther =
       slices().matching("dev.millrace.targets.(*)..").should().notDependOnEachOther();
+
+  private static final String[] LAB_AND_ITS_USERS = {
+    "dev.millrace.lab..",
+    "dev.millrace.demo..",
+    "dev.millrace.workload..",
+    "dev.millrace.conformance..",
+    "dev.millrace.cli.lab.."
+  };
+
+  /** The list of commands names those of the lab; CommandsTest shows that it does not load them. */
+  @ArchTest
+  static final ArchRule productionCodeDoesNotUseTheLab =
+      noClasses()
+          .that()
+          .resideOutsideOfPackages(LAB_AND_ITS_USERS)
+          .and()
+          .doNotHaveFullyQualifiedName("dev.millrace.cli.Commands")
+          .should()
+          .dependOnClassesThat()
+          .resideInAnyPackage(LAB_AND_ITS_USERS);
+
+  @ArchTest
+  static final ArchRule tapAndVerifyRunNoPipeline =
+      noClasses()
+          .that()
+          .resideInAnyPackage("dev.millrace.tap..", "dev.millrace.verify..")
+          .should()
+          .dependOnClassesThat()
+          .resideInAnyPackage("dev.millrace..engine..", "dev.millrace.embedded..");
+
+  @ArchTest
+  static final ArchRule nothingDependsOnTheCommandLine =
+      noClasses()
+          .that()
+          .resideOutsideOfPackage("dev.millrace.cli..")
+          .should()
+          .dependOnClassesThat()
+          .resideInAPackage("dev.millrace.cli..");
+
+  @Test
+  void onlyModulesThatStartServersNeedTheLabAtRunTime() {
+    Pattern withoutTestScope =
+        Pattern.compile(
+            "(?s)millrace-lab</artifactId>((?!<scope>test|<dependency>).)*?</dependency>");
+
+    assertThat(Repository.modules())
+        .filteredOn(module ->
+            withoutTestScope
+                .matcher(Repository.read(Repository.root().resolve(module).resolve("pom.xml")))
+                .find())
+        .containsExactlyInAnyOrder("conformance", "demo", "service");
+  }
 
   @ArchTest
   static final ArchRule packagesHaveNoCycles =
@@ -144,8 +196,9 @@ class ArchitectureTest {
     List<String> found = new ArrayList<>();
     for (Path file : Repository.sources()) {
       Path inside = Repository.root().relativize(file);
-      // The lab starts the servers that tests and the demo need; the connector belongs to one.
-      if (Stream.of("targets", "lab", "connect").noneMatch(inside::startsWith)) {
+      // The lab and the demo start the targets' servers; the connector belongs to one target.
+      if (Stream.of("targets", "lab", "connect", "demo/src/main/java/dev/millrace/demo/targets")
+          .noneMatch(inside::startsWith)) {
         name.matcher(LEFT_OUT.matcher(Repository.read(file)).replaceAll(""))
             .results()
             .forEach(match -> found.add(inside + ": " + match.group()));
