@@ -36,8 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Puts Millrace into the place of a running connector in a real worker, by the steps of the pages
- * FROM_MONGO_KAFKA and FROM_DEBEZIUM. Run by {@code ./bench/soak change-over}; the build has {@link
- * ReplacedConnectorTest}.
+ * REPLACE.md. Run by {@code ./bench/soak change-over}; the build has {@link ReplacedConnectorTest}.
  */
 @NeedsServers
 @EnabledIfSystemProperty(named = "change.over", matches = "true")

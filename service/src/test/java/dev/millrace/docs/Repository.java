@@ -49,6 +49,7 @@ public final class Repository {
     return Stream.of(
             Stream.of("README.md", "CONTRIBUTING.md", "SECURITY.md").map(root()::resolve),
             files(root().resolve("docs"), ".md").stream(),
+            files(root().resolve("connect/docs"), ".md").stream(),
             modules().stream()
                 .map(module -> root().resolve(module).resolve("README.md"))
                 .filter(Files::exists))
