@@ -35,8 +35,8 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Puts Millrace into the place of a running connector in a real worker, by the steps of the pages
- * REPLACE.md. Run by {@code ./bench/soak change-over}; the build has {@link ReplacedConnectorTest}.
+ * Puts Millrace into the place of a running connector in a real worker, by the steps of REPLACE.md.
+ * Run by {@code ./bench/soak change-over}; the build has {@link ReplacedConnectorTest}.
  */
 @NeedsServers
 @EnabledIfSystemProperty(named = "change.over", matches = "true")

@@ -20,7 +20,7 @@ final class DriverWatch implements Contender {
     }
   }
 
-  /** The whole events of the course, as raw documents. */
+  /** The whole events of the scenario, as raw documents. */
   static MongoCursor<RawBsonDocument> open(MongoClient client, Scenario scenario) {
     ChangeStreamIterable<RawBsonDocument> stream =
         client

@@ -31,7 +31,7 @@ public final class Child {
   private Child() {}
 
   /**
-   * @param args the contender's name, the course, and how many events to warm up with
+   * @param args the contender's name, the scenario, and how many events to warm up with
    */
   public static void run(String[] args) throws Exception {
     BlockingQueue<String> orders = listenToParent();

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Writes to the collection that {@link Orders} filled, at a steady rate and with majority: four
  * updates to three deletes and three inserts, which bring back what was deleted before. Every
- * document that it inserts or updates says when, for {@link MarkedSink}.
+ * document that it inserts or updates says when, for {@code MarkedSink}.
  */
 public final class Writer implements AutoCloseable {
   /** The field with the time, by {@link Lags#now}. */
