@@ -266,6 +266,32 @@
       </plugins>
     </pluginManagement>
     <plugins>
+      <!-- Maven keeps deleted resources. In an updated checkout, these would name classes that no longer exist. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-clean-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>obsolete-services</id>
+            <inherited>false</inherited>
+            <phase>initialize</phase>
+            <goals>
+              <goal>clean</goal>
+            </goals>
+            <configuration>
+              <excludeDefaultDirectories>true</excludeDefaultDirectories>
+              <filesets>
+                <fileset>
+                  <directory>${project.basedir}/targets</directory>
+                  <includes>
+                    <include>*/target/classes/META-INF/services/dev.millrace.lab.DemoTargetType</include>
+                  </includes>
+                </fileset>
+              </filesets>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- Finds any JDK of 21 or newer on this machine, also when Maven itself runs on 17. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
