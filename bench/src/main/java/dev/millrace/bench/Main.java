@@ -32,7 +32,7 @@ public final class Main {
   }
 
   private static int run(List<String> args) throws Exception {
-    String command = args.isEmpty() ? "" : args.getFirst();
+    String command = args.contains("--help") ? "help" : args.isEmpty() ? "" : args.getFirst();
     try {
       return switch (command) {
         case "all" -> print(AllBench.main(rest(args)));
