@@ -1,5 +1,7 @@
 package dev.millrace;
 
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
@@ -71,7 +73,7 @@ class ArchitectureTest {
   static final ArchRule theEngineKnowsInterfacesAndNoImplementation =
       classes()
           .that()
-          .resideInAPackage("dev.millrace.engine")
+          .resideInAPackage("dev.millrace.engine..")
           .should()
           .onlyDependOnClassesThat()
           .resideInAnyPackage(
@@ -80,7 +82,7 @@ class ArchitectureTest {
               "dev.millrace.sink",
               "dev.millrace.checkpoint",
               "dev.millrace.ha",
-              "dev.millrace.engine",
+              "dev.millrace.engine..",
               "dev.millrace.codes",
               "dev.millrace.json",
               "java..",
@@ -153,9 +155,48 @@ class ArchitectureTest {
         .containsExactlyInAnyOrder("conformance", "demo", "service");
   }
 
+  /** These two packages hold both the entry points to their internals and the types those use. */
   @ArchTest
   static final ArchRule packagesHaveNoCycles =
-      slices().matching("dev.millrace.(**)").should().beFreeOfCycles();
+      slices()
+          .matching("dev.millrace.(**)")
+          .should()
+          .beFreeOfCycles()
+          .ignoreDependency(
+              resideInAPackage("dev.millrace.engine"),
+              resideInAPackage("dev.millrace.engine.internal.."))
+          .ignoreDependency(
+              resideInAPackage("dev.millrace.source.mongo"),
+              resideInAPackage("dev.millrace.source.mongo.internal.."));
+
+  @ArchTest
+  static final ArchRule onlyTheEngineUsesItsInternals =
+      noClasses()
+          .that()
+          .resideOutsideOfPackage("dev.millrace.engine..")
+          .should()
+          .dependOnClassesThat()
+          .resideInAPackage("dev.millrace.engine.internal..");
+
+  @ArchTest
+  static final ArchRule theSourceSharesOnlyItsConnections =
+      noClasses()
+          .that()
+          .resideOutsideOfPackage("dev.millrace.source.mongo..")
+          .should()
+          .dependOnClassesThat(
+              resideInAPackage("dev.millrace.source.mongo.internal..")
+                  .and(resideOutsideOfPackage("..connection")));
+
+  @ArchTest
+  static final ArchRule internalsUseNoEntryPoint =
+      noClasses()
+          .that()
+          .resideInAPackage("..internal..")
+          .should()
+          .dependOnClassesThat()
+          .haveNameMatching(
+              ".*[.](Supervisor|Relief|MongoSourceOpener|MongoTables|Preflight|SchemaTypes)");
 
   @ArchTest
   static final ArchRule nobodySleepsOrReadsTheWallClock =
