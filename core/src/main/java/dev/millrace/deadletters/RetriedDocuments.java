@@ -3,34 +3,50 @@ package dev.millrace.deadletters;
 import dev.millrace.json.CanonicalKey;
 import dev.millrace.model.Change;
 import dev.millrace.model.Namespace;
-import dev.millrace.model.RawValue;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.bson.BsonValue;
 
 /**
- * Lets a sink recognize the automatic retries of its dead letters. A rejected retry is no new
- * rejection: its dead letter keeps its time and version, and one that the user has discarded
- * meanwhile is not stored again. Belongs to the delivering thread.
+ * Chooses the dead letters to retry, and recognizes their documents when they arrive. A rejected
+ * retry is no new rejection: its dead letter keeps its time and version, and one that the user has
+ * discarded meanwhile is not stored again. Belongs to the delivering thread.
  */
 public final class RetriedDocuments {
+  private static final int PAGE = 500;
+
   private final Map<Namespace, Set<String>> expected = new HashMap<>();
+  private Optional<DeadLetterId> lastRetried = Optional.empty();
+
+  /** Lists dead letters, as {@link DeadLetterStore#page} does. */
+  @FunctionalInterface
+  public interface Pages {
+    List<DeadLetter> page(DeadLetterFilter filter, Optional<DeadLetterId> after, int limit);
+  }
 
   /**
-   * Notes the result of {@link dev.millrace.sink.Sink#rejected}, in place of the previous one.
+   * Returns the {@code _id}s of the next page of dead letters. The first page follows the last.
    *
-   * @return the argument
+   * @param suspended collections to leave out, because a new snapshot will deliver their documents
    */
-  public Map<Namespace, List<BsonValue>> expect(Map<Namespace, List<BsonValue>> ids) {
+  public Map<Namespace, List<BsonValue>> next(Pages pages, Set<Namespace> suspended) {
+    List<DeadLetter> page = pages.page(DeadLetterFilter.ALL, lastRetried, PAGE);
+    lastRetried = page.size() < PAGE ? Optional.empty() : Optional.of(page.getLast().address());
     expected.clear();
-    ids.forEach((namespace, its) -> {
-      Set<String> keys = new HashSet<>();
-      its.forEach(id -> keys.add(CanonicalKey.of(RawValue.of(id))));
-      expected.put(namespace, keys);
-    });
+    Map<Namespace, List<BsonValue>> ids = new HashMap<>();
+    for (DeadLetter letter : page) {
+      Namespace collection = letter.namespace();
+      if (letter.key().isPresent() && !suspended.contains(collection)) {
+        BsonValue id = letter.key().get();
+        ids.computeIfAbsent(collection, any -> new ArrayList<>()).add(id);
+        expected.computeIfAbsent(collection, any -> new HashSet<>()).add(CanonicalKey.of(id));
+      }
+    }
     return ids;
   }
 

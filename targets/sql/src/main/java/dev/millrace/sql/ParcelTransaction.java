@@ -1,12 +1,12 @@
 package dev.millrace.sql;
 
 import dev.millrace.model.Checkpoint;
-import dev.millrace.model.CollectionCopy.Status;
 import dev.millrace.model.CommitPoint;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.table.Row;
+import dev.millrace.table.RowVersion;
 import dev.millrace.table.TableStep;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -19,10 +19,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What one parcel does to the tables, inside the transaction that is open. First without
- * precautions, which is fast. If something fails that is the trouble of one table, the transaction
- * begins again, {@link Care#EACH_TABLE}: each collection's part can then be undone alone, and the
- * collections whose tables reject writes are suspended.
+ * Applies the steps of a batch in the open transaction. The first attempt uses no savepoints, which
+ * is faster. After an error of one table, the sink repeats the transaction with {@link
+ * Care#EACH_TABLE}: each collection then has a savepoint, and is suspended if its table rejects
+ * writes.
  */
 final class ParcelTransaction {
   private static final Logger LOG = LoggerFactory.getLogger(ParcelTransaction.class);
@@ -39,7 +39,7 @@ final class ParcelTransaction {
   /** Collections that are being written; empty in between. */
   private Set<Namespace> writing = Set.of();
 
-  /** What the parts of a sink do, each in its own tables. */
+  /** The sink's components that a transaction uses. */
   record Parts(
       Database database,
       Catalog tables,
@@ -48,19 +48,19 @@ final class ParcelTransaction {
       CommitTable commits,
       SuspendedTables suspended) {}
 
-  /** What can be undone alone. */
+  /** Which writes get a savepoint. */
   enum Care {
     NOTHING,
     EACH_TABLE
   }
 
-  /** Part of a parcel that is about one or two collections. */
+  /** Part of a batch that is about one or two collections. */
   @FunctionalInterface
   private interface Part {
     void write() throws SQLException;
   }
 
-  /** The transaction is over, and not by its connection's fault: a trigger can do that. */
+  /** A table has rolled back the whole transaction, for example with a trigger. */
   static final class Ended extends RuntimeException {
     private static final long serialVersionUID = 1L;
     private final transient Map<Namespace, String> because;
@@ -123,13 +123,15 @@ final class ParcelTransaction {
       apply(step);
     }
     parts.suspended().addIncomplete(connection, parts.tables(), through);
+    parts.suspended().saveIn(connection);
+    parts.letters().prepareCommit(connection);
     if (isAnySuspended()) {
       parts.commits().withdraw(connection, "a collection is suspended");
     }
   }
 
   private boolean isAnySuspended() {
-    return through.copy().isMissingAny(parts.suspended().names());
+    return parts.suspended().preventCommitPoint(through);
   }
 
   private void apply(TableStep step) throws SQLException {
@@ -154,10 +156,9 @@ final class ParcelTransaction {
         write(
             Set.of(from, to),
             () -> {
-              letters.endAll(connection, to, rename.version());
-              letters.rename(connection, from, to);
+              letters.renamed(connection, from, to);
               tables.rename(from, to, rename.version(), parts.rows()::oneByOne);
-              suspended.rename(connection, from, to);
+              suspended.renamed(from, to);
             });
       }
       case TableStep.DropDatabase drop -> {
@@ -169,9 +170,7 @@ final class ParcelTransaction {
       }
       case TableStep.Reset reset -> {
         Namespace name = reset.namespace();
-        if (suspended.areCoveredFrom(name, reset.version())) {
-          suspended.remove(connection, name);
-        }
+        suspended.snapshotBegins(name, RowVersion.time(reset.version()));
         unlessSuspended(name, () -> tables.reset(name, reset.version(), parts.rows()::oneByOne));
       }
       case TableStep.Sweep sweep -> {
@@ -179,15 +178,11 @@ final class ParcelTransaction {
         unlessSuspended(
             name,
             () -> {
-              letters.sweep(connection, name, sweep.version());
+              letters.swept(connection, name, sweep.version());
               tables.sweep(name, sweep.version(), parts.rows()::oneByOne);
             });
       }
-      case TableStep.Commit commit -> {
-        // A person may have discarded some.
-        letters.load(connection);
-        commit(commit.point());
-      }
+      case TableStep.Commit commit -> commit(commit.point());
     }
   }
 
@@ -201,15 +196,16 @@ final class ParcelTransaction {
     write(
         Set.of(name),
         () -> {
-          parts.letters().endAll(connection, name, version);
+          parts.letters().dropped(connection, name);
           parts.tables().drop(name, version, parts.rows()::oneByOne);
-          parts.suspended().remove(connection, name);
+          parts.suspended().end(name);
         });
   }
 
   private void commit(CommitPoint point) throws SQLException {
+    long deadLetters = parts.letters().recount(connection);
     if (!point.consistent() || !isAnySuspended()) {
-      parts.commits().write(connection, point, parts.letters().count());
+      parts.commits().write(connection, point, deadLetters);
     }
   }
 
@@ -264,7 +260,6 @@ final class ParcelTransaction {
       Queries.execute(connection, "RELEASE SAVEPOINT " + SAVEPOINT);
       // What this part made is gone.
       parts.tables().forget(names);
-      parts.letters().load(connection);
     } catch (SQLException e) {
       Map<Namespace, String> because = new HashMap<>();
       names.forEach(name -> because.put(name, String.valueOf(failure.getMessage())));
@@ -309,10 +304,7 @@ final class ParcelTransaction {
         return false;
       }
     }
-    return through.copy().collections().entrySet().stream()
-        .filter(entry -> !names.contains(entry.getKey()))
-        .filter(entry -> entry.getValue().isPending() || entry.getValue().status() == Status.DONE)
-        .allMatch(entry -> parts.suspended().contains(entry.getKey()));
+    return !parts.suspended().othersContinue(names, through);
   }
 
   private String reason(SQLException failure, Set<Namespace> names) throws SQLException {
@@ -333,7 +325,7 @@ final class ParcelTransaction {
           name,
           reason,
           name);
-      parts.suspended().add(connection, name, reason, through.position().clusterTime());
+      parts.suspended().suspend(name, reason, through);
     }
   }
 }

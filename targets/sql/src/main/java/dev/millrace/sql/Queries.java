@@ -9,6 +9,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
 
 /** Statements that are run once, with texts as their parameters. */
 public final class Queries {
@@ -23,11 +25,11 @@ public final class Queries {
     }
   }
 
-  /** Runs a statement that changes rows. */
-  static void update(Connection connection, String sql, String... parameters) throws SQLException {
+  /** Runs a statement that changes rows, and returns their number. */
+  static int update(Connection connection, String sql, String... parameters) throws SQLException {
     try (PreparedStatement update = connection.prepareStatement(sql)) {
       bind(update, parameters);
-      update.executeUpdate();
+      return update.executeUpdate();
     }
   }
 
@@ -64,6 +66,24 @@ public final class Queries {
       }
     }
     return pairs;
+  }
+
+  /** Maps each row. The mapper gets its values as texts; NULL is the empty text. */
+  static <R> List<R> rows(
+      Connection connection, String sql, Function<List<String>, R> mapper, String... parameters)
+      throws SQLException {
+    List<R> rows = new ArrayList<>();
+    try (PreparedStatement select = connection.prepareStatement(sql);
+        ResultSet row = run(select, parameters)) {
+      while (row.next()) {
+        List<String> values = new ArrayList<>();
+        for (int i = 1; i <= row.getMetaData().getColumnCount(); i++) {
+          values.add(Objects.requireNonNullElse(row.getString(i), ""));
+        }
+        rows.add(mapper.apply(values));
+      }
+    }
+    return rows;
   }
 
   private static ResultSet run(PreparedStatement select, String... parameters) throws SQLException {

@@ -1,5 +1,6 @@
 package dev.millrace.sql;
 
+import dev.millrace.deadletters.DeadLetter;
 import dev.millrace.deadletters.MisfitPolicy;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Namespace;
@@ -8,6 +9,7 @@ import dev.millrace.table.Row;
 import dev.millrace.table.TableStep;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -19,9 +21,9 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Writes rows to their tables, and what a table rejects to the dead letters. All at once first;
- * where that fails for the sake of one document the transaction begins again and goes carefully: by
- * halves, each undone alone, down to the rows that do not fit.
+ * Writes rows to their tables, and rejected rows to the dead letters. The first attempt writes all
+ * rows at once. If that fails, the repeated transaction halves them, with savepoints, until it has
+ * found each rejected row.
  */
 final class RowSteps {
   private static final Logger LOG = LoggerFactory.getLogger(RowSteps.class);
@@ -83,9 +85,11 @@ final class RowSteps {
     } else {
       writing.atOnce(fitting);
     }
-    letters.end(connection, namespace, without(misfits, fitting).keySet());
+    letters.accepted(connection, namespace, without(misfits, fitting).keySet());
     if (!misfits.isEmpty()) {
-      letters.keep(connection, namespace, misfits, retried);
+      List<DeadLetter> rejected = new ArrayList<>();
+      misfits.forEach((id, row) -> rejected.add(letters.deadLetter(namespace, id, row)));
+      letters.rejected(connection, rejected, it -> retried.contains(it.id()));
     }
     return misfits;
   }
@@ -131,7 +135,7 @@ final class RowSteps {
     return id.length() <= SHOWN_ID ? id : id.substring(0, SHOWN_ID) + "…";
   }
 
-  /** Rows of one table in the making. */
+  /** Writes the rows of one table. */
   private final class Writing {
     /** More rounds bring hardly more rows, and what is left is tried again later. */
     private static final int MOST_ROUNDS = 3;
@@ -176,7 +180,7 @@ final class RowSteps {
       }
     }
 
-    /** Writes them, and says which the table rejects. */
+    /** Writes the rows, and returns those that the table rejects. */
     Map<String, Row.Misfit> carefully(Map<String, Row> rows) throws SQLException {
       write(List.copyOf(rows.entrySet()));
       // A value that is to be unique may have moved from one document to another, and by now its

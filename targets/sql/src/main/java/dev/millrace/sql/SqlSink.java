@@ -1,6 +1,7 @@
 package dev.millrace.sql;
 
 import dev.millrace.checkpoint.CheckpointStore.Stored;
+import dev.millrace.deadletters.DeadLetterStore;
 import dev.millrace.deadletters.MisfitPolicy;
 import dev.millrace.deadletters.RetriedDocuments;
 import dev.millrace.json.JsonBuffer;
@@ -49,16 +50,13 @@ import org.slf4j.LoggerFactory;
  * document, version)}, with the canonical key of the {@code _id}, the document as Extended JSON,
  * and {@link RowVersion}; with soft deletes also {@code deleted_at}.
  *
- * <p>The order in which changes come is right, so versions do not make it so: they say at a copy's
- * end which rows neither the copy nor the stream touched, to be swept, and keep a position that was
- * set back from bringing old states back of rows that are there (of deleted ones only with soft
- * deletes). A copied row's version is that of its reading, behind every event of that time.
+ * <p>Changes arrive in order, so versions have two other uses. The sweep after a snapshot deletes
+ * the rows with older versions. And if the resume position is set back, old changes replace no
+ * newer row.
  *
- * <p>A parcel is one transaction, and its first statement writes the checkpoint to the row of
- * {@code millrace_state} if the term there is still ours. So rows and position are never apart, and
- * who lost the pipeline writes nothing.
- *
- * <p>A thread of its own writes, so that the next parcel is converted meanwhile.
+ * <p>A batch is one transaction. Its first statement checks the term and writes the checkpoint to
+ * {@code millrace_state}. So rows and resume position always agree, and an old leader writes
+ * nothing. A separate thread writes, so that the next batch is converted meanwhile.
  */
 public final class SqlSink implements Sink {
   private static final Logger LOG = LoggerFactory.getLogger(SqlSink.class);
@@ -76,6 +74,7 @@ public final class SqlSink implements Sink {
   private final ColumnSettings settings;
   private final CommitTable commits;
   private final DeadLetters letters;
+  private final DeadLetterStore deadLetterStore;
   private final RetriedDocuments retries = new RetriedDocuments();
   private final RowSteps rowSteps;
   private final SuspendedTables suspended;
@@ -101,6 +100,7 @@ public final class SqlSink implements Sink {
     this.form = form(Layout.DOCUMENTS);
     this.commits = new CommitTable(database.dialect(), pipeline);
     this.letters = new DeadLetters(database.dialect(), pipeline);
+    this.deadLetterStore = new SqlDeadLetterStore(database, pipeline);
     this.rowSteps = new RowSteps(database, letters, config.misfits());
     this.suspended =
         new SuspendedTables(database.dialect(), pipeline, database instanceof TrialDatabase);
@@ -205,7 +205,7 @@ public final class SqlSink implements Sink {
     }
     Map<Namespace, String> mine = tables.known();
     mine.keySet().retainAll(own(tables, own.get()));
-    mine.keySet().removeAll(suspended.names());
+    mine.keySet().removeIf(suspended::contains);
     // A person may have restored a column, and the table's next write may be far away.
     Map<Namespace, String> toReview = new HashMap<>(mine);
     if (before.isEmpty()) {
@@ -214,7 +214,7 @@ public final class SqlSink implements Sink {
     tables.settingsChanged(before.orElse(config.columns().rules()), toReview);
     tables.createRelatedTables(mine);
     suspended.addIncomplete(connection, tables, own.get());
-    if (own.get().copy().isMissingAny(suspended.names())) {
+    if (suspended.preventCommitPoint(own.get())) {
       commits.withdraw(connection, "a collection is suspended");
     }
   }
@@ -224,10 +224,10 @@ public final class SqlSink implements Sink {
     return fenced().columnWarnings();
   }
 
-  /** As the pipeline began; of one that begins, as the configuration says. */
+  /** Returns the stored layout, or the configured one for a new pipeline. */
   private Layout layout(Connection connection, Optional<Checkpoint> own) throws SQLException {
     Catalog tables = new Catalog(database, connection, config);
-    // A position that a person set is no beginning.
+    // A pipeline that has only a position from `position set` is still new.
     boolean began =
         own.isPresent()
             && (!own.get().mark().isEmpty() || (tables.isThere() && !tables.known().isEmpty()));
@@ -271,7 +271,7 @@ public final class SqlSink implements Sink {
 
   /**
    * False for a table without versions: rows and events of one document could not be told apart
-   * there by age. Waits for the parcel that is under way, whose connection it needs.
+   * there by age. Waits for the batch that is under way, whose connection it needs.
    *
    * @throws MillraceException when the database cannot be read
    */
@@ -313,16 +313,9 @@ public final class SqlSink implements Sink {
     return catalog.map(Catalog::mismatches).orElse(0L);
   }
 
-  /** Not those of suspended collections, which a new snapshot brings. */
   @Override
   public Map<Namespace, List<BsonValue>> rejected() {
-    Set<Namespace> leftOut = suspended.reasons().keySet();
-    return retries.expect(
-        await(
-            submit(() ->
-                database.read(
-                    "reading dead letters from",
-                    connection -> letters.next(connection, leftOut)))));
+    return await(submit(() -> retries.next(deadLetterStore::page, suspended().keySet())));
   }
 
   @Override
@@ -397,7 +390,7 @@ public final class SqlSink implements Sink {
     }
   }
 
-  /** A parcel's transaction, tried once. */
+  /** A batch's transaction, tried once. */
   private final class Attempt {
     private final List<TableStep> steps;
     private final Checkpoint through;
@@ -425,6 +418,7 @@ public final class SqlSink implements Sink {
       database.write("writing to", connection -> apply(connection, marked));
       mark = next;
       tables.committed();
+      letters.committed();
       suspended.committed();
       return marked;
     }
@@ -447,7 +441,6 @@ public final class SqlSink implements Sink {
       }
     }
 
-    /** What it failed for. */
     TableError trouble() {
       return trouble;
     }
@@ -455,14 +448,14 @@ public final class SqlSink implements Sink {
 
   private void undone(Catalog tables) {
     tables.forget();
-    letters.forget();
+    letters.rolledBack();
     suspended.rolledBack();
     commits.rolledBack();
   }
 
-  /** Without snapshots nothing that was left out can be read again: a person must decide. */
+  /** Stops the pipeline if changes are missing and no snapshot can replace them. */
   private void refuseIncomplete(Checkpoint through) {
-    if (!suspended.isEmpty() && !through.copy().active()) {
+    if (suspended.cannotBeRepaired(through)) {
       throw Failure.fatal(
           database.dialect().code("TABLE-SUSPENDED"),
           "%s: the tables of these collections lack changes, because they rejected writes: %s. With `snapshot: never` Millrace cannot read them again. Set `snapshot: initial`, or, to accept missing changes, delete the rows of these collections from the table millrace_suspended"

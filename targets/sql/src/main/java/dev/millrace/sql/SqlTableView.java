@@ -38,7 +38,7 @@ public final class SqlTableView implements TableView {
   private final Database database;
   private final TableOptions config;
   private final Function<RawValue, String> key;
-  private final DeadLetters letters;
+  private final SqlDeadLetterStore letters;
   private final String pipeline;
   private final CellReader cells;
 
@@ -55,7 +55,7 @@ public final class SqlTableView implements TableView {
     this.key = key;
     this.pipeline = pipeline;
     this.cells = CellReader.withOptionalCells(config.columns().rules());
-    this.letters = new DeadLetters(database.dialect(), pipeline);
+    this.letters = new SqlDeadLetterStore(database, pipeline);
   }
 
   /**
@@ -238,8 +238,7 @@ public final class SqlTableView implements TableView {
 
   @Override
   public Set<String> deadLetters(Namespace namespace, Collection<String> keys) {
-    return database.read(
-        "reading dead letters from", connection -> letters.among(connection, namespace, keys));
+    return letters.versions(namespace, keys).keySet();
   }
 
   /** Empty where it was dropped, or is none of ours: then it has no rows of the collection. */

@@ -5,10 +5,7 @@ import dev.millrace.model.ClusterTime;
 import dev.millrace.model.CommitPoint;
 import dev.millrace.table.RowVersion;
 
-/**
- * A pipeline's row in {@code millrace_commits}: what the tables may be taken for as a whole, once
- * everything of it is searchable. No row: never yet.
- */
+/** Writes a pipeline's newest commit point to {@code millrace_commits}. */
 final class CommitTable {
   private static final String NAME = "millrace_commits";
 
@@ -54,6 +51,13 @@ final class CommitTable {
         point.consistent(),
         point.reason(),
         excluded(point));
+    client.run("refreshing", NAME, "REFRESH TABLE " + table);
+  }
+
+  /** Marks the commit point as no longer consistent. */
+  void withdraw(String reason) {
+    String sql = "UPDATE %s SET consistent = false, reason = ? WHERE pipeline = ?".formatted(table);
+    client.run("writing to", NAME, sql, reason, pipeline);
     client.run("refreshing", NAME, "REFRESH TABLE " + table);
   }
 

@@ -277,7 +277,8 @@ final class CrateCatalog {
         });
   }
 
-  private void close(Namespace namespace) {
+  /** Forgets the table's columns, so that the next write reads them again. */
+  void close(Namespace namespace) {
     RowWriter rows = open.remove(namespace);
     if (rows != null) {
       written.remove(rows.table().quoted());
@@ -300,8 +301,7 @@ final class CrateCatalog {
    * is at the old name are repeated changes from before it, which moved with them.
    */
   void rename(Namespace from, Namespace to, String version) {
-    Optional<CatalogEntry> there = entries.of(to);
-    if (there.isPresent() && there.get().arrived().compareTo(version) >= 0) {
+    if (isRenamedAlready(to, version)) {
       if (!config.tables().keepOnDrop()) {
         remove(from);
       }
@@ -326,7 +326,12 @@ final class CrateCatalog {
     finishMove(to, moving);
   }
 
-  /** Steps that may have been done already, in an order in which each can be told. */
+  /** Whether the rename with this version was applied before a restart. */
+  boolean isRenamedAlready(Namespace to, String version) {
+    return entries.of(to).filter(it -> it.arrived().compareTo(version) >= 0).isPresent();
+  }
+
+  /** Completes a recorded rename. Each step can be repeated after a crash. */
   private void finishMove(Namespace to, CatalogEntry moving) {
     Set<String> there = tablesThere();
     if (!there.contains(moving.table()) && there.contains(moving.movingFrom())) {

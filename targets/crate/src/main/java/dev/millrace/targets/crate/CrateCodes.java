@@ -31,6 +31,11 @@ public final class CrateCodes implements CodeSection {
             "A table accepts no writes: it is blocked, or the disk is nearly full.",
             "Free space, and remove the block."),
         new Code(
+            "MR-CRATE-SUSPENDED",
+            Reaction.SNAPSHOTS,
+            "One table rejects every write. The other collections continue. With `snapshot: never`, the pipeline stops.",
+            "Correct the cause that `millrace status` shows. Millrace then takes a new snapshot of the collection."),
+        new Code(
             "MR-CRATE-CONTENDED",
             Reaction.RETRIES,
             "Another program writes the same rows.",
@@ -108,8 +113,8 @@ public final class CrateCodes implements CodeSection {
             "Correct the URL."),
         new Code(
             "MR-CRATE",
-            Reaction.STOPS,
+            Reaction.RETRIES,
             "CrateDB returned an error that Millrace does not know. The message has it.",
-            "Correct that cause, then run `millrace restart`."));
+            "If it stays, correct that cause."));
   }
 }

@@ -1,55 +1,66 @@
 package dev.millrace.targets.crate;
 
 import dev.millrace.deadletters.DeadLetter;
-import dev.millrace.deadletters.DeadLetterFilter;
-import dev.millrace.deadletters.DeadLetterId;
-import dev.millrace.deadletters.DeadLetterStore;
+import dev.millrace.deadletters.internal.DeadLetterTable;
+import dev.millrace.model.Namespace;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
+import java.util.concurrent.locks.Condition;
+import java.util.function.Function;
+import tools.jackson.databind.JsonNode;
 
-/** A pipeline's rows of {@code millrace_dead_letters}, for people; it makes nothing. */
-final class CrateDeadLetterStore implements DeadLetterStore {
+/** Lists and discards a pipeline's dead letters in CrateDB. Creates no table. */
+final class CrateDeadLetterStore extends DeadLetterTable {
   private final CrateClient client;
   private final String schema;
-  private final DeadLetterRows rows;
 
-  CrateDeadLetterStore(CrateTarget config, String pipeline) {
-    this.client = new CrateClient(config);
-    this.schema = config.schema();
-    this.rows = new DeadLetterRows(client, CrateTable.quoted(schema, DeadLetters.NAME), pipeline);
-  }
-
-  private boolean isThere() {
-    return TableColumns.of(client, schema, DeadLetters.NAME).isPresent();
+  /** Closing the store closes the client. */
+  CrateDeadLetterStore(CrateClient client, String schema, String pipeline) {
+    super(CrateTable.quoted(schema, NAME), pipeline);
+    this.client = client;
+    this.schema = schema;
   }
 
   @Override
-  public long count(DeadLetterFilter which) {
-    return isThere() ? rows.count(which) : 0;
+  protected <R> List<R> query(
+      String sql, List<String> parameters, Function<List<String>, R> mapper) {
+    if (TableColumns.of(client, schema, NAME).isEmpty()) {
+      return List.of();
+    }
+    client.run("refreshing", NAME, "REFRESH TABLE " + table);
+    return client.run("reading from", NAME, sql, parameters.toArray()).rows().values().stream()
+        .map(row -> row.values().stream().map(it -> it.isNull() ? "" : it.asString()).toList())
+        .map(mapper)
+        .toList();
   }
 
+  /** CrateDB cannot compare row values. */
   @Override
-  public List<DeadLetter> page(DeadLetterFilter which, Optional<DeadLetterId> after, int limit) {
-    return isThere() ? rows.page(which, after, limit) : List.of();
-  }
-
-  @Override
-  public List<DeadLetter> newest(int limit) {
-    return isThere() ? rows.newest(limit) : List.of();
-  }
-
-  @Override
-  public Optional<DeadLetter> find(DeadLetterId address) {
-    return isThere() ? rows.find(address) : Optional.empty();
+  protected void after(Condition condition, String database, String collection, String id) {
+    condition.and(
+        "database_name > ? OR (database_name = ? AND (collection_name > ? OR (collection_name = ? AND id > ?)))",
+        List.of(database, database, collection, collection, id));
   }
 
   @Override
   public int discard(List<DeadLetter> letters) {
-    int removed = 0;
-    for (DeadLetter letter : letters) {
-      removed += rows.remove(letter.address(), letter.version()) ? 1 : 0;
+    return letters.stream().mapToInt(letter -> deleteIfUnchanged(letter) ? 1 : 0).sum();
+  }
+
+  /** A condition on the version would see only refreshed rows; one on {@code _seq_no} sees all. */
+  private boolean deleteIfUnchanged(DeadLetter letter) {
+    Namespace name = letter.namespace();
+    List<Object> key =
+        new ArrayList<>(List.of(pipeline, name.database(), name.collection(), letter.id()));
+    String from = " FROM %s WHERE %s".formatted(table, OF_DOCUMENT);
+    String select = "SELECT version, _seq_no, _primary_term" + from;
+    JsonNode row = client.run("reading from", NAME, select, key.toArray()).rows().path(0);
+    if (row.isMissingNode() || !row.get(0).asString().equals(letter.version())) {
+      return false;
     }
-    return removed;
+    key.addAll(List.of(row.get(1).asLong(), row.get(2).asLong()));
+    String delete = "DELETE" + from + " AND _seq_no = ? AND _primary_term = ?";
+    return client.run("deleting from", NAME, delete, key.toArray()).rowCount() == 1;
   }
 
   @Override

@@ -8,17 +8,14 @@ import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpTimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/**
- * CrateDB's error codes and HTTP's as instructions: the one table of them. Message texts are never
- * looked at.
- */
+/** Maps CrateDB's error codes and HTTP statuses to failures. Unknown error codes are retried. */
 final class CrateFailures {
   private CrateFailures() {}
 
-  /** Whether it is about the values of one row, so that another row would be taken. */
+  /** Whether the error concerns only the values of one row. */
   static boolean isOfRow(Refusal refusal) {
     return switch (refusal.code()) {
-      // Not valid, for its type, for its key; of the key.
+      // An invalid value, type or field name, or a conflict on the primary key.
       case 4000,
           4003,
           4008,
@@ -30,10 +27,7 @@ final class CrateFailures {
     };
   }
 
-  /**
-   * Whether a row in the midst of a bulk is refused for its values. There 5000 is a fault in the
-   * server that these values bring about; told of a whole request it may be any.
-   */
+  /** For one row of a bulk request, 5000 (unhandled server error) is caused by its values too. */
   static boolean isOfRowInBulk(Refusal refusal) {
     return isOfRow(refusal) || refusal.code() == 5000;
   }
@@ -48,7 +42,7 @@ final class CrateFailures {
     return switch (refusal.code()) {
       case 4010, 4011 ->
           Failure.fatal("MR-CRATE-PRIVILEGE", failed + "the user lacks a privilege" + answer);
-      // So it is said of a schema on which this user has no privilege, and by a node that starts.
+      // CrateDB also reports an unknown schema for a missing privilege, and while a node starts.
       case 4045 ->
           Failure.transientFailure(
               "MR-CRATE-SCHEMA",
@@ -67,7 +61,8 @@ final class CrateFailures {
           isOfServer(refusal.code())
               ? Failure.transientFailure(
                   "MR-CRATE-AWAY", failed + "CrateDB is not fully available" + answer, null)
-              : Failure.fatal("MR-CRATE", failed + "CrateDB rejected the statement" + answer);
+              : Failure.transientFailure(
+                  "MR-CRATE", failed + "CrateDB rejected the statement" + answer, null);
     };
   }
 
@@ -79,7 +74,7 @@ final class CrateFailures {
     return (code >= 5000 && code < 6000) || (code >= 4040 && code < 4050);
   }
 
-  /** Of an answer that is not CrateDB's. */
+  /** Returns the failure for a response without CrateDB's JSON. */
   static MillraceException ofStatus(int status, URI node) {
     return switch (status) {
       case 401, 403 ->

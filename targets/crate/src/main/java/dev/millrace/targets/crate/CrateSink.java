@@ -1,6 +1,7 @@
 package dev.millrace.targets.crate;
 
 import dev.millrace.deadletters.DeadLetterStore;
+import dev.millrace.deadletters.RetriedDocuments;
 import dev.millrace.json.JsonBuffer;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Failure;
@@ -12,52 +13,49 @@ import dev.millrace.sink.Parcel;
 import dev.millrace.sink.Sink;
 import dev.millrace.sink.WrittenBeside;
 import dev.millrace.table.MissingTables;
-import dev.millrace.table.Row;
 import dev.millrace.table.RowKey;
 import dev.millrace.table.TableParcel;
 import dev.millrace.table.TableStep;
 import dev.millrace.table.TableView;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
+import org.bson.BsonValue;
 
 /**
- * Keeps the newest state of every document as a row of a CrateDB table, a table for each
- * collection.
+ * Writes each collection to a CrateDB table, with one row for each document. A separate thread
+ * sends the requests, so that the next batch is converted meanwhile.
  *
- * <p>CrateDB has no transactions: the position is kept elsewhere, and after a crash what came since
- * is written again, in order. That comes to the same, for every row is written on a condition: an
- * upsert leaves a row of a later version as it is, and a delete removes just the state that it
- * read. Requests that were under way when a connection broke may arrive late, and are as harmless,
- * with one exception: an upsert that arrives behind the delete of its document brings it back. That
- * takes a writer that was cut off, or lost the pipeline, with a request still on its way. Where
- * that matters {@code soft_deletes} helps: a deleted document's row stays, with the version of the
- * delete, and nothing older gets past it. Without it rows are removed, for queries should not have
- * to know of a mark; a mark for a while would have to be hidden from them all the same, and be
- * removed by a condition, which goes by what is searchable.
+ * <p>CrateDB has no transactions. The resume position is stored elsewhere, and changes are repeated
+ * after a crash. The result is the same, because no write replaces or deletes a row with a newer
+ * version.
  *
- * <p>Deliveries happen on a thread of their own. A parcel's steps are done one after another, so
- * that a change of a collection as a whole stands between the rows before and behind it.
+ * <p>A delayed upsert from a broken connection or an old leader can restore a deleted row. {@code
+ * soft_deletes} prevents this: the row then stays, with the version of the delete.
  */
 public final class CrateSink implements Sink {
-  /** CrateDB's longest key is some thirty thousand, and every row has it more than once. */
+  /** Longer keys are hashed. CrateDB allows about 30,000 bytes, but stores a key several times. */
   private static final int KEY_BYTES = 2_000;
 
   private final CrateClient client;
   private final StateTable state;
   private final CommitTable commits;
   private final DeadLetters letters;
+  private final RetriedDocuments retries = new RetriedDocuments();
+  private final SuspendedTables suspended;
   private final CrateCatalog tables;
+  private final BatchWriter batches;
+  private final OnMisfit onMisfit;
   private final ExecutorService writer;
   private final JsonBuffer json = new JsonBuffer();
   private final TableParcel.Form form;
 
-  /** What checkpoints are marked with; empty before the fence. */
+  /** Identifies the data in the schema; each checkpoint has it. Empty before {@link #fence}. */
   private Optional<String> place = Optional.empty();
 
   private CrateSink(CrateTarget config, String pipeline) {
@@ -67,6 +65,9 @@ public final class CrateSink implements Sink {
     this.letters = new DeadLetters(client, config.schema(), pipeline);
     this.tables =
         new CrateCatalog(client, config, new RejectedDocuments(config.onMisfit(), letters));
+    this.suspended = new SuspendedTables(client, config.schema(), pipeline);
+    this.batches = new BatchWriter(client, tables, letters, suspended, commits);
+    this.onMisfit = config.onMisfit();
     this.writer = WrittenBeside.thread("millrace-" + pipeline + "-crate");
     this.form =
         new TableParcel.Form(
@@ -87,10 +88,10 @@ public final class CrateSink implements Sink {
 
   /** The pipeline's dead letters in the schema; the first connection is made when they are read. */
   public static DeadLetterStore letters(CrateTarget config, String pipeline) {
-    return new CrateDeadLetterStore(config, pipeline);
+    return new CrateDeadLetterStore(new CrateClient(config), config.schema(), pipeline);
   }
 
-  /** Opens what its tables are looked at with. */
+  /** Opens the tables for reading. */
   public static TableView view(CrateTarget config, String pipeline) {
     return new CrateTableView(config, RowKey.within(KEY_BYTES), pipeline);
   }
@@ -107,6 +108,7 @@ public final class CrateSink implements Sink {
     commits.create();
     tables.load();
     letters.load();
+    suspended.load();
     place = Optional.of(marked);
     stored.ifPresent(
         checkpoint -> checkpoint.copy().collections().keySet().forEach(tables::demandName));
@@ -142,17 +144,39 @@ public final class CrateSink implements Sink {
   }
 
   @Override
+  public Map<Namespace, List<BsonValue>> rejected() {
+    if (onMisfit == OnMisfit.STOP) {
+      // A rejected retry would stop the pipeline.
+      return Map.of();
+    }
+    return await(submit(() -> retries.next(letters.store()::page, suspended().keySet())));
+  }
+
+  @Override
+  public Map<Namespace, String> suspended() {
+    return suspended.reasons();
+  }
+
+  @Override
   public Parcel newParcel() {
-    return new TableParcel(form, json, this::send);
+    return new TableParcel(form, json, retries, this::send);
   }
 
   private Delivery send(List<TableStep> steps, Checkpoint through) {
     String mark =
         place.orElseThrow(() ->
             new IllegalStateException("the pipeline was not taken over before the first write"));
+    Future<Checkpoint> done = submit(() -> write(steps, through.marked(mark)));
+    return () -> await(done);
+  }
+
+  private <T> T await(Future<T> done) {
+    return WrittenBeside.await(done, client.name(), CrateFailures::closed);
+  }
+
+  private <T> Future<T> submit(Callable<T> work) {
     try {
-      Future<Checkpoint> done = writer.submit(() -> write(steps, through.marked(mark)));
-      return () -> WrittenBeside.await(done, client.name(), CrateFailures::closed);
+      return writer.submit(work);
     } catch (RejectedExecutionException e) {
       throw CrateFailures.closed(e);
     }
@@ -162,49 +186,8 @@ public final class CrateSink implements Sink {
     if (!steps.isEmpty()) {
       state.check(through.term());
     }
-    steps.forEach(this::apply);
+    batches.write(steps, through);
     return through;
-  }
-
-  private void apply(TableStep step) {
-    switch (step) {
-      case TableStep.Rows rows -> {
-        rows.renewed()
-            .forEach((namespace, ids) -> {
-              Map<String, Row> renewed =
-                  new HashMap<>(rows.byNamespace().getOrDefault(namespace, Map.of()));
-              renewed.keySet().retainAll(ids);
-              tables.toWrite(namespace).makeWay(renewed);
-            });
-        letters.beginRows();
-        rows.byNamespace()
-            .forEach((namespace, byKey) -> {
-              tables.toWrite(namespace).write(byKey);
-              letters.end(namespace, byKey, rows.renewed().getOrDefault(namespace, Set.of()));
-            });
-      }
-      case TableStep.Create create -> tables.rows(create.namespace());
-      case TableStep.Drop drop -> {
-        tables.drop(drop.namespace(), drop.version());
-        letters.endAll(drop.namespace(), drop.version());
-      }
-      case TableStep.Rename rename -> {
-        tables.rename(rename.from(), rename.to(), rename.version());
-        letters.rename(rename.from(), rename.to(), rename.version());
-      }
-      case TableStep.DropDatabase drop -> tables.dropDatabase(drop.database(), drop.version());
-      // Rows stay until they are swept, so that readers have them meanwhile.
-      case TableStep.Reset reset -> tables.rows(reset.namespace());
-      case TableStep.Sweep sweep -> {
-        tables.toWrite(sweep.namespace()).table().sweep(sweep.version());
-        letters.sweep(sweep.namespace(), sweep.version());
-      }
-      case TableStep.Commit commit -> {
-        tables.refresh();
-        letters.lookAgain();
-        commits.write(commit.point());
-      }
-    }
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.millrace.targets.crate;
 
+import dev.millrace.deadletters.internal.DeadLetterTable;
 import dev.millrace.json.JsonMode;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
@@ -30,7 +31,7 @@ final class CrateTableView implements TableView {
   private final CrateTarget config;
   private final Function<RawValue, String> key;
   private final CatalogEntries entries;
-  private final DeadLetters letters;
+  private final DeadLetterTable letters;
 
   /** As tables were when one of their listings began. */
   private final Map<Namespace, Optional<Found>> known = new HashMap<>();
@@ -40,7 +41,7 @@ final class CrateTableView implements TableView {
     this.config = config;
     this.key = key;
     this.entries = new CatalogEntries(client, config.schema());
-    this.letters = new DeadLetters(client, config.schema(), pipeline);
+    this.letters = new CrateDeadLetterStore(client, config.schema(), pipeline);
   }
 
   /**
@@ -131,11 +132,10 @@ final class CrateTableView implements TableView {
     return data.isNull() ? null : Reply.JSON.writeValueAsBytes(data);
   }
 
-  /** A letter may outlive a crash that came between the row's writing and its own removal. */
+  /** Ignores a dead letter that a crash left behind after its row was written. */
   @Override
   public Set<String> deadLetters(Namespace namespace, Collection<String> keys) {
-    Map<String, String> versions = new HashMap<>();
-    inParts(keys, some -> versions.putAll(letters.of(namespace, some)));
+    Map<String, String> versions = letters.versions(namespace, keys);
     Set<String> open = new HashSet<>(versions.keySet());
     table(namespace)
         .ifPresent(table ->

@@ -3,9 +3,11 @@ package dev.millrace.targets.crate;
 import dev.millrace.deadletters.DeadLetter;
 import dev.millrace.deadletters.DeadLetterFilter;
 import dev.millrace.deadletters.DeadLetterId;
+import dev.millrace.deadletters.DeadLetterStore;
+import dev.millrace.deadletters.internal.DeadLetterRules;
+import dev.millrace.deadletters.internal.DeadLetterTable;
 import dev.millrace.model.Namespace;
 import dev.millrace.table.Row;
-import dev.millrace.table.RowVersion;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -14,155 +16,182 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.IntPredicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Documents that their table does not take: a row for each, with the newest state that was refused.
- * It ends with a later state that fits, with the document, and with its collection.
+ * Stores a pipeline's dead letters in {@code millrace_dead_letters}.
  *
- * <p>A letter and its document's row are not written as one. What a crash comes between is
- * delivered again, and ends the letter then. Which letters there are is kept in memory: rows are
- * looked up by their whole keys alone, which sees what is not searchable yet. For one thread, but
- * for {@link #count}.
+ * <p>CrateDB has no transactions. If a crash separates a row from its dead letter, the repeated
+ * change corrects that. Only statements with a whole primary key see rows that are not refreshed
+ * yet, so this class keeps the ids and versions in memory.
  */
-final class DeadLetters {
-  static final String NAME = "millrace_dead_letters";
-
-  private static final int LOADED = 10_000;
+final class DeadLetters extends DeadLetterRules<CrateClient, RuntimeException> {
+  static final String NAME = DeadLetterTable.NAME;
+  private static final int PAGE = 10_000;
 
   private final CrateClient client;
-  private final String schema;
+  private final DeadLetterStore store;
   private final String table;
   private final String pipeline;
+  private final Map<Namespace, Map<String, String>> versionsById = new HashMap<>();
 
-  /** Versions by id. */
-  private final Map<Namespace, Map<String, String>> open = new HashMap<>();
+  /** The ids that were rejected since {@link #beginRows}. */
+  private final Set<String> rejectedIds = new HashSet<>();
 
-  /** Kept since {@link #beginRows}. */
-  private final Set<DeadLetterId> kept = new HashSet<>();
-
-  private boolean isThere;
-  private volatile long count;
+  private Set<String> retriedIds = Set.of();
+  private boolean isCreated;
 
   DeadLetters(CrateClient client, String schema, String pipeline) {
     this.client = client;
-    this.schema = schema;
+    this.store = new CrateDeadLetterStore(client, schema, pipeline);
     this.table = CrateTable.quoted(schema, NAME);
     this.pipeline = pipeline;
   }
 
-  /** Reads which there are. */
+  DeadLetterStore store() {
+    return store;
+  }
+
   void load() {
-    DeadLetterRows rows = new DeadLetterRows(client, table, pipeline);
-    isThere = TableColumns.of(client, schema, NAME).isPresent();
-    open.clear();
+    versionsById.clear();
     Optional<DeadLetterId> after = Optional.empty();
     do {
-      List<DeadLetter> page = isThere ? rows.page(DeadLetterFilter.ALL, after, LOADED) : List.of();
-      page.forEach(letter -> note(letter.address(), letter.version()));
-      after = page.size() < LOADED ? Optional.empty() : Optional.of(page.getLast().address());
+      List<DeadLetter> page = store.page(DeadLetterFilter.ALL, after, PAGE);
+      page.forEach(letter -> versions(letter.namespace()).put(letter.id(), letter.version()));
+      after = page.size() < PAGE ? Optional.empty() : Optional.of(page.getLast().address());
     } while (after.isPresent());
-    recount();
+    restore(countStored(client));
   }
 
-  /** How many there are, as far as is known; any thread. */
-  long count() {
-    return count;
-  }
-
-  /** A person may have discarded some. */
-  void lookAgain() {
-    if (count > 0
-        && new DeadLetterRows(client, table, pipeline).count(DeadLetterFilter.ALL) != count) {
+  /** Loads the dead letters again if the user has discarded some. */
+  void forgetDiscarded() {
+    long known = recount(client);
+    if (known > 0 && store.count(DeadLetterFilter.ALL) != known) {
       load();
     }
   }
 
-  private void note(DeadLetterId address, String version) {
-    open.computeIfAbsent(address.namespace(), any -> new HashMap<>())
-        .merge(address.id(), version, (one, other) -> one.compareTo(other) > 0 ? one : other);
+  /** Call before writing rows of one collection, with the ids that are automatic retries. */
+  void beginRows(Set<String> retried) {
+    rejectedIds.clear();
+    retriedIds = retried;
   }
 
-  private void recount() {
-    open.values().removeIf(Map::isEmpty);
-    count = open.values().stream().mapToLong(Map::size).sum();
-  }
-
-  /** Rows are about to be written; what is kept of them from here on does not end. */
-  void beginRows() {
-    kept.clear();
+  void reject(
+      DeadLetterId address, String version, String code, String reason, @Nullable String json) {
+    DeadLetter letter = DeadLetter.ofRow(address, Optional.empty(), version, code, reason, json);
+    rejected(client, List.of(letter), it -> retriedIds.contains(it.id()));
+    rejectedIds.add(address.id());
   }
 
   /**
-   * These rows are written, or kept here.
+   * Deletes the dead letters of the rows that were not rejected. A change that is repeated after a
+   * crash leaves a newer dead letter alone.
    *
-   * @param renewed those of them that stand for any older state
+   * @param refreshed the ids of rows that replace any version
    */
-  void end(Namespace namespace, Map<String, Row> rows, Set<String> renewed) {
-    Map<String, String> ours = open.getOrDefault(namespace, Map.of());
-    if (ours.isEmpty()) {
+  void endRows(Namespace collection, Map<String, Row> rows, Set<String> refreshed) {
+    if (!mayHaveAny(collection)) {
       return;
     }
-    List<String> over = new ArrayList<>();
+    List<String> ids = new ArrayList<>();
     rows.forEach((id, row) -> {
-      String version = ours.get(id);
+      String version = versions(collection).get(id);
       if (version != null
-          && (renewed.contains(id) || version.compareTo(row.version()) <= 0)
-          && !kept.contains(new DeadLetterId(namespace, id))) {
-        over.add(id);
+          && (refreshed.contains(id) || version.compareTo(row.version()) <= 0)
+          && !rejectedIds.contains(id)) {
+        ids.add(id);
       }
     });
-    remove(namespace, over);
+    accepted(client, collection, ids);
   }
 
-  /** The collection is gone, and with it its documents of up to this version. */
-  void endAll(Namespace namespace, String version) {
-    endWhere(namespace, version, order -> order <= 0);
+  private Map<String, String> versions(Namespace collection) {
+    return versionsById.computeIfAbsent(collection, any -> new HashMap<>());
   }
 
-  /** What a complete copy left alone is gone. */
-  void sweep(Namespace namespace, String version) {
-    endWhere(namespace, version, order -> order < 0);
+  @Override
+  protected Map<Namespace, Long> countStored(CrateClient client) {
+    versionsById.values().removeIf(Map::isEmpty);
+    return versionsById.entrySet().stream()
+        .collect(Collectors.toMap(Map.Entry::getKey, it -> (long) it.getValue().size()));
   }
 
-  private void endWhere(Namespace namespace, String version, IntPredicate isOver) {
-    List<String> over = new ArrayList<>();
-    open.getOrDefault(namespace, Map.of())
-        .forEach((id, held) -> {
-          if (isOver.test(held.compareTo(version))) {
-            over.add(id);
-          }
-        });
-    remove(namespace, over);
-  }
-
-  private void remove(Namespace namespace, List<String> ids) {
-    for (String id : ids) {
+  @Override
+  protected void put(CrateClient client, List<DeadLetter> letters) {
+    create();
+    for (DeadLetter letter : letters) {
       client.run(
-          "deleting from",
+          "writing to",
           NAME,
-          "DELETE FROM %s WHERE %s".formatted(table, DeadLetterRows.KEY),
+          """
+          INSERT INTO %s
+            (pipeline, database_name, collection_name, id, version, code, reason, document, at)
+          VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)
+          ON CONFLICT (pipeline, database_name, collection_name, id) DO UPDATE SET
+            code = CASE WHEN excluded.version >= version THEN excluded.code ELSE code END,
+            reason = CASE WHEN excluded.version >= version THEN excluded.reason ELSE reason END,
+            document = CASE WHEN excluded.version >= version THEN excluded.document ELSE document END,
+            at = CASE WHEN excluded.version >= version THEN excluded.at ELSE at END,
+            version = greatest(version, excluded.version)
+          """
+              .formatted(table),
           pipeline,
-          namespace.database(),
-          namespace.collection(),
-          id);
+          letter.namespace().database(),
+          letter.namespace().collection(),
+          letter.id(),
+          letter.version(),
+          letter.code(),
+          letter.reason(),
+          letter.document(),
+          letter.at());
+      versions(letter.namespace())
+          .merge(letter.id(), letter.version(), (a, b) -> a.compareTo(b) > 0 ? a : b);
     }
-    open.getOrDefault(namespace, Map.of()).keySet().removeAll(ids);
-    recount();
   }
 
-  /**
-   * They go with their collection to its new name; what was there is gone. They get the rename's
-   * version, so that the same rename, when a start repeats it, does not take them for what it
-   * drops.
-   */
-  void rename(Namespace from, Namespace to, String version) {
-    sweep(to, version);
-    Map<String, String> moving = open.getOrDefault(from, Map.of());
-    if (moving.isEmpty()) {
-      return;
+  @Override
+  protected void updateReasons(CrateClient client, List<DeadLetter> letters) {
+    for (DeadLetter letter : letters) {
+      client.run(
+          "writing to",
+          NAME,
+          "UPDATE %s SET code = ?, reason = ?, document = ? WHERE %s"
+              .formatted(table, DeadLetterTable.OF_DOCUMENT),
+          letter.code(),
+          letter.reason(),
+          letter.document(),
+          pipeline,
+          letter.namespace().database(),
+          letter.namespace().collection(),
+          letter.id());
     }
+  }
+
+  @Override
+  protected void delete(CrateClient client, Namespace name, Collection<String> ids) {
+    String sql = "DELETE FROM %s WHERE %s".formatted(table, DeadLetterTable.OF_DOCUMENT);
+    for (String id : ids) {
+      client.run("deleting from", NAME, sql, pipeline, name.database(), name.collection(), id);
+      versions(name).remove(id);
+    }
+  }
+
+  @Override
+  protected void deleteAll(CrateClient client, Namespace collection) {
+    delete(client, collection, List.copyOf(versions(collection).keySet()));
+  }
+
+  @Override
+  protected void deleteOlder(CrateClient client, Namespace collection, String version) {
+    Map<String, String> older = new HashMap<>(versions(collection));
+    older.values().removeIf(it -> it.compareTo(version) >= 0);
+    delete(client, collection, older.keySet());
+  }
+
+  @Override
+  protected void move(CrateClient client, Namespace from, Namespace to) {
     client.run("refreshing", NAME, "REFRESH TABLE " + table);
     client.run(
         "moving rows of",
@@ -170,98 +199,21 @@ final class DeadLetters {
         """
         INSERT INTO %s
           (pipeline, database_name, collection_name, id, version, code, reason, document, at)
-        (SELECT pipeline, ?, ?, id, ?, code, reason, document, at FROM %s
-          WHERE pipeline = ? AND database_name = ? AND collection_name = ?)
+        (SELECT pipeline, ?, ?, id, version, code, reason, document, at FROM %s WHERE %s)
         ON CONFLICT DO NOTHING
         """
-            .formatted(table, table),
+            .formatted(table, table, DeadLetterTable.OF_COLLECTION),
         to.database(),
         to.collection(),
-        version,
         pipeline,
         from.database(),
         from.collection());
-    moving.keySet().forEach(id -> note(new DeadLetterId(to, id), version));
-    remove(from, List.copyOf(moving.keySet()));
-  }
-
-  void write(Namespace namespace, Document document, String code, String reason) {
-    write(
-        new DeadLetterId(namespace, document.oid()),
-        document.version(),
-        code,
-        reason,
-        document.text());
-  }
-
-  /**
-   * Keeps one, in place of an older one of its document.
-   *
-   * @param text the document as JSON, as far as there is any
-   */
-  void write(
-      DeadLetterId address, String version, String code, String reason, @Nullable String text) {
-    Namespace namespace = address.namespace();
-    create();
-    client.run(
-        "writing to",
-        NAME,
-        """
-        INSERT INTO %s
-          (pipeline, database_name, collection_name, id, version, code, reason, document, at)
-        VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)
-        ON CONFLICT (pipeline, database_name, collection_name, id) DO UPDATE SET
-          code = CASE WHEN excluded.version >= version THEN excluded.code ELSE code END,
-          reason = CASE WHEN excluded.version >= version THEN excluded.reason ELSE reason END,
-          document = CASE WHEN excluded.version >= version THEN excluded.document ELSE document END,
-          at = CASE WHEN excluded.version >= version THEN excluded.at ELSE at END,
-          version = greatest(version, excluded.version)
-        """
-            .formatted(table),
-        pipeline,
-        namespace.database(),
-        namespace.collection(),
-        address.id(),
-        version,
-        code,
-        reason,
-        text,
-        RowVersion.instant(version));
-    note(address, version);
-    kept.add(address);
-    recount();
-  }
-
-  /**
-   * The versions of those of these documents that have one; also of one that is over.
-   *
-   * @param ids some hundred at most, and one at least
-   */
-  Map<String, String> of(Namespace namespace, Collection<String> ids) {
-    if (TableColumns.of(client, schema, NAME).isEmpty()) {
-      return Map.of();
-    }
-    client.run("refreshing", NAME, "REFRESH TABLE " + table);
-    List<String> parameters =
-        new ArrayList<>(List.of(pipeline, namespace.database(), namespace.collection()));
-    parameters.addAll(ids);
-    Reply reply =
-        client.run(
-            "reading from",
-            NAME,
-            "SELECT id, version FROM %s WHERE pipeline = ? AND database_name = ? AND collection_name = ? AND id IN (?%s) LIMIT %d"
-                .formatted(table, ", ?".repeat(ids.size() - 1), ids.size()),
-            parameters.toArray());
-    Map<String, String> versions = new HashMap<>();
-    reply
-        .rows()
-        .values()
-        .forEach(row -> versions.put(row.get(0).asString(), row.get(1).asString()));
-    return versions;
+    versions(from).forEach(versions(to)::putIfAbsent);
+    deleteAll(client, from);
   }
 
   private void create() {
-    if (isThere) {
+    if (isCreated) {
       return;
     }
     client.run(
@@ -277,6 +229,6 @@ final class DeadLetters {
         CLUSTERED INTO 1 SHARDS
         """
             .formatted(table));
-    isThere = true;
+    isCreated = true;
   }
 }

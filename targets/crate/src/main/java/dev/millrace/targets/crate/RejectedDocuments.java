@@ -7,7 +7,7 @@ import dev.millrace.table.Row;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
-/** What becomes of documents that their table does not take as they are. */
+/** Applies {@code on_misfit} to the documents that a table rejects. */
 final class RejectedDocuments {
   private static final String CODE = "MR-CRATE-MISFIT";
 
@@ -20,16 +20,17 @@ final class RejectedDocuments {
   }
 
   /**
-   * Keeps a document in another way.
+   * Handles a rejected document.
    *
-   * @param fitting with the part of it that the table does take
-   * @return what its row is to have; empty where it is to have none
+   * @param fitting the document, with the part that the table accepts
+   * @return the row to write; empty if the row must be deleted
    */
   Optional<Document> keep(Namespace namespace, String table, Document fitting, String reason) {
     return switch (policy) {
       case TEXT -> Optional.of(fitting);
       case DEAD_LETTER -> {
-        letters.write(namespace, fitting, CODE, reason);
+        DeadLetterId address = new DeadLetterId(namespace, fitting.oid());
+        letters.reject(address, fitting.version(), CODE, reason, fitting.text());
         yield Optional.empty();
       }
       case STOP ->
@@ -40,10 +41,10 @@ final class RejectedDocuments {
     };
   }
 
-  /** Keeps what is no document at all as a dead letter. */
+  /** Stores the dead letter of a document that is not valid BSON. */
   void keep(DeadLetterId address, Row.Misfit misfit) {
     byte[] json = misfit.json();
-    letters.write(
+    letters.reject(
         address,
         misfit.version(),
         misfit.code(),

@@ -193,4 +193,28 @@ class CrateDeadLettersTest extends CrateFixture {
   void returnsNoDeadLettersIfThereIsNoTable() {
     assertThat(ids()).isEmpty();
   }
+
+  @Test
+  void retriesDeadLettersUntilTheUserDropsTheColumn() {
+    deliver(sink, bad(1), bad(2));
+    try (DeadLetterStore store = box()) {
+      List<DeadLetter> before = store.page(DeadLetterFilter.ALL, Optional.empty(), 10);
+      assertThat(sink.rejected().get(ORDERS)).containsExactly(new BsonInt32(1), new BsonInt32(2));
+      store.discard(List.of(before.getLast()));
+      deliver(sink, retry(1), retry(2));
+      assertThat(store.newest(10)).containsExactly(before.getFirst());
+    }
+
+    crate.run("ALTER TABLE %s DROP COLUMN data['n']".formatted(table(ORDERS)));
+    assertThat(sink.rejected().get(ORDERS)).containsExactly(new BsonInt32(1));
+    deliver(sink, retry(1));
+    assertThat(ids()).isEmpty();
+    assertThat(documents(ORDERS)).containsKey("1");
+  }
+
+  private Change retry(int id) {
+    source.highWater();
+    RawValue document = RawValue.of(json("{_id: %d, n: 'x'}".formatted(id)));
+    return new Change.Renewed(ORDERS, RawValue.of(new BsonInt32(id)), document, source.time());
+  }
 }

@@ -77,7 +77,12 @@ class CrateRepliesTest {
     assertThat(e.failure().code()).isEqualTo(code);
     assertThat(e.failure().message()).doesNotContain("s3cret", "ann");
     boolean passes =
-        List.of("MR-CRATE-AWAY", "MR-CRATE-BLOCKED", "MR-CRATE-SCHEMA", "MR-CRATE-TABLE-GONE")
+        List.of(
+                "MR-CRATE",
+                "MR-CRATE-AWAY",
+                "MR-CRATE-BLOCKED",
+                "MR-CRATE-SCHEMA",
+                "MR-CRATE-TABLE-GONE")
             .contains(code);
     assertThat(e.failure()).isInstanceOf(passes ? Failure.Transient.class : Failure.Fatal.class);
   }

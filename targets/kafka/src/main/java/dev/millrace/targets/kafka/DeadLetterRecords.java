@@ -1,33 +1,29 @@
 package dev.millrace.targets.kafka;
 
 import dev.millrace.deadletters.DeadLetter;
+import dev.millrace.deadletters.DeadLetterFilter;
 import dev.millrace.deadletters.DeadLetterId;
-import dev.millrace.model.Format;
-import dev.millrace.model.Namespace;
+import dev.millrace.deadletters.internal.LoggedDeadLetters;
 import dev.millrace.table.DocumentKey;
 import java.nio.charset.StandardCharsets;
+import java.util.Collection;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.bson.BsonDocument;
-import org.bson.BsonInvalidOperationException;
-import org.bson.BsonString;
-import org.bson.BsonTimestamp;
-import org.bson.json.JsonParseException;
+import org.bson.BsonValue;
 
 /**
- * Dead letters as records of a compacted topic. The key names the document; a tombstone ends a
- * letter. None has the document itself, which may be too large for any record.
+ * Writes and reads dead letters as records of a compacted topic. The key names the document, and a
+ * tombstone deletes its dead letter.
  */
 final class DeadLetterRecords {
   /** Characters of an {@code _id} that a record has room for. */
   private static final int MOST_KEY = 100_000;
-
-  private static final BsonString NOTHING = new BsonString("");
 
   /** By collection, then by id. */
   static final Comparator<DeadLetterId> ORDER =
@@ -35,17 +31,17 @@ final class DeadLetterRecords {
 
   private DeadLetterRecords() {}
 
-  /**
-   * Makes a letter.
-   *
-   * @param canonical the whole {@code _id} as text, which is left out if it is large itself
-   */
+  /** Returns the {@code _id} with this canonical key, unless it is too large for a dead letter. */
+  static Optional<BsonValue> key(String canonical) {
+    return canonical.length() > MOST_KEY ? Optional.empty() : DocumentKey.of(canonical, null);
+  }
+
   static DeadLetter letter(
       Outgoing.DocumentChange document, String canonical, String code, String reason) {
     return new DeadLetter(
         document.namespace(),
         document.id(),
-        canonical.length() > MOST_KEY ? Optional.empty() : DocumentKey.of(canonical, null),
+        key(canonical),
         document.time(),
         "",
         document.operation(),
@@ -61,24 +57,23 @@ final class DeadLetterRecords {
   }
 
   private static byte[] value(DeadLetter letter) {
-    Namespace namespace = letter.namespace();
-    BsonDocument value =
-        new BsonDocument("operationType", new BsonString("dead"))
-            .append("clusterTime", new BsonTimestamp(letter.time()))
-            .append(
-                "ns",
-                new BsonDocument("db", new BsonString(namespace.database()))
-                    .append("coll", new BsonString(namespace.collection())));
-    letter.key().ifPresent(key -> value.append("documentKey", new BsonDocument("_id", key)));
-    value
-        .append("id", new BsonString(letter.id()))
-        .append("change", new BsonString(letter.change()))
-        .append("code", new BsonString(letter.code()))
-        .append("reason", new BsonString(letter.reason()));
-    return RecordMaker.utf8(value.toJson());
+    return RecordMaker.utf8(LoggedDeadLetters.toDocument(letter).toJson());
   }
 
-  /** Those that are there, by their addresses' order. */
+  /** Returns a page of dead letters that are sorted by {@link #ORDER}. */
+  static List<DeadLetter> page(
+      Collection<DeadLetter> all,
+      DeadLetterFilter filter,
+      Optional<DeadLetterId> after,
+      int limit) {
+    return all.stream()
+        .filter(it -> filter.has(it.address()))
+        .filter(it -> after.isEmpty() || ORDER.compare(it.address(), after.get()) > 0)
+        .limit(limit)
+        .toList();
+  }
+
+  /** Reads the dead letters of the topic, sorted by {@link #ORDER}. */
   static Map<DeadLetterId, DeadLetter> read(TopicReader reader, String topic)
       throws ExecutionException, InterruptedException {
     Map<DeadLetterId, DeadLetter> letters = new TreeMap<>(ORDER);
@@ -95,35 +90,12 @@ final class DeadLetterRecords {
     return letters;
   }
 
-  /** Where it lies in the topic. */
   static long offset(DeadLetter letter) {
     return Long.parseLong(letter.version());
   }
 
   private static Optional<DeadLetter> parse(ConsumerRecord<byte[], byte[]> record) {
-    if (record.value() == null) {
-      return Optional.empty();
-    }
-    try {
-      BsonDocument value = BsonDocument.parse(new String(record.value(), StandardCharsets.UTF_8));
-      Format.demand("a dead letter in Kafka", Format.of(value), Format.FIRST);
-      BsonDocument ns = value.getDocument("ns");
-      String id = value.getString("id").getValue();
-      BsonDocument key = value.getDocument("documentKey", new BsonDocument());
-      return Optional.of(
-          new DeadLetter(
-              new Namespace(ns.getString("db").getValue(), ns.getString("coll").getValue()),
-              id,
-              DocumentKey.of(id, key.toJson()),
-              value.getTimestamp("clusterTime").getValue(),
-              Long.toString(record.offset()),
-              value.getString("change", NOTHING).getValue(),
-              value.getString("code").getValue(),
-              value.getString("reason").getValue(),
-              null));
-    } catch (JsonParseException | BsonInvalidOperationException e) {
-      // Somebody else's.
-      return Optional.empty();
-    }
+    return Optional.ofNullable(record.value())
+        .flatMap(json -> LoggedDeadLetters.parse(json, record.offset(), "Kafka"));
   }
 }

@@ -1,164 +1,166 @@
 package dev.millrace.targets.kafka;
 
 import dev.millrace.deadletters.DeadLetter;
+import dev.millrace.deadletters.DeadLetterFilter;
 import dev.millrace.deadletters.DeadLetterId;
-import dev.millrace.model.ClusterTime;
+import dev.millrace.deadletters.internal.DeadLetterRules;
+import dev.millrace.deadletters.internal.LoggedDeadLetters;
 import dev.millrace.model.Namespace;
+import dev.millrace.table.RowVersion;
 import dev.millrace.targets.kafka.Outgoing.CollectionChange;
-import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
-/**
- * The dead letters that there are. One ends with the next record of its document, and with its
- * collection, in the same transaction. For the writing thread, but for {@link #count}.
- */
-final class DeadLetters {
+/** Keeps a pipeline's dead letters in memory, and creates the records that change their topic. */
+final class DeadLetters extends DeadLetterRules<DeadLetters.Changes, RuntimeException> {
   private final String topic;
-  private final Map<DeadLetterId, DeadLetter> stored = new HashMap<>();
-  private volatile long count;
+  private Map<DeadLetterId, DeadLetter> stored = new TreeMap<>(DeadLetterRecords.ORDER);
 
   DeadLetters(String topic) {
     this.topic = topic;
   }
 
-  /** Reads them again: people remove some. */
-  void load(TopicReader reader) throws ExecutionException, InterruptedException {
-    stored.clear();
-    stored.putAll(DeadLetterRecords.read(reader, topic));
-    count = stored.size();
+  /** Reads the topic, from which the user may have discarded dead letters. */
+  void load(Readers readers) throws ExecutionException, InterruptedException {
+    stored = readers.with(reader -> DeadLetterRecords.read(reader, topic));
+    restore(countStored(new Changes()));
   }
 
-  /** How many there are, as far as is known; any thread. */
-  long count() {
-    return count;
+  List<DeadLetter> page(DeadLetterFilter filter, Optional<DeadLetterId> after, int limit) {
+    return DeadLetterRecords.page(stored.values(), filter, after, limit);
   }
 
-  boolean isAny() {
-    return !stored.isEmpty();
-  }
-
-  /** The collections that have any. */
+  /** Returns the collections that have dead letters. */
   Set<Namespace> collections() {
     return stored.keySet().stream().map(DeadLetterId::namespace).collect(Collectors.toSet());
   }
 
-  /** What these do to the letters. */
+  /** Returns how a transaction with these records changes the committed dead letters. */
   Changes changes(List<Outgoing> records) {
+    rolledBack();
     Changes changes = new Changes();
     for (Outgoing record : records) {
       switch (record) {
-        case Outgoing.OfDocument it -> changes.end(it.document());
-        case Outgoing.OfCollection it -> changes.happened(it.collection());
-        case Outgoing.Tombstones it -> changes.happened(it.collection());
+        case Outgoing.OfDocument it ->
+            accepted(changes, it.document().namespace(), List.of(it.document().id()));
+        case Outgoing.OfCollection it -> follow(changes, it.collection());
+        case Outgoing.Tombstones it -> follow(changes, it.collection());
         case Outgoing.Unwritten it -> {}
-        case Outgoing.Rejected it ->
-            changes.changed.put(it.letter().address(), Optional.of(it.letter()));
+        case Outgoing.Rejected it -> rejected(changes, List.of(it.letter()), any -> it.isRetry());
       }
     }
+    prepareCommit(changes);
     return changes;
   }
 
-  /** Those of one transaction. */
+  private void follow(Changes changes, CollectionChange change) {
+    switch (change) {
+      case CollectionChange.None it -> {}
+      case CollectionChange.Reset it -> {}
+      case CollectionChange.Dropped it when it.namespace().collection().isEmpty() ->
+          databaseDropped(changes, it.namespace().database());
+      case CollectionChange.Dropped it -> dropped(changes, it.namespace());
+      case CollectionChange.Swept it ->
+          swept(changes, it.namespace(), RowVersion.afterAll(it.since()));
+      case CollectionChange.Renamed it -> renamed(changes, it.from(), it.to());
+    }
+  }
+
+  @Override
+  protected Map<Namespace, Long> countStored(Changes changes) {
+    return changes
+        .result()
+        .collect(Collectors.groupingBy(DeadLetter::namespace, Collectors.counting()));
+  }
+
+  @Override
+  protected void put(Changes changes, List<DeadLetter> letters) {
+    letters.forEach(letter -> changes.changed.put(letter.address(), Optional.of(letter)));
+  }
+
+  /** Writes nothing: consumers of the topic would take another record for a new rejection. */
+  @Override
+  protected void updateReasons(Changes changes, List<DeadLetter> letters) {}
+
+  @Override
+  protected void delete(Changes changes, Namespace collection, Collection<String> ids) {
+    ids.forEach(id -> changes.remove(new DeadLetterId(collection, id)));
+  }
+
+  @Override
+  protected void deleteAll(Changes changes, Namespace collection) {
+    changes.resultOf(collection).forEach(letter -> changes.remove(letter.address()));
+  }
+
+  @Override
+  protected void deleteOlder(Changes changes, Namespace collection, String version) {
+    for (DeadLetter it : changes.resultOf(collection)) {
+      boolean isRead = it.change().equals("read");
+      String rowVersion = isRead ? RowVersion.afterAll(it.time()) : RowVersion.digits(it.time());
+      if (rowVersion.compareTo(version) < 0) {
+        changes.remove(it.address());
+      }
+    }
+  }
+
+  @Override
+  protected void move(Changes changes, Namespace from, Namespace to) {
+    for (DeadLetter letter : changes.resultOf(from)) {
+      changes.remove(letter.address());
+      put(changes, List.of(LoggedDeadLetters.renamed(letter, to)));
+    }
+  }
+
+  /** The dead letters that one transaction writes or deletes. */
   final class Changes {
     private final Map<DeadLetterId, Optional<DeadLetter>> changed = new LinkedHashMap<>();
 
-    private void end(Outgoing.DocumentChange document) {
-      if (!stored.isEmpty() || !changed.isEmpty()) {
-        DeadLetterId address = new DeadLetterId(document.namespace(), document.id());
-        if (stored.containsKey(address) || changed.containsKey(address)) {
-          changed.put(address, Optional.empty());
-        }
+    private void remove(DeadLetterId address) {
+      if (stored.containsKey(address)) {
+        changed.put(address, Optional.empty());
+      } else {
+        changed.remove(address);
       }
     }
 
-    private void happened(CollectionChange change) {
-      switch (change) {
-        case CollectionChange.None it -> {}
-        case CollectionChange.Reset it -> {}
-        case CollectionChange.Dropped it ->
-            letters(letter -> isIn(it.namespace(), letter.namespace())).forEach(this::end);
-        case CollectionChange.Swept it ->
-            letters(letter ->
-                    letter.namespace().equals(it.namespace())
-                        && !ClusterTime.isAfter(letter.time(), it.since())
-                        && !letter.change().equals("read"))
-                .forEach(this::end);
-        case CollectionChange.Renamed it -> {
-          letters(letter -> letter.namespace().equals(it.to())).forEach(this::end);
-          for (DeadLetter letter : letters(letter -> letter.namespace().equals(it.from()))) {
-            end(letter);
-            changed.put(
-                new DeadLetterId(it.to(), letter.id()), Optional.of(moved(letter, it.to())));
-          }
-        }
-      }
+    private Stream<DeadLetter> written() {
+      return changed.values().stream().flatMap(Optional::stream);
     }
 
-    private void end(DeadLetter letter) {
-      changed.put(letter.address(), Optional.empty());
+    private Stream<DeadLetter> result() {
+      return Stream.concat(
+          stored.values().stream().filter(it -> !changed.containsKey(it.address())), written());
     }
 
-    /** Of those that are there by now. */
-    private List<DeadLetter> letters(Predicate<DeadLetter> which) {
-      Map<DeadLetterId, DeadLetter> all = new HashMap<>(stored);
-      changed.forEach((address, letter) ->
-          letter.ifPresentOrElse(it -> all.put(address, it), () -> all.remove(address)));
-      return all.values().stream().filter(which).toList();
+    private List<DeadLetter> resultOf(Namespace collection) {
+      return result().filter(it -> it.namespace().equals(collection)).toList();
     }
 
-    /** The collections that get any. */
+    /** Returns the collections that get new dead letters. */
     Set<Namespace> collections() {
-      return changed.values().stream()
-          .flatMap(Optional::stream)
-          .map(DeadLetter::namespace)
-          .collect(Collectors.toSet());
+      return written().map(DeadLetter::namespace).collect(Collectors.toSet());
     }
 
-    /** What tells of them in the topic. */
     List<ProducerRecord<byte[], byte[]>> records() {
-      List<ProducerRecord<byte[], byte[]>> records = new ArrayList<>();
-      changed.forEach((address, letter) -> {
-        if (letter.isPresent() || stored.containsKey(address)) {
-          records.add(DeadLetterRecords.record(topic, address, letter));
-        }
-      });
-      return records;
+      return changed.entrySet().stream()
+          .map(it -> DeadLetterRecords.record(topic, it.getKey(), it.getValue()))
+          .toList();
     }
 
-    /** The transaction is committed. */
-    void settle() {
-      changed.forEach((address, letter) ->
-          letter.ifPresentOrElse(it -> stored.put(address, it), () -> stored.remove(address)));
-      count = stored.size();
+    /** Call after the transaction is committed. */
+    void apply() {
+      changed.forEach(
+          (address, letter) -> stored.compute(address, (id, old) -> letter.orElse(null)));
+      committed();
     }
-  }
-
-  /** Whether a name is that of the collection, or of one in the database. */
-  private static boolean isIn(Namespace dropped, Namespace name) {
-    return dropped.collection().isEmpty()
-        ? name.database().equals(dropped.database())
-        : name.equals(dropped);
-  }
-
-  private static DeadLetter moved(DeadLetter letter, Namespace to) {
-    return new DeadLetter(
-        to,
-        letter.id(),
-        letter.key(),
-        letter.time(),
-        letter.version(),
-        letter.change(),
-        letter.code(),
-        letter.reason(),
-        letter.document());
   }
 }

@@ -14,7 +14,7 @@ import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
-/** The dead letters of a pipeline, for people. Each call reads them all: there are few. */
+/** Lists and discards a pipeline's dead letters in Kafka. Each call reads their whole topic. */
 final class KafkaDeadLetterStore implements DeadLetterStore {
   private final KafkaTarget config;
   private final Clients clients;
@@ -46,12 +46,7 @@ final class KafkaDeadLetterStore implements DeadLetterStore {
 
   @Override
   public List<DeadLetter> page(DeadLetterFilter which, Optional<DeadLetterId> after, int limit) {
-    return all().values().stream()
-        .filter(letter -> which.has(letter.address()))
-        .filter(letter ->
-            after.isEmpty() || DeadLetterRecords.ORDER.compare(letter.address(), after.get()) > 0)
-        .limit(limit)
-        .toList();
+    return DeadLetterRecords.page(all().values(), which, after, limit);
   }
 
   @Override

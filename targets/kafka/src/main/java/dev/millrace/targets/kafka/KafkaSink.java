@@ -1,5 +1,6 @@
 package dev.millrace.targets.kafka;
 
+import dev.millrace.deadletters.RetriedDocuments;
 import dev.millrace.model.Change;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CopyState;
@@ -25,12 +26,13 @@ import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.Producer;
+import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Delivers each parcel as one Kafka transaction, which also writes the state. Two things keep an
+ * Delivers each batch as one Kafka transaction, which also writes the state. Two things keep an
  * older instance out. The broker rejects its producer as soon as a newer one has taken the
  * transactional id, and ends the transaction that it left open. And the state has the term: who
  * finds a higher one there does not take the id back.
@@ -48,6 +50,7 @@ final class KafkaSink implements Sink {
   private final Clients clients;
   private final Misfits maker;
   private final DeadLetters letters;
+  private final RetriedDocuments retries = new RetriedDocuments();
   private final ExecutorService writer;
   private final Admin admin;
   private final Readers readers;
@@ -82,7 +85,7 @@ final class KafkaSink implements Sink {
   KafkaSink(KafkaTarget config, String pipeline) {
     this.config = config;
     this.clients = new Clients(config, "millrace-" + pipeline);
-    this.maker = new Misfits(RecordMaker.of(config, pipeline), config.misfits());
+    this.maker = new Misfits(RecordMaker.of(config, pipeline), config.misfits(), retries);
     this.letters = new DeadLetters(config.deadLetterTopic());
     this.admin = clients.admin();
     this.readers = new Readers(clients, admin);
@@ -110,10 +113,7 @@ final class KafkaSink implements Sink {
     refuseOlder(term, found);
     Optional<Checkpoint> holding = holding(found, stored);
     if (topics.exists(config.deadLetterTopic())) {
-      readers.with(reader -> {
-        letters.load(reader);
-        return true;
-      });
+      letters.load(readers);
     }
     CopyState copy = holding.map(Checkpoint::copy).orElse(CopyState.NONE);
     TopicRecovery.Result recovered =
@@ -231,6 +231,26 @@ final class KafkaSink implements Sink {
   }
 
   @Override
+  public Map<Namespace, List<BsonValue>> rejected() {
+    try {
+      return WrittenBeside.await(
+          writer.submit(() -> clients.answering("reading dead letters from", this::nextRetries)),
+          config.where(),
+          this::closedHere);
+    } catch (RejectedExecutionException e) {
+      throw closedHere(e);
+    }
+  }
+
+  private Map<Namespace, List<BsonValue>> nextRetries()
+      throws ExecutionException, InterruptedException {
+    if (topics.exists(config.deadLetterTopic())) {
+      letters.load(readers);
+    }
+    return retries.next(letters::page, suspended().keySet());
+  }
+
+  @Override
   public Map<Namespace, String> suspended() {
     Map<Namespace, String> reasons = new TreeMap<>();
     Taken ready = taken;
@@ -300,7 +320,7 @@ final class KafkaSink implements Sink {
   public void close() {
     closed = true;
     underWay.ifPresent(it -> it.cancel(true));
-    writer.shutdownNow();
+    writer.shutdownNow().forEach(waiting -> ((Future<?>) waiting).cancel(false));
     readers.end();
     stopWriting();
     admin.close(Duration.ZERO);

@@ -4,7 +4,10 @@ import dev.millrace.deadletters.MisfitPolicy;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -45,6 +48,25 @@ final class LargeRecords {
     });
   }
 
+  /**
+   * Replaces the retries that still exceed their topic's limit, so that they abort no transaction.
+   */
+  void replaceRetries(List<Outgoing> records, OpenTopics topics)
+      throws ExecutionException, InterruptedException {
+    Map<String, Long> limits = new HashMap<>();
+    for (int i = 0; i < records.size(); i++) {
+      if (records.get(i) instanceof Outgoing.OfDocument it && it.document().isRetry()) {
+        String topic = Objects.requireNonNull(topics.all().get(it.topic())).name();
+        if (!limits.containsKey(topic)) {
+          limits.put(topic, limit(topic));
+        }
+        if (batchBytes(it) > limits.get(topic)) {
+          records.set(i, deadLetter(it, topic));
+        }
+      }
+    }
+  }
+
   /** None if it is unknown, or if the producer compresses at another level than this class. */
   private long limit(String topic) throws ExecutionException, InterruptedException {
     return config.properties().containsKey("compression." + config.compression().type() + ".level")
@@ -75,7 +97,7 @@ final class LargeRecords {
                     ? "not compressed: `compression: zstd` makes it smaller"
                     : "before compression with " + config.compression().type(),
                 topic);
-    if (config.misfits() == MisfitPolicy.STOP) {
+    if (config.misfits() == MisfitPolicy.STOP && !record.document().isRetry()) {
       throw Failure.fatal(
           "MR-KAFKA-TOO-LARGE",
           "document %s of %s %s. %s"
@@ -84,7 +106,8 @@ final class LargeRecords {
     }
     return new Outgoing.Rejected(
         DeadLetterRecords.letter(
-            record.document(), canonical(record), "MR-KAFKA-TOO-LARGE", reason));
+            record.document(), canonical(record), "MR-KAFKA-TOO-LARGE", reason),
+        record.document().isRetry());
   }
 
   private String canonical(Outgoing.OfDocument record) {

@@ -1,21 +1,27 @@
 package dev.millrace.targets.kafka;
 
+import dev.millrace.deadletters.DeadLetter;
 import dev.millrace.deadletters.MisfitPolicy;
+import dev.millrace.deadletters.RetriedDocuments;
+import dev.millrace.deadletters.internal.LoggedDeadLetters;
 import dev.millrace.json.CanonicalKey;
 import dev.millrace.json.MalformedBsonException;
 import dev.millrace.model.Change;
 import dev.millrace.table.TableParcel;
-import dev.millrace.targets.kafka.Outgoing.DocumentChange;
 import java.util.List;
+import java.util.Optional;
+import org.bson.BsonValue;
 
-/** Makes records, and dead letters of documents that none can be made of. */
+/** Converts changes to records, and documents with invalid BSON to dead letters. */
 final class Misfits {
   private final RecordMaker maker;
   private final MisfitPolicy policy;
+  private final RetriedDocuments retries;
 
-  Misfits(RecordMaker maker, MisfitPolicy policy) {
+  Misfits(RecordMaker maker, MisfitPolicy policy, RetriedDocuments retries) {
     this.maker = maker;
     this.policy = policy;
+    this.retries = retries;
   }
 
   /**
@@ -25,36 +31,30 @@ final class Misfits {
    *     pipeline
    */
   List<Outgoing> make(Change change) {
+    boolean isRetry = change instanceof Change.OnDocument one && retries.arrived(one);
     try {
-      return maker.make(change);
+      List<Outgoing> records = maker.make(change);
+      return isRetry ? records.stream().map(Misfits::asRetry).toList() : records;
     } catch (MalformedBsonException e) {
-      if (policy == MisfitPolicy.DEAD_LETTER && change instanceof Change.OnDocument one) {
-        return List.of(rejected(one, e));
+      if ((isRetry || policy == MisfitPolicy.DEAD_LETTER)
+          && change instanceof Change.OnDocument one) {
+        return List.of(new Outgoing.Rejected(deadLetter(one, e), isRetry));
       }
       throw TableParcel.malformed(change, e);
     }
   }
 
-  private static Outgoing rejected(Change.OnDocument change, MalformedBsonException e) {
-    String id;
-    String canonical;
+  private static Outgoing asRetry(Outgoing record) {
+    return record instanceof Outgoing.OfDocument it ? it.asRetry() : record;
+  }
+
+  private static DeadLetter deadLetter(Change.OnDocument change, MalformedBsonException e) {
     try {
-      id = RecordMaker.ID.apply(change.id());
-      canonical = CanonicalKey.of(change.id());
+      Optional<BsonValue> key = DeadLetterRecords.key(CanonicalKey.of(change.id()));
+      return LoggedDeadLetters.of(
+          change, key, "MR-SINK-MALFORMED", "is not valid BSON: " + e.getMessage());
     } catch (MalformedBsonException alsoItsId) {
       throw TableParcel.malformed(change, e);
     }
-    DocumentChange document =
-        switch (change) {
-          case Change.Streamed it ->
-              new DocumentChange(
-                  it.namespace(), id, it.event().clusterTime(), it.event().operation().wireName());
-          case Change.Read it -> new DocumentChange(it.namespace(), id, it.copiedAt(), "read");
-          case Change.Renewed it -> new DocumentChange(it.namespace(), id, it.copiedAt(), "read");
-          default -> throw new IllegalStateException("not a change of a document: " + change);
-        };
-    return new Outgoing.Rejected(
-        DeadLetterRecords.letter(
-            document, canonical, "MR-SINK-MALFORMED", "is not valid BSON: " + e.getMessage()));
   }
 }

@@ -7,7 +7,7 @@ import java.util.List;
 import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
-/** What a parcel has to write. */
+/** An item that a batch writes to Kafka. */
 sealed interface Outgoing {
   /** What headers and objects take, roughly. */
   int RECORD_BYTES = 200;
@@ -34,6 +34,13 @@ sealed interface Outgoing {
       List<Header> headers,
       DocumentChange document)
       implements Outgoing {
+    OfDocument asRetry() {
+      DocumentChange retry =
+          new DocumentChange(
+              document.namespace(), document.id(), document.time(), document.operation(), true);
+      return new OfDocument(topic, key, value, headers, retry);
+    }
+
     @Override
     public long bytes() {
       return (long) RECORD_BYTES + key.length + (value == null ? 0 : value.length);
@@ -72,7 +79,7 @@ sealed interface Outgoing {
   }
 
   /** A document that no record can hold. */
-  record Rejected(DeadLetter letter) implements Outgoing {
+  record Rejected(DeadLetter letter, boolean isRetry) implements Outgoing {
     @Override
     public long bytes() {
       return (long) RECORD_BYTES + letter.reason().length();
@@ -85,8 +92,10 @@ sealed interface Outgoing {
    * @param id as dead letters have it
    * @param time the cluster time, as the server's 64 bits
    * @param operation as {@code insert}
+   * @param isRetry whether this is the automatic retry of a dead letter
    */
-  record DocumentChange(Namespace namespace, String id, long time, String operation) {}
+  record DocumentChange(
+      Namespace namespace, String id, long time, String operation, boolean isRetry) {}
 
   /** What becomes of all documents of a collection. */
   sealed interface CollectionChange {

@@ -1,5 +1,6 @@
 package dev.millrace.targets.kafka;
 
+import dev.millrace.deadletters.internal.LoggedDeadLetters;
 import dev.millrace.json.CanonicalKey;
 import dev.millrace.json.JsonBuffer;
 import dev.millrace.json.JsonMode;
@@ -7,8 +8,6 @@ import dev.millrace.json.MalformedBsonException;
 import dev.millrace.model.Change;
 import dev.millrace.model.Event;
 import dev.millrace.model.Namespace;
-import dev.millrace.model.RawValue;
-import dev.millrace.table.RowKey;
 import dev.millrace.table.RowVersion;
 import dev.millrace.targets.kafka.Outgoing.CollectionChange;
 import dev.millrace.targets.kafka.Outgoing.DocumentChange;
@@ -16,15 +15,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Makes records of changes. For one thread. */
 abstract class RecordMaker {
-  /** What dead letters know a document by. */
-  static final Function<RawValue, String> ID = RowKey.within(2_000);
-
-  /** A key of fewer characters is such an id itself. */
+  /** A key with fewer characters is never hashed in the id of a dead letter. */
   private static final int SHORT_KEY = 600;
 
   /** Collections may come and go for ever. */
@@ -104,13 +99,14 @@ abstract class RecordMaker {
     Namespace namespace = change.namespace();
     String canonical = CanonicalKey.of(change.id());
     String key = topics.isShared() ? prefix(namespace) + canonical : canonical;
-    String id = canonical.length() < SHORT_KEY ? canonical : ID.apply(change.id());
+    String id =
+        canonical.length() < SHORT_KEY ? canonical : LoggedDeadLetters.ID.apply(change.id());
     return new Outgoing.OfDocument(
         topic(namespace),
         utf8(key),
         value,
         headers.of(operation, namespace, id, version),
-        new DocumentChange(namespace, id, time, operation));
+        new DocumentChange(namespace, id, time, operation, false));
   }
 
   private String topic(Namespace namespace) {

@@ -1,6 +1,7 @@
 package dev.millrace.targets.kafka;
 
 import dev.millrace.model.Namespace;
+import dev.millrace.sink.internal.Suspensions.Suspension;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -52,11 +53,6 @@ record TopicCatalog(
     }
   }
 
-  /**
-   * @param until no change that was left out at first is newer than this cluster time
-   */
-  record Suspension(String reason, long until) {}
-
   /** The topic with this configured name, which must be in the catalog. */
   Topic topic(String configured) {
     return Objects.requireNonNull(topics.get(configured), configured);
@@ -81,7 +77,7 @@ record TopicCatalog(
         allSuspended.append(
             name.toString(),
             new BsonDocument("reason", new BsonString(it.reason()))
-                .append("until", new BsonTimestamp(it.until()))));
+                .append("until", new BsonTimestamp(it.time()))));
     return new BsonDocument("topics", allTopics)
         .append("suspended", allSuspended)
         .append(

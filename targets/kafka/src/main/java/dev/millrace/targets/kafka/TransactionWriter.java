@@ -2,6 +2,7 @@ package dev.millrace.targets.kafka;
 
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Namespace;
+import dev.millrace.sink.internal.Suspensions.Suspension;
 import dev.millrace.targets.kafka.Outgoing.CollectionChange;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -23,7 +24,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes parcels, each as one transaction with the state. A failed one is never sent again: whether
+ * Writes batches, each as one transaction with the state. A failed one is never sent again: whether
  * it was committed is read from the state topic at the next start. The exception are records that
  * are too large, for the transaction is then known to be aborted. One thread writes; any thread may
  * call the other methods.
@@ -103,17 +104,15 @@ final class TransactionWriter {
   /** Returns once all of it is committed. */
   void write(List<Outgoing> records, Checkpoint through)
       throws ExecutionException, InterruptedException {
-    if (letters.isAny() && records.stream().anyMatch(TransactionWriter::isCommitPoint)) {
-      readers.with(reader -> {
-        letters.load(reader);
-        return true;
-      });
+    if (letters.count() > 0 && records.stream().anyMatch(TransactionWriter::isCommitPoint)) {
+      letters.load(readers);
     }
-    Map<Namespace, TopicCatalog.Suspension> before = catalog().suspended();
+    Map<Namespace, Suspension> before = catalog().suspended();
     WritableRecords writable = new WritableRecords(config, topics, before, through);
     for (Outgoing record : records) {
       writable.add(record);
     }
+    large.replaceRetries(writable.records(), topics);
     commit(writable.records(), current.at(through), writable.suspended());
     writable
         .suspended()
@@ -133,9 +132,7 @@ final class TransactionWriter {
   }
 
   private void commit(
-      List<Outgoing> records,
-      StateTopic.State through,
-      Map<Namespace, TopicCatalog.Suspension> suspended)
+      List<Outgoing> records, StateTopic.State through, Map<Namespace, Suspension> suspended)
       throws ExecutionException, InterruptedException {
     long requests = stateRequests.get();
     if (requests > answeredRequests) {
@@ -150,7 +147,7 @@ final class TransactionWriter {
       StateTopic.Next next = state.next(after);
       Optional<TooLarge> rejected = attempt(records, changes, next);
       if (rejected.isEmpty()) {
-        changes.settle();
+        changes.apply();
         current = after;
         answeredRequests = requests;
         return;
@@ -165,7 +162,7 @@ final class TransactionWriter {
 
   /** The same object if nothing changes, so that thousands of topics cost a batch nothing. */
   private TopicCatalog catalogAfter(
-      Map<Namespace, TopicCatalog.Suspension> suspended, Set<Namespace> withNewLetters) {
+      Map<Namespace, Suspension> suspended, Set<Namespace> withNewLetters) {
     TopicCatalog before = catalog();
     if (topics.all().size() == before.topics().size()
         && suspended.equals(before.suspended())

@@ -1,16 +1,15 @@
 package dev.millrace.targets.kafka;
 
 import dev.millrace.model.Checkpoint;
-import dev.millrace.model.ClusterTime;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
+import dev.millrace.sink.internal.Suspensions;
+import dev.millrace.sink.internal.Suspensions.Suspension;
 import dev.millrace.targets.kafka.Outgoing.CollectionChange;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
 
 /**
@@ -21,28 +20,28 @@ final class WritableRecords {
   private final KafkaTarget config;
   private final OpenTopics topics;
   private final Checkpoint through;
-  private final Map<Namespace, TopicCatalog.Suspension> suspended;
+  private final Suspensions suspended = new Suspensions();
   private final List<Outgoing> records = new ArrayList<>();
 
   /**
-   * @param suspended before the batch
+   * @param stored the suspensions before the batch
    * @param through the checkpoint of the batch
    */
   WritableRecords(
       KafkaTarget config,
       OpenTopics topics,
-      Map<Namespace, TopicCatalog.Suspension> suspended,
+      Map<Namespace, Suspension> stored,
       Checkpoint through) {
-    if (!suspended.isEmpty() && !through.copy().active()) {
+    suspended.restore(stored);
+    if (suspended.cannotBeRepaired(through)) {
       throw Failure.fatal(
           "MR-KAFKA-SUSPENDED",
           "changes of %s are missing in Kafka, and only a snapshot can replace them: set `snapshot: initial`"
-              .formatted(new TreeSet<>(suspended.keySet())));
+              .formatted(suspended.reasons().keySet()));
     }
     this.config = config;
     this.topics = topics;
     this.through = through;
-    this.suspended = new HashMap<>(suspended);
   }
 
   List<Outgoing> records() {
@@ -50,15 +49,15 @@ final class WritableRecords {
   }
 
   /** After the batch. */
-  Map<Namespace, TopicCatalog.Suspension> suspended() {
-    return suspended;
+  Map<Namespace, Suspension> suspended() {
+    return suspended.all();
   }
 
   void add(Outgoing record) throws ExecutionException, InterruptedException {
     switch (record) {
       case Outgoing.OfDocument it ->
           addIf(accepts(it.document().namespace(), it.topic(), false), it);
-      case Outgoing.Rejected it -> addIf(!suspended.containsKey(it.letter().namespace()), it);
+      case Outgoing.Rejected it -> addIf(!suspended.contains(it.letter().namespace()), it);
       default -> addAboutCollection(record);
     }
   }
@@ -72,8 +71,7 @@ final class WritableRecords {
   private void addAboutCollection(Outgoing record) throws ExecutionException, InterruptedException {
     switch (record.collection()) {
       case CollectionChange.None it -> {
-        if (it != CollectionChange.None.COMMITTED
-            || !through.copy().isMissingAny(suspended.keySet())) {
+        if (it != CollectionChange.None.COMMITTED || !suspended.preventCommitPoint(through)) {
           addAboutPipeline(record);
         }
       }
@@ -81,10 +79,7 @@ final class WritableRecords {
           addAboutPipeline(record);
       case CollectionChange.Dropped it -> addIf(empties(it.namespace()), record);
       case CollectionChange.Reset it -> {
-        TopicCatalog.Suspension before = suspended.get(it.namespace());
-        if (before != null && !ClusterTime.isAfter(before.until(), it.since())) {
-          suspended.remove(it.namespace());
-        }
+        suspended.snapshotBegins(it.namespace(), it.since());
         addIf(accepts(it.namespace()), record);
       }
       case CollectionChange.Swept it -> addIf(accepts(it.namespace()), record);
@@ -114,10 +109,10 @@ final class WritableRecords {
 
   /** Whether the end of a collection can be written. Its missing changes then no longer matter. */
   private boolean empties(Namespace name) throws ExecutionException, InterruptedException {
-    suspended.remove(name);
+    suspended.end(name);
     boolean isAccepted = accepts(name);
     if (!isWritten(config.topics().of(name))) {
-      suspended.remove(name);
+      suspended.end(name);
     }
     return isAccepted;
   }
@@ -128,7 +123,7 @@ final class WritableRecords {
 
   private boolean accepts(Namespace name, String topic, boolean reads)
       throws ExecutionException, InterruptedException {
-    if (suspended.containsKey(name)) {
+    if (suspended.contains(name)) {
       return false;
     }
     try {
@@ -139,7 +134,7 @@ final class WritableRecords {
         throw e;
       }
       String reason = e.failure().code() + ": " + e.failure().message();
-      suspended.put(name, new TopicCatalog.Suspension(reason, through.position().clusterTime()));
+      suspended.suspend(name, reason, through);
       return false;
     }
   }

@@ -11,6 +11,7 @@ import dev.millrace.lab.Lab;
 import dev.millrace.model.Change;
 import dev.millrace.model.Generation;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.RawValue;
 import dev.millrace.model.Term;
 import dev.millrace.sink.Parcel;
 import dev.millrace.sink.Sink;
@@ -343,5 +344,24 @@ class KafkaRecordsTest {
     }
     assertThat(records(config(ValueForm.EVENT, 1), orders)).hasSize(Compression.values().length);
     assertThat(Arrays.stream(Compression.values()).map(Compression::type)).contains("zstd");
+  }
+
+  @Test
+  void aDeadLetterFollowsARenameAndIsRetriedUntilItsDocumentFits() {
+    KafkaTarget config = config(ValueForm.EVENT, 1);
+    Sink sink = sink(config);
+    BsonDocument large = incompressible(1, 2 << 20);
+    RawValue id = RawValue.of(new BsonInt32(1));
+    deliver(sink, source.insert(orders, large), source.rename(orders, items));
+    try (DeadLetterStore store = config.deadLetters("test").orElseThrow()) {
+      List<DeadLetter> before = store.newest(2);
+      assertThat(sink.rejected()).containsExactly(Map.entry(items, List.of(new BsonInt32(1))));
+      deliver(sink, new Change.Renewed(items, id, RawValue.of(large), source.time()));
+      assertThat(store.newest(2)).hasSize(1).isEqualTo(before);
+
+      assertThat(sink.rejected()).containsOnlyKeys(items);
+      deliver(sink, new Change.Renewed(items, id, RawValue.of(doc(1, "small")), source.time()));
+      assertThat(store.newest(2)).isEmpty();
+    }
   }
 }

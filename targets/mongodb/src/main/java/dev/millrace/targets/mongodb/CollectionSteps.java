@@ -128,7 +128,7 @@ final class CollectionSteps {
 
   private void warnOfSweep(Held it) {
     LOG.warn(
-        "MR-MONGODB-OVER: TargetClient collection `{}` ({}) already contains documents. When the snapshot completes, Millrace will DELETE every document in it that does not exist in the source. To keep them, stop the pipeline now and map the collection to another name with `sink.namespaces`.",
+        "MR-MONGODB-OVER: Target collection `{}` ({}) already contains documents. When the snapshot completes, Millrace will DELETE every document in it that does not exist in the source. To keep them, stop the pipeline now and map the collection to another name with `sink.namespaces`.",
         it.at(),
         target.name());
   }
@@ -222,16 +222,16 @@ final class CollectionSteps {
         "writing to",
         in -> {
           state.demand(in);
-          suspended.begin();
+          suspended.rolledBack();
           commits.begin();
-          reasons.forEach((source, reason) ->
-              suspended.add(in, source, reason, checkpoint.position().clusterTime()));
-          if (checkpoint.copy().isMissingAny(suspended.names())) {
+          reasons.forEach((source, reason) -> suspended.suspend(source, reason, checkpoint));
+          suspended.saveIn(in);
+          if (suspended.preventCommitPoint(checkpoint)) {
             commits.withdraw(in, "a collection is suspended");
           }
           return true;
         });
-    suspended.done();
+    suspended.committed();
     commits.done();
     reasons.forEach(troubles::warn);
   }

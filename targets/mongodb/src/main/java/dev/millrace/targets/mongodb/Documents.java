@@ -2,11 +2,11 @@ package dev.millrace.targets.mongodb;
 
 import com.mongodb.MongoException;
 import com.mongodb.client.ClientSession;
+import dev.millrace.deadletters.DeadLetter;
 import dev.millrace.deadletters.MisfitPolicy;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
-import dev.millrace.targets.mongodb.DeadLetters.Letter;
 import dev.millrace.targets.mongodb.PartTransaction.Again;
 import dev.millrace.targets.mongodb.PartTransaction.Parts;
 import java.util.ArrayList;
@@ -23,12 +23,12 @@ import org.bson.BsonValue;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The documents of one part, and those of them that their collections refuse. */
+/** Writes the documents of one transaction, and turns rejected ones into dead letters. */
 final class Documents {
   private static final Logger LOG = LoggerFactory.getLogger(Documents.class);
   private static final int SHOWN_ID = 100;
 
-  /** From so many refused documents on, the others are looked for apart. */
+  /** After this many rejections, small trial transactions search for further ones. */
   private static final int MANY = 3;
 
   private final TargetClient target;
@@ -37,11 +37,11 @@ final class Documents {
   private final MisfitPolicy policy;
   private final Predicate<Namespace> leftOut;
   private final BiConsumer<Namespace, RuntimeException> troubles;
-  private final List<OfOne> all = new ArrayList<>();
+  private final List<CollectionEdits> all = new ArrayList<>();
 
   /**
    * @param leftOut the collections that are suspended, of which nothing is written
-   * @param troubles takes what fails for a collection's sake, and throws what does not
+   * @param troubles records an error of one collection, and throws any other
    */
   Documents(
       Parts parts,
@@ -54,51 +54,50 @@ final class Documents {
     this.policy = parts.misfits();
     this.leftOut = leftOut;
     this.troubles = troubles;
-    edits.forEach((source, its) -> all.add(new OfOne(source, its)));
+    edits.forEach((source, its) -> all.add(new CollectionEdits(source, its)));
   }
 
   /**
-   * Writes them in the transaction that is open.
+   * Writes the documents in the open transaction.
    *
-   * @throws Again where one of them has ended it, which is left out next time
+   * @throws Again if a document aborted the transaction; the next call leaves it out
    */
   void write(ClientSession in) {
     written().forEach(each -> each.write(in));
   }
 
-  private Stream<OfOne> written() {
+  private Stream<CollectionEdits> written() {
     return all.stream().filter(each -> !leftOut.test(each.source));
   }
 
-  /** Looks for others that would end it as well, where there were some already. */
+  /** Searches for further rejected documents in collections that have several. */
   void search() {
-    written().forEach(OfOne::searchOnce);
+    written().forEach(CollectionEdits::searchOnce);
   }
 
-  /** It is durable. */
+  /** Logs the new dead letters. Call it after the commit. */
   void report() {
-    written().forEach(OfOne::report);
+    written().forEach(CollectionEdits::report);
   }
 
   private static String abbreviated(String id) {
     return id.length() <= SHOWN_ID ? id : id.substring(0, SHOWN_ID) + "…";
   }
 
-  /** Those of one collection. */
-  private final class OfOne {
+  private final class CollectionEdits {
     private final Namespace source;
     private final Map<String, DocumentEdit> edits;
-    private final Map<String, Letter> refused = new LinkedHashMap<>();
+    private final Map<String, DeadLetter> rejected = new LinkedHashMap<>();
 
     /**
-     * A value that a unique index has once may move between these documents. So when one is refused
-     * for such an index the old ones are removed before any is written.
+     * A value that a unique index has once may move between these documents. So when one is
+     * rejected for such an index the old ones are removed before any is written.
      */
     private boolean moving;
 
     private boolean searched;
 
-    OfOne(Namespace source, Map<String, DocumentEdit> edits) {
+    CollectionEdits(Namespace source, Map<String, DocumentEdit> edits) {
       this.source = source;
       this.edits = edits;
     }
@@ -108,7 +107,7 @@ final class Documents {
     }
 
     void write(ClientSession in) {
-      Map<String, DocumentEdit> accepted = without(refused, edits);
+      Map<String, DocumentEdit> accepted = without(rejected, edits);
       Map<String, DocumentEdit> unfounded = unfounded(in, accepted);
       Map<String, DocumentEdit> fitting = without(unfounded, accepted);
       try {
@@ -125,12 +124,11 @@ final class Documents {
         troubles.accept(source, e);
         throw new Again(e);
       }
-      letters.end(in, source, fitting.keySet());
-      letters.keep(in, source, refused);
+      letters.accepted(in, source, fitting.keySet());
+      letters.rejected(in, List.copyOf(rejected.values()), it -> edit(it.id()).isRetry());
       letters.outdate(in, source, unfounded);
     }
 
-    /** All of them where there are none to leave out, as nearly always. */
     private static Map<String, DocumentEdit> without(
         Map<String, ?> some, Map<String, DocumentEdit> all) {
       if (some.isEmpty()) {
@@ -141,10 +139,12 @@ final class Documents {
       return others;
     }
 
-    /** Updates of documents that were refused before: what they build on is not there. */
+    /**
+     * Returns the partial updates of documents that have a dead letter, and so cannot be applied.
+     */
     private Map<String, DocumentEdit> unfounded(
         ClientSession in, Map<String, DocumentEdit> fitting) {
-      if (!letters.areAny(source)) {
+      if (!letters.mayHaveAny(source)) {
         return Map.of();
       }
       List<String> updated = new ArrayList<>();
@@ -171,16 +171,16 @@ final class Documents {
                     e.reason()),
             e);
       }
-      refused.put(e.key(), new Letter(edit(e.key()), e.code(), e.reason()));
+      rejected.put(e.key(), letters.deadLetter(source, edit(e.key()), e));
     }
 
     /**
-     * Finds refused documents in transactions that come to nothing, of fewer documents each: where
-     * many are refused, to repeat everything for each takes too long. What is refused for another
+     * Finds rejected documents in transactions that come to nothing, of fewer documents each: where
+     * many are rejected, to repeat everything for each takes too long. What is rejected for another
      * one of these documents is not found so, as that one may have changed by then.
      */
     void searchOnce() {
-      if (searched || refused.size() < MANY) {
+      if (searched || rejected.size() < MANY) {
         return;
       }
       searched = true;
@@ -188,7 +188,7 @@ final class Documents {
       edits.forEach((key, edit) -> {
         boolean whole =
             edit.base() == DocumentEdit.Base.WHOLE || edit.base() == DocumentEdit.Base.LITERAL;
-        if (whole && edit.updates().isEmpty() && !refused.containsKey(key)) {
+        if (whole && edit.updates().isEmpty() && !rejected.containsKey(key)) {
           left.add(key);
         }
       });
@@ -231,7 +231,7 @@ final class Documents {
     }
 
     void report() {
-      refused.entrySet().stream()
+      rejected.entrySet().stream()
           .findFirst()
           .ifPresent(first ->
               LOG.warn(
@@ -239,7 +239,7 @@ final class Documents {
                       + " Number: {}. The first is document {}: {}",
                   target.name(),
                   source,
-                  refused.size(),
+                  rejected.size(),
                   abbreviated(first.getKey()),
                   first.getValue().reason()));
     }

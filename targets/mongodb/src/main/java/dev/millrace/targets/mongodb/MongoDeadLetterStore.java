@@ -16,18 +16,20 @@ import java.util.function.Supplier;
 import org.bson.BsonDocument;
 import org.bson.conversions.Bson;
 
-/** A pipeline's documents of {@link DeadLetters}, for people. It makes nothing. */
+/** Lists and discards a pipeline's dead letters in MongoDB. Creates no collection. */
 final class MongoDeadLetterStore implements DeadLetterStore {
-  private static final Bson SHORT = Projections.exclude(DeadLetters.DOCUMENT);
+  private static final Bson WITHOUT_DOCUMENT = Projections.exclude(DeadLetters.DOCUMENT);
+  private static final Bson BY_ADDRESS =
+      Sorts.ascending(DeadLetters.DATABASE, DeadLetters.COLLECTION, DeadLetters.ID);
 
   private final TargetClient target;
   private final StateDocument state;
   private final MongoCollection<BsonDocument> letters;
   private final String pipeline;
 
-  /** The first connection is made when something is asked. */
-  MongoDeadLetterStore(MongoTarget config, String pipeline) {
-    this.target = new TargetClient(config);
+  /** Closing the store closes the client. */
+  MongoDeadLetterStore(TargetClient target, MongoTarget config, String pipeline) {
+    this.target = target;
     this.state = new StateDocument(target, MongoSink.states(config), pipeline);
     this.letters = target.collection(new Namespace(config.database(), DeadLetters.NAME));
     this.pipeline = pipeline;
@@ -56,7 +58,17 @@ final class MongoDeadLetterStore implements DeadLetterStore {
   }
 
   private Bson of(DeadLetterId address) {
-    return DeadLetters.of(pipeline, address.namespace(), List.of(address.id()));
+    return DeadLetters.of(pipeline, address);
+  }
+
+  private Bson after(DeadLetterId last) {
+    Namespace name = last.namespace();
+    return Filters.or(
+        Filters.gt(DeadLetters.DATABASE, name.database()),
+        Filters.and(
+            Filters.eq(DeadLetters.DATABASE, name.database()),
+            Filters.gt(DeadLetters.COLLECTION, name.collection())),
+        Filters.and(DeadLetters.of(pipeline, name), Filters.gt(DeadLetters.ID, last.id())));
   }
 
   @Override
@@ -68,22 +80,22 @@ final class MongoDeadLetterStore implements DeadLetterStore {
   public List<DeadLetter> page(DeadLetterFilter which, Optional<DeadLetterId> after, int limit) {
     Bson filter =
         after
-            .map(address -> Filters.and(filter(which), DeadLetters.behind(address)))
+            .map(address -> Filters.and(filter(which), after(address)))
             .orElseGet(() -> filter(which));
-    return shortened(filter, DeadLetters.BY_ADDRESS, limit);
+    return list(filter, BY_ADDRESS, limit);
   }
 
   @Override
   public List<DeadLetter> newest(int limit) {
-    Bson order = Sorts.orderBy(Sorts.descending(DeadLetters.VERSION), DeadLetters.BY_ADDRESS);
-    return shortened(DeadLetters.of(pipeline), order, limit);
+    Bson order = Sorts.orderBy(Sorts.descending(DeadLetters.VERSION), BY_ADDRESS);
+    return list(DeadLetters.of(pipeline), order, limit);
   }
 
-  private List<DeadLetter> shortened(Bson filter, Bson order, int limit) {
+  private List<DeadLetter> list(Bson filter, Bson order, int limit) {
     return reading(() ->
         letters
             .find(filter)
-            .projection(SHORT)
+            .projection(WITHOUT_DOCUMENT)
             .sort(order)
             .limit(limit)
             .allowDiskUse(true)

@@ -28,18 +28,14 @@ import java.util.concurrent.RejectedExecutionException;
 import org.bson.BsonValue;
 
 /**
- * Keeps the documents of collections in collections of another MongoDB, or of other names, byte for
- * byte.
+ * Writes documents unchanged to collections of another MongoDB, or to collections with other names.
  *
- * <p>A parcel is one transaction, which begins with the pipeline's state: the session that may
- * write, and the checkpoint. So documents and position are never apart, and who lost the pipeline
- * writes nothing. Drops, renames and sweeps are no part of any transaction of MongoDB: a parcel is
- * cut behind them, and the state says what is to be done between the parts ({@link
- * CollectionSteps}).
+ * <p>A batch is one transaction, which first checks the leader and writes the checkpoint. So
+ * documents and resume position always agree, and an old leader writes nothing. MongoDB allows no
+ * drop, rename or sweep in a transaction, so a batch is divided at these ({@link CollectionSteps}).
  *
- * <p>Documents have no version here, for they are to be what they are at the source. The order in
- * which changes come is right, and each comes once. What a copy that began anew left alone is known
- * by the ids that were written since.
+ * <p>Documents get no version field: each change arrives once and in order. A repeated snapshot
+ * records the ids that are written while it runs, and then deletes all other documents.
  */
 public final class MongoSink implements Sink {
   private static final String STATES = "state";
@@ -51,6 +47,7 @@ public final class MongoSink implements Sink {
   private final TargetCollections collections;
   private final WrittenCollections written;
   private final DeadLetters letters;
+  private final DeadLetterStore deadLetterStore;
   private final RetriedDocuments retries = new RetriedDocuments();
   private final SuspendedCollections suspended;
   private final CommitDocument commits;
@@ -82,6 +79,7 @@ public final class MongoSink implements Sink {
             target, new TargetNames(config.namespaces()), config.database(), forms);
     this.written = new WrittenCollections(target, config.database(), pipeline);
     this.letters = new DeadLetters(target, config.database(), pipeline);
+    this.deadLetterStore = new MongoDeadLetterStore(target, config, pipeline);
     this.suspended = new SuspendedCollections(target, config.database(), pipeline);
     CollectionErrors troubles = new CollectionErrors(target, collections, config.uri().reveal());
     this.endings =
@@ -120,12 +118,12 @@ public final class MongoSink implements Sink {
         config.uri().reveal(), states(config), pipeline, TargetClient::failure);
   }
 
-  /** Opens what the sink keeps of documents that it did not take, beside the sink. */
+  /** Opens the dead letters, with a connection of their own. */
   public static DeadLetterStore letters(MongoTarget config, String pipeline) {
-    return new MongoDeadLetterStore(config, pipeline);
+    return new MongoDeadLetterStore(new TargetClient(config), config, pipeline);
   }
 
-  /** Opens what its collections are looked at with; the first connection is made then. */
+  /** Opens the target collections for reading. */
   public static TableView view(MongoTarget config, String pipeline) {
     return new MongoTableView(config, pipeline);
   }
@@ -142,11 +140,11 @@ public final class MongoSink implements Sink {
     StateDocument.Taken taken = state.take(term);
     Optional<Checkpoint> own = taken.checkpoint();
     if (own.isEmpty()) {
-      // Behind mongos no transaction makes them.
+      // On a sharded cluster, a transaction cannot create these collections.
       collections.make(commits.place());
       collections.make(written.place());
     }
-    collections.make(suspended.place());
+    collections.make(suspended.namespace());
     suspended.load();
     letters.load();
     endings.finish(taken.endings(), own);
@@ -197,12 +195,9 @@ public final class MongoSink implements Sink {
     return letters.count();
   }
 
-  /** Not those of suspended collections, which a new snapshot brings. */
   @Override
   public Map<Namespace, List<BsonValue>> rejected() {
-    return retries.expect(
-        target.answering(
-            "reading dead letters from", () -> letters.next(suspended.reasons().keySet())));
+    return retries.next(deadLetterStore::page, suspended.reasons().keySet());
   }
 
   @Override
@@ -237,7 +232,7 @@ public final class MongoSink implements Sink {
           Checkpoint written = through;
           for (BatchPart part : parts) {
             boolean last = part == parts.getLast();
-            // Who copies ends parcels there; else what is still to come differs by position alone.
+            // With snapshots, a step ends its batch. Without, checkpoints differ only in position.
             Optional<Checkpoint> then =
                 last ? Optional.of(through) : part.through().map(through::at);
             written = write(part, then, through).orElse(written);
@@ -246,18 +241,17 @@ public final class MongoSink implements Sink {
         });
   }
 
-  /** Without snapshots nothing that was left out can be read again: a person must decide. */
+  /** Stops the pipeline if changes are missing and no snapshot can replace them. */
   private void refuseIncomplete(Checkpoint through) {
-    Set<Namespace> incomplete = suspended.reasons().keySet();
-    if (!incomplete.isEmpty() && !through.copy().active()) {
+    if (suspended.cannotBeRepaired(through)) {
       throw Failure.fatal(
           "MR-MONGODB-SUSPENDED",
           "%s: the target collections of %s lack changes, because they rejected writes. With `snapshot: never` Millrace cannot read them again. Set `snapshot: initial`, or, to accept missing changes, delete their documents from %s"
-              .formatted(target.name(), incomplete, suspended.place()));
+              .formatted(target.name(), suspended.reasons().keySet(), suspended.namespace()));
     }
   }
 
-  /** Once is enough: the source stays what it is while this is open. */
+  /** Checks once whether the target is the same deployment as the source. */
   private void recognizeSource(String followed) {
     if (!asked) {
       if (Deployments.isSame(target.client(), deployment, source, followed)) {

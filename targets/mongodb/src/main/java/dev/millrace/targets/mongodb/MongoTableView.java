@@ -1,5 +1,6 @@
 package dev.millrace.targets.mongodb;
 
+import com.mongodb.client.model.Projections;
 import dev.millrace.json.BsonJson;
 import dev.millrace.json.CanonicalKey;
 import dev.millrace.json.JsonBuffer;
@@ -129,7 +130,7 @@ final class MongoTableView implements TableView {
           target
               .collection(letters)
               .find(DeadLetters.of(pipeline, namespace, keys))
-              .projection(DeadLetters.order(DeadLetters.ID))
+              .projection(Projections.include(DeadLetters.ID))
               .forEach(letter -> found.add(letter.getString(DeadLetters.ID).getValue()));
           return found;
         });

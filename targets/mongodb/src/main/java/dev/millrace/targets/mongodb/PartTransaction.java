@@ -14,10 +14,10 @@ import org.bson.BsonArray;
 import org.bson.BsonBinary;
 
 /**
- * What one part does to the target: a transaction, and what is done to collections as a whole
- * behind it. A transaction of MongoDB ends with the first error, and has no savepoints. So it is
- * repeated: without a document that its collection refuses, which is a dead letter instead, and
- * without a collection that takes none, which is suspended.
+ * Writes one part of a batch in a transaction, and plans the drop, rename or sweep that follows it.
+ * MongoDB has no savepoints, and aborts a transaction at the first error. So the transaction is
+ * repeated without each rejected document, which becomes a dead letter, and without each collection
+ * that rejects all writes, which is suspended.
  */
 final class PartTransaction {
   private final Parts parts;
@@ -26,16 +26,16 @@ final class PartTransaction {
   private final Checkpoint last;
   private final Documents documents;
 
-  /** What cannot be written, each with the reason. */
+  /** The collections to suspend, each with the reason. */
   private final Map<Namespace, String> troubles = new HashMap<>();
 
   private CollectionSteps.Plan plan = new CollectionSteps.Plan();
   private Map<Namespace, Optional<BsonBinary>> news = Map.of();
 
-  /** Empty where there is none, or it is left out. */
+  /** The step that follows the transaction, unless it is left out. */
   private Optional<CollectionStep> ending = Optional.empty();
 
-  /** What the parts of a sink do, each in its own collections. */
+  /** The sink's components that a transaction uses. */
   record Parts(
       TargetClient target,
       StateDocument state,
@@ -48,7 +48,7 @@ final class PartTransaction {
       CollectionErrors troubles,
       MisfitPolicy misfits) {}
 
-  /** The transaction is over, and is to begin again without what ended it. */
+  /** Asks to repeat the transaction without the document or collection that aborted it. */
   static final class Again extends RuntimeException {
     private static final long serialVersionUID = 1;
 
@@ -59,7 +59,7 @@ final class PartTransaction {
 
   /**
    * @param through becomes durable with this; empty leaves the checkpoint as it is
-   * @param last of the whole parcel
+   * @param last the checkpoint of the whole batch
    */
   PartTransaction(Parts parts, BatchPart part, Optional<Checkpoint> through, Checkpoint last) {
     this.parts = parts;
@@ -73,15 +73,15 @@ final class PartTransaction {
     while (!isWritten()) {
       documents.search();
     }
-    parts.letters().done();
-    parts.suspended().done();
+    parts.letters().committed();
+    parts.suspended().committed();
     parts.commits().done();
     parts.written().areNoted(news);
     documents.report();
     troubles.forEach(parts.troubles()::warn);
   }
 
-  /** What is to be done now, with {@link CollectionSteps#finish}. */
+  /** Returns the planned steps, for {@link CollectionSteps#finish}. */
   BsonArray steps() {
     return plan.steps();
   }
@@ -133,7 +133,7 @@ final class PartTransaction {
       case CollectionStep.Rename rename -> isPlanned(it, Set.of(rename.from(), rename.to()));
       case CollectionStep.Reset reset ->
           !troubles.containsKey(reset.namespace())
-              && parts.suspended().areCoveredFrom(reset.namespace(), reset.since())
+              && parts.suspended().isRepairedBySnapshot(reset.namespace(), reset.since())
               && isPlanned(it, Set.of(reset.namespace()));
       case CollectionStep.Sweep sweep ->
           !isLeftOut(sweep.namespace()) && isPlanned(it, Set.of(sweep.namespace()));
@@ -154,42 +154,60 @@ final class PartTransaction {
     }
   }
 
-  /** Takes note of a failure if it is the trouble of one collection, and throws it if not. */
+  /** Records an error that concerns only this collection, and throws any other. */
   private void trouble(Namespace name, RuntimeException e) {
     troubles.put(name, parts.troubles().reason(name, e, last.copy().active()));
   }
 
   private boolean write(ClientSession in) {
-    parts.letters().begin();
-    parts.suspended().begin();
+    // The driver repeats a transaction after a transient error.
+    parts.letters().rolledBack();
+    parts.suspended().rolledBack();
     parts.commits().begin();
     parts.state().save(in, through, plan.steps());
     parts.written().note(in, news);
     documents.write(in);
-    ending.ifPresent(it -> {
-      parts.letters().end(in, it);
-      parts.suspended().end(in, it);
-    });
+    ending.ifPresent(step -> follow(in, step));
     troubles.forEach((name, reason) ->
-        nameBehind(name)
-            .ifPresent(
-                then -> parts.suspended().add(in, then, reason, last.position().clusterTime())));
+        nameAfterStep(name).ifPresent(it -> parts.suspended().suspend(it, reason, last)));
+    parts.suspended().saveIn(in);
+    parts.letters().prepareCommit(in);
     // The engine withdraws the commit point too, but other changes may come before that.
     if (last.copy().isAnyPending()) {
       parts.commits().withdraw(in, "a snapshot is not complete");
     }
-    boolean isAnySuspended = last.copy().isMissingAny(parts.suspended().names());
+    boolean isAnySuspended = parts.suspended().preventCommitPoint(last);
     part.commit()
         .filter(point -> !point.consistent() || !isAnySuspended)
-        .ifPresent(point -> parts.commits().write(in, point, parts.letters().count(in)));
+        .ifPresent(point -> parts.commits().write(in, point, parts.letters().recount(in)));
     if (isAnySuspended) {
       parts.commits().withdraw(in, "a collection is suspended");
     }
     return true;
   }
 
-  /** What a collection is called behind the part's ending; empty where it is gone. */
-  private Optional<Namespace> nameBehind(Namespace name) {
+  /** Applies a step to the dead letters and suspensions. */
+  private void follow(ClientSession in, CollectionStep step) {
+    switch (step) {
+      case CollectionStep.Drop drop -> {
+        parts.letters().dropped(in, drop.namespace());
+        parts.suspended().end(drop.namespace());
+      }
+      case CollectionStep.DropDatabase drop -> {
+        parts.letters().databaseDropped(in, drop.database());
+        parts.suspended().databaseDropped(drop.database());
+      }
+      case CollectionStep.Rename rename -> {
+        parts.letters().renamed(in, rename.from(), rename.to());
+        parts.suspended().renamed(rename.from(), rename.to());
+      }
+      case CollectionStep.Reset it -> parts.suspended().snapshotBegins(it.namespace(), it.since());
+      case CollectionStep.Sweep it -> parts.letters().swept(in, it.namespace(), it.version());
+    }
+  }
+
+  /** Returns empty if the step that ends this part drops or replaces the collection. */
+  private Optional<Namespace> nameAfterStep(Namespace name) {
     return ending.isEmpty()
         ? Optional.of(name)
         : switch (ending.get()) {

@@ -2,11 +2,9 @@ package dev.millrace.targets.nats;
 
 import dev.millrace.deadletters.DeadLetter;
 import dev.millrace.deadletters.DeadLetterId;
-import dev.millrace.model.Format;
+import dev.millrace.deadletters.internal.LoggedDeadLetters;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
-import dev.millrace.table.DocumentKey;
-import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -16,13 +14,12 @@ import java.util.function.Supplier;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonInt64;
-import org.bson.BsonInvalidOperationException;
 import org.bson.BsonString;
-import org.bson.json.JsonParseException;
 
 /**
- * The dead letters that are in a stream: the last message of each subject below {@code $dead}. It
- * is over when a message of its document came behind it, also where nobody came to remove it.
+ * Reads the dead letters of a stream: the last message of each subject below {@code $dead}. A later
+ * message of the document, or the drop of its collection, resolves a dead letter even if it is not
+ * deleted.
  */
 final class DeadLetterMessages {
   private static final BsonInt32 NONE = new BsonInt32(0);
@@ -37,10 +34,10 @@ final class DeadLetterMessages {
     this.subjects = subjects;
   }
 
-  /** A letter where it lies. */
+  /** A dead letter with its sequence in the stream. */
   record Stored(long sequence, DeadLetter letter) {}
 
-  /** The subjects that have any, in order; none where there is no stream. */
+  /** Returns the subjects of all dead letters; none if the stream does not exist. */
   SortedSet<String> subjects() {
     SortedSet<String> all = new TreeSet<>();
     while (true) {
@@ -52,25 +49,25 @@ final class DeadLetterMessages {
     }
   }
 
-  /** The letter of this subject; empty where there is none, or it is over. */
+  /** Returns the dead letter of this subject, unless it is resolved. */
   Optional<Stored> letter(String subject) {
-    return admin.last(subject).flatMap(DeadLetterMessages::read).filter(it -> !isOver(it));
+    return admin.last(subject).flatMap(DeadLetterMessages::read).filter(it -> !isResolved(it));
   }
 
   Optional<Stored> letter(DeadLetterId address) {
     return letter(subjects.dead(address.namespace(), address.id()));
   }
 
-  private boolean isOver(Stored it) {
+  private boolean isResolved(Stored it) {
     Namespace namespace = it.letter().namespace();
-    return hasBehind(it, () -> subjects.ofDrop(namespace))
+    return isFollowedBy(it, () -> subjects.ofDrop(namespace))
         || it.letter()
             .key()
-            .filter(key -> hasBehind(it, () -> subjects.ofAny(namespace, RawValue.of(key))))
+            .filter(key -> isFollowedBy(it, () -> subjects.ofAny(namespace, RawValue.of(key))))
             .isPresent();
   }
 
-  private boolean hasBehind(Stored it, Supplier<String> subject) {
+  private boolean isFollowedBy(Stored it, Supplier<String> subject) {
     String spelled;
     try {
       spelled = subject.get();
@@ -81,7 +78,7 @@ final class DeadLetterMessages {
     if (last.filter(LastMessage::isByServer).isEmpty()) {
       return last.isPresent();
     }
-    // That something older expired ends no letter; another message in between does.
+    // The server's markers for expired messages resolve nothing, so look for another message.
     Optional<BsonDocument> next = admin.next(spelled, it.sequence() + 1);
     while (next.filter(LastMessage::isByServer).isPresent()) {
       next = admin.next(spelled, sequence(next.get()) + 1);
@@ -96,29 +93,8 @@ final class DeadLetterMessages {
   private static Optional<Stored> read(BsonDocument message) {
     long sequence = sequence(message);
     byte[] data = Base64.getDecoder().decode(message.getString("data", EMPTY).getValue());
-    try {
-      BsonDocument body = BsonDocument.parse(new String(data, StandardCharsets.UTF_8));
-      BsonDocument ns = body.getDocument("ns");
-      Format.demand("a dead letter in the stream", Format.of(body), Format.FIRST);
-      String id = body.getString("id").getValue();
-      BsonDocument key = body.getDocument("documentKey", new BsonDocument());
-      return Optional.of(
-          new Stored(
-              sequence,
-              new DeadLetter(
-                  new Namespace(ns.getString("db").getValue(), ns.getString("coll").getValue()),
-                  id,
-                  DocumentKey.of(id, key.toJson()),
-                  body.getTimestamp("clusterTime").getValue(),
-                  Long.toString(sequence),
-                  body.getString("change").getValue(),
-                  body.getString("code").getValue(),
-                  body.getString("reason").getValue(),
-                  null)));
-    } catch (JsonParseException | BsonInvalidOperationException e) {
-      // Somebody else's.
-      return Optional.empty();
-    }
+    return LoggedDeadLetters.parse(data, sequence, "the stream")
+        .map(letter -> new Stored(sequence, letter));
   }
 
   /**

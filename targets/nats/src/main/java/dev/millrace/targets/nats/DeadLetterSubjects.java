@@ -1,31 +1,34 @@
 package dev.millrace.targets.nats;
 
+import dev.millrace.deadletters.DeadLetter;
+import dev.millrace.deadletters.internal.LoggedDeadLetters;
 import dev.millrace.model.MillraceException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Which dead letters the stream has, by their subjects, so that nothing is asked while there are
- * none. A letter ends with a later message of its document, or of its collection's end: it is then
- * removed. Where that fails it is over all the same, for whoever reads it looks for such a message.
- * For the sink's thread, but for {@link #count}.
+ * Tracks the subjects of the stream's dead letters, and deletes resolved ones after their batch is
+ * stored. If deleting fails, {@link DeadLetterMessages} still recognizes them as resolved. Any
+ * thread may call {@link #count}; all other methods belong to the delivering thread.
  */
 final class DeadLetterSubjects {
   private static final Logger LOG = LoggerFactory.getLogger(DeadLetterSubjects.class);
 
-  /** As many are looked at one by one at a start. */
-  private static final int LOOKED_AT = 1_000;
+  /** A start checks whether dead letters are resolved only if there are at most this many. */
+  private static final int MAX_CHECKED = 1_000;
 
   private final DeadLetterMessages store;
   private final Set<String> open = new HashSet<>();
 
-  /** Of parcels that are under way: what they open is as good as open for those behind them. */
+  /** The batches that are not acknowledged yet. The next batch may resolve their dead letters. */
   private final List<Notes> underWay = new ArrayList<>();
 
   private boolean removes = true;
@@ -35,11 +38,10 @@ final class DeadLetterSubjects {
     this.store = store;
   }
 
-  /** Reads which there are. */
   void load() {
     open.clear();
     open.addAll(store.subjects());
-    if (open.size() <= LOOKED_AT) {
+    if (open.size() <= MAX_CHECKED) {
       for (String subject : List.copyOf(open)) {
         if (store.letter(subject).isEmpty()) {
           end(subject, OptionalLong.empty());
@@ -49,16 +51,15 @@ final class DeadLetterSubjects {
     count = open.size();
   }
 
-  /** How many there are, as far as is known; any thread. */
   long count() {
     return count;
   }
 
-  /** What a parcel does to them, once it is in the stream. */
+  /** The dead letters that one batch adds and resolves. */
   final class Notes {
     private final Set<String> opened = new LinkedHashSet<>();
     private final Set<String> ended = new LinkedHashSet<>();
-    private boolean looksAgain;
+    private boolean checkDiscarded;
 
     boolean isAny() {
       return !open.isEmpty()
@@ -84,30 +85,49 @@ final class DeadLetterSubjects {
       return sets;
     }
 
+    void endedAll(String wildcard) {
+      matching(wildcard).forEach(this::ended);
+    }
+
+    private List<String> matching(String wildcard) {
+      String prefix = wildcard.substring(0, wildcard.length() - 1);
+      return openSets().stream()
+          .flatMap(Set::stream)
+          .filter(subject -> subject.startsWith(prefix) && !ended.contains(subject))
+          .distinct()
+          .toList();
+    }
+
     /**
-     * @param all with {@code *} for the last token
+     * Reads the unresolved dead letters, from this batch or the stream. No batch may be under way.
      */
-    void endedAll(String all) {
-      String prefix = all.substring(0, all.length() - 1);
-      List<String> theirs = new ArrayList<>();
-      for (Set<String> some : openSets()) {
-        some.stream().filter(subject -> subject.startsWith(prefix)).forEach(theirs::add);
+    List<DeadLetter> read(String wildcard, List<OutgoingMessage> batch) {
+      Map<String, byte[]> unsent = new HashMap<>();
+      batch.forEach(message -> unsent.put(message.subject(), message.body()));
+      List<DeadLetter> letters = new ArrayList<>();
+      for (String subject : matching(wildcard)) {
+        byte[] body = unsent.get(subject);
+        if (body == null) {
+          store.letter(subject).ifPresent(stored -> letters.add(stored.letter()));
+        } else {
+          LoggedDeadLetters.parse(body, 0, "the stream").ifPresent(letters::add);
+        }
       }
-      theirs.forEach(this::ended);
+      return letters;
     }
 
-    /** Between changes, when there is time to see what people discarded. */
-    void looksAgain() {
-      looksAgain = true;
+    /** Makes {@link #settle} forget the dead letters that the user has discarded. */
+    void checkDiscarded() {
+      checkDiscarded = true;
     }
 
-    /** Its parcel goes out; the next one may be filled before it is settled. */
+    /** Call when the batch is sent. The next one may be filled before {@link #settle}. */
     void sent() {
       underWay.add(this);
     }
 
     /**
-     * All of it is in the stream.
+     * Applies the changes after the batch is stored.
      *
      * @param last the sequence that the stream ends with
      */
@@ -115,7 +135,7 @@ final class DeadLetterSubjects {
       underWay.remove(this);
       open.addAll(opened);
       ended.forEach(subject -> end(subject, OptionalLong.of(last)));
-      if (looksAgain && !open.isEmpty()) {
+      if (checkDiscarded && !open.isEmpty()) {
         open.retainAll(store.subjects());
       }
       count = open.size();

@@ -1,5 +1,6 @@
 package dev.millrace.targets.nats;
 
+import dev.millrace.deadletters.internal.LoggedDeadLetters;
 import dev.millrace.model.Operation;
 import dev.millrace.model.Position;
 import java.util.Base64;
@@ -62,7 +63,7 @@ final class EventHead {
   private static boolean isDeadLetter(BsonDocument head) {
     return head.getString(OPERATION, LastMessage.NOTHING)
         .getValue()
-        .equals(DeadLetterMessageMaker.OPERATION);
+        .equals(LoggedDeadLetters.OPERATION);
   }
 
   /** A dead letter stands for an event, and says of which kind that was. */

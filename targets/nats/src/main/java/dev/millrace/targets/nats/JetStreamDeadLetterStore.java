@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedSet;
 
-/** The dead letters of a stream, for people, by their subjects' order. */
+/** Lists and discards the dead letters of a stream, in the order of their subjects. */
 final class JetStreamDeadLetterStore implements DeadLetterStore {
   private final NatsSession session;
   private final Subjects subjects;
@@ -31,7 +31,7 @@ final class JetStreamDeadLetterStore implements DeadLetterStore {
   @Override
   public List<DeadLetter> page(DeadLetterFilter which, Optional<DeadLetterId> after, int limit) {
     SortedSet<String> all = store.subjects();
-    // The least text behind a subject is that subject with a character more.
+    // The appended NUL excludes the last subject itself.
     return letters(
         after
             .map(last -> all.tailSet(subjects.dead(last.namespace(), last.id()) + '\0'))
@@ -54,7 +54,7 @@ final class JetStreamDeadLetterStore implements DeadLetterStore {
     return letters;
   }
 
-  /** One: a stream tells no more than the last message of many subjects at once. */
+  /** Returns at most one, because JetStream returns only the last message for a wildcard. */
   @Override
   public List<DeadLetter> newest(int limit) {
     return store.letter(subjects.allDead()).map(DeadLetterMessages.Stored::letter).stream()

@@ -1,5 +1,8 @@
 package dev.millrace.targets.nats;
 
+import dev.millrace.deadletters.DeadLetter;
+import dev.millrace.deadletters.RetriedDocuments;
+import dev.millrace.deadletters.internal.LoggedDeadLetters;
 import dev.millrace.model.Change;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.ClusterTime;
@@ -8,8 +11,9 @@ import dev.millrace.sink.Delivery;
 import dev.millrace.targets.nats.OutgoingMessage.Role;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
-/** Messages in the making: one atomic batch at most. */
+/** Collects the messages of one batch, and publishes them with the checkpoint. */
 final class JetStreamParcel extends CountingParcel {
   private static final long FULL_BYTES = 4L << 20;
 
@@ -20,10 +24,14 @@ final class JetStreamParcel extends CountingParcel {
   private final MessageMaker maker;
   private final Subjects subjects;
   private final DeadLetterSubjects.Notes letters;
+  private final RetriedDocuments retries;
   private final PartialBatches partial;
   private final List<String> leftOut = new ArrayList<>();
   private final List<OutgoingMessage> messages = new ArrayList<>();
   private boolean isDivisible = true;
+
+  /** A rename that dead letters may have to follow. It is the last change of its batch. */
+  private Change.@Nullable Renamed rename;
 
   /** The cluster time of the last change that belongs to a transaction. */
   private long transaction = ClusterTime.NONE;
@@ -35,12 +43,14 @@ final class JetStreamParcel extends CountingParcel {
       MessageMaker maker,
       Subjects subjects,
       DeadLetterSubjects.Notes letters,
+      RetriedDocuments retries,
       PartialBatches partial) {
     super(fullChanges(publisher), FULL_BYTES);
     this.fullChanges = fullChanges(publisher);
     this.partial = partial;
     this.subjects = subjects;
     this.letters = letters;
+    this.retries = retries;
     this.publisher = publisher;
     this.states = states;
     this.end = end;
@@ -52,13 +62,17 @@ final class JetStreamParcel extends CountingParcel {
     return Math.max(1, publisher.maxMessages() - 1);
   }
 
-  /** One message, but none for a collection that came into being: a message without news. */
+  /** Adds one message, but none for a new collection or for a retry that is rejected again. */
   @Override
   protected long take(Change change) {
     if (change instanceof Change.Created) {
       return 0;
     }
     OutgoingMessage message = maker.make(change, messages.isEmpty() ? null : messages.getLast());
+    boolean isRetry = change instanceof Change.OnDocument one && retries.arrived(one);
+    if (isRetry && subjects.isDead(message.subject())) {
+      return 0;
+    }
     boolean isStored = partial.leavesOut(change, message);
     // A row that is left out says nothing about the dead letters of later changes.
     if (!isStored || change instanceof Change.Streamed) {
@@ -95,10 +109,13 @@ final class JetStreamParcel extends CountingParcel {
     } else if (letters.isAny()) {
       switch (change) {
         case Change.OnDocument it ->
-            letters.ended(subjects.dead(it.namespace(), DeadLetterMessageMaker.ID.apply(it.id())));
+            letters.ended(subjects.dead(it.namespace(), LoggedDeadLetters.ID.apply(it.id())));
         case Change.Dropped it -> letters.endedAll(subjects.allDead(it.namespace()));
-        case Change.Renamed it -> letters.endedAll(subjects.allDead(it.to()));
-        case Change.Committed it -> letters.looksAgain();
+        case Change.Renamed it -> {
+          letters.endedAll(subjects.allDead(it.to()));
+          rename = it;
+        }
+        case Change.Committed it -> letters.checkDiscarded();
         default -> {}
       }
     }
@@ -106,7 +123,12 @@ final class JetStreamParcel extends CountingParcel {
 
   @Override
   public int room() {
-    return fullChanges - changes();
+    return rename == null ? fullChanges - changes() : 0;
+  }
+
+  @Override
+  public boolean isFull() {
+    return rename != null || super.isFull();
   }
 
   /** All but the last message, which carries the state. */
@@ -119,6 +141,9 @@ final class JetStreamParcel extends CountingParcel {
 
   @Override
   public Delivery send(Checkpoint through) {
+    if (rename != null) {
+      moveDeadLetters(rename, through);
+    }
     Delivery delivery = publish(through);
     letters.sent();
     return () -> {
@@ -126,6 +151,24 @@ final class JetStreamParcel extends CountingParcel {
       letters.settle(end.sequence());
       return partial.settle(stored, leftOut);
     };
+  }
+
+  /** Repeats the dead letters under the new name. The old ones are deleted after the batch. */
+  private void moveDeadLetters(Change.Renamed renamed, Checkpoint through) {
+    for (DeadLetter old : letters.read(subjects.allDead(renamed.namespace()), messages)) {
+      if (messages.size() >= fullChanges) {
+        publish(through).await();
+        messages.clear();
+      }
+      int idBefore = messages.isEmpty() ? 0 : messages.getLast().id().length;
+      maker
+          .renamed(old, renamed.to(), idBefore)
+          .ifPresent(message -> {
+            messages.add(message);
+            letters.opened(message.subject());
+            letters.ended(subjects.dead(old.namespace(), old.id()));
+          });
+    }
   }
 
   private Delivery publish(Checkpoint through) {

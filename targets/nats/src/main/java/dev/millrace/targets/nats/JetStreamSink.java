@@ -2,27 +2,33 @@ package dev.millrace.targets.nats;
 
 import dev.millrace.deadletters.DeadLetterStore;
 import dev.millrace.deadletters.MisfitPolicy;
+import dev.millrace.deadletters.RetriedDocuments;
 import dev.millrace.model.Change;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.MillraceException;
+import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
 import dev.millrace.sink.Parcel;
 import dev.millrace.sink.Sink;
 import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Delivers each change as one message of a JetStream stream. The stream is its own checkpoint: the
- * last message of a parcel carries the state, and every write expects the sequence that the stream
+ * last message of a batch carries the state, and every write expects the sequence that the stream
  * ended with, so a second writer is refused by the server itself.
  *
- * <p>Where the server knows atomic batches (2.12.1) a parcel is one, so that messages and state are
+ * <p>Where the server knows atomic batches (2.12.1) a batch is one, so that messages and state are
  * stored together or not at all: exactly once, in order. A backlog may go another way ({@link
- * FastIngestPublisher}). On older servers the messages form a chain of expected sequences; a parcel
+ * FastIngestPublisher}). On older servers the messages form a chain of expected sequences; a batch
  * may then be cut, and goes on after the last message stored. Any server can store a part of a
  * batch if its storage runs out ({@link PartialBatches}).
  *
@@ -33,10 +39,12 @@ public final class JetStreamSink implements Sink {
   private static final Logger LOG = LoggerFactory.getLogger(JetStreamSink.class);
 
   private final NatsTarget config;
+  private final String pipeline;
   private final NatsSession session;
   private final StreamAdmin admin;
   private final Subjects subjects;
   private final DeadLetterSubjects letters;
+  private final RetriedDocuments retries = new RetriedDocuments();
   private @Nullable Writing writing;
 
   /** What is there once the stream's end is known. */
@@ -47,8 +55,9 @@ public final class JetStreamSink implements Sink {
       MessageMaker maker,
       PartialBatches partial) {}
 
-  private JetStreamSink(NatsTarget config, NatsSession session) {
+  private JetStreamSink(NatsTarget config, String pipeline, NatsSession session) {
     this.config = config;
+    this.pipeline = pipeline;
     this.session = session;
     this.admin = new StreamAdmin(session, config.stream());
     this.subjects = new Subjects(config.stream(), config.databaseInSubject());
@@ -63,7 +72,7 @@ public final class JetStreamSink implements Sink {
    *     lets us in
    */
   public static JetStreamSink open(NatsTarget config, String pipeline) {
-    return new JetStreamSink(config, NatsSession.open(config, "millrace " + pipeline));
+    return new JetStreamSink(config, pipeline, NatsSession.open(config, "millrace " + pipeline));
   }
 
   /**
@@ -83,7 +92,7 @@ public final class JetStreamSink implements Sink {
     if (stream.allowsFastIngest() && tail.last().orElse(null) instanceof LastMessage.Cut cut) {
       FastIngestPublisher.abort(session, subjects, cut.term());
     }
-    // Removes those that are over, which is for who writes to the stream alone.
+    // Deletes resolved dead letters, which only the leader may do.
     letters.load();
     Writing ready = writing();
     LOG.info(
@@ -111,7 +120,7 @@ public final class JetStreamSink implements Sink {
 
   private Optional<Checkpoint> lookAt(
       StreamView stream, Optional<LastMessage> tail, Term term, Optional<Checkpoint> stored) {
-    // What is written from now on makes the first parcel's expectation false.
+    // What is written from now on makes the first batch's expectation false.
     StreamMark mark = stream.mark();
     Optional<Checkpoint> start =
         new Resumption(mark, stored, stream.isWrittenByServer()).decide(term, tail);
@@ -170,6 +179,21 @@ public final class JetStreamSink implements Sink {
   }
 
   @Override
+  public Map<Namespace, List<BsonValue>> rejected() {
+    if (config.misfits() == MisfitPolicy.STOP) {
+      // A rejected retry would stop the pipeline.
+      return Map.of();
+    }
+    // A request on the sink's connection would consume the acknowledgements of a batch under way.
+    try (DeadLetterStore store = letters(config, pipeline)) {
+      return retries.next(store::page, Set.of());
+    } catch (MillraceException e) {
+      LOG.warn("cannot read the dead letters, so Millrace retries them later: {}", e.getMessage());
+      return Map.of();
+    }
+  }
+
+  @Override
   public Parcel newParcel() {
     Writing ready = writing();
     return new JetStreamParcel(
@@ -179,6 +203,7 @@ public final class JetStreamSink implements Sink {
         ready.maker(),
         subjects,
         letters.new Notes(),
+        retries,
         ready.partial());
   }
 

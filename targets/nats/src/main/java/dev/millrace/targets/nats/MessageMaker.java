@@ -1,5 +1,7 @@
 package dev.millrace.targets.nats;
 
+import dev.millrace.deadletters.DeadLetter;
+import dev.millrace.deadletters.internal.LoggedDeadLetters;
 import dev.millrace.json.CanonicalKey;
 import dev.millrace.json.CopyJson;
 import dev.millrace.json.EventJson;
@@ -10,8 +12,13 @@ import dev.millrace.model.Change;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
+import dev.millrace.model.Namespace;
+import java.nio.charset.StandardCharsets;
 import java.util.Optional;
+import org.bson.BsonDocument;
 import org.bson.BsonSerializationException;
+import org.bson.BsonString;
+import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -109,17 +116,15 @@ final class MessageMaker {
     }
   }
 
-  /** Empty where not even that can be made. */
+  /** Returns the dead letter of a change, or empty if the stream cannot store that either. */
   private Optional<OutgoingMessage> letter(
       Change.OnDocument change, NoMessageException why, int idBefore) {
     for (boolean withKey : new boolean[] {true, false}) {
       try {
-        String id = DeadLetterMessageMaker.ID.apply(change.id());
+        Optional<BsonValue> key = withKey ? Optional.of(change.id().toValue()) : Optional.empty();
+        DeadLetter content = LoggedDeadLetters.of(change, key, why.code(), why.reason());
         OutgoingMessage letter =
-            new OutgoingMessage(
-                subjects.dead(change.namespace(), id),
-                idOfLetter(change, id),
-                DeadLetterMessageMaker.body(change, why, withKey));
+            deadLetter(content, eventId(change), idOfLetter(change, content.id()));
         check(letter, idBefore);
         return Optional.of(letter);
       } catch (NoMessageException
@@ -132,7 +137,39 @@ final class MessageMaker {
     return Optional.empty();
   }
 
-  /** That of the message in whose place it stands. */
+  /** Returns a dead letter under its collection's new name, or empty if it is too large then. */
+  Optional<OutgoingMessage> renamed(DeadLetter old, Namespace to, int idBefore) {
+    try {
+      OutgoingMessage message =
+          deadLetter(LoggedDeadLetters.renamed(old, to), snapshotId("renewed"), ids.unique("dead"));
+      check(message, idBefore);
+      return Optional.of(message);
+    } catch (NoMessageException e) {
+      LOG.warn("a dead letter of {} keeps the name {}: it {}", to, old.namespace(), e.reason());
+      return Optional.empty();
+    }
+  }
+
+  private OutgoingMessage deadLetter(DeadLetter letter, BsonDocument eventId, byte[] messageId) {
+    BsonDocument body = new BsonDocument("_id", eventId);
+    body.putAll(LoggedDeadLetters.toDocument(letter));
+    String subject = subjects.dead(letter.namespace(), letter.id());
+    return new OutgoingMessage(subject, messageId, body.toJson().getBytes(StandardCharsets.UTF_8));
+  }
+
+  private static BsonDocument eventId(Change.OnDocument change) {
+    return switch (change) {
+      case Change.Streamed it -> it.event().token().toDocument();
+      case Change.Read it -> snapshotId(it.generation().id());
+      default -> snapshotId("renewed");
+    };
+  }
+
+  private static BsonDocument snapshotId(String generation) {
+    return new BsonDocument("_copy", new BsonString(generation));
+  }
+
+  /** A dead letter has the id of the message that it replaces. */
   private byte[] idOfLetter(Change.OnDocument change, String id) {
     return switch (change) {
       case Change.Streamed it -> partial.idOf(it.event());

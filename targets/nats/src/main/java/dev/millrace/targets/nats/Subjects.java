@@ -92,7 +92,7 @@ final class Subjects {
    * Of the dead letter of a document: {@code <stream>.$dead.<database%2Ecollection>.<id>}. Nobody
    * takes it for a change: its third token has a dot, which no operation has.
    *
-   * @param id as {@link DeadLetterMessageMaker#ID} has it
+   * @param id the id of the dead letter
    */
   String dead(Namespace namespace, String id) {
     return dead(namespace) + token(id);

@@ -20,6 +20,7 @@ import io.nats.client.impl.Headers;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -304,5 +305,46 @@ abstract class JetStreamLetterCases extends JetStreamFixture {
     sink = open();
     sink.fence(SECOND, Optional.of(last));
     assertThat(sink.deadLetters()).isZero();
+  }
+
+  @Test
+  void isRetriedWithoutANewMessageUntilItsDocumentFits() throws Exception {
+    put(large(1));
+    List<DeadLetter> before = letters();
+    assertThat(sink.rejected()).containsExactly(Map.entry(DOCS, List.of(new BsonInt32(1))));
+    put(renewed(1, LARGE));
+    assertThat(letters()).isEqualTo(before);
+
+    Parcel batch = sink.newParcel();
+    batch.add(Samples.insert(2));
+    Delivery underWay = batch.send(last.at(Samples.position(2)));
+    assertThat(sink.rejected()).containsOnlyKeys(DOCS);
+    last = underWay.await();
+    put(renewed(1, "small"));
+    assertThat(ids()).isEmpty();
+    assertThat(reader().message(4).getSubject()).isEqualTo(stream + ".docs.read.1");
+  }
+
+  @Test
+  void followsARenameAndReplacesThoseOfTheNewName() {
+    put(large(1), large(2), Samples.upsert(3, Operation.INSERT, new BsonInt32(3), "other", LARGE));
+    put(large(4), update(5, 2, "small"), Samples.rename(6));
+    assertThat(sink.deadLetters()).isEqualTo(2);
+
+    sink = open();
+    assertThat(sink.fence(SECOND, Optional.empty()).map(Checkpoint::position))
+        .contains(Samples.position(6));
+    assertThat(letters())
+        .extracting(it -> it.namespace() + " " + it.id())
+        .containsExactly("samp.other 1", "samp.other 4");
+  }
+
+  @Test
+  void followsARenameAtTheEndOfAFullBatch() {
+    put(large(1), large(2), large(3));
+    put(
+        Stream.concat(
+            IntStream.range(4, 1_001).mapToObj(Samples::insert), Stream.of(Samples.rename(1_001))));
+    assertThat(letters()).hasSize(3).allMatch(it -> it.namespace().collection().equals("other"));
   }
 }

@@ -1,0 +1,160 @@
+package dev.millrace.deadletters.internal;
+
+import dev.millrace.deadletters.DeadLetter;
+import dev.millrace.model.Namespace;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+
+/**
+ * Decides when dead letters are stored, moved and deleted, and counts them. A subclass supplies the
+ * storage. A document has at most one dead letter, and only while the target lacks its newest
+ * state. Collections without dead letters cost no request.
+ *
+ * <p>A target reports the events of a batch, calls {@link #prepareCommit} in the batch's
+ * transaction, and then {@link #committed} or {@link #rolledBack}. Any thread may call {@link
+ * #count}. All other methods belong to the writing thread.
+ *
+ * @param <T> the open transaction
+ * @param <E> the exception of the storage
+ */
+public abstract class DeadLetterRules<T, E extends Exception> {
+  private volatile Map<Namespace, Long> committedCounts = Map.of();
+
+  /** Has a key for each collection that may have dead letters in the open transaction. */
+  private Map<Namespace, Long> counts = new HashMap<>();
+
+  private boolean areCountsStale;
+
+  /** Counts the dead letters of each collection that has any. */
+  protected abstract Map<Namespace, Long> countStored(T transaction) throws E;
+
+  /** Stores dead letters, each in place of an older one of its document. */
+  protected abstract void put(T transaction, List<DeadLetter> letters) throws E;
+
+  /** Updates code, reason and document of those dead letters that are still stored. */
+  protected abstract void updateReasons(T transaction, List<DeadLetter> letters) throws E;
+
+  protected abstract void delete(T transaction, Namespace collection, Collection<String> ids)
+      throws E;
+
+  protected abstract void deleteAll(T transaction, Namespace collection) throws E;
+
+  /** Deletes the dead letters whose row version is lower than this one. */
+  protected abstract void deleteOlder(T transaction, Namespace collection, String version) throws E;
+
+  protected abstract void move(T transaction, Namespace from, Namespace to) throws E;
+
+  /** Starts from the counts of the stored dead letters. */
+  protected final void restore(Map<Namespace, Long> stored) {
+    committedCounts = Map.copyOf(stored);
+    rolledBack();
+  }
+
+  /** Returns the number of dead letters as of the last commit. */
+  public final long count() {
+    return sum(committedCounts);
+  }
+
+  public final boolean mayHaveAny(Namespace collection) {
+    return counts.containsKey(collection);
+  }
+
+  /**
+   * Stores the dead letters of rejected documents. An automatic retry keeps the time and version of
+   * its dead letter, and does not restore one that the user has discarded.
+   */
+  public final void rejected(T transaction, List<DeadLetter> letters, Predicate<DeadLetter> isRetry)
+      throws E {
+    List<DeadLetter> retried = letters.stream().filter(isRetry).toList();
+    if (!retried.isEmpty()) {
+      updateReasons(transaction, retried);
+      areCountsStale = true;
+    }
+    List<DeadLetter> others = letters.stream().filter(isRetry.negate()).toList();
+    if (!others.isEmpty()) {
+      put(transaction, others);
+      others.forEach(letter -> changed(letter.namespace()));
+    }
+  }
+
+  /** Deletes the dead letters of documents that the target has written or deleted. */
+  public final void accepted(T transaction, Namespace collection, Collection<String> ids) throws E {
+    if (mayHaveAny(collection) && !ids.isEmpty()) {
+      delete(transaction, collection, ids);
+      changed(collection);
+    }
+  }
+
+  /** Deletes the dead letters from before a complete snapshot: it did not find their documents. */
+  public final void swept(T transaction, Namespace collection, String snapshotVersion) throws E {
+    if (mayHaveAny(collection)) {
+      deleteOlder(transaction, collection, snapshotVersion);
+      changed(collection);
+    }
+  }
+
+  public final void dropped(T transaction, Namespace collection) throws E {
+    if (mayHaveAny(collection)) {
+      deleteAll(transaction, collection);
+      changed(collection);
+    }
+  }
+
+  public final void databaseDropped(T transaction, String database) throws E {
+    for (Namespace collection : List.copyOf(counts.keySet())) {
+      if (collection.database().equals(database)) {
+        dropped(transaction, collection);
+      }
+    }
+  }
+
+  /** Deletes the dead letters of the replaced collection, and moves those of the renamed one. */
+  public final void renamed(T transaction, Namespace from, Namespace to) throws E {
+    dropped(transaction, to);
+    moved(transaction, from, to);
+  }
+
+  /** The second half of {@link #renamed}, which a target without transactions may repeat. */
+  public final void moved(T transaction, Namespace from, Namespace to) throws E {
+    if (mayHaveAny(from)) {
+      move(transaction, from, to);
+      changed(to);
+    }
+  }
+
+  private void changed(Namespace collection) {
+    counts.putIfAbsent(collection, 0L);
+    areCountsStale = true;
+  }
+
+  /** Counts the dead letters in the storage, where the user may have discarded some. */
+  public final long recount(T transaction) throws E {
+    if (!counts.isEmpty()) {
+      counts = new HashMap<>(countStored(transaction));
+    }
+    areCountsStale = false;
+    return sum(counts);
+  }
+
+  public final void prepareCommit(T transaction) throws E {
+    if (areCountsStale) {
+      recount(transaction);
+    }
+  }
+
+  public final void committed() {
+    committedCounts = Map.copyOf(counts);
+  }
+
+  public final void rolledBack() {
+    counts = new HashMap<>(committedCounts);
+    areCountsStale = false;
+  }
+
+  private static long sum(Map<Namespace, Long> counts) {
+    return counts.isEmpty() ? 0 : counts.values().stream().mapToLong(Long::longValue).sum();
+  }
+}

@@ -1,0 +1,138 @@
+package dev.millrace.sink.internal;
+
+import dev.millrace.model.Checkpoint;
+import dev.millrace.model.ClusterTime;
+import dev.millrace.model.CollectionCopy;
+import dev.millrace.model.Namespace;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides when a collection is suspended, and when that ends. A target leaves out all changes of a
+ * suspended collection, because its table rejects writes.
+ *
+ * <p>A target reports the events of a batch, calls {@link #save} in the batch's transaction, and
+ * then {@link #committed} or {@link #rolledBack}. Any thread may call {@link #reasons}. All other
+ * methods belong to the writing thread, and see the open transaction.
+ */
+public class Suspensions {
+  private Map<Namespace, Suspension> current = new HashMap<>();
+  private Map<Namespace, Suspension> saved = Map.of();
+  private volatile Map<Namespace, Suspension> committed = Map.of();
+
+  /**
+   * Why and since when a collection is suspended.
+   *
+   * @param time the cluster time of the batch that left out the first change
+   */
+  public record Suspension(String reason, long time) {}
+
+  /** Stores suspensions in the target. */
+  @FunctionalInterface
+  public interface Storage<E extends Exception> {
+    /** Replaces the record of a collection, or deletes it if the suspension is null. */
+    void write(Namespace collection, @Nullable Suspension suspension) throws E;
+  }
+
+  /** Starts from the suspensions that the target has stored. */
+  public final void restore(Map<Namespace, Suspension> stored) {
+    committed = Map.copyOf(stored);
+    rolledBack();
+  }
+
+  /** Writes the suspensions that have changed since the last call. */
+  public final <E extends Exception> void save(Storage<E> storage) throws E {
+    // New records first: without a transaction, a crash must not lose that of a renamed collection.
+    for (Map.Entry<Namespace, Suspension> entry : current.entrySet()) {
+      if (!entry.getValue().equals(saved.get(entry.getKey()))) {
+        storage.write(entry.getKey(), entry.getValue());
+      }
+    }
+    for (Namespace collection : saved.keySet()) {
+      if (!contains(collection)) {
+        storage.write(collection, null);
+      }
+    }
+    saved = Map.copyOf(current);
+  }
+
+  public void committed() {
+    committed = saved;
+  }
+
+  public final void rolledBack() {
+    saved = committed;
+    current = new HashMap<>(committed);
+  }
+
+  /** Returns the reason for each suspended collection, as of the last commit. */
+  public Map<Namespace, String> reasons() {
+    Map<Namespace, String> reasons = new TreeMap<>();
+    committed.forEach((collection, it) -> reasons.put(collection, it.reason()));
+    return reasons;
+  }
+
+  public final Map<Namespace, Suspension> all() {
+    return Map.copyOf(current);
+  }
+
+  public final boolean contains(Namespace collection) {
+    return current.containsKey(collection);
+  }
+
+  /** Suspends a collection in the batch that ends with this checkpoint. */
+  public final void suspend(Namespace collection, String reason, Checkpoint checkpoint) {
+    current.put(collection, new Suspension(reason, checkpoint.position().clusterTime()));
+  }
+
+  /** Ends a suspension whose missing changes no longer matter, for example after a drop. */
+  public final void end(Namespace collection) {
+    current.remove(collection);
+  }
+
+  public final void databaseDropped(String database) {
+    current.keySet().removeIf(collection -> collection.database().equals(database));
+  }
+
+  /** Moves a suspension to the new name, and ends that of the replaced collection. */
+  public final void renamed(Namespace from, Namespace to) {
+    Suspension moved = current.remove(from);
+    current.compute(to, (name, replaced) -> moved);
+  }
+
+  /**
+   * Whether a snapshot that begins at this cluster time replaces all changes that were left out.
+   */
+  public final boolean isRepairedBySnapshot(Namespace collection, long since) {
+    Suspension suspension = current.get(collection);
+    return suspension == null || !ClusterTime.isAfter(suspension.time(), since);
+  }
+
+  /** Ends the suspension, unless the snapshot is too old to repair the collection. */
+  public final void snapshotBegins(Namespace collection, long since) {
+    if (isRepairedBySnapshot(collection, since)) {
+      end(collection);
+    }
+  }
+
+  /** Whether a replicated collection lacks changes, so that the target is not consistent. */
+  public final boolean preventCommitPoint(Checkpoint checkpoint) {
+    return checkpoint.copy().isMissingAny(current.keySet());
+  }
+
+  /** Whether changes are missing although snapshots are off. The pipeline must stop then. */
+  public final boolean cannotBeRepaired(Checkpoint checkpoint) {
+    return !current.isEmpty() && !checkpoint.copy().active();
+  }
+
+  /** Whether the pipeline would still write a collection if these were suspended too. */
+  public final boolean othersContinue(Set<Namespace> failing, Checkpoint checkpoint) {
+    return checkpoint.copy().collections().entrySet().stream()
+        .filter(
+            it -> it.getValue().isPending() || it.getValue().status() == CollectionCopy.Status.DONE)
+        .anyMatch(it -> !failing.contains(it.getKey()) && !contains(it.getKey()));
+  }
+}

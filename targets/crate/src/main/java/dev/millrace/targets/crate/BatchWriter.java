@@ -1,0 +1,155 @@
+package dev.millrace.targets.crate;
+
+import dev.millrace.model.Checkpoint;
+import dev.millrace.model.CommitPoint;
+import dev.millrace.model.Failure;
+import dev.millrace.model.MillraceException;
+import dev.millrace.model.Namespace;
+import dev.millrace.table.Row;
+import dev.millrace.table.RowVersion;
+import dev.millrace.table.TableStep;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Applies the steps of a batch in order, and suspends a collection whose table rejects writes.
+ *
+ * <p>A failed drop or rename suspends nothing. The catalog has recorded it and completes it at the
+ * next start, so no row may be written to that table before.
+ */
+final class BatchWriter {
+  private static final Logger LOG = LoggerFactory.getLogger(BatchWriter.class);
+
+  /** The codes of errors that may concern only one table. */
+  private static final Set<String> TABLE_ERRORS =
+      Set.of("MR-CRATE", "MR-CRATE-BLOCKED", "MR-CRATE-PRIVILEGE", "MR-CRATE-TABLE");
+
+  private final CrateClient client;
+  private final CrateCatalog tables;
+  private final DeadLetters letters;
+  private final SuspendedTables suspended;
+  private final CommitTable commits;
+
+  BatchWriter(
+      CrateClient client,
+      CrateCatalog tables,
+      DeadLetters letters,
+      SuspendedTables suspended,
+      CommitTable commits) {
+    this.client = client;
+    this.tables = tables;
+    this.letters = letters;
+    this.suspended = suspended;
+    this.commits = commits;
+  }
+
+  void write(List<TableStep> steps, Checkpoint through) {
+    if (suspended.cannotBeRepaired(through)) {
+      throw Failure.fatal(
+          "MR-CRATE-SUSPENDED",
+          "%s: the tables of these collections lack changes, because they rejected writes: %s. With `snapshot: never` Millrace cannot read them again. Set `snapshot: initial`, or, to accept missing changes, delete the rows of these collections from the table millrace_suspended"
+              .formatted(client.name(), suspended.reasons().keySet()));
+    }
+    steps.forEach(step -> apply(step, through));
+    suspended.flush();
+    letters.prepareCommit(client);
+    letters.committed();
+  }
+
+  private void apply(TableStep step, Checkpoint through) {
+    switch (step) {
+      case TableStep.Rows rows -> {
+        for (Namespace name : rows.byNamespace().keySet()) {
+          writeOrSuspend(name, through, () -> writeRows(name, rows));
+        }
+      }
+      case TableStep.Create(Namespace name) ->
+          writeOrSuspend(name, through, () -> tables.rows(name));
+      case TableStep.Drop(Namespace name, String version) -> {
+        tables.drop(name, version);
+        letters.dropped(client, name);
+        suspended.end(name);
+      }
+      case TableStep.DropDatabase(String database, String version) -> {
+        tables.dropDatabase(database, version);
+        letters.databaseDropped(client, database);
+        suspended.databaseDropped(database);
+      }
+      case TableStep.Rename(Namespace from, Namespace to, String version) -> {
+        // If a crash repeats the rename, the dead letters of the new name are the moved ones.
+        if (!tables.isRenamedAlready(to, version)) {
+          letters.dropped(client, to);
+        }
+        tables.rename(from, to, version);
+        letters.moved(client, from, to);
+        suspended.renamed(from, to);
+        suspended.abortRefill(to);
+      }
+      case TableStep.Reset(Namespace name, String version) -> {
+        // Old rows stay readable until the sweep.
+        suspended.beginRefill(name, RowVersion.time(version));
+        writeOrSuspend(name, through, () -> tables.rows(name));
+      }
+      case TableStep.Sweep(Namespace name, String version) ->
+          writeOrSuspend(name, through, () -> sweep(name, version));
+      case TableStep.Commit(CommitPoint point) -> {
+        tables.refresh();
+        letters.forgetDiscarded();
+        if (!point.consistent() || !suspended.preventCommitPoint(through)) {
+          commits.write(point);
+        }
+      }
+    }
+  }
+
+  private void writeRows(Namespace name, TableStep.Rows step) {
+    Map<String, Row> rows = step.byNamespace().getOrDefault(name, Map.of());
+    Set<String> refreshed = step.renewed().getOrDefault(name, Set.of());
+    RowWriter writer = tables.toWrite(name);
+    if (!refreshed.isEmpty()) {
+      // The user may have changed the column that rejected these documents.
+      writer.table().lookAgain();
+      Map<String, Row> replacing = new HashMap<>(rows);
+      replacing.keySet().retainAll(refreshed);
+      writer.makeWay(replacing);
+    }
+    letters.beginRows(step.retried().getOrDefault(name, Set.of()));
+    writer.write(rows);
+    letters.endRows(name, rows, refreshed);
+  }
+
+  private void sweep(Namespace name, String version) {
+    tables.toWrite(name).table().sweep(version);
+    letters.swept(client, name, version);
+    suspended.end(name);
+  }
+
+  private void writeOrSuspend(Namespace name, Checkpoint through, Runnable write) {
+    if (suspended.isLeftOut(name)) {
+      return;
+    }
+    try {
+      write.run();
+    } catch (MillraceException e) {
+      // If no other collection would continue, waiting costs less than a new snapshot.
+      boolean helps = suspended.contains(name) || suspended.othersContinue(Set.of(name), through);
+      if (!helps || !TABLE_ERRORS.contains(e.failure().code())) {
+        throw e;
+      }
+      String reason = e.failure().code() + ": " + e.failure().message();
+      commits.withdraw("a collection is suspended");
+      tables.close(name);
+      suspended.abortRefill(name);
+      suspended.suspend(name, reason, through);
+      suspended.flush();
+      LOG.warn(
+          "MR-CRATE-SUSPENDED: the table of collection {} rejects writes: {}. The other collections continue. Millrace tries again by itself and then takes a new snapshot of it",
+          name,
+          reason);
+    }
+  }
+}
