@@ -5,7 +5,7 @@ import java.util.Arrays;
 import org.bson.types.Decimal128;
 
 /**
- * Turns BSON bytes into Extended JSON v2 bytes, nothing in between.
+ * Converts BSON bytes to Extended JSON v2 bytes, without intermediate objects.
  *
  * <p>The output is byte for byte what the MongoDB Java driver 5.14.0 prints for the same document
  * with {@code JsonWriterSettings} of output mode {@code RELAXED} or {@code EXTENDED}, so a consumer
@@ -68,9 +68,7 @@ public final class BsonJson {
    */
   public static int documentWithout(
       byte[][] skip, byte[] bson, int offset, JsonMode mode, JsonBuffer out) {
-    return mode == JsonMode.PLAIN
-        ? PlainJson.documentWithout(skip, bson, offset, out)
-        : fields(skip, bson, offset, bson.length, mode == JsonMode.CANONICAL, out, 1);
+    return fields(skip, bson, offset, bson.length, mode, out, 1);
   }
 
   /**
@@ -82,17 +80,12 @@ public final class BsonJson {
   public static int value(byte type, byte[] bson, int offset, JsonMode mode, JsonBuffer out) {
     return mode == JsonMode.PLAIN
         ? PlainJson.value(type, bson, offset, out)
-        : value(type, bson, offset, bson.length, mode == JsonMode.CANONICAL, out, 0);
+        : value(type, bson, offset, bson.length, mode, out, 0);
   }
 
-  private static int fields(
-      byte[][] skip,
-      byte[] bson,
-      int offset,
-      int limit,
-      boolean canonical,
-      JsonBuffer out,
-      int depth) {
+  /** Appends a document in any mode: the modes differ only in their values. */
+  static int fields(
+      byte[][] skip, byte[] bson, int offset, int limit, JsonMode mode, JsonBuffer out, int depth) {
     BsonBytes.checkDepth(depth, offset);
     int end = BsonBytes.documentEnd(bson, offset, limit);
     int last = end - 1;
@@ -114,14 +107,16 @@ public final class BsonJson {
         out.comma();
       }
       at = out.name(bson, at, last);
-      at = value(type, bson, at, last, canonical, out, depth);
+      at =
+          mode == JsonMode.PLAIN
+              ? PlainJson.value(type, bson, at, last, out, depth)
+              : value(type, bson, at, last, mode, out, depth);
     }
     out.ascii('}');
     return end;
   }
 
-  private static int array(
-      byte[] bson, int offset, int limit, boolean canonical, JsonBuffer out, int depth) {
+  static int array(byte[] bson, int offset, int limit, JsonMode mode, JsonBuffer out, int depth) {
     BsonBytes.checkDepth(depth, offset);
     int end = BsonBytes.documentEnd(bson, offset, limit);
     int last = end - 1;
@@ -136,13 +131,16 @@ public final class BsonJson {
         out.comma();
       }
       at = BsonBytes.cstringEnd(bson, at + 1, last) + 1;
-      at = value(type, bson, at, last, canonical, out, depth);
+      at =
+          mode == JsonMode.PLAIN
+              ? PlainJson.value(type, bson, at, last, out, depth)
+              : value(type, bson, at, last, mode, out, depth);
     }
     out.ascii(']');
     return end;
   }
 
-  static boolean isOneOf(byte[][] names, byte[] bson, int from, int to) {
+  private static boolean isOneOf(byte[][] names, byte[] bson, int from, int to) {
     for (byte[] name : names) {
       if (Arrays.equals(bson, from, to, name, 0, name.length)) {
         return true;
@@ -152,7 +150,7 @@ public final class BsonJson {
   }
 
   private static int value(
-      byte type, byte[] bson, int offset, int limit, boolean canonical, JsonBuffer out, int depth) {
+      byte type, byte[] bson, int offset, int limit, JsonMode mode, JsonBuffer out, int depth) {
     return switch (type) {
       case BsonBytes.STRING -> {
         int end = BsonBytes.stringEnd(bson, offset, limit);
@@ -160,27 +158,27 @@ public final class BsonJson {
         yield end;
       }
       case BsonBytes.INT32 -> {
-        int32(BsonBytes.readInt32(bson, offset, limit), canonical, out);
+        int32(BsonBytes.readInt32(bson, offset, limit), mode, out);
         yield offset + 4;
       }
       case BsonBytes.INT64 -> {
-        int64(BsonBytes.readInt64(bson, offset, limit), canonical, out);
+        int64(BsonBytes.readInt64(bson, offset, limit), mode, out);
         yield offset + 8;
       }
       case BsonBytes.DOUBLE -> {
         long bits = BsonBytes.readInt64(bson, offset, limit);
-        float64(Double.longBitsToDouble(bits), canonical, out);
+        float64(Double.longBitsToDouble(bits), mode, out);
         yield offset + 8;
       }
-      case BsonBytes.DOCUMENT -> fields(NOTHING, bson, offset, limit, canonical, out, depth + 1);
-      case BsonBytes.ARRAY -> array(bson, offset, limit, canonical, out, depth + 1);
+      case BsonBytes.DOCUMENT -> fields(NOTHING, bson, offset, limit, mode, out, depth + 1);
+      case BsonBytes.ARRAY -> array(bson, offset, limit, mode, out, depth + 1);
       case BsonBytes.OBJECT_ID -> {
         BsonBytes.need(12, offset, limit);
         objectId(bson, offset, out);
         yield offset + 12;
       }
       case BsonBytes.DATE_TIME -> {
-        date(BsonBytes.readInt64(bson, offset, limit), canonical, out);
+        date(BsonBytes.readInt64(bson, offset, limit), mode, out);
         yield offset + 8;
       }
       case BsonBytes.BOOLEAN -> {
@@ -191,13 +189,13 @@ public final class BsonJson {
         out.raw(NULL);
         yield offset;
       }
-      default -> rareValue(type, bson, offset, limit, canonical, out, depth);
+      default -> rareValue(type, bson, offset, limit, mode, out, depth);
     };
   }
 
   /** Kept apart so that the common types stay small enough for the compiler to inline. */
   private static int rareValue(
-      byte type, byte[] bson, int offset, int limit, boolean canonical, JsonBuffer out, int depth) {
+      byte type, byte[] bson, int offset, int limit, JsonMode mode, JsonBuffer out, int depth) {
     // Also checks everything inside that is not a document.
     int end = BsonBytes.skipValue(type, bson, offset, limit);
     switch (type) {
@@ -226,7 +224,7 @@ public final class BsonJson {
       case BsonBytes.JAVASCRIPT_WITH_SCOPE -> {
         int codeEnd = BsonBytes.stringEnd(bson, offset + 4, end);
         out.raw(OPEN_CODE).escaped(bson, offset + 8, codeEnd - offset - 9).raw(SCOPE);
-        fields(NOTHING, bson, codeEnd, end, canonical, out, depth + 1);
+        fields(NOTHING, bson, codeEnd, end, mode, out, depth + 1);
         out.ascii('}');
       }
       case BsonBytes.UNDEFINED -> out.raw(UNDEFINED);
@@ -237,24 +235,24 @@ public final class BsonJson {
     return end;
   }
 
-  private static void int32(int value, boolean canonical, JsonBuffer out) {
-    if (canonical) {
+  private static void int32(int value, JsonMode mode, JsonBuffer out) {
+    if (mode == JsonMode.CANONICAL) {
       out.raw(OPEN_INT).number(value).raw(CLOSE_TEXT);
     } else {
       out.number(value);
     }
   }
 
-  private static void int64(long value, boolean canonical, JsonBuffer out) {
-    if (canonical) {
+  private static void int64(long value, JsonMode mode, JsonBuffer out) {
+    if (mode == JsonMode.CANONICAL) {
       out.raw(OPEN_LONG).number(value).raw(CLOSE_TEXT);
     } else {
       out.number(value);
     }
   }
 
-  private static void float64(double value, boolean canonical, JsonBuffer out) {
-    if (canonical || !Double.isFinite(value)) {
+  private static void float64(double value, JsonMode mode, JsonBuffer out) {
+    if (mode == JsonMode.CANONICAL || !Double.isFinite(value)) {
       out.raw(OPEN_DOUBLE);
       Numbers.append(value, out);
       out.raw(CLOSE_TEXT);
@@ -268,9 +266,9 @@ public final class BsonJson {
     out.raw(CLOSE_TEXT);
   }
 
-  private static void date(long millis, boolean canonical, JsonBuffer out) {
-    // The driver writes what lies before 1970 or behind the year 9999 as numbers.
-    if (canonical || millis < 0 || millis > IsoTime.LAST_MILLIS) {
+  private static void date(long millis, JsonMode mode, JsonBuffer out) {
+    // The driver writes dates before 1970 or after the year 9999 as numbers.
+    if (mode == JsonMode.CANONICAL || millis < 0 || millis > IsoTime.LAST_MILLIS) {
       out.raw(OPEN_DATE_LONG).number(millis).raw(CLOSE_TEXT_TWICE);
     } else {
       out.raw(OPEN_DATE);
@@ -300,8 +298,7 @@ public final class BsonJson {
 
   private static void binary(byte[] bson, int offset, int end, JsonBuffer out) {
     byte subType = bson[offset + 4];
-    // Subtype 2 repeats its length inside; the driver leaves that out.
-    int from = subType == BsonBytes.OLD_BINARY ? offset + 9 : offset + 5;
+    int from = PlainJson.binaryStart(bson, offset);
     out.raw(OPEN_BINARY).base64(bson, from, end - from);
     out.raw(SUB_TYPE).ascii(upperHex(subType >> 4)).ascii(upperHex(subType)).raw(CLOSE_TEXT_TWICE);
   }

@@ -55,8 +55,7 @@ final class KeyWriter {
         out.ascii(",\"i\":").number(bits & 0xffff_ffffL).ascii("}}");
       }
       case BsonBytes.BINARY -> {
-        byte subType = bson[offset + 4];
-        int from = subType == BsonBytes.OLD_BINARY ? offset + 9 : offset + 5;
+        int from = PlainJson.binaryStart(bson, offset);
         out.ascii("{\"$binary\":{\"base64\":\"").base64(bson, from, end - from);
         out.ascii("\",\"subType\":\"").hex(bson, offset + 4, 1);
         out.ascii("\"}}");

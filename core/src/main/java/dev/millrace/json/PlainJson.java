@@ -1,6 +1,7 @@
 package dev.millrace.json;
 
 import java.time.Instant;
+import java.util.UUID;
 import org.bson.types.Decimal128;
 
 /**
@@ -40,12 +41,7 @@ public final class PlainJson {
    * @throws MalformedBsonException for bytes that are not BSON, or nested beyond 500 levels
    */
   public static int document(byte[] bson, int offset, JsonBuffer out) {
-    return documentWithout(BsonJson.NOTHING, bson, offset, out);
-  }
-
-  /** As {@link BsonJson#documentWithout}. */
-  static int documentWithout(byte[][] skip, byte[] bson, int offset, JsonBuffer out) {
-    return fields(skip, bson, offset, bson.length, out, 1);
+    return BsonJson.document(bson, offset, JsonMode.PLAIN, out);
   }
 
   /**
@@ -58,55 +54,7 @@ public final class PlainJson {
     return value(type, bson, offset, bson.length, out, 0);
   }
 
-  private static int fields(
-      byte[][] skip, byte[] bson, int offset, int limit, JsonBuffer out, int depth) {
-    BsonBytes.checkDepth(depth, offset);
-    int end = BsonBytes.documentEnd(bson, offset, limit);
-    int last = end - 1;
-    int at = offset + 4;
-    boolean first = true;
-    out.ascii('{');
-    while (at < last) {
-      byte type = bson[at++];
-      if (skip.length > 0) {
-        int nameEnd = BsonBytes.cstringEnd(bson, at, last);
-        if (BsonJson.isOneOf(skip, bson, at, nameEnd)) {
-          at = BsonBytes.skipValue(type, bson, nameEnd + 1, last);
-          continue;
-        }
-      }
-      if (first) {
-        first = false;
-      } else {
-        out.comma();
-      }
-      at = out.name(bson, at, last);
-      at = value(type, bson, at, last, out, depth);
-    }
-    out.ascii('}');
-    return end;
-  }
-
-  private static int array(byte[] bson, int offset, int limit, JsonBuffer out, int depth) {
-    BsonBytes.checkDepth(depth, offset);
-    int end = BsonBytes.documentEnd(bson, offset, limit);
-    int last = end - 1;
-    int at = offset + 4;
-    out.ascii('[');
-    while (at < last) {
-      byte type = bson[at];
-      at = BsonBytes.cstringEnd(bson, at + 1, last) + 1;
-      at = value(type, bson, at, last, out, depth);
-      if (at < last) {
-        out.comma();
-      }
-    }
-    out.ascii(']');
-    return end;
-  }
-
-  private static int value(
-      byte type, byte[] bson, int offset, int limit, JsonBuffer out, int depth) {
+  static int value(byte type, byte[] bson, int offset, int limit, JsonBuffer out, int depth) {
     return switch (type) {
       case BsonBytes.STRING, BsonBytes.JAVASCRIPT, BsonBytes.SYMBOL -> {
         int end = BsonBytes.stringEnd(bson, offset, limit);
@@ -125,8 +73,9 @@ public final class PlainJson {
         float64(Double.longBitsToDouble(BsonBytes.readInt64(bson, offset, limit)), out);
         yield offset + 8;
       }
-      case BsonBytes.DOCUMENT -> fields(BsonJson.NOTHING, bson, offset, limit, out, depth + 1);
-      case BsonBytes.ARRAY -> array(bson, offset, limit, out, depth + 1);
+      case BsonBytes.DOCUMENT ->
+          BsonJson.fields(BsonJson.NOTHING, bson, offset, limit, JsonMode.PLAIN, out, depth + 1);
+      case BsonBytes.ARRAY -> BsonJson.array(bson, offset, limit, JsonMode.PLAIN, out, depth + 1);
       case BsonBytes.OBJECT_ID -> {
         BsonBytes.need(12, offset, limit);
         objectId(bson, offset, out);
@@ -187,7 +136,7 @@ public final class PlainJson {
         int codeEnd = BsonBytes.stringEnd(bson, offset + 4, end);
         out.ascii("{\"code\": ").quoted(bson, offset + 8, codeEnd - offset - 9);
         out.ascii(", \"scope\": ");
-        fields(BsonJson.NOTHING, bson, codeEnd, end, out, depth + 1);
+        BsonJson.fields(BsonJson.NOTHING, bson, codeEnd, end, JsonMode.PLAIN, out, depth + 1);
         out.ascii('}');
       }
       case BsonBytes.MIN_KEY -> out.ascii("\"MinKey\"");
@@ -223,7 +172,7 @@ public final class PlainJson {
     }
   }
 
-  private static void objectId(byte[] bson, int offset, JsonBuffer out) {
+  static void objectId(byte[] bson, int offset, JsonBuffer out) {
     out.ascii('"');
     out.hex(bson, offset, 12);
     out.ascii('"');
@@ -244,7 +193,7 @@ public final class PlainJson {
     return bson[offset + 4] == UUID && BsonBytes.readInt32(bson, offset) == UUID_BYTES;
   }
 
-  private static void uuid(byte[] bson, int offset, JsonBuffer out) {
+  static void uuid(byte[] bson, int offset, JsonBuffer out) {
     int at = offset + 5;
     for (int part : UUID_PARTS) {
       if (at > offset + 5) {
@@ -255,7 +204,7 @@ public final class PlainJson {
     }
   }
 
-  /** Where the bytes begin of the binary value at {@code offset}. */
+  /** Returns the position of the data of the binary value at {@code offset}. */
   public static int binaryStart(byte[] bson, int offset) {
     // Subtype 2 repeats its length inside.
     return bson[offset + 4] == BsonBytes.OLD_BINARY ? offset + 9 : offset + 5;

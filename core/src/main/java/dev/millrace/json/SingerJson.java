@@ -1,12 +1,12 @@
 package dev.millrace.json;
 
 import java.util.Arrays;
+import java.util.UUID;
 import org.bson.types.Decimal128;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns BSON bytes into the JSON of a Singer record, nothing in between, and tells a schema what it
- * saw on the way.
+ * Converts BSON bytes to the JSON of a Singer record, and adds the types that it meets to a schema.
  *
  * <p>Values are spelled as tap-mongodb 3.3.0 does, whose targets know them so: ids, UUIDs and times
  * as text (times in UTC with six digits of the second), decimals as numbers with all their digits,
@@ -14,8 +14,7 @@ import org.jspecify.annotations.Nullable;
  * here instead.
  */
 public final class SingerJson {
-  private static final byte[] TRUE = Ascii.of("true");
-  private static final byte[] FALSE = Ascii.of("false");
+
   private static final byte[] NULL = Ascii.of("null");
   private static final byte[] ID = Ascii.of("_id");
   private static final byte[] REFERENCE = Ascii.of("$ref");
@@ -26,9 +25,6 @@ public final class SingerJson {
   private static final byte UUID_LEGACY = 0x03;
   private static final byte UUID = 0x04;
   private static final int UUID_BYTES = 16;
-
-  /** Bytes, and where the hyphens are. */
-  private static final int[] UUID_PARTS = {4, -1, 2, -1, 2, -1, 2, -1, 6};
 
   /** In the order of Python's flags: I is 2, L 4, M 8, S 16, U 32, X 64. */
   private static final String REGEX_OPTIONS = "ilmsux";
@@ -151,7 +147,7 @@ public final class SingerJson {
     out.ascii('{');
     while (at < last) {
       byte type = bson[at++];
-      // A record without its key is none.
+      // MinKey and MaxKey are left out, except as the _id, which every record needs.
       if (isExtreme(type) && !(depth == 1 && isNamed(ID, bson, at))) {
         at = BsonBytes.cstringEnd(bson, at, last) + 1;
         continue;
@@ -229,19 +225,16 @@ public final class SingerJson {
       JsonBuffer out,
       int depth) {
     return switch (type) {
-      case BsonBytes.STRING -> {
-        int end = BsonBytes.stringEnd(bson, offset, limit);
-        out.quoted(bson, offset + 4, end - offset - 5);
-        yield end;
-      }
-      case BsonBytes.INT32 -> {
-        out.number(BsonBytes.readInt32(bson, offset, limit));
-        yield offset + 4;
-      }
-      case BsonBytes.INT64 -> {
-        out.number(BsonBytes.readInt64(bson, offset, limit));
-        yield offset + 8;
-      }
+      case BsonBytes.STRING,
+          BsonBytes.INT32,
+          BsonBytes.INT64,
+          BsonBytes.OBJECT_ID,
+          BsonBytes.BOOLEAN,
+          BsonBytes.NULL,
+          BsonBytes.UNDEFINED,
+          BsonBytes.JAVASCRIPT,
+          BsonBytes.SYMBOL ->
+          PlainJson.value(type, bson, offset, limit, out, depth);
       case BsonBytes.DOUBLE -> {
         float64(Double.longBitsToDouble(BsonBytes.readInt64(bson, offset, limit)), place, out);
         yield offset + 8;
@@ -249,11 +242,7 @@ public final class SingerJson {
       case BsonBytes.DOCUMENT -> object(bson, offset, limit, place, out, depth + 1);
       case BsonBytes.ARRAY ->
           array(bson, offset, limit, place == null ? null : place.items(), out, depth + 1);
-      case BsonBytes.OBJECT_ID -> {
-        BsonBytes.need(12, offset, limit);
-        objectId(bson, offset, out);
-        yield offset + 12;
-      }
+
       case BsonBytes.DATE_TIME -> {
         if (place != null) {
           place.time();
@@ -261,14 +250,7 @@ public final class SingerJson {
         time(BsonBytes.readInt64(bson, offset, limit), out);
         yield offset + 8;
       }
-      case BsonBytes.BOOLEAN -> {
-        out.raw(BsonBytes.readBoolean(bson, offset, limit) ? TRUE : FALSE);
-        yield offset + 1;
-      }
-      case BsonBytes.NULL -> {
-        out.raw(NULL);
-        yield offset;
-      }
+
       default -> rareValue(type, bson, offset, limit, place, out, depth);
     };
   }
@@ -300,11 +282,11 @@ public final class SingerJson {
       }
       case BsonBytes.DB_POINTER -> {
         out.ascii("{\"id\": ");
-        objectId(bson, end - 12, out);
+        PlainJson.objectId(bson, end - 12, out);
         out.ascii(", \"collection\": ").quoted(bson, offset + 4, end - 12 - offset - 5);
         out.ascii(", \"database\": null}");
       }
-      case BsonBytes.JAVASCRIPT, BsonBytes.SYMBOL -> out.quoted(bson, offset + 4, end - offset - 5);
+
       case BsonBytes.JAVASCRIPT_WITH_SCOPE -> {
         int codeEnd = BsonBytes.stringEnd(bson, offset + 4, end);
         out.ascii("{\"value\": ").quoted(bson, offset + 8, codeEnd - offset - 9);
@@ -312,7 +294,6 @@ public final class SingerJson {
         fields(bson, codeEnd, end, null, scope, depth + 1);
         out.ascii(", \"scope\": ").quoted(scope.array(), 0, scope.size()).ascii('}');
       }
-      case BsonBytes.UNDEFINED -> out.raw(NULL);
       case BsonBytes.MIN_KEY -> out.ascii(depth <= 1 ? "\"MinKey\"" : "null");
       case BsonBytes.MAX_KEY -> out.ascii(depth <= 1 ? "\"MaxKey\"" : "null");
       default -> throw BsonBytes.unknownType(type, offset);
@@ -368,12 +349,6 @@ public final class SingerJson {
     }
   }
 
-  private static void objectId(byte[] bson, int offset, JsonBuffer out) {
-    out.ascii('"');
-    out.hex(bson, offset, 12);
-    out.ascii('"');
-  }
-
   private static void float64(double value, SingerSchema.@Nullable AnyOf place, JsonBuffer out) {
     if (place != null) {
       place.fraction();
@@ -400,22 +375,14 @@ public final class SingerJson {
     }
   }
 
-  /** As a UUID where it says that it is one; subtype 3 in the order that its bytes are in. */
+  /** Writes subtypes 3 and 4 as a UUID, in the stored byte order, and other data as Base64. */
   private static void binary(byte[] bson, int offset, int end, JsonBuffer out) {
     byte subType = bson[offset + 4];
     out.ascii('"');
     if ((subType == UUID || subType == UUID_LEGACY) && end - offset - 5 == UUID_BYTES) {
-      int at = offset + 5;
-      for (int part : UUID_PARTS) {
-        if (part < 0) {
-          out.ascii('-');
-        } else {
-          out.hex(bson, at, part);
-          at += part;
-        }
-      }
+      PlainJson.uuid(bson, offset, out);
     } else {
-      int from = subType == BsonBytes.OLD_BINARY ? offset + 9 : offset + 5;
+      int from = PlainJson.binaryStart(bson, offset);
       out.base64(bson, from, end - from);
     }
     out.ascii('"');
