@@ -43,9 +43,8 @@ import dev.millrace.targets.mongodb.MongoTarget;
 import dev.millrace.targets.nats.JetStreamSink;
 import dev.millrace.targets.nats.NatsLogin;
 import dev.millrace.targets.nats.NatsTarget;
-import dev.millrace.targets.postgres.PostgresSink;
 import dev.millrace.targets.postgres.PostgresTarget;
-import dev.millrace.targets.sqlite.SqliteSink;
+import dev.millrace.targets.sqlite.SqlitePositionFile;
 import dev.millrace.targets.sqlite.SqliteTarget;
 import dev.millrace.testing.Hooks;
 import dev.millrace.testing.Patience;
@@ -233,8 +232,8 @@ final class Pipe implements AutoCloseable {
 
   private Supplier<Sink> sink() {
     return switch (target) {
-      case SQLITE -> () -> SqliteSink.open(new SqliteTarget(file, tables()), "copy");
-      case POSTGRES -> () -> PostgresSink.open(postgres(), "copy");
+      case SQLITE -> () -> new SqliteTarget(file, tables()).open("copy");
+      case POSTGRES -> () -> postgres().open("copy");
       case MONGODB -> () -> MongoSink.open(mongo(), "copy");
       case JETSTREAM ->
           () ->
@@ -275,8 +274,8 @@ final class Pipe implements AutoCloseable {
 
   private CheckpointStore store() {
     return switch (target) {
-      case SQLITE -> SqliteSink.store(file, "copy");
-      case POSTGRES -> PostgresSink.store(postgres(), "copy");
+      case SQLITE -> new SqlitePositionFile().open(file, "copy");
+      case POSTGRES -> postgres().positions("copy");
       case MONGODB -> MongoSink.store(mongo(), "copy");
       case JETSTREAM -> new MongoCheckpointStore(uri, new Namespace(database, TOKENS), "copy");
     };

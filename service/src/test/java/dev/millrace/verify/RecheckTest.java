@@ -28,7 +28,6 @@ import dev.millrace.source.mongo.MongoSourceOptions;
 import dev.millrace.source.mongo.Scope;
 import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableView;
-import dev.millrace.targets.sqlite.SqliteSink;
 import dev.millrace.targets.sqlite.SqliteTarget;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.Patience;
@@ -106,8 +105,8 @@ class RecheckTest {
             new MongoCheckpointStore(
                 Lab.mongo().uri(database), new Namespace(database, "positions"), "rows");
         Source stream = opener.open(Optional.empty(), new StartFrom.Now(), CopyState.Edits.NONE);
-        Sink sink = SqliteSink.open(table, "rows");
-        TableView tables = SqliteSink.view(table, "rows");
+        Sink sink = table.open("rows");
+        TableView tables = table.tables("rows").orElseThrow();
         CopySource copying = opener.copying(CopyState.Edits.NONE)) {
       Term term = store.begin(new Owner("test", "")).term();
       Checkpoint stored =

@@ -17,9 +17,8 @@ import dev.millrace.targets.crate.CrateObjects;
 import dev.millrace.targets.crate.CrateSink;
 import dev.millrace.targets.crate.CrateTarget;
 import dev.millrace.targets.crate.OnMisfit;
-import dev.millrace.targets.postgres.PostgresSink;
 import dev.millrace.targets.postgres.PostgresTarget;
-import dev.millrace.targets.sqlite.SqliteSink;
+import dev.millrace.targets.sqlite.SqlitePositionFile;
 import dev.millrace.targets.sqlite.SqliteTarget;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -80,8 +79,8 @@ final class CopyRun implements Contender {
           Path file = folder.resolve("copy.db");
           SqliteTarget config = new SqliteTarget(file, tables);
           return new Target(
-              () -> SqliteSink.open(config, scenario.stream()),
-              () -> SqliteSink.store(file, scenario.stream()));
+              () -> config.open(scenario.stream()),
+              () -> new SqlitePositionFile().open(file, scenario.stream()));
         });
   }
 
@@ -102,8 +101,7 @@ final class CopyRun implements Contender {
               new PostgresTarget(
                   new Secret(scenario.sinkUrl()), Optional.empty(), scenario.stream(), tables);
           return new Target(
-              () -> PostgresSink.open(config, scenario.stream()),
-              () -> PostgresSink.store(config, scenario.stream()));
+              () -> config.open(scenario.stream()), () -> config.positions(scenario.stream()));
         });
   }
 

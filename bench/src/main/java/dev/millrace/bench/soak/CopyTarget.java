@@ -17,9 +17,8 @@ import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Namespace;
 import dev.millrace.settings.Secret;
 import dev.millrace.table.TableOptions;
-import dev.millrace.targets.postgres.PostgresSink;
 import dev.millrace.targets.postgres.PostgresTarget;
-import dev.millrace.targets.sqlite.SqliteSink;
+import dev.millrace.targets.sqlite.SqlitePositionFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -101,15 +100,14 @@ final class CopyTarget implements AutoCloseable {
 
   private CheckpointStore store() {
     return switch (kind) {
-      case SQLITE -> SqliteSink.store(folder.resolve("copy.db"), PIPELINE);
+      case SQLITE -> new SqlitePositionFile().open(folder.resolve("copy.db"), PIPELINE);
       case POSTGRES ->
-          PostgresSink.store(
-              new PostgresTarget(
+          new PostgresTarget(
                   new Secret(servers.postgres().uri()),
                   Optional.empty(),
                   database,
-                  TableOptions.USUAL),
-              PIPELINE);
+                  TableOptions.USUAL)
+              .positions(PIPELINE);
       case JETSTREAM ->
           new MongoCheckpointStore(
               servers.mongo().uri(), new Namespace(database, POSITIONS), PIPELINE);

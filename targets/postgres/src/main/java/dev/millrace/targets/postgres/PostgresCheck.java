@@ -24,7 +24,7 @@ public final class PostgresCheck {
         return List.of(found);
       }
       List<Finding> findings = new ArrayList<>(List.of(found));
-      SqlTrial writes = new SqlTrial(config.tables(), PostgresSink.key(database), trial);
+      SqlTrial writes = new SqlTrial(config.tables(), database.rowKey(), trial);
       findings.addAll(trial.run(use -> writes.run(database, database::createSchema, use)));
       findings.addAll(writes.findings());
       return findings;

@@ -2,14 +2,17 @@ package dev.millrace.targets.postgres;
 
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
+import dev.millrace.model.RawValue;
 import dev.millrace.sql.Database;
 import dev.millrace.sql.Dialect;
+import dev.millrace.table.RowKey;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.jdbc.PgConnection;
 import org.slf4j.Logger;
@@ -24,6 +27,9 @@ import org.slf4j.LoggerFactory;
  * lock after a second.
  */
 final class PostgresDatabase implements Database {
+  /** An index entry may have 2,704 bytes, a third of a page. */
+  private static final int KEY_BYTES = 2_000;
+
   private static final Logger LOG = LoggerFactory.getLogger(PostgresDatabase.class);
 
   private static final String IDLE_LIMIT = "idle_in_transaction_session_timeout = '10s'";
@@ -279,5 +285,10 @@ final class PostgresDatabase implements Database {
     } catch (SQLException e) {
       LOG.debug("closing {}", name, e);
     }
+  }
+
+  /** Maps an {@code _id} to its primary key, which is a hash if the server cannot store it. */
+  Function<RawValue, String> rowKey() {
+    return RowKey.within(KEY_BYTES, encoding()::canStore);
   }
 }

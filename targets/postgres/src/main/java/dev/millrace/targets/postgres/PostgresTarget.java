@@ -7,6 +7,12 @@ import dev.millrace.model.Probe;
 import dev.millrace.settings.DatabaseLogin;
 import dev.millrace.settings.Secret;
 import dev.millrace.sink.Sink;
+import dev.millrace.sql.ExistingRows;
+import dev.millrace.sql.SqlCheckpointStore;
+import dev.millrace.sql.SqlDeadLetterStore;
+import dev.millrace.sql.SqlSink;
+import dev.millrace.sql.SqlTableUpgrade;
+import dev.millrace.sql.SqlTableView;
 import dev.millrace.table.DeclaredTypes;
 import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableUpgrade;
@@ -34,7 +40,8 @@ public record PostgresTarget(
 
   @Override
   public Sink open(String pipeline) {
-    return PostgresSink.open(this, pipeline);
+    PostgresDatabase database = PostgresDatabase.open(this, pipeline);
+    return new SqlSink(database, tables, database.rowKey(), pipeline);
   }
 
   @Override
@@ -54,7 +61,9 @@ public record PostgresTarget(
 
   @Override
   public Optional<Finding> existingRows(String pipeline) {
-    return PostgresSink.existingRows(this, pipeline);
+    try (PostgresDatabase database = PostgresDatabase.open(this, pipeline)) {
+      return ExistingRows.look(database, tables, pipeline);
+    }
   }
 
   @Override
@@ -69,22 +78,24 @@ public record PostgresTarget(
 
   @Override
   public CheckpointStore positions(String pipeline) {
-    return PostgresSink.store(this, pipeline);
+    return new SqlCheckpointStore(new PostgresCheckpointPlace(this, pipeline), pipeline);
   }
 
   @Override
   public Optional<DeadLetterStore> deadLetters(String pipeline) {
-    return Optional.of(PostgresSink.letters(this, pipeline));
+    return Optional.of(new SqlDeadLetterStore(PostgresDatabase.open(this, pipeline), pipeline));
   }
 
   @Override
   public Optional<TableView> tables(String pipeline) {
-    return Optional.of(PostgresSink.view(this, pipeline));
+    PostgresDatabase database = PostgresDatabase.open(this, pipeline);
+    return Optional.of(new SqlTableView(database, tables, database.rowKey(), pipeline));
   }
 
   @Override
   public Optional<TableUpgrade> upgrade(String pipeline) {
-    return Optional.of(PostgresSink.upgrade(this, pipeline));
+    return Optional.of(
+        new SqlTableUpgrade(PostgresDatabase.open(this, pipeline), tables, pipeline));
   }
 
   @Override

@@ -36,7 +36,7 @@ public final class TemporarySchema {
    * @throws MillraceException when that fails
    */
   public Connection connect() {
-    return PostgresSink.connect(config);
+    return PostgresDatabase.connect(PostgresUrl.of(config, "look"));
   }
 
   /**
@@ -45,7 +45,7 @@ public final class TemporarySchema {
    * @throws MillraceException when that fails
    */
   public void demandServer() {
-    PostgresSink.open(config, "look").close();
+    config.open("look").close();
   }
 
   /** Removes it with all that is in it; nothing where there is none. */

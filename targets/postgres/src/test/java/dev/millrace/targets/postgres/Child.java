@@ -14,7 +14,6 @@ final class Child {
         new PostgresTarget(
             new Secret(args[0]), Optional.empty(), args[1], EndlessDelivery.tables(args[3]));
     EndlessDelivery.run(
-        () -> PostgresSink.open(config, EndlessDelivery.PIPELINE),
-        new Term(Long.parseLong(args[2])));
+        () -> config.open(EndlessDelivery.PIPELINE), new Term(Long.parseLong(args[2])));
   }
 }

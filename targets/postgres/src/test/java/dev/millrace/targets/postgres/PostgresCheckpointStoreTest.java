@@ -13,7 +13,7 @@ class PostgresCheckpointStoreTest extends CheckpointStoreContractTest {
 
   @Override
   protected CheckpointStore openStore(String pipeline) {
-    return PostgresSink.store(schema.config(TableOptions.USUAL), pipeline);
+    return schema.config(TableOptions.USUAL).positions(pipeline);
   }
 
   @Override

@@ -112,9 +112,8 @@ class PostgresCutTest {
   }
 
   private static Sink open(PostgresSchema schema, String url) {
-    return PostgresSink.open(
-        new PostgresTarget(new Secret(url), Optional.empty(), schema.name(), TableOptions.USUAL),
-        "orders");
+    return new PostgresTarget(new Secret(url), Optional.empty(), schema.name(), TableOptions.USUAL)
+        .open("orders");
   }
 
   private static Checkpoint deliver(Sink sink, List<Change> changes, Checkpoint through) {

@@ -70,7 +70,7 @@ class PostgresEncodingTest {
             typed ? TableOptions.USUAL.with(ColumnOptions.USUAL) : TableOptions.USUAL);
     List<BsonDocument> documents =
         List.of(doc("1", "Ana"), doc("2", "Zoë"), doc("3", "čaj"), doc("čaj", "čaj"));
-    try (Sink sink = PostgresSink.open(config, "p")) {
+    try (Sink sink = config.open("p")) {
       sink.fence(TERM, Optional.empty());
       Parcel parcel = sink.newParcel();
       for (BsonDocument document : documents) {
@@ -87,7 +87,7 @@ class PostgresEncodingTest {
     assertThat(lines("SELECT document ->> 'name' FROM orders"))
         .hasSize(4 - expected)
         .contains("Ana");
-    try (DeadLetterStore box = PostgresSink.letters(config, "p")) {
+    try (DeadLetterStore box = config.deadLetters("p").orElseThrow()) {
       for (DeadLetter letter : box.page(DeadLetterFilter.ALL, Optional.empty(), 10)) {
         assertThat(documents)
             .contains(

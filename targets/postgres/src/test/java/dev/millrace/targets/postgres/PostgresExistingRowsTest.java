@@ -18,6 +18,6 @@ class PostgresExistingRowsTest extends ExistingRowsCases {
 
   @Override
   protected Optional<Finding> found(String pipeline) {
-    return PostgresSink.existingRows(schema.config(TableOptions.USUAL), pipeline);
+    return schema.config(TableOptions.USUAL).existingRows(pipeline);
   }
 }

@@ -84,8 +84,8 @@ class PostgresPoolerTest {
 
   /** Their sessions are mixed up, and each statement runs often enough to be prepared. */
   private void writeWithTwo(PostgresTarget config) {
-    try (Sink one = PostgresSink.open(config, "one");
-        Sink two = PostgresSink.open(config, "two")) {
+    try (Sink one = config.open("one");
+        Sink two = config.open("two")) {
       one.fence(TERM, Optional.empty());
       two.fence(TERM, Optional.empty());
       for (int i = 0; i < 20; i++) {

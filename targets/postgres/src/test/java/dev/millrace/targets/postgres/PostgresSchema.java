@@ -45,22 +45,22 @@ final class PostgresSchema implements FreshDatabase {
 
   @Override
   public Sink open(TableOptions tables, String pipeline) {
-    return PostgresSink.open(config(tables), pipeline);
+    return config(tables).open(pipeline);
   }
 
   @Override
   public DeadLetterStore letters(String pipeline) {
-    return PostgresSink.letters(config(TableOptions.USUAL), pipeline);
+    return config(TableOptions.USUAL).deadLetters(pipeline).orElseThrow();
   }
 
   @Override
   public TableView view(TableOptions tables, String pipeline) {
-    return PostgresSink.view(config(tables), pipeline);
+    return config(tables).tables(pipeline).orElseThrow();
   }
 
   @Override
   public TableUpgrade upgrade(TableOptions tables, String pipeline) {
-    return PostgresSink.upgrade(config(tables), pipeline);
+    return config(tables).upgrade(pipeline).orElseThrow();
   }
 
   /**

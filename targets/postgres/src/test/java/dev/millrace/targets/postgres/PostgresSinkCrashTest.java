@@ -141,8 +141,7 @@ class PostgresSinkCrashTest {
   /** What whoever takes over finds; how many documents that are. */
   private long assertWhole(long term, String columns) {
     try (Sink sink =
-        PostgresSink.open(
-            schema.config(EndlessDelivery.tables(columns)), EndlessDelivery.PIPELINE)) {
+        schema.config(EndlessDelivery.tables(columns)).open(EndlessDelivery.PIPELINE)) {
       Reading reading = new Reading(schema);
       long documents = EndlessDelivery.assertWhole(reading, fenced(sink, new Term(term)));
       if (columns.equals("TYPED")) {

@@ -51,7 +51,7 @@ class PostgresTimeLimitTest {
     PostgresTarget limited =
         new PostgresTarget(
             new Secret(Lab.postgres().uri()), Optional.empty(), schema.name(), TableOptions.USUAL);
-    try (Sink sink = PostgresSink.open(limited, "orders")) {
+    try (Sink sink = limited.open("orders")) {
       sink.fence(TERM, Optional.empty());
       Parcel parcel = sink.newParcel();
       for (int id = 0; id < 200; id++) {

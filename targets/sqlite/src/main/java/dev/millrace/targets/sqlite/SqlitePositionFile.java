@@ -2,21 +2,48 @@ package dev.millrace.targets.sqlite;
 
 import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.model.Finding;
+import dev.millrace.model.MillraceException;
+import dev.millrace.sql.Database;
+import dev.millrace.sql.Dialect;
+import dev.millrace.sql.SqlCheckpointStore;
 import dev.millrace.table.TableOptions;
 import dev.millrace.targets.PositionFile;
 import dev.millrace.targets.Trial;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Positions in a SQLite file. */
+/** Stores checkpoints in a SQLite file. Terms fence only the instances that share this file. */
 public final class SqlitePositionFile implements PositionFile {
   @Override
   public CheckpointStore open(Path file, String pipeline) {
-    return SqliteSink.store(file, pipeline);
+    return new SqlCheckpointStore(new Place(file, pipeline), pipeline);
   }
 
   @Override
   public List<Finding> check(Path file, Trial trial) {
-    return SqliteSink.check(new SqliteTarget(file, TableOptions.USUAL), trial);
+    return SqliteCheck.run(new SqliteTarget(file, TableOptions.USUAL), trial);
+  }
+
+  private record Place(Path file, String pipeline) implements SqlCheckpointStore.Place {
+    @Override
+    public Dialect dialect() {
+      return SqliteDialect.INSTANCE;
+    }
+
+    @Override
+    public boolean isThere() {
+      return Files.exists(file);
+    }
+
+    @Override
+    public Database open() {
+      return new SharedFile(file, pipeline);
+    }
+
+    @Override
+    public MillraceException closed() {
+      return SqliteFile.closed(file, null);
+    }
   }
 }

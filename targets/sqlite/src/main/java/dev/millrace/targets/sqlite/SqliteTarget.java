@@ -2,10 +2,16 @@ package dev.millrace.targets.sqlite;
 
 import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.deadletters.DeadLetterStore;
+import dev.millrace.deadletters.NoDeadLetters;
+import dev.millrace.json.CanonicalKey;
 import dev.millrace.model.Finding;
 import dev.millrace.model.Probe;
 import dev.millrace.sink.Sink;
+import dev.millrace.sql.ExistingRows;
+import dev.millrace.sql.SqlDeadLetterStore;
+import dev.millrace.sql.SqlSink;
 import dev.millrace.sql.SqlTableUpgrade;
+import dev.millrace.sql.SqlTableView;
 import dev.millrace.table.DeclaredTypes;
 import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableUpgrade;
@@ -29,7 +35,7 @@ public record SqliteTarget(Path file, TableOptions tables) implements Target {
 
   @Override
   public Sink open(String pipeline) {
-    return SqliteSink.open(this, pipeline);
+    return new SqlSink(SharedFile.openForSink(file, pipeline), tables, CanonicalKey::of, pipeline);
   }
 
   @Override
@@ -49,7 +55,7 @@ public record SqliteTarget(Path file, TableOptions tables) implements Target {
           Finding.fault(
               "MR-SQLITE-FOLDER", "Millrace has no write access to %s".formatted(written())));
     }
-    List<Finding> findings = new ArrayList<>(SqliteSink.check(this, trial));
+    List<Finding> findings = new ArrayList<>(SqliteCheck.run(this, trial));
     if (findings.stream().noneMatch(it -> it.level() == Finding.Level.FAULT)) {
       findings.addFirst(
           Finding.ok(
@@ -66,7 +72,12 @@ public record SqliteTarget(Path file, TableOptions tables) implements Target {
 
   @Override
   public Optional<Finding> existingRows(String pipeline) {
-    return SqliteSink.existingRows(this, pipeline);
+    if (!Files.exists(file)) {
+      return Optional.empty();
+    }
+    try (SqliteFile database = SqliteFile.openToRead(file)) {
+      return ExistingRows.look(database, tables, pipeline);
+    }
   }
 
   @Override
@@ -90,17 +101,21 @@ public record SqliteTarget(Path file, TableOptions tables) implements Target {
 
   @Override
   public CheckpointStore positions(String pipeline) {
-    return SqliteSink.store(file, pipeline);
+    return new SqlitePositionFile().open(file, pipeline);
   }
 
   @Override
   public Optional<DeadLetterStore> deadLetters(String pipeline) {
-    return Optional.of(SqliteSink.letters(this, pipeline));
+    return Optional.of(
+        Files.exists(file)
+            ? new SqlDeadLetterStore(SqliteFile.open(file), pipeline)
+            : new NoDeadLetters());
   }
 
   @Override
   public Optional<TableView> tables(String pipeline) {
-    return Optional.of(SqliteSink.view(this, pipeline));
+    return Optional.of(
+        new SqlTableView(SqliteFile.openToRead(file), tables, CanonicalKey::of, pipeline));
   }
 
   @Override

@@ -11,6 +11,6 @@ final class Child {
   public static void main(String[] args) {
     SqliteTarget config = new SqliteTarget(Path.of(args[0]), EndlessDelivery.tables(args[2]));
     EndlessDelivery.run(
-        () -> SqliteSink.open(config, EndlessDelivery.PIPELINE), new Term(Long.parseLong(args[1])));
+        () -> config.open(EndlessDelivery.PIPELINE), new Term(Long.parseLong(args[1])));
   }
 }

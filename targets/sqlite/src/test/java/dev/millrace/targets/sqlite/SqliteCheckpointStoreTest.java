@@ -45,7 +45,7 @@ class SqliteCheckpointStoreTest extends CheckpointStoreContractTest {
 
   @Override
   protected CheckpointStore openStore(String pipeline) {
-    return SqliteSink.store(file(), pipeline);
+    return new SqlitePositionFile().open(file(), pipeline);
   }
 
   @Override
@@ -62,7 +62,7 @@ class SqliteCheckpointStoreTest extends CheckpointStoreContractTest {
   }
 
   private Sink openSink() {
-    return SqliteSink.open(new SqliteTarget(file(), TableOptions.USUAL), PIPELINE);
+    return new SqliteTarget(file(), TableOptions.USUAL).open(PIPELINE);
   }
 
   @Test
@@ -75,7 +75,7 @@ class SqliteCheckpointStoreTest extends CheckpointStoreContractTest {
   @Test
   void refusesAFileInAMissingDirectory() {
     CheckpointStore store =
-        SqliteSink.store(folder.resolve("missing").resolve("state.db"), PIPELINE);
+        new SqlitePositionFile().open(folder.resolve("missing").resolve("state.db"), PIPELINE);
     assertThatThrownBy(() -> store.begin(OWNER))
         .isInstanceOfSatisfying(
             MillraceException.class,

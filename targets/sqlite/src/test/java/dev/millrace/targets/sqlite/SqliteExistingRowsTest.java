@@ -18,7 +18,6 @@ class SqliteExistingRowsTest extends ExistingRowsCases {
 
   @Override
   protected Optional<Finding> found(String pipeline) {
-    return SqliteSink.existingRows(
-        new SqliteTarget(folder.resolve("sink.db"), TableOptions.USUAL), pipeline);
+    return new SqliteTarget(folder.resolve("sink.db"), TableOptions.USUAL).existingRows(pipeline);
   }
 }

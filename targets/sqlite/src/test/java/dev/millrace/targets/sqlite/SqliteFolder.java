@@ -27,17 +27,17 @@ record SqliteFolder(Path folder) implements FreshDatabase {
 
   @Override
   public Sink open(TableOptions tables, String pipeline) {
-    return SqliteSink.open(new SqliteTarget(file(), tables), pipeline);
+    return new SqliteTarget(file(), tables).open(pipeline);
   }
 
   @Override
   public DeadLetterStore letters(String pipeline) {
-    return SqliteSink.letters(new SqliteTarget(file(), TableOptions.USUAL), pipeline);
+    return new SqliteTarget(file(), TableOptions.USUAL).deadLetters(pipeline).orElseThrow();
   }
 
   @Override
   public TableView view(TableOptions tables, String pipeline) {
-    return SqliteSink.view(new SqliteTarget(file(), tables), pipeline);
+    return new SqliteTarget(file(), tables).tables(pipeline).orElseThrow();
   }
 
   @Override

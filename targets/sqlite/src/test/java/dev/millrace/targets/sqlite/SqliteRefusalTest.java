@@ -34,7 +34,7 @@ class SqliteRefusalTest {
 
   private static void begin(Path file, long term) {
     SqliteTarget config = new SqliteTarget(file, TableOptions.USUAL);
-    try (Sink sink = SqliteSink.open(config, "orders")) {
+    try (Sink sink = config.open("orders")) {
       sink.fence(new Term(term), Optional.empty());
     }
   }

@@ -87,7 +87,7 @@ class SqliteSinkCrashTest {
   private long assertWhole(long term, String columns) {
     SqliteTarget config = new SqliteTarget(file(), EndlessDelivery.tables(columns));
     Checkpoint checkpoint;
-    try (Sink sink = SqliteSink.open(config, EndlessDelivery.PIPELINE)) {
+    try (Sink sink = config.open(EndlessDelivery.PIPELINE)) {
       checkpoint = sink.fence(new Term(term), Optional.empty()).orElseThrow();
     }
     long documents = EndlessDelivery.assertWhole(reading(), checkpoint);
