@@ -8,17 +8,16 @@ import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The newest state of a document that a sink did not take, and why.
+ * A document that the target rejected, in its newest state, with the reason.
  *
- * @param id what the sink knows the {@code _id} by: its canonical key, or where that is too long a
- *     hash of it
- * @param key the {@code _id} itself; empty where neither the id nor the document can tell
+ * @param id the canonical key of the {@code _id}, or its hash if it is too long
+ * @param key the {@code _id} itself; empty if it is hashed and the document is not stored
  * @param time the cluster time of that state, as the server's 64 bits
- * @param version which state of the document it is; of two the later one sorts behind the other
- * @param change what had happened, as {@code insert}; empty where the sink does not keep that
- * @param code as failures have it
- * @param reason for people
- * @param document as JSON; null where it was not asked for, is not kept, or the document was gone
+ * @param version identifies the rejected state; it changes with each new rejection
+ * @param change the operation, such as {@code insert}; empty if the target does not store it
+ * @param code the {@code MR-} code of the error
+ * @param reason the error message
+ * @param document as JSON; null in lists, for a delete, or if the target does not store it
  */
 public record DeadLetter(
     Namespace namespace,
@@ -32,7 +31,7 @@ public record DeadLetter(
     @Nullable String document) {
   private static final int TIME_DIGITS = 16;
 
-  /** One of a table, whose versions begin with the cluster time in sixteen hex digits. */
+  /** Creates a dead letter from a row version, which begins with the cluster time in hex. */
   public static DeadLetter ofRow(
       DeadLetterId address,
       Optional<BsonValue> key,
@@ -52,7 +51,7 @@ public record DeadLetter(
         document);
   }
 
-  /** The document may be large. */
+  /** Returns a copy for lists, which leave out the possibly large document. */
   public DeadLetter withoutDocument() {
     return new DeadLetter(namespace, id, key, time, version, change, code, reason, null);
   }
@@ -61,7 +60,7 @@ public record DeadLetter(
     return new DeadLetterId(namespace, id);
   }
 
-  /** The state's time for people, as {@code 2026-11-21T12:00:00Z}. */
+  /** Returns the time in ISO 8601, such as {@code 2026-11-21T12:00:00Z}. */
   public String at() {
     return ClusterTime.iso(time);
   }

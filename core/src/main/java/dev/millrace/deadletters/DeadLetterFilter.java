@@ -6,10 +6,10 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Which letters are meant.
+ * Selects dead letters.
  *
- * @param collections of one of these; of any where there is none
- * @param id of documents that the sink knows by this id; of any where it is empty
+ * @param collections empty for all collections
+ * @param id empty for all documents
  */
 public record DeadLetterFilter(Set<Namespace> collections, Optional<String> id) {
   public static final DeadLetterFilter ALL = new DeadLetterFilter(Set.of(), Optional.empty());
@@ -20,12 +20,12 @@ public record DeadLetterFilter(Set<Namespace> collections, Optional<String> id) 
   }
 
   /**
-   * What a person means.
+   * Creates a filter from the user's options.
    *
-   * @param database the one that is followed; empty where names say theirs
+   * @param database the database of the pipeline; empty if it replicates several
    * @param collection its name, with its database or without; empty for all
-   * @param id as letters have it; empty for all
-   * @return empty where a name lacks its database
+   * @param id the id of a dead letter; empty for all
+   * @return empty if the collection's database is unknown
    */
   public static Optional<DeadLetterFilter> of(
       Optional<String> database, Optional<String> collection, Optional<String> id) {

@@ -8,17 +8,17 @@ import org.bson.BsonType;
 import org.bson.json.JsonParseException;
 import org.bson.json.JsonReader;
 
-/** Whose letter it is: of a document there is one at most. */
+/** Identifies a dead letter by its document, which has at most one. */
 public record DeadLetterId(Namespace namespace, String id) {
-  /** A text to go on from: a JSON array of the collection, with its database, and the id. */
+  /** Returns a cursor for paging: a JSON array of the namespace and the id. */
   public String toText() {
     JsonBuffer json = new JsonBuffer(64).ascii('[');
     return json.quoted(namespace.toString()).ascii(", ").quoted(id).ascii(']').toString();
   }
 
-  /** Empty for a text that is none. */
+  /** Reverses {@link #toText}. Returns empty for any other text. */
   public static Optional<DeadLetterId> parse(String text) {
-    // Read piece by piece: a text with a million brackets costs nothing.
+    // Reads single tokens, so that deeply nested input cannot overflow the stack.
     try (JsonReader json = new JsonReader(text)) {
       json.readStartArray();
       String collection = json.readString();

@@ -6,36 +6,36 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A pipeline's dead letters, over a connection of its own: whether the pipeline runs, here or
- * elsewhere, or not. For one thread. Every method fails with what the target answers, as a sink's
- * do; where the sink never was there are simply none.
+ * Lists and discards a pipeline's dead letters, whether or not the pipeline runs. For one thread.
+ * The store is empty if Millrace has not written to the target yet.
  *
- * <p>A letter ends by itself when its document's state fits, and with the document or its
- * collection. Whoever removes one with {@link #discard} has the target stay as it is.
+ * <p>The sink deletes a dead letter when the target accepts the document, or when the document or
+ * its collection is deleted. {@link #discard} deletes only the dead letter: the target still lacks
+ * the change.
  */
 public interface DeadLetterStore extends AutoCloseable {
-  /** As many are looked at together. */
+  /** The largest page that callers request. */
   int PAGE = 1_000;
 
   /**
-   * How many there are.
+   * Counts the matching dead letters.
    *
    * @throws MillraceException when they cannot be read
    */
   long count(DeadLetterFilter which);
 
   /**
-   * The next of them, in an order that stays while letters come and go.
+   * Returns the next page, in an order that new and deleted dead letters do not change.
    *
    * @param after the last one that was seen; empty to begin
-   * @param limit the most to give, up to {@link #PAGE}
+   * @param limit the page size, up to {@link #PAGE}
    * @return without their documents
    * @throws MillraceException when they cannot be read
    */
   List<DeadLetter> page(DeadLetterFilter which, Optional<DeadLetterId> after, int limit);
 
   /**
-   * The newest of all, for a glance: fewer where the target cannot tell more at once.
+   * Returns the newest dead letters. A target may return fewer than the limit.
    *
    * @return the newest first, without their documents
    * @throws MillraceException when they cannot be read
@@ -43,21 +43,21 @@ public interface DeadLetterStore extends AutoCloseable {
   List<DeadLetter> newest(int limit);
 
   /**
-   * One with its document, as far as that is kept.
+   * Returns a dead letter, with its document if the target stores that.
    *
    * @throws MillraceException when it cannot be read
    */
   Optional<DeadLetter> find(DeadLetterId address);
 
   /**
-   * Removes these, but those that are of a later state by now.
+   * Deletes these dead letters, except those whose version has changed.
    *
-   * @return how many there were of them
+   * @return the number of deleted ones
    * @throws MillraceException when that fails
    */
   int discard(List<DeadLetter> letters);
 
-  /** Why there is no box of a pipeline. */
+  /** Returns the error for a target that stores no dead letters. */
   static MillraceException none(String pipeline, String kind) {
     return Failure.fatal(
         "MR-LETTERS-NONE",

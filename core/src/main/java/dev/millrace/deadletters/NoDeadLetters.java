@@ -3,7 +3,7 @@ package dev.millrace.deadletters;
 import java.util.List;
 import java.util.Optional;
 
-/** Of a place where no sink was yet. */
+/** The empty store of a target that Millrace has not written to yet. */
 public final class NoDeadLetters implements DeadLetterStore {
   @Override
   public long count(DeadLetterFilter which) {

@@ -242,7 +242,6 @@ public final class SingerJson {
       case BsonBytes.DOCUMENT -> object(bson, offset, limit, place, out, depth + 1);
       case BsonBytes.ARRAY ->
           array(bson, offset, limit, place == null ? null : place.items(), out, depth + 1);
-
       case BsonBytes.DATE_TIME -> {
         if (place != null) {
           place.time();
@@ -250,7 +249,6 @@ public final class SingerJson {
         time(BsonBytes.readInt64(bson, offset, limit), out);
         yield offset + 8;
       }
-
       default -> rareValue(type, bson, offset, limit, place, out, depth);
     };
   }
@@ -286,7 +284,6 @@ public final class SingerJson {
         out.ascii(", \"collection\": ").quoted(bson, offset + 4, end - 12 - offset - 5);
         out.ascii(", \"database\": null}");
       }
-
       case BsonBytes.JAVASCRIPT_WITH_SCOPE -> {
         int codeEnd = BsonBytes.stringEnd(bson, offset + 4, end);
         out.ascii("{\"value\": ").quoted(bson, offset + 8, codeEnd - offset - 9);

@@ -15,12 +15,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Which table holds which collection: the rows of {@code millrace_collections}, and the tables. A
- * table is named as configured where it can be; where that name is taken, the database goes before
- * it.
+ * Creates, drops and renames the tables of collections, and records them in {@code
+ * millrace_collections}. If the configured name is taken, the table gets the database as a prefix.
  *
- * <p>A table and its entry are not changed as one, so what is about to be done to a table stands in
- * its {@link CatalogEntry} first, and is finished at the next start.
+ * <p>CrateDB cannot change a table and its entry atomically. So the {@link CatalogEntry} records a
+ * drop or rename first, and a start completes it.
  */
 final class CrateCatalog {
   private static final Logger LOG = LoggerFactory.getLogger(CrateCatalog.class);
@@ -47,7 +46,7 @@ final class CrateCatalog {
     this.foreign = new ForeignTables(client, config);
   }
 
-  /** Reads what is there, finishes what was begun, and sees that the way is clear. */
+  /** Reads the catalog, and completes interrupted drops and renames. */
   void load() {
     entries.load();
     for (Map.Entry<Namespace, CatalogEntry> each : entries.all().entrySet()) {
@@ -58,14 +57,13 @@ final class CrateCatalog {
         finishMove(each.getKey(), entry);
       }
     }
-    clearWay();
+    clearForeignTables();
   }
 
   /**
-   * A table in the way that is known before there is anything to write goes before what is missing
-   * is looked for: whose table it was is then copied anew.
+   * Handles unsuitable tables before {@link #vanished}, so that their collections get a snapshot.
    */
-  private void clearWay() {
+  private void clearForeignTables() {
     Set<String> known = new TreeSet<>();
     if (config.tables().name().isConstant()) {
       known.add(TableNames.fitting(config.tables().name().template()));
@@ -74,17 +72,17 @@ final class CrateCatalog {
       entries.all().values().forEach(entry -> known.add(entry.table()));
     }
     if (!known.isEmpty()) {
-      known.retainAll(tablesThere());
+      known.retainAll(existingTables());
       known.stream().filter(foreign::isThere).forEach(foreign::clear);
     }
   }
 
-  /** The writer of the collection's rows; its table is made where there is none. */
+  /** The writer of the collection's rows; creates its table if it is missing. */
   RowWriter rows(Namespace namespace) {
     return open.computeIfAbsent(namespace, this::openTable);
   }
 
-  /** As {@link #rows}, and they are about to be written. */
+  /** As {@link #rows}, and includes the table in the next {@link #refresh}. */
   RowWriter toWrite(Namespace namespace) {
     RowWriter rows = rows(namespace);
     written.add(rows.table().quoted());
@@ -108,9 +106,9 @@ final class CrateCatalog {
   }
 
   /**
-   * Sees that the collection's table, where it has one, is the one that is configured.
+   * Checks that the collection's existing table has the configured name.
    *
-   * @throws MillraceException where it is another one
+   * @throws MillraceException if it has another name
    */
   void demandName(Namespace namespace) {
     if (entries.of(namespace).isPresent()) {
@@ -119,7 +117,7 @@ final class CrateCatalog {
   }
 
   /**
-   * Where the collection is; where there is one name for a table, also where it is to be by now.
+   * Returns the name of the collection's table. A configured fixed name replaces the recorded one.
    */
   private String nameOf(Namespace namespace) {
     Optional<String> held = entries.of(namespace).map(CatalogEntry::table);
@@ -162,7 +160,7 @@ final class CrateCatalog {
                 config.tables().softDeletes() ? ", deleted_at " + MARK_TYPE : ""));
   }
 
-  /** The table with all of our columns. */
+  /** Adds the columns that Millrace needs, and returns all columns. */
   private TableColumns completed(String name) {
     TableColumns shape = shape(name).orElseThrow(() -> gone(name));
     if (!shape.takesDocuments()) {
@@ -217,8 +215,8 @@ final class CrateCatalog {
     return TableNames.isReserved(name) || entries.hasTable(name);
   }
 
-  /** A node that has only just started knows of no tables at all, and says so without a word. */
-  private Set<String> tablesThere() {
+  /** Lists the tables. A starting node returns an empty list instead of an error. */
+  private Set<String> existingTables() {
     Reply tables =
         client.run(
             "listing the tables in",
@@ -242,9 +240,9 @@ final class CrateCatalog {
     return entries.all().keySet();
   }
 
-  /** The collections whose tables somebody dropped. */
+  /** The collections whose tables another program has dropped. */
   Set<Namespace> vanished() {
-    Set<String> there = tablesThere();
+    Set<String> there = existingTables();
     Set<Namespace> found = new TreeSet<>(Comparator.comparing(Namespace::toString));
     for (Map.Entry<Namespace, CatalogEntry> each : entries.all().entrySet()) {
       if (!there.contains(each.getValue().table())) {
@@ -254,7 +252,7 @@ final class CrateCatalog {
     return found;
   }
 
-  /** The rows go with their collection, or are marked, unless they are to stay. */
+  /** Drops the table, or marks its rows as deleted. Does nothing with {@code on_drop: keep}. */
   void drop(Namespace namespace, String version) {
     if (config.tables().keepOnDrop() || entries.of(namespace).isEmpty()) {
       return;
@@ -294,11 +292,10 @@ final class CrateCatalog {
   }
 
   /**
-   * The rows follow their collection to its new name. What was at that name was dropped by this;
-   * where its rows stay, as they were or marked, they stay in a table of their own.
+   * Renames the table. If rows of the replaced collection are kept, their table gets another name.
    *
-   * <p>The same rename comes again where a start repeats it. The rows have moved by then, and what
-   * is at the old name are repeated changes from before it, which moved with them.
+   * <p>A restart can repeat a rename. The old name then has only repeated changes, which the
+   * renamed table contains already.
    */
   void rename(Namespace from, Namespace to, String version) {
     if (isRenamedAlready(to, version)) {
@@ -315,7 +312,7 @@ final class CrateCatalog {
     close(from);
     entries.of(to).ifPresent(entry -> setAside(to, entry, version));
     String next = freeName(to);
-    if (tablesThere().contains(next)) {
+    if (existingTables().contains(next)) {
       throw Failure.fatal(
           "MR-CRATE-TABLE",
           "collection %s was renamed to %s, but a table %s already exists that does not belong to it. Rename that table, for example: ALTER TABLE %s RENAME TO %s;"
@@ -333,7 +330,7 @@ final class CrateCatalog {
 
   /** Completes a recorded rename. Each step can be repeated after a crash. */
   private void finishMove(Namespace to, CatalogEntry moving) {
-    Set<String> there = tablesThere();
+    Set<String> there = existingTables();
     if (!there.contains(moving.table()) && there.contains(moving.movingFrom())) {
       client.run(
           "renaming",
@@ -349,11 +346,11 @@ final class CrateCatalog {
     entries.put(to, moving.moved());
   }
 
-  /** Rows that stay when their collection is gone make room for those that take its name. */
+  /** Renames the kept table of a replaced collection, to free its name. */
   private void setAside(Namespace namespace, CatalogEntry entry, String version) {
     close(namespace);
     String aside = TableNames.fitting("%s_until_%s".formatted(entry.table(), version));
-    if (!tablesThere().contains(aside)) {
+    if (!existingTables().contains(aside)) {
       client.run(
           "renaming",
           entry.table(),

@@ -29,10 +29,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Does to collections as a whole what no transaction of MongoDB can have in it. The transaction
- * before says what is to be done; it is done then, and once more by a start that finds that no
- * other transaction followed. To do it twice comes to the same, also when the first time was late,
- * for each names a collection by its UUID.
+ * Drops, renames and sweeps collections, which MongoDB does not allow in a transaction. The
+ * preceding transaction records each step, and a start repeats the recorded steps. Repeating is
+ * safe, because each step names its collection by UUID.
  */
 final class CollectionSteps {
   private static final Logger LOG = LoggerFactory.getLogger(CollectionSteps.class);
@@ -67,10 +66,10 @@ final class CollectionSteps {
   }
 
   /**
-   * What a transaction leaves to be done.
+   * The steps that follow a transaction.
    *
-   * @param steps as the state has them; none where there is nothing to do it to
-   * @param then what collections are by that, by the source's names; empty for those that are gone
+   * @param steps in the format of the state document
+   * @param then each collection's UUID after the steps, by source name; empty if it is dropped
    */
   record Plan(BsonArray steps, Map<Namespace, Optional<BsonBinary>> then) {
     Plan() {
@@ -79,10 +78,9 @@ final class CollectionSteps {
   }
 
   /**
-   * Adds what an ending takes.
+   * Adds a step to the plan.
    *
-   * @param copying whether the pipeline copies: then all that it renames it has written to before,
-   *     unless that was empty, and what it takes away in error comes again
+   * @param copying whether snapshots are on, which restore any collection that a rename drops
    */
   void plan(CollectionStep ending, Plan plan, boolean copying) {
     switch (ending) {
@@ -114,7 +112,7 @@ final class CollectionSteps {
     }
   }
 
-  /** A view of a person's that has the name is none of a dropped collection. */
+  /** Finds the collection to drop. Ignores a user's view with that name. */
   private Optional<Held> findOwn(Namespace source) {
     try {
       return collections.find(source);
@@ -190,7 +188,7 @@ final class CollectionSteps {
   }
 
   /**
-   * Does what was planned, as far as it is not done. A collection of which that fails is suspended.
+   * Runs the steps that are not done yet. Suspends a collection whose step fails.
    *
    * @param behind the checkpoint that the plan became durable with, or a later one
    */
@@ -264,7 +262,7 @@ final class CollectionSteps {
     TargetCollections.unlessGone(() -> target.database("admin").runCommand(command));
   }
 
-  /** Removes what was not written to since the collection began to be copied anew. */
+  /** Deletes the documents that were not written since the snapshot began. */
   private void sweep(Held it, Held touched) {
     try (MongoCursor<BsonDocument> all = ids(it)) {
       List<BsonValue> ids = new ArrayList<>();

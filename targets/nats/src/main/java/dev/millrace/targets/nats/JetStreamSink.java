@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * last message of a batch carries the state, and every write expects the sequence that the stream
  * ended with, so a second writer is refused by the server itself.
  *
- * <p>Where the server knows atomic batches (2.12.1) a batch is one, so that messages and state are
+ * <p>With nats-server 2.12.1 or newer, each batch is written atomically, so messages and state are
  * stored together or not at all: exactly once, in order. A backlog may go another way ({@link
  * FastIngestPublisher}). On older servers the messages form a chain of expected sequences; a batch
  * may then be cut, and goes on after the last message stored. Any server can store a part of a
