@@ -211,10 +211,10 @@ abstract class UpgradeCases {
   @Test
   void aStreamContinues() throws Exception {
     assertContinued("stream");
-    assertThat(ask("stream", "deadletters", "list"))
-        .contains("shop.narrow", "101", "MR-NATS-TOO-LARGE", "1 dead letter");
-    assertThat(ask("stream", "deadletters", "replay", "--all"))
-        .isEqualTo("1 replayed: 1 accepted, 0 still rejected\n");
+    // The rejected document fits this server, so the retry of its dead letter completes the stream.
+    await()
+        .atMost(Duration.ofMinutes(3))
+        .until(() -> ask("stream", "deadletters", "list").equals("no dead letters\n"));
     assertComplete("stream", () -> JetStreamImage.read(released.nats.url(), "shop"));
   }
 

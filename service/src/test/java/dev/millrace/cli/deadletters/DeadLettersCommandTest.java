@@ -331,17 +331,14 @@ class DeadLettersCommandTest {
               .build());
       try (RunningProgram running = start()) {
         awaitRunning(running);
-        assertThat(running.supervisors().getFirst().deadLetters()).isEqualTo(1);
-        Ran done = execute("replay", "--all");
-        assertThat(done.out())
-            .as(done.err())
-            .isEqualTo("1 replayed: 1 accepted, 0 still rejected\n");
+        // The automatic retry delivers the document.
+        await().until(() -> execute("list").out().equals("no dead letters\n"));
         assertThat(
                 new String(
                     streams.getLastMessage(stream, stream + ".docs.read.2").getData(),
                     StandardCharsets.UTF_8))
             .contains(large);
-        assertThat(running.supervisors().getFirst().deadLetters()).isZero();
+        await().until(() -> running.supervisors().getFirst().deadLetters() == 0);
       }
     } finally {
       nats.close();
