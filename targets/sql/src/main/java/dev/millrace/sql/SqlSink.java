@@ -13,9 +13,11 @@ import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
 import dev.millrace.model.Term;
+import dev.millrace.sink.DeadLetterSink;
 import dev.millrace.sink.Delivery;
 import dev.millrace.sink.Parcel;
-import dev.millrace.sink.Sink;
+import dev.millrace.sink.SuspendingSink;
+import dev.millrace.sink.TableSink;
 import dev.millrace.sink.WrittenBeside;
 import dev.millrace.sql.ParcelTransaction.Care;
 import dev.millrace.sql.ParcelTransaction.Parts;
@@ -58,7 +60,7 @@ import org.slf4j.LoggerFactory;
  * {@code millrace_state}. So rows and resume position always agree, and an old leader writes
  * nothing. A separate thread writes, so that the next batch is converted meanwhile.
  */
-public final class SqlSink implements Sink {
+public final class SqlSink implements TableSink, DeadLetterSink, SuspendingSink {
   private static final Logger LOG = LoggerFactory.getLogger(SqlSink.class);
 
   /**

@@ -8,9 +8,12 @@ import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
+import dev.millrace.sink.DeadLetterSink;
 import dev.millrace.sink.Delivery;
 import dev.millrace.sink.Parcel;
 import dev.millrace.sink.Sink;
+import dev.millrace.sink.SuspendingSink;
+import dev.millrace.sink.TableSink;
 import dev.millrace.sink.WrittenBeside;
 import dev.millrace.table.MissingTables;
 import dev.millrace.table.RowKey;
@@ -38,7 +41,7 @@ import org.bson.BsonValue;
  * <p>A delayed upsert from a broken connection or an old leader can restore a deleted row. {@code
  * soft_deletes} prevents this: the row then stays, with the version of the delete.
  */
-public final class CrateSink implements Sink {
+public final class CrateSink implements TableSink, DeadLetterSink, SuspendingSink {
   /** Longer keys are hashed. CrateDB allows about 30,000 bytes, but stores a key several times. */
   private static final int KEY_BYTES = 2_000;
 

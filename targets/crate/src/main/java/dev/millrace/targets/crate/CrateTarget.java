@@ -7,8 +7,9 @@ import dev.millrace.settings.DatabaseLogin;
 import dev.millrace.sink.Sink;
 import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableView;
-import dev.millrace.targets.Target;
+import dev.millrace.targets.DeadLetterTarget;
 import dev.millrace.targets.Trial;
+import dev.millrace.targets.VerifiableTarget;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -27,7 +28,7 @@ public record CrateTarget(
     CrateObjects objects,
     OnMisfit onMisfit,
     OnForeignTable onForeignTable)
-    implements Target {
+    implements DeadLetterTarget, VerifiableTarget {
   /** Refuses tables without a suitable key. */
   public CrateTarget(
       List<URI> nodes,

@@ -8,9 +8,10 @@ import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
+import dev.millrace.sink.DeadLetterSink;
 import dev.millrace.sink.Delivery;
 import dev.millrace.sink.Parcel;
-import dev.millrace.sink.Sink;
+import dev.millrace.sink.SuspendingSink;
 import dev.millrace.sink.WrittenBeside;
 import dev.millrace.table.DataMark;
 import java.time.Duration;
@@ -40,7 +41,7 @@ import org.slf4j.LoggerFactory;
  * <p>After any doubt the sink is closed. Whoever starts again reads the state, and so learns
  * whether the last transaction was committed.
  */
-final class KafkaSink implements Sink {
+final class KafkaSink implements DeadLetterSink, SuspendingSink {
   private static final Logger LOG = LoggerFactory.getLogger(KafkaSink.class);
 
   /** What the producer may take to end its transaction, which consumers would else wait for. */

@@ -8,7 +8,8 @@ import dev.millrace.model.Finding;
 import dev.millrace.model.Probe;
 import dev.millrace.settings.Secret;
 import dev.millrace.sink.Sink;
-import dev.millrace.targets.Target;
+import dev.millrace.targets.DeadLetterTarget;
+import dev.millrace.targets.TransactionalTarget;
 import dev.millrace.targets.Trial;
 import java.util.List;
 import java.util.Map;
@@ -38,7 +39,7 @@ record KafkaTarget(
     int replicas,
     MisfitPolicy misfits,
     Map<String, Secret> properties)
-    implements Target {
+    implements TransactionalTarget, DeadLetterTarget {
 
   KafkaTarget {
     servers = List.copyOf(servers);
@@ -89,11 +90,6 @@ record KafkaTarget(
   @Override
   public Probe probe() {
     return new KafkaProbe(this);
-  }
-
-  @Override
-  public boolean storesPosition() {
-    return true;
   }
 
   @Override

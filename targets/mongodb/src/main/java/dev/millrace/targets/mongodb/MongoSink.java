@@ -9,9 +9,12 @@ import dev.millrace.model.Failure;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
 import dev.millrace.settings.Secret;
+import dev.millrace.sink.DeadLetterSink;
 import dev.millrace.sink.Delivery;
 import dev.millrace.sink.Parcel;
 import dev.millrace.sink.Sink;
+import dev.millrace.sink.SuspendingSink;
+import dev.millrace.sink.TableSink;
 import dev.millrace.sink.WrittenBeside;
 import dev.millrace.source.mongo.internal.connection.ServerFacts;
 import dev.millrace.table.DataMark;
@@ -37,7 +40,7 @@ import org.bson.BsonValue;
  * <p>Documents get no version field: each change arrives once and in order. A repeated snapshot
  * records the ids that are written while it runs, and then deletes all other documents.
  */
-public final class MongoSink implements Sink {
+public final class MongoSink implements TableSink, DeadLetterSink, SuspendingSink {
   private static final String STATES = "state";
 
   private final TargetClient target;

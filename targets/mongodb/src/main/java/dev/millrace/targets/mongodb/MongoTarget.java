@@ -9,8 +9,10 @@ import dev.millrace.settings.Secret;
 import dev.millrace.sink.Sink;
 import dev.millrace.source.mongo.MongoPing;
 import dev.millrace.table.TableView;
-import dev.millrace.targets.Target;
+import dev.millrace.targets.DeadLetterTarget;
+import dev.millrace.targets.TransactionalTarget;
 import dev.millrace.targets.Trial;
+import dev.millrace.targets.VerifiableTarget;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,7 +37,7 @@ public record MongoTarget(
     String database,
     boolean indexes,
     MisfitPolicy misfits)
-    implements Target {
+    implements TransactionalTarget, DeadLetterTarget, VerifiableTarget {
   public MongoTarget {
     namespaces = Map.copyOf(namespaces);
   }
@@ -64,11 +66,6 @@ public record MongoTarget(
   @Override
   public Probe probe() {
     return new MongoPing(uri);
-  }
-
-  @Override
-  public boolean storesPosition() {
-    return true;
   }
 
   @Override

@@ -9,8 +9,8 @@ import dev.millrace.model.CopyState;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
+import dev.millrace.sink.DeadLetterSink;
 import dev.millrace.sink.Parcel;
-import dev.millrace.sink.Sink;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * <p>The connection is never mended. Any doubt is a failure, and whoever starts again asks the
  * stream.
  */
-public final class JetStreamSink implements Sink {
+public final class JetStreamSink implements DeadLetterSink {
   private static final Logger LOG = LoggerFactory.getLogger(JetStreamSink.class);
 
   private final NatsTarget config;

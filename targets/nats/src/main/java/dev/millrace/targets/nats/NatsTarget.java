@@ -7,7 +7,7 @@ import dev.millrace.model.Finding;
 import dev.millrace.model.Probe;
 import dev.millrace.settings.Secret;
 import dev.millrace.sink.Sink;
-import dev.millrace.targets.Target;
+import dev.millrace.targets.DeadLetterTarget;
 import dev.millrace.targets.Trial;
 import java.util.List;
 import java.util.Optional;
@@ -34,7 +34,7 @@ public record NatsTarget(
     JsonMode json,
     int replicas,
     MisfitPolicy misfits)
-    implements Target {
+    implements DeadLetterTarget {
   /** With the default for misfits. */
   public NatsTarget(
       List<Secret> servers,

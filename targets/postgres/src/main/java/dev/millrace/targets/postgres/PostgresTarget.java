@@ -17,8 +17,11 @@ import dev.millrace.table.DeclaredTypes;
 import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableUpgrade;
 import dev.millrace.table.TableView;
-import dev.millrace.targets.Target;
+import dev.millrace.targets.ColumnTarget;
+import dev.millrace.targets.DeadLetterTarget;
+import dev.millrace.targets.TransactionalTarget;
 import dev.millrace.targets.Trial;
+import dev.millrace.targets.VerifiableTarget;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,7 +35,7 @@ import java.util.Set;
  */
 public record PostgresTarget(
     Secret url, Optional<DatabaseLogin> login, String schema, TableOptions tables)
-    implements Target {
+    implements TransactionalTarget, DeadLetterTarget, VerifiableTarget, ColumnTarget {
   @Override
   public String type() {
     return PostgresType.NAME;
@@ -69,11 +72,6 @@ public record PostgresTarget(
   @Override
   public Probe probe() {
     return new PostgresPing(this, Probe.TIMEOUT_MILLIS / 1_000);
-  }
-
-  @Override
-  public boolean storesPosition() {
-    return true;
   }
 
   @Override

@@ -16,8 +16,11 @@ import dev.millrace.table.DeclaredTypes;
 import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableUpgrade;
 import dev.millrace.table.TableView;
-import dev.millrace.targets.Target;
+import dev.millrace.targets.ColumnTarget;
+import dev.millrace.targets.DeadLetterTarget;
+import dev.millrace.targets.TransactionalTarget;
 import dev.millrace.targets.Trial;
+import dev.millrace.targets.VerifiableTarget;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -27,7 +30,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /** A SQLite file. */
-public record SqliteTarget(Path file, TableOptions tables) implements Target {
+public record SqliteTarget(Path file, TableOptions tables)
+    implements TransactionalTarget, DeadLetterTarget, VerifiableTarget, ColumnTarget {
   @Override
   public String type() {
     return SqliteType.NAME;
@@ -92,11 +96,6 @@ public record SqliteTarget(Path file, TableOptions tables) implements Target {
 
   private Path folder() {
     return Optional.ofNullable(file.toAbsolutePath().getParent()).orElse(Path.of("/"));
-  }
-
-  @Override
-  public boolean storesPosition() {
-    return true;
   }
 
   @Override
