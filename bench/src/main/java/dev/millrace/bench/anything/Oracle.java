@@ -34,9 +34,13 @@ final class Oracle {
 
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
 
-  /** Problems of the source excuse nothing, because no step leaves one behind. Nor does advice. */
+  /**
+   * Problems of the source excuse nothing, because no step leaves one behind. Nor does advice, or a
+   * problem that Millrace repairs by itself.
+   */
   private static final Pattern NO_EXCUSE =
-      Pattern.compile("MR-(SOURCE|PRIVATE)-|-(MISMATCH|JOIN|HISTORY-IMAGES|COLUMN-UNFILLED)");
+      Pattern.compile(
+          "MR-(SOURCE|PRIVATE)-|-(MISMATCH|JOIN|HISTORY-IMAGES|COLUMN-UNFILLED|TABLE-GONE|TOPIC-LOST|TOPIC-CHANGED|SUSPENDED)");
 
   private final MongoClient client;
   private final String database;
