@@ -103,6 +103,7 @@
                   <include>dev.millrace.sink.Delivery</include>
                   <include>dev.millrace.sink.Parcel</include>
                   <include>dev.millrace.sink.Sink</include>
+                  <include>dev.millrace.sink.SinkDefaults</include>
                   <include>dev.millrace.source.CopySource</include>
                   <include>dev.millrace.source.Source</include>
                   <include>dev.millrace.source.SourceOpener</include>
@@ -139,6 +140,7 @@
                   <include>dev.millrace.sink.Delivery</include>
                   <include>dev.millrace.sink.Parcel</include>
                   <include>dev.millrace.sink.Sink</include>
+                  <include>dev.millrace.sink.SinkDefaults</include>
                   <include>dev.millrace.source.CopySource</include>
                   <include>dev.millrace.source.Source</include>
                   <include>dev.millrace.source.SourceOpener</include>
@@ -152,6 +154,7 @@
                   <include>dev.millrace.table.TableView$Shown</include>
                   <include>dev.millrace.targets.PositionFile</include>
                   <include>dev.millrace.targets.Target</include>
+                  <include>dev.millrace.targets.TargetDefaults</include>
                   <include>dev.millrace.targets.TargetType</include>
                 </includes>
                 <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
