@@ -444,9 +444,11 @@ final class Catalog {
   }
 
   private void dropRelated(Namespace namespace, String name, String version) throws SQLException {
-    if (typed.isPresent()
-        && typed.get().rules(namespace).hasRelatedTables()
-        && dialect.exists(connection, name)) {
+    if (typed.isPresent() && typed.get().rules(namespace).hasRelatedTables()) {
+      if (!dialect.exists(connection, name)) {
+        // A person dropped it, but its history and child tables are still there.
+        make(namespace, name, List.of());
+      }
       for (RelatedRows each : typed.get().related(namespace, shape(name))) {
         each.dropped(version);
         each.close();
@@ -476,6 +478,9 @@ final class Catalog {
     Optional<String> arriving = nameOf(from);
     if (arriving.isEmpty()) {
       return;
+    }
+    if (vanished.contains(from)) {
+      table(from);
     }
     close(from);
     if (typed.isEmpty()) {

@@ -125,6 +125,16 @@ public abstract class HistoryCases extends ColumnFixture {
   }
 
   @Test
+  void endsTheStatesOfADroppedCollectionWhoseTableAPersonDroppedFirst() {
+    open(settings("{history: true}"));
+    deliver(order("{_id: 1}"));
+    execute("DROP TABLE orders");
+    deliver(source.drop(ORDERS));
+    assertThat(lines("SELECT id FROM orders_history WHERE valid_to IS NOT NULL"))
+        .containsExactly("1");
+  }
+
+  @Test
   void replacesThePrivateValuesOfDeadLetters() {
     open(HISTORY);
     deliver(order("{_id: 1, n: 1}"));
