@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 public final class NamePattern {
   private NamePattern() {}
 
-  /** Whether it means as many collections as there happen to be. */
+  /** Whether the name contains the wildcard {@code *}. */
   public static boolean isPattern(String name) {
     return name.indexOf('*') >= 0;
   }

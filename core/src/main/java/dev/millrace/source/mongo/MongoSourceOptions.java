@@ -70,7 +70,7 @@ public record MongoSourceOptions(
         IdRange.ALL);
   }
 
-  /** For a target that keeps a table. */
+  /** Without event rules, for a target that stores documents rather than change events. */
   public MongoSourceOptions(
       String uri,
       Scope scope,
@@ -183,7 +183,10 @@ public record MongoSourceOptions(
     return ofDocuments.isEmpty() ? ofEvents() : ofDocuments + " " + ofEvents();
   }
 
-  /** Depends on the key too, because every hash does. */
+  /**
+   * The fingerprint of the private fields. It depends on the hash key, because a new key changes
+   * every hashed value.
+   */
   private String ofPrivateFields() {
     if (privateFields.isNone()) {
       return "";

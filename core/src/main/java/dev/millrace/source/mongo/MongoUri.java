@@ -27,11 +27,11 @@ public final class MongoUri {
   private MongoUri() {}
 
   /**
-   * Reports everything that is wrong with it, options that the driver would ignore included.
+   * Reports all problems of the URI, including options that the driver would ignore.
    *
-   * @param expected what to write instead of one that the driver cannot read
-   * @param fault gets what was found, in words that contain no secret, and what was expected
-   * @return whether the driver can read it
+   * @param expected the URI format to suggest if the URI is invalid
+   * @param fault receives, for each problem, what was found (without secrets) and what was expected
+   * @return whether the driver can parse the URI
    */
   public static boolean check(String uri, String expected, BiConsumer<String, String> fault) {
     MongoUriOptions.check(uri, fault);

@@ -54,7 +54,7 @@ final class ColumnWarnings {
         + (columns.size() > SHOWN ? ", and %d more".formatted(columns.size() - SHOWN) : "");
   }
 
-  /** Also asks for the snapshot. */
+  /** Warns that older rows can lack values, and requests a new snapshot to fill them. */
   void unfilled(TableColumns table, String reason) throws SQLException {
     unfilled(table.namespace(), table.name(), reason);
   }

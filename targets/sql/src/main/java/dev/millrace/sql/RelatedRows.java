@@ -18,8 +18,8 @@ interface RelatedRows extends AutoCloseable {
   }
 
   /**
-   * These rows are about to be written. What this changes in tables stays if they are rejected, so
-   * it is not done together with them.
+   * Makes the schema changes that these rows need, such as new columns in child tables. Runs
+   * separately before the write, because the changes stay even if the rows are rejected.
    */
   default void prepare(Collection<Row> rows) throws SQLException {}
 
@@ -39,7 +39,7 @@ interface RelatedRows extends AutoCloseable {
   /** Some rows were deleted or marked as deleted. */
   void removed(String version) throws SQLException;
 
-  /** The table may have other rows altogether. */
+  /** Called when all of the table's rows may have been replaced, as after a collection rename. */
   void replaced(String version) throws SQLException;
 
   /** The collection was dropped. Its table may still be there. */

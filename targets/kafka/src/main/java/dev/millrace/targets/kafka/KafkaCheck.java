@@ -18,7 +18,7 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.TransactionalIdAuthorizationException;
 import org.apache.kafka.common.errors.TransactionalIdNotFoundException;
 
-/** Says whether Kafka would take the pipeline's records, without writing or creating anything. */
+/** Checks whether Kafka would accept the pipeline's records. Creates no topics or records. */
 final class KafkaCheck {
   private final KafkaTarget config;
   private final Clients clients;
@@ -36,7 +36,8 @@ final class KafkaCheck {
   }
 
   /**
-   * @param trial whose documents are to be written; none is, for consumers would see it
+   * @param trial its documents determine which topics to check. The check does not write them,
+   *     because consumers would see them.
    */
   static List<Finding> check(KafkaTarget config, Trial trial) {
     Clients clients = new Clients(config, "millrace-check");
@@ -152,7 +153,10 @@ final class KafkaCheck {
     }
   }
 
-  /** To take the transactional id would end the transaction of a pipeline that runs. */
+  /**
+   * Checks the permission for the transactional id without taking the id, which would abort a
+   * running pipeline's transaction.
+   */
   private void checkTransactions() throws InterruptedException {
     try {
       if (isTransactionalIdUnused()) {

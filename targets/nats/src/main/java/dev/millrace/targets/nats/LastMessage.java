@@ -7,16 +7,17 @@ import java.util.Optional;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
 
-/** A message at the end of a stream, as far as it tells from where to go on. */
+/** The last message of a JetStream stream, classified to find the resume position. */
 sealed interface LastMessage {
   BsonString NOTHING = new BsonString("");
 
   long sequence();
 
   /**
-   * It ended a parcel and carries the state.
+   * A message that ends a batch and carries the checkpoint.
    *
-   * @param copyAt the message that has its copy state: itself, or one before it
+   * @param copyAt the sequence of the message that stores the snapshot progress: this message or an
+   *     earlier one
    */
   record State(long sequence, Checkpoint checkpoint, long copyAt) implements LastMessage {
     State(long sequence, Checkpoint checkpoint) {
@@ -33,11 +34,13 @@ sealed interface LastMessage {
   }
 
   /**
-   * It is one of ours that came to be last: a parcel was cut, or its state had no room.
+   * A Millrace message without a usable checkpoint: the server stored only part of the batch, or
+   * the checkpoint did not fit.
    *
-   * @param place where in the stream of events; empty where it is none of them
-   * @param term of who wrote it
-   * @param base the newest state before it; empty where none was looked for, or found
+   * @param place its position in the change stream; empty if its id is not a resume token
+   * @param term the term of the leader that wrote it
+   * @param base the newest earlier message with a checkpoint; empty if not searched for or not
+   *     found
    */
   record Cut(long sequence, Optional<Place> place, Term term, Optional<State> base)
       implements LastMessage {
@@ -61,9 +64,9 @@ sealed interface LastMessage {
   }
 
   /**
-   * An event's.
+   * The position of an event in the change stream.
    *
-   * @param isOfDocument whether it changed a document, rather than a collection
+   * @param isOfDocument whether the event changed a document, rather than a collection
    */
   record Place(Position position, boolean isOfDocument) {}
 
@@ -104,7 +107,7 @@ sealed interface LastMessage {
                 ? Optional.of(message.body())
                 : message.header(MessageHeader.STATE))
             .map(Checkpoint::ofJson);
-    // After a gap, the state claims messages that the stream does not have.
+    // If the server left out part of the batch, the checkpoint covers messages that are missing.
     if (state.isPresent() && !message.endsBatchWithGap()) {
       return new State(
           sequence, state.get(), message.number(MessageHeader.COPY_AT).orElse(sequence));

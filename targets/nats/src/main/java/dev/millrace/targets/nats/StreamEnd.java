@@ -5,8 +5,8 @@ import dev.millrace.model.Term;
 import java.util.List;
 
 /**
- * Where the stream ends as far as we know, and so what the next message expects; and what its state
- * says of the copy.
+ * Tracks the last known sequence of a JetStream stream, which the next message expects to follow.
+ * Also tracks the snapshot progress stored in the stream.
  */
 final class StreamEnd {
   private final Term term;
@@ -64,12 +64,12 @@ final class StreamEnd {
     return afterLastSent;
   }
 
-  /** The copy state that the stream has. */
+  /** The snapshot progress stored in the stream. */
   StoredCopyState held() {
     return held;
   }
 
-  /** Notes that the state of this load is in the stream, in its last message. */
+  /** Remembers the snapshot progress of a stored batch, if the batch's last message carries it. */
   void holds(MessageBatch load) {
     StateText state = load.state();
     if (load.place() != MessageBatch.Place.NOWHERE && state.isWhole()) {

@@ -12,9 +12,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/** SQLite cannot change the type of a column: it gets a new one, and its indexes again. */
+/**
+ * Changes the type of a column, which SQLite cannot do in place. The statements drop the column,
+ * add an empty one and recreate its indexes.
+ */
 final class SqliteRetyping {
-  /** By their text too, for a column in an expression or a condition. */
+  /**
+   * Finds the indexes of table ?1 that may use column ?2. Also searches their SQL, because the
+   * column may appear only in an expression or a WHERE clause.
+   */
   private static final String INDEXES =
       """
       SELECT s.name, s.sql FROM sqlite_schema s

@@ -37,8 +37,9 @@ public final class NameFilter {
   private final Scope scope;
 
   /**
-   * Not on Atlas. Its Free and Flex clusters document filters on the database only for a text or a
-   * regular expression in {@code ns.db}, and a filter that matches nothing would lose changes.
+   * False on Atlas. For Free and Flex clusters, the only documented database filter is a string or
+   * a regular expression on {@code ns.db}. A filter on the whole {@code ns} might match nothing and
+   * lose changes.
    */
   private final boolean comparesWholeNames;
 
@@ -67,7 +68,10 @@ public final class NameFilter {
     return names;
   }
 
-  /** A star in the database can match a dot too: {@code *.files} matches {@code app.fs.files}. */
+  /**
+   * Returns the pattern and, if its database part has a star, a variant in which the star extends
+   * into the collection name. For example, {@code *.files} must match {@code app.fs.files}.
+   */
   private Stream<String> readings(String pattern) {
     Namespace name = scope.namespace(pattern);
     int star = scope.isDeployment() ? name.database().indexOf('*') : -1;
