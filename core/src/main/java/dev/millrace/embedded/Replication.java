@@ -52,8 +52,8 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  *
  * <p><b>Errors.</b> If MongoDB or the handler fails, Millrace tries again after 100 ms to 5 s, for
- * as long as it takes; {@link #state} shows the error. What cannot pass by itself, such as a wrong
- * password at the first start or a {@link StopReplicationException}, ends the replication, and
+ * as long as it takes; {@link #state} shows the error. A permanent error, such as a wrong password
+ * at the first start or a {@link StopReplicationException}, ends the replication, and completes
  * {@link #end} with an exception.
  *
  * <p>All methods may be called by any thread.
@@ -110,8 +110,8 @@ public final class Replication implements AutoCloseable {
   }
 
   /**
-   * What it does at present. {@code Retrying} and {@code Stopped} name the error, and {@link
-   * PipelineState#advice} what to do about it.
+   * Returns the current state. {@code Retrying} and {@code Stopped} name the error, and {@link
+   * PipelineState#advice} has the remedy.
    */
   public PipelineState state() {
     PipelineState state = last;
@@ -143,7 +143,7 @@ public final class Replication implements AutoCloseable {
     try {
       end.get(closeWithin.toMillis(), TimeUnit.MILLISECONDS);
     } catch (ExecutionException | TimeoutException e) {
-      // Whoever wants to know asks for the end.
+      // Callers get the outcome from end().
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
@@ -175,10 +175,10 @@ public final class Replication implements AutoCloseable {
       this.database = databaseIn(uri);
     }
 
-    /** What the driver says of a URI that it cannot read may have a part of the password. */
+    /** Returns the URI's database. Hides the driver's error, which may quote the password. */
     private static @Nullable String databaseIn(String uri) {
       try {
-        // Of an SRV name the driver would ask the name server at once.
+        // Parse an SRV URI as a plain one, because the driver would query DNS.
         return uri.startsWith("mongodb+srv://")
             ? new ConnectionString(uri.replaceFirst("\\+srv", "").replaceFirst("\\?.*", ""))
                 .getDatabase()

@@ -41,7 +41,7 @@ public final class PipelineMetrics {
     return recorder.inParts.sum();
   }
 
-  /** Starts after the first. */
+  /** The number of times that the pipeline was started again. */
   public long restarts() {
     return recorder.restarts.sum();
   }

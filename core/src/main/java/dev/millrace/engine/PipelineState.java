@@ -63,7 +63,7 @@ public sealed interface PipelineState {
     }
   }
 
-  /** Changes flow. */
+  /** The pipeline delivers changes. */
   record Running(Term term) implements PipelineState {
     @Override
     public String name() {

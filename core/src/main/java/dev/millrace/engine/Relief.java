@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 public final class Relief implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Relief.class);
 
-  /** Longer than a server's election or restart. */
+  /** The first wait before giving up leadership. It outlasts a server's election or restart. */
   private static final long FIRST_PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(20);
 
   private static final long LONGEST_PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(10);

@@ -196,7 +196,7 @@ public final class BsonJson {
   /** Kept apart so that the common types stay small enough for the compiler to inline. */
   private static int rareValue(
       byte type, byte[] bson, int offset, int limit, JsonMode mode, JsonBuffer out, int depth) {
-    // Also checks everything inside that is not a document.
+    // skipValue also validates the value, except for nested documents.
     int end = BsonBytes.skipValue(type, bson, offset, limit);
     switch (type) {
       case BsonBytes.DECIMAL128 -> decimal(bson, offset, limit, out);
@@ -278,8 +278,8 @@ public final class BsonJson {
   }
 
   /**
-   * As {@code ISO_OFFSET_DATE_TIME} prints it in UTC: seconds always, the fraction only as long as
-   * it must be. For the years 1970 to 9999.
+   * Appends a UTC date of the years 1970 to 9999 as {@code ISO_OFFSET_DATE_TIME} does: always with
+   * seconds, and without trailing zeros in the fraction.
    */
   private static void isoDate(long millis, JsonBuffer out) {
     int fraction = IsoTime.append(millis, out);

@@ -3,9 +3,13 @@ package dev.millrace.json;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 
-/** Writes the forms described at {@link CanonicalKey}, except a string that may stay bare. */
+/**
+ * Writes a BSON value as a {@link CanonicalKey}. The caller handles strings that need no quotes.
+ */
 final class KeyWriter {
-  /** A name that is not UTF-8 starts so; a name of its own would have its {@code $} doubled. */
+  /**
+   * Marks a field name that is not UTF-8. A real name differs: its leading {@code $} is doubled.
+   */
   static final String NAME_PREFIX = "$utf8:";
 
   private static final int MAX_DECIMAL_DIGITS = 34;
@@ -15,7 +19,7 @@ final class KeyWriter {
 
   /** Returns the first position after the value. */
   static int value(byte type, byte[] bson, int offset, int limit, JsonBuffer out, int depth) {
-    // Also checks everything inside that is not a document.
+    // skipValue also validates the value, except for nested documents.
     int end = BsonBytes.skipValue(type, bson, offset, limit);
     switch (type) {
       case BsonBytes.INT32 -> out.number(BsonBytes.readInt32(bson, offset));

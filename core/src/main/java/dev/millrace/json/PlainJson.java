@@ -23,13 +23,13 @@ public final class PlainJson {
   private static final byte[] FALSE = Ascii.of("false");
   private static final byte[] NULL = Ascii.of("null");
 
-  /** Doubles up to here are integers that a long holds. */
+  /** Whole doubles below this limit are written as integers. */
   private static final double MOST_INTEGRAL = 1e15;
 
   private static final byte UUID = 0x04;
   private static final int UUID_BYTES = 16;
 
-  /** Bytes before each hyphen. */
+  /** The number of bytes in each group of a UUID's text. */
   private static final int[] UUID_PARTS = {4, 2, 2, 2, 6};
 
   private PlainJson() {}
@@ -102,7 +102,7 @@ public final class PlainJson {
   /** Kept apart so that the common types stay small enough for the compiler to inline. */
   private static int rareValue(
       byte type, byte[] bson, int offset, int limit, JsonBuffer out, int depth) {
-    // Also checks everything inside that is not a document.
+    // skipValue also validates the value, except for nested documents.
     int end = BsonBytes.skipValue(type, bson, offset, limit);
     switch (type) {
       case BsonBytes.DECIMAL128 -> decimal(bson, offset, limit, out);
@@ -188,7 +188,7 @@ public final class PlainJson {
     }
   }
 
-  /** Whether the binary value at {@code offset} is a UUID in the byte order of its text. */
+  /** Whether the binary value at {@code offset} is a standard UUID (subtype 4). */
   public static boolean isUuid(byte[] bson, int offset) {
     return bson[offset + 4] == UUID && BsonBytes.readInt32(bson, offset) == UUID_BYTES;
   }

@@ -6,12 +6,12 @@ import org.bson.types.Decimal128;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts BSON bytes to the JSON of a Singer record, and adds the types that it meets to a schema.
+ * Converts BSON bytes to the JSON of a Singer record, and adds their types to a schema.
  *
- * <p>Values are spelled as tap-mongodb 3.3.0 does, whose targets know them so: ids, UUIDs and times
- * as text (times in UTC with six digits of the second), decimals as numbers with all their digits,
- * binary data as Base64. Where it fails or writes what is no JSON, docs/TAP.md has what is written
- * here instead.
+ * <p>Values have the format of tap-mongodb 3.3.0, which existing targets expect: ids, UUIDs and
+ * times as text (times in UTC with microseconds), decimals as numbers with all their digits, binary
+ * data as Base64. docs/TAP.md lists the output for values on which that tap fails or writes invalid
+ * JSON.
  */
 public final class SingerJson {
 
@@ -45,7 +45,7 @@ public final class SingerJson {
         : columns(bson, offset, columns, out);
   }
 
-  /** Each value as its column holds it. */
+  /** Appends a document, with each field in the name and type of its column. */
   private static int columns(byte[] bson, int offset, SingerColumns columns, JsonBuffer out) {
     int end = BsonBytes.documentEnd(bson, offset, bson.length);
     int last = end - 1;
@@ -91,7 +91,7 @@ public final class SingerJson {
     return value(type, bson, offset, limit, null, out, 1);
   }
 
-  /** Whether it is text in JSON already, or null. */
+  /** Whether values of this type are written as a JSON string or null anyway. */
   private static boolean isText(byte type) {
     return switch (type) {
       case BsonBytes.STRING,
@@ -123,7 +123,7 @@ public final class SingerJson {
     value(type, bson, offset, bson.length, null, out, 0);
   }
 
-  /** Appends a time with its quotes; of cluster time, which has seconds. */
+  /** Appends a time as a JSON string, in UTC with microseconds. */
   public static void time(long millis, JsonBuffer out) {
     out.ascii('"');
     long inRange = Math.clamp(millis, IsoTime.FIRST_MILLIS, IsoTime.LAST_MILLIS);
@@ -262,7 +262,7 @@ public final class SingerJson {
       SingerSchema.@Nullable AnyOf place,
       JsonBuffer out,
       int depth) {
-    // Also checks everything inside that is not a document.
+    // skipValue also validates the value, except for nested documents.
     int end = BsonBytes.skipValue(type, bson, offset, limit);
     switch (type) {
       case BsonBytes.DECIMAL128 -> decimal(bson, offset, limit, place, out);
@@ -330,7 +330,7 @@ public final class SingerJson {
     return bson[offset + 4] == BsonBytes.STRING && isNamed(REFERENCE, bson, offset + 5);
   }
 
-  /** The value of the field at its type byte, as text whatever its type. */
+  /** Appends a field's value as a JSON string. {@code field} is the position of its type byte. */
   private static void text(byte[] bson, int field, int limit, int depth, JsonBuffer out) {
     int at = BsonBytes.cstringEnd(bson, field + 1, limit) + 1;
     text(bson[field], bson, at, limit, depth, out);

@@ -6,14 +6,14 @@ import org.bson.json.JsonMode;
 import org.bson.json.JsonWriterSettings;
 
 /**
- * A checkpoint's document as JSON. Its collections are converted apart from the rest, so that they
- * are converted only when they change.
+ * Converts a checkpoint to and from JSON. Its collections are converted separately, and only when
+ * they change.
  */
 final class CheckpointJson {
   static final JsonWriterSettings LOSSLESS =
       JsonWriterSettings.builder().outputMode(JsonMode.EXTENDED).build();
 
-  /** Cannot stand inside a string, where quotes are escaped. */
+  /** Precedes the collections. It cannot occur inside a JSON string, whose quotes are escaped. */
   private static final String COLLECTIONS = ", \"collections\": {";
 
   private static final String NONE = "{}";
@@ -50,7 +50,7 @@ final class CheckpointJson {
     }
   }
 
-  /** Where their brace is; -1 if there is none. */
+  /** Returns the index of the opening brace of the collections; -1 if there is none. */
   private static int startOfCollections(String json) {
     int name = json.indexOf(COLLECTIONS);
     return name < 0 ? -1 : name + COLLECTIONS.length() - 1;

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The collections of a {@link CopyState} by name, unmodifiable, with their stored form. Thousands
  * of them are part of every checkpoint and seldom change. So checkpoints share this map, and it
- * keeps what takes a pass over all of them. Thread-safe.
+ * caches their JSON and whether any snapshot is pending. Thread-safe.
  */
 final class CollectionCopies extends AbstractMap<Namespace, CollectionCopy> {
   /** The collections that were last written as JSON. A store usually reads back just these. */
@@ -88,7 +88,7 @@ final class CollectionCopies extends AbstractMap<Namespace, CollectionCopy> {
     return known != null && text.startsWith(known.toJson(), start) ? known : null;
   }
 
-  /** Short names and nothing that is as usual: it travels with every parcel. */
+  /** Uses short field names and omits defaults, because every batch stores the checkpoint. */
   private static BsonDocument document(CollectionCopy copy) {
     BsonDocument document =
         new BsonDocument("s", new BsonString(word(copy.status())))
@@ -117,7 +117,7 @@ final class CollectionCopies extends AbstractMap<Namespace, CollectionCopy> {
     return document;
   }
 
-  /** As it is stored, whatever the constant is called. */
+  /** Returns the stored name of a status, which must not change if the constant is renamed. */
   private static String word(CollectionCopy.Status status) {
     return switch (status) {
       case PENDING -> "PENDING";
@@ -148,7 +148,7 @@ final class CollectionCopies extends AbstractMap<Namespace, CollectionCopy> {
     return document;
   }
 
-  /** As BSON bytes: no text form brings every type of key back as it was. */
+  /** Stores a key as BSON bytes, because no text format preserves every type. */
   private static void key(String name, @Nullable BsonValue key, BsonDocument document) {
     if (key != null) {
       byte[] bytes = RawValue.of(new BsonDocument("k", key)).copy();

@@ -13,7 +13,7 @@ public final class NamePattern {
     return name.indexOf('*') >= 0;
   }
 
-  /** Whether it is this name or, as a pattern, takes it in. */
+  /** Whether the name matches the pattern. A pattern without a wildcard must equal the name. */
   public static boolean matches(String pattern, String name) {
     return isPattern(pattern)
         ? Pattern.compile(regex(pattern), Pattern.DOTALL).matcher(name).find()
@@ -51,7 +51,9 @@ public final class NamePattern {
     return rest[0][0];
   }
 
-  /** As a regular expression that the server's PCRE and Java understand alike. */
+  /**
+   * Converts the pattern to a regular expression that means the same in MongoDB's PCRE and Java.
+   */
   public static String regex(String pattern) {
     StringBuilder regex = new StringBuilder("^");
     for (int i = 0; i < pattern.length(); i++) {

@@ -130,7 +130,7 @@ public interface CopySource extends AutoCloseable {
       boolean exact,
       int rows,
       boolean replaces) {
-    /** Of a first snapshot. */
+    /** Creates a request for a first snapshot, which replaces no rows. */
     public Chunk(Namespace namespace, UUID uuid, Span span, long at, boolean exact, int rows) {
       this(namespace, uuid, span, at, exact, rows, false);
     }

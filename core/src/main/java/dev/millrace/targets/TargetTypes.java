@@ -38,16 +38,14 @@ public final class TargetTypes {
   }
 
   /**
-   * @param word a name or another name, in any letter case
+   * @param word the name or an alias of a type, in any letter case
    */
   public static Optional<TargetType> named(String word) {
     String plain = Words.plain(word);
     return all().stream().filter(type -> names(type).contains(plain)).findFirst();
   }
 
-  /**
-   * For messages: {@code one of mongodb, nats, …}, and where plugins with others are looked for.
-   */
+  /** Lists the type names ({@code one of mongodb, nats, …}) and the plugin folder, for messages. */
   public static String expected() {
     String plugins =
         Plugins.folder()

@@ -26,7 +26,7 @@ public record Trial(String pipeline, Optional<Stored> stored, List<Change.Read> 
   /** An arbitrary position: no stream is opened at it. */
   private static final Position SOMEWHERE = Position.of("8200000001000000012B0229296E04");
 
-  /** Each error requires a new sink. */
+  /** The trial ends after this many errors, because each requires a new sink. */
   private static final int MOST_FAULTS = 5;
 
   public Trial {

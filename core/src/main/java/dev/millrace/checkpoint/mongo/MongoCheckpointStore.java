@@ -42,18 +42,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One document per pipeline in a collection of a MongoDB: {@code {_id: pipeline, format, term,
- * checkpoint, owner, write}}. Every write has majority, is retryable, and names in its filter the
- * term and the write that it follows: what a server that stood still does long after it was given
- * up changes nothing that was written since.
+ * Stores one document per pipeline in a MongoDB collection: {@code {_id: pipeline, format, term,
+ * checkpoint, owner, write}}. Writes are retryable and wait for a majority. Each save filters on
+ * the term and on the id of the previous write. So a save that a stalled server executes late
+ * cannot overwrite a newer one.
  *
- * <p>Reads as well what mongodb-nats-connector left in the same collection, {@code {_id: ObjectId,
- * value: token}}: its latest token is the start of a pipeline that has no position of its own.
+ * <p>Also reads the documents of mongodb-nats-connector in the same collection, {@code {_id:
+ * ObjectId, value: token}}. A pipeline without a position resumes from their newest token.
  */
 public final class MongoCheckpointStore implements CheckpointStore {
   private static final Logger LOG = LoggerFactory.getLogger(MongoCheckpointStore.class);
 
-  /** A majority that does not come must not hold the thread for ever. */
+  /** The timeout keeps a missing majority from blocking the thread for ever. */
   private static final WriteConcern MAJORITY =
       WriteConcern.MAJORITY.withWTimeout(10, TimeUnit.SECONDS);
 
@@ -64,18 +64,18 @@ public final class MongoCheckpointStore implements CheckpointStore {
   private final MongoCollection<BsonDocument> collection;
   private final BsonString id;
 
-  /** Whether it is the source's deployment, where a write of ours moves the stream. */
+  /** Whether the store is in the source deployment, so that its writes advance the stream. */
   private final boolean inSource;
 
   private final BiFunction<MongoException, String, MillraceException> failures;
 
-  /** What this store knows of the document, which it may outlive. */
+  /** The last known state of the document. A save uses it to restore a deleted document. */
   private volatile @Nullable Held held;
 
   private volatile boolean closed;
 
   /**
-   * @param write the id of the last write; none where an older Millrace wrote
+   * @param write the id of the last write; BSON null if an older version of Millrace wrote it
    */
   private record Held(Term term, BsonValue write, @Nullable BsonValue owner) {
     static Held in(BsonDocument found) {
@@ -84,20 +84,20 @@ public final class MongoCheckpointStore implements CheckpointStore {
     }
   }
 
-  /** In the source's deployment. Opens on a client of its own; connects when first used. */
+  /** Creates a store in the source deployment. It has its own client, and connects on first use. */
   public MongoCheckpointStore(String uri, Namespace namespace, String pipeline) {
     this(uri, namespace, pipeline, true, MongoFailures::of);
   }
 
-  /** In the document that a sink writes in the transactions of its rows. */
+  /** Creates a store in a MongoDB target, whose sink writes the same document with each batch. */
   public static MongoCheckpointStore besideRows(String uri, Namespace namespace, String pipeline) {
     return besideRows(uri, namespace, pipeline, MongoFailures::of);
   }
 
   /**
-   * The same.
+   * As {@link #besideRows(String, Namespace, String)}, with the target's own error codes.
    *
-   * @param failures what an exception asks for, of what was being done: a target is not the source
+   * @param failures converts a driver's exception, given a description of the failed operation
    */
   public static MongoCheckpointStore besideRows(
       String uri,
@@ -130,8 +130,8 @@ public final class MongoCheckpointStore implements CheckpointStore {
   public Begun begin(Owner owner) {
     try {
       if (inSource) {
-        // A server that is of no use as a source takes the term all the same, or says less clearly
-        // why not.
+        // Check the server first: an unsuitable source would store the term, or fail with a less
+        // clear error.
         answering(
             "reading the version and the replica set of the server",
             () -> ServerFacts.probe(client));
@@ -146,7 +146,7 @@ public final class MongoCheckpointStore implements CheckpointStore {
     BsonDocument before = newest();
     if (before != null
         && before.getNumber("format", new BsonInt32(0)).intValue() > Checkpoint.FORMAT) {
-      // Reading it says so.
+      // Throws the error for a newer format.
       checkpointIn(new BsonDocument("checkpoint", before));
     }
     WritingSession.end(client, before);
@@ -186,7 +186,7 @@ public final class MongoCheckpointStore implements CheckpointStore {
     return new Begun(termIn(found), checkpoint.isPresent() ? checkpoint : leftByTheConnector());
   }
 
-  /** As the primary has it now, whether or not a majority does: only to be compared with. */
+  /** Reads the document without waiting for a majority. Use the result only for comparisons. */
   private @Nullable BsonDocument newest() {
     return collection.withReadConcern(ReadConcern.LOCAL).find(new BsonDocument("_id", id)).first();
   }
@@ -199,7 +199,7 @@ public final class MongoCheckpointStore implements CheckpointStore {
           if (!inSource) {
             WritingSession.end(client, newest());
           }
-          // A write, so that nothing comes any more of what an earlier connection sent.
+          // Change the write id, so that delayed saves of an earlier connection no longer match.
           BsonDocument found =
               collection.findOneAndUpdate(
                   mine(term),
@@ -223,7 +223,7 @@ public final class MongoCheckpointStore implements CheckpointStore {
               client.startSession(
                   ClientSessionOptions.builder().causallyConsistent(false).build())) {
             while (!isSaved(session, checkpoint)) {
-              // Something that was given up came since; the next time it is known.
+              // Another write, such as a delayed save, came first. The next attempt uses its id.
             }
             return inSource ? Optional.ofNullable(session.getOperationTime()) : Optional.empty();
           }
@@ -231,10 +231,11 @@ public final class MongoCheckpointStore implements CheckpointStore {
   }
 
   /**
-   * Writes it behind the last write that is known here, unless what is there is as far already: a
-   * sink that writes the same document is ahead of who saves here.
+   * Saves the checkpoint if the document still has the last known write id. Also succeeds if the
+   * stored checkpoint is equal or newer, because a sink that writes the same document is ahead of
+   * this store.
    *
-   * @return false where there is another write, known from now on
+   * @return false if another write came first, and the caller must try again
    */
   private boolean isSaved(ClientSession session, Checkpoint checkpoint) {
     Term term = checkpoint.term();
@@ -268,9 +269,9 @@ public final class MongoCheckpointStore implements CheckpointStore {
   }
 
   /**
-   * Puts back a document that somebody removed, as by dropping its database: had anybody begun a
-   * term since, it would be there. (Unless it was removed once more: then the sink's fence
-   * decides.)
+   * Restores a deleted document, for example after its database was dropped. This is safe, because
+   * a newer leader would have created the document again. If that one was deleted too, only the
+   * target's fence can reject this writer.
    */
   private boolean isMadeAgain(ClientSession session, Checkpoint checkpoint, Held next) {
     BsonDocument again =
@@ -385,8 +386,8 @@ public final class MongoCheckpointStore implements CheckpointStore {
   }
 
   /**
-   * The connector's newest token by place in the stream. Its own choice, the highest ObjectId, is
-   * not the newest in time when two of its processes wrote within a second.
+   * Returns the token of mongodb-nats-connector that is latest in the stream. The connector itself
+   * chooses the highest ObjectId, which can be older if two of its processes wrote within a second.
    */
   private Optional<Checkpoint> leftByTheConnector() {
     BsonDocument newest = newestOfTheConnector("^(82([0-9A-Fa-f]{2}){11,})$");
@@ -419,7 +420,7 @@ public final class MongoCheckpointStore implements CheckpointStore {
     } catch (MongoException e) {
       throw closed ? MongoFailures.closed(doing, e) : failures.apply(e, doing);
     } catch (IllegalStateException e) {
-      // What the driver says of a client that is closed; anything else is a fault of ours.
+      // The driver throws this if the client is closed. Otherwise it is a bug in Millrace.
       throw closed ? MongoFailures.closed(doing, e) : e;
     }
   }

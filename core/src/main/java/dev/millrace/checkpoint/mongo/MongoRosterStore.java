@@ -48,7 +48,7 @@ public final class MongoRosterStore implements RosterStore {
   private final MongoCollection<BsonDocument> collection;
   private final BsonDocument id;
 
-  /** Opens on a client of its own; connects when first used. */
+  /** Creates a store that has its own client, and connects on first use. */
   public MongoRosterStore(String uri, Namespace namespace, String cluster) {
     this.client = MongoClients.connect(uri);
     this.collection =
@@ -141,7 +141,7 @@ public final class MongoRosterStore implements RosterStore {
             if (e.getError().getCategory() != ErrorCategory.DUPLICATE_KEY) {
               throw e;
             }
-            // Two that are the first: one of them made the document.
+            // Another instance created the document at the same time.
             return collection.updateOne(id, update);
           }
         });
@@ -192,7 +192,7 @@ public final class MongoRosterStore implements RosterStore {
     } catch (MongoException e) {
       throw MongoFailures.of(e, doing);
     } catch (IllegalStateException e) {
-      // What the driver says of a client that is closed.
+      // The driver throws this if the client is closed.
       throw MongoFailures.closed(doing, e);
     }
   }

@@ -10,21 +10,21 @@ import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The session that a sink writes its rows through, noted in the document that its transactions
- * write as well. One that was killed leaves a transaction open, and who wants to write the document
- * next would wait for a minute ({@code transactionLifetimeLimitSeconds}).
+ * Ends the MongoDB session of a previous sink, whose id is in the checkpoint document. A killed
+ * process leaves its transaction open. That would block the next write of this document for a
+ * minute ({@code transactionLifetimeLimitSeconds}).
  */
 public final class WritingSession {
-  /** The session's id, in the document. */
+  /** The field of the checkpoint document that has the session's id. */
   public static final String FIELD = "session";
 
   private WritingSession() {}
 
   /**
-   * Ends what it has open; to a session that has nothing open it does nothing. Anybody may do that
-   * to sessions of the same user.
+   * Aborts the session's open transaction, if it has one. Users need no privilege to end their own
+   * sessions.
    *
-   * @param state as it is before it is taken; null where there is none
+   * @param state the checkpoint document before the takeover; null if it does not exist
    */
   public static void end(MongoClient client, @Nullable BsonDocument state) {
     BsonValue session = state == null ? null : state.get(FIELD);

@@ -12,17 +12,16 @@ import org.bson.BsonDocument;
 import org.bson.BsonValue;
 
 /**
- * How changes of documents are delivered to a target that writes them as events, rather than
- * keeping a table of documents.
+ * Selects the changes for a target that writes change events, rather than a table of documents.
  *
- * @param events which are delivered, as a query on change events; empty for all. The others are
- *     left out and change nothing, while a {@link Subset} deletes a document that leaves it.
- * @param snapshot which documents a snapshot delivers, as a query on them; empty for all
- * @param keepsUpdates whether an update that comes without a document, because that was deleted
- *     before it was looked up or has no post-image, stays as it is; otherwise the document is
- *     looked up again, and the update becomes a delete if there is none
- * @param keepsDeletes whether a delete on a sharded cluster stays as it is although its {@code _id}
- *     lives on. That is right for records whose key includes the shard key
+ * @param events a query that change events must match; empty for all. Other events are skipped,
+ *     whereas a {@link Subset} deletes a document that no longer matches.
+ * @param snapshot a query that the documents of a snapshot must match; empty for all
+ * @param keepsUpdates whether an update is delivered even without its document, which was deleted
+ *     before the lookup or has no post-image. If false, Millrace looks the document up again, and
+ *     delivers a delete if it finds none.
+ * @param keepsDeletes whether a delete on a sharded cluster is delivered although a document with
+ *     its {@code _id} still exists. Use it if the key of a record includes the shard key.
  * @param snapshotOf as {@code snapshot}, for one collection; a document must match both
  * @param laterSnapshotOf a further query for all snapshots but the first, as after a rename
  */
@@ -43,7 +42,7 @@ public record EventRules(
   public static final EventRules NONE =
       new EventRules(new BsonDocument(), new BsonDocument(), false);
 
-  /** For records that are known by their {@code _id}. */
+  /** Creates rules for records whose key is the {@code _id} alone. */
   public EventRules(BsonDocument events, BsonDocument snapshot, boolean keepsUpdates) {
     this(events, snapshot, keepsUpdates, false);
   }
@@ -64,7 +63,7 @@ public record EventRules(
     this(events, snapshot, keepsUpdates, keepsDeletes, snapshotOf, ALL_DOCUMENTS);
   }
 
-  /** The same with another {@link #laterSnapshotOf}. */
+  /** Returns a copy with another {@link #laterSnapshotOf}. */
   public EventRules withLaterSnapshots(Function<Namespace, BsonDocument> queries) {
     return new EventRules(events, snapshot, keepsUpdates, keepsDeletes, snapshotOf, queries);
   }
@@ -112,7 +111,7 @@ public record EventRules(
     return ofSnapshot(subset, collection, new BsonDocument());
   }
 
-  /** Those of them that a further query finds. */
+  /** Narrows a subset to the documents that match the snapshot queries and {@code further}. */
   @Internal
   public Subset ofSnapshot(Subset subset, Namespace collection, BsonDocument further) {
     List<BsonDocument> queries =
@@ -123,7 +122,7 @@ public record EventRules(
       return subset;
     }
     BsonDocument both = subset.filter().clone();
-    // As one condition, so that none of its fields takes the place of another condition's.
+    // Nest the queries in $and, so that conditions on the same field do not overwrite each other.
     both.append("$and", new BsonArray(queries));
     return new Subset(both, subset.projection());
   }

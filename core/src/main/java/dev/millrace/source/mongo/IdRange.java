@@ -12,12 +12,12 @@ import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A half-open range of {@code _id}s in BSON's order, which has a place for each type. So ranges
- * that follow each other have every document exactly once. They do not in a collection with a
- * collation of its own: a snapshot compares texts by that, a change stream does not.
+ * A half-open range of {@code _id}s in BSON's order, which covers all types. So adjacent ranges
+ * contain every document exactly once. This does not hold if the collection has a collation: a
+ * snapshot compares strings with it, and a change stream does not.
  *
- * @param from the first one in it; null if it has no lower bound
- * @param to the first one after it; null if it has no upper bound
+ * @param from the inclusive lower bound; null for none
+ * @param to the exclusive upper bound; null for none
  */
 public record IdRange(@Nullable BsonValue from, @Nullable BsonValue to) {
   public static final IdRange ALL = new IdRange(null, null);
@@ -41,8 +41,8 @@ public record IdRange(@Nullable BsonValue from, @Nullable BsonValue to) {
   }
 
   /**
-   * An expression that is true of the events of its documents. A plain query compares only values
-   * of the same type.
+   * Returns an aggregation expression that matches the events of this range. A plain query would
+   * compare only values of the same type.
    */
   @Internal
   public BsonDocument expression() {

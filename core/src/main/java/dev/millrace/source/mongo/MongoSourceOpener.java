@@ -208,7 +208,7 @@ public final class MongoSourceOpener implements SourceOpener {
     }
   }
 
-  /** Opens at the position's cluster time and drops what it already covers. */
+  /** Opens the stream at the position's cluster time, and skips the events up to the position. */
   private static Source byTime(MongoSource.Context context, Position position) {
     From time = new From.Time(new BsonTimestamp(position.clusterTime()));
     return new MongoSource(context, time, position);

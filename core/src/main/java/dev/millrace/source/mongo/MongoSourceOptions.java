@@ -46,7 +46,7 @@ public record MongoSourceOptions(
     operations = Set.copyOf(operations);
   }
 
-  /** With all documents of the subset. */
+  /** Creates options that follow the whole range of {@code _id}s. */
   public MongoSourceOptions(
       String uri,
       Scope scope,
@@ -116,7 +116,7 @@ public record MongoSourceOptions(
     return with(new Scope(scope.database(), scope.patterns(), own, scope.removed()), range);
   }
 
-  /** The same for other collections, or for other documents of them. */
+  /** Returns a copy with another scope and range of {@code _id}s. */
   public MongoSourceOptions with(Scope next, IdRange documents) {
     return with(next, fullDocument, documents);
   }
@@ -160,7 +160,7 @@ public record MongoSourceOptions(
         : redacted(e);
   }
 
-  /** Whether the server ends the stream at an event that it has no image of. */
+  /** Whether the stream fails if an event lacks its pre-image or post-image. */
   @Internal
   public boolean requiresImages() {
     return fullDocument == FullDocument.POST_IMAGE || preImage == PreImage.REQUIRED;

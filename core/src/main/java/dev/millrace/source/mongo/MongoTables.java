@@ -52,7 +52,7 @@ public final class MongoTables implements Tables {
   private final String uri;
   private final MongoClient client;
 
-  /** Connects when first asked. */
+  /** Connects on first use. */
   public MongoTables(String uri) {
     this.uri = uri;
     this.client = MongoClients.withOneConnection(uri);

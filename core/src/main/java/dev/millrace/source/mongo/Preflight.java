@@ -225,7 +225,7 @@ public final class Preflight {
     });
   }
 
-  /** Views and time series that a pattern includes; to name one is an error. */
+  /** Warns of views and time series that a pattern includes. Naming one is a separate error. */
   private void notReplicated(MongoClient client) {
     Scope scope = options.scope();
     List<String> names = new ArrayList<>();

@@ -49,7 +49,7 @@ final class Privileges {
               .getDocument("authInfo");
     } catch (MongoCommandException e) {
       if (MongoFailures.isRefusedByAtlas(e)) {
-        // Opening the change stream shows whether the user may.
+        // The later check of the change stream reveals missing privileges.
         return;
       }
       throw e;

@@ -27,16 +27,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The types in the {@code $jsonSchema} of a collection's validator, and samples of its documents.
- * Connects when first asked.
+ * Reads field types from the {@code $jsonSchema} of a collection's validator, and samples its
+ * documents. Connects on first use.
  */
 public final class SchemaTypes implements DeclaredTypes {
   private static final Logger LOG = LoggerFactory.getLogger(SchemaTypes.class);
 
-  /** After so many requests in one period, thousands of tables are probably being created. */
+  /**
+   * After this many requests in one period, the whole database is listed at once: the target is
+   * probably creating thousands of tables.
+   */
   private static final int SINGLE_REQUESTS = 20;
 
-  /** Types are at most so old. */
+  /** The period after which cached types and request counts are discarded. */
   private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   /** The target asks inside a transaction, which must not stay idle for long. */
@@ -46,10 +49,10 @@ public final class SchemaTypes implements DeclaredTypes {
   private final Set<Operation> delivered;
   private final LongSupplier nanoClock;
 
-  /** By database, in this period. */
+  /** The number of listings in this period, by database. */
   private final Map<String, Integer> requests = new HashMap<>();
 
-  /** Read in this period, and not asked for yet. */
+  /** The field types that were listed in this period, and not requested yet. */
   private final Map<Namespace, Map<String, ColumnType>> listed = new HashMap<>();
 
   private long periodStart;
@@ -91,7 +94,7 @@ public final class SchemaTypes implements DeclaredTypes {
           .forEach(field -> types.remove(field.names().getFirst()));
       return types;
     } catch (RuntimeException e) {
-      // The documents choose the types then, as without a validator.
+      // The target then infers the types from the documents, as without a validator.
       LOG.debug("reading the validator of {}", namespace, e);
       return Map.of();
     }
@@ -161,7 +164,7 @@ public final class SchemaTypes implements DeclaredTypes {
     }
   }
 
-  /** This collection; at most once in a period, all of its database. */
+  /** Caches the collection's types or, at most once in a period, those of its whole database. */
   private void list(Namespace namespace) {
 
     String database = namespace.database();

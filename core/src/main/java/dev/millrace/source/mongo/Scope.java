@@ -62,14 +62,14 @@ public record Scope(
     return new Scope(database, next, own, without);
   }
 
-  /** Whether some collection may match both; true where that is not known. */
+  /** Whether a collection may match both names or patterns. Two patterns are assumed to overlap. */
   private static boolean meets(String one, String other) {
     return NamePattern.matches(one, other)
         || NamePattern.matches(other, one)
         || (NamePattern.isPattern(one) && NamePattern.isPattern(other));
   }
 
-  /** Whether the stream is over the deployment. */
+  /** Whether the pipeline follows the whole deployment, rather than one database. */
   @Internal
   public boolean isDeployment() {
     return database == null;
@@ -125,7 +125,8 @@ public record Scope(
   }
 
   /**
-   * The configuration gives a name that begins with its database in both forms; messages need one.
+   * Whether this is a name like {@code shop.users}, and {@code users} is listed too. The
+   * configuration adds both forms, but messages should show only one.
    */
   boolean isSecondSpelling(String name, Collection<String> among) {
     return database != null

@@ -24,14 +24,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds names in the configuration that match nothing in MongoDB: a misspelt one has no effect.
- * Reports nothing that the user may not look at.
+ * Skips a check if the MongoDB user lacks the privilege for it.
  */
 final class UnusedRules {
   private static final String READABLE =
       "fields that are meant to be private may reach the target readable, because ";
   private static final int SAMPLED_DOCUMENTS = 1_000;
 
-  /** With more, a field is not looked for. */
+  /** The search for a private field is skipped if it applies to more collections than this. */
   private static final int MOST_COLLECTIONS = 200;
 
   private final MongoClient client;
@@ -54,7 +54,7 @@ final class UnusedRules {
             .map(why -> Finding.warning("MR-PRIVATE-UNUSED", READABLE + why)));
   }
 
-  /** Patterns only; {@link Preflight} looks each name up. */
+  /** Reports source patterns that match nothing. {@link Preflight} checks the plain names. */
   List<Finding> ofSourcePatterns() {
     return ifAllowed(() ->
         unmatched(
@@ -65,8 +65,8 @@ final class UnusedRules {
   }
 
   /**
-   * The opposite: {@code shop.users} matches a collection of that whole name, and {@code users}
-   * too.
+   * Reports names that match two collections: {@code shop.users} matches a collection with that
+   * whole name, and {@code users} too.
    */
   List<Finding> ofAmbiguousNames() {
     return ifAllowed(() ->
@@ -87,7 +87,7 @@ final class UnusedRules {
     return existing().stream().anyMatch(name -> matches(pattern, name));
   }
 
-  /** Targets take a name with or without its database in every pipeline. */
+  /** Reports names in a target's setting that match nothing, with or without their database. */
   List<Finding> ofTarget(String setting, Collection<String> patterns) {
     return ifAllowed(() ->
         unmatched(
@@ -163,7 +163,10 @@ final class UnusedRules {
         && places.stream().anyMatch(name -> sampleHas(name, Filters.empty()));
   }
 
-  /** The last documents by {@code _id} are usually the newest. No value leaves the server. */
+  /**
+   * Whether a document of a sample matches the filter. The sample has the highest {@code _id}s,
+   * which are usually the newest. The server returns only a count, so no private value leaves it.
+   */
   private boolean sampleHas(Namespace name, Bson filter) {
     return client
             .getDatabase(name.database())
