@@ -191,7 +191,10 @@ final class CrateCatalog {
         "MR-CRATE-TABLE-GONE", "table %s no longer exists".formatted(name), null);
   }
 
-  /** A name that no other collection has: as configured, then with the database, then with more. */
+  /**
+   * Returns an unused table name. Tries the configured one, then {@code database.collection}, then
+   * that with leading underscores.
+   */
   private String freeName(Namespace namespace) {
     String name = TableNames.fitting(config.tables().name().of(namespace));
     if (!isTaken(name)) {

@@ -67,8 +67,9 @@ final class CrateFailures {
   }
 
   /**
-   * 5000 and up: shards or nodes away, a query killed, memory short. 4040 is a shard that a node
-   * which starts does not have yet; for others around it something is not known there yet.
+   * Whether the error means that CrateDB is temporarily unavailable. Codes from 5000 report missing
+   * shards or nodes, a killed query or a lack of memory. A starting node returns 4040 to 4049 for
+   * shards and other objects that it does not know yet.
    */
   private static boolean isOfServer(int code) {
     return (code >= 5000 && code < 6000) || (code >= 4040 && code < 4050);

@@ -81,7 +81,7 @@ public final class CrateSink implements TableSink, DeadLetterSink, SuspendingSin
   }
 
   /**
-   * Opens it; the first connection is made by {@link #fence}.
+   * Creates a sink, which first connects in {@link #fence}.
    *
    * @param pipeline the name of its row in {@code millrace_state}
    */
@@ -89,7 +89,7 @@ public final class CrateSink implements TableSink, DeadLetterSink, SuspendingSin
     return new CrateSink(config, pipeline);
   }
 
-  /** The pipeline's dead letters in the schema; the first connection is made when they are read. */
+  /** Opens the pipeline's dead letters. The store connects on first use. */
   public static DeadLetterStore letters(CrateTarget config, String pipeline) {
     return new CrateDeadLetterStore(new CrateClient(config), config.schema(), pipeline);
   }

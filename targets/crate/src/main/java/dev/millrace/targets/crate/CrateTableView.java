@@ -20,11 +20,11 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
- * What {@link CrateSink} wrote. Rows are looked up by their ids, which finds them at once; keys are
- * listed by what is searchable, so that is brought up to date when a listing begins.
+ * Reads the tables of {@link CrateSink} for {@code millrace verify}. A lookup by id sees a new row
+ * at once. A listing of keys sees only refreshed rows, so it begins by refreshing the table.
  */
 final class CrateTableView implements TableView {
-  /** As many as {@link CrateTable} asks for. */
+  /** The number of ids in one query, as in {@link CrateTable}. */
   private static final int KEYS_AT_ONCE = 100;
 
   private final CrateClient client;
@@ -33,7 +33,7 @@ final class CrateTableView implements TableView {
   private final CatalogEntries entries;
   private final DeadLetterTable letters;
 
-  /** As tables were when one of their listings began. */
+  /** Caches each collection's table until the next listing of its keys begins. */
   private final Map<Namespace, Optional<Found>> known = new HashMap<>();
 
   CrateTableView(CrateTarget config, Function<RawValue, String> key, String pipeline) {
@@ -45,7 +45,7 @@ final class CrateTableView implements TableView {
   }
 
   /**
-   * @param isMarking whether rows may be only marked as deleted
+   * @param isMarking whether the table has {@code deleted_at}, for soft deletes
    */
   private record Found(String name, String quoted, boolean isMarking) {}
 
@@ -110,13 +110,13 @@ final class CrateTableView implements TableView {
     }
   }
 
-  /** The ids and these columns of some rows. */
+  /** Reads the id and these columns of the rows with these keys. */
   private Collection<JsonNode> select(Found table, String columns, List<String> keys) {
     return client
         .run(
             "reading rows from",
             table.name(),
-            // By ids and nothing else, or only what is searchable is found.
+            // Filter only by id. With a further condition, CrateDB finds only refreshed rows.
             "SELECT oid, %s FROM %s WHERE oid = ?%s"
                 .formatted(columns, table.quoted(), " OR oid = ?".repeat(keys.size() - 1)),
             keys.toArray())
@@ -124,7 +124,9 @@ final class CrateTableView implements TableView {
         .values();
   }
 
-  /** The document from where it is whole. */
+  /**
+   * Returns the whole document: from {@code data_misfit} if that is set, else from {@code data}.
+   */
   private static byte @Nullable [] whole(JsonNode data, JsonNode misfit) {
     if (!misfit.isNull()) {
       return misfit.asString().getBytes(StandardCharsets.UTF_8);
@@ -159,7 +161,7 @@ final class CrateTableView implements TableView {
     }
   }
 
-  /** Empty where it was dropped, or is none of ours: then it has no rows of the collection. */
+  /** Returns the collection's table; empty if it is missing or lacks Millrace's columns. */
   private Optional<Found> table(Namespace namespace) {
     return known.computeIfAbsent(namespace, this::find);
   }
