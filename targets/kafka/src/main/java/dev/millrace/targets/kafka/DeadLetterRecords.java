@@ -22,7 +22,7 @@ import org.bson.BsonValue;
  * tombstone deletes its dead letter.
  */
 final class DeadLetterRecords {
-  /** Characters of an {@code _id} that a record has room for. */
+  /** The longest {@code _id}, in characters, that a dead letter stores. */
   private static final int MOST_KEY = 100_000;
 
   /** By collection, then by id. */

@@ -139,7 +139,9 @@ final class KafkaCheck {
     missing.add(name);
   }
 
-  /** It is created for the first dead letter, and the pipeline runs until then. */
+  /**
+   * Reports only a warning, because the pipeline needs no such topic until its first dead letter.
+   */
   private void checkMissingDeadLetterTopic() throws ExecutionException, InterruptedException {
     try {
       if (config.misfits() == MisfitPolicy.DEAD_LETTER) {
@@ -175,7 +177,7 @@ final class KafkaCheck {
       if (e.getCause() instanceof TransactionalIdAuthorizationException) {
         throw e;
       }
-      // A broker older than 3.0 does not tell.
+      // A broker older than 3.0 cannot describe transactions, so the id counts as used.
       return e.getCause() instanceof TransactionalIdNotFoundException;
     }
   }

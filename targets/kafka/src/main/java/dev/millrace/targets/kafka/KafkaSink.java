@@ -33,18 +33,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Delivers each batch as one Kafka transaction, which also writes the state. Two things keep an
- * older instance out. The broker rejects its producer as soon as a newer one has taken the
- * transactional id, and ends the transaction that it left open. And the state has the term: who
- * finds a higher one there does not take the id back.
+ * Writes each batch and the pipeline's state in one Kafka transaction.
  *
- * <p>After any doubt the sink is closed. Whoever starts again reads the state, and so learns
- * whether the last transaction was committed.
+ * <p>Two rules fence an old leader. When a new producer takes the transactional id, the broker
+ * rejects the old one and ends its open transaction. And an instance that finds a higher term in
+ * the state does not take the id back.
+ *
+ * <p>If the outcome of a write is unknown, the engine closes the sink. The next start reads the
+ * state, which shows whether the last transaction was committed.
  */
 final class KafkaSink implements DeadLetterSink, SuspendingSink {
   private static final Logger LOG = LoggerFactory.getLogger(KafkaSink.class);
 
-  /** What the producer may take to end its transaction, which consumers would else wait for. */
+  /** How long a closing producer may take to end its transaction. An open one blocks consumers. */
   private static final Duration CLOSING = Duration.ofSeconds(1);
 
   private final KafkaTarget config;
@@ -66,10 +67,10 @@ final class KafkaSink implements DeadLetterSink, SuspendingSink {
   /** Why the pipeline has to start again; null while the topics are as they were. */
   private volatile @Nullable MillraceException changed;
 
-  /** Whether {@link #fence} has reported a lost position: to call it again accepts that. */
+  /** Whether {@link #fence} has reported a lost position. The next call then accepts the loss. */
   private boolean isLossReported;
 
-  /** What there is once the pipeline was taken over. */
+  /** The state that exists only after {@link #fence}. */
   private static final class Taken {
     final TransactionWriter writer;
     final Term term;
@@ -105,11 +106,11 @@ final class KafkaSink implements DeadLetterSink, SuspendingSink {
     StateTopic state = new StateTopic(config.stateTopic());
     TopicFacts stateTopic = topics.ensureOwn(config.stateTopic());
     warnings.log(stateTopic.name(), TopicCatalog.Topic.of(stateTopic), stateTopic);
-    // A newer instance is not even disturbed.
+    // Check the term first: taking the transactional id would interrupt a newer leader.
     refuseOlder(term, readers.with(state::glance));
     Producer<byte[], byte[]> next = open();
     next.initTransactions();
-    // From here on no other producer writes, and what it wrote is committed or aborted.
+    // Earlier producers are now fenced, and their transactions are committed or aborted.
     StateTopic.State found = readers.with(state::read);
     refuseOlder(term, found);
     Optional<Checkpoint> holding = holding(found, stored);
@@ -174,12 +175,12 @@ final class KafkaSink implements DeadLetterSink, SuspendingSink {
     }
   }
 
-  /** The watch of a sink that was fenced, which tests step without its pauses. */
+  /** Returns the topic watch that {@link #fence} started, so that tests can step it. */
   synchronized TopicWatch watch() {
     return Objects.requireNonNull(watch);
   }
 
-  /** Ends the waiting delivery too: the producer would wait for a topic that was deleted. */
+  /** Fails later batches and the one in flight, whose producer would wait for a deleted topic. */
   private void fail(MillraceException reason) {
     changed = reason;
     underWay.ifPresent(it -> it.cancel(true));
@@ -220,7 +221,7 @@ final class KafkaSink implements DeadLetterSink, SuspendingSink {
     return true;
   }
 
-  /** Not into another topic: that gets a snapshot of its own. */
+  /** True only if all change events share one topic. Another topic needs its own snapshot. */
   @Override
   public boolean movesRenamed() {
     return config.value() == ValueForm.EVENT && config.topics().isOne();
@@ -316,7 +317,7 @@ final class KafkaSink implements DeadLetterSink, SuspendingSink {
         "MR-KAFKA-CLOSED", "the connection to %s was closed".formatted(config.where()), e);
   }
 
-  /** The waiting delivery ends first, whatever Kafka does. */
+  /** Cancels the batch in flight first, so that its caller returns even if Kafka hangs. */
   @Override
   public void close() {
     closed = true;

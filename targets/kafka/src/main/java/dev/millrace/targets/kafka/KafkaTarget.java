@@ -18,13 +18,13 @@ import java.util.Optional;
 /**
  * Topics of a Kafka cluster.
  *
- * @param servers {@code host:port}, of which any leads to the cluster
+ * @param servers the bootstrap servers, as {@code host:port}
  * @param stateTopic has the resume position; its name is also the producer's transactional id
  * @param tombstones whether a tombstone follows the event of a delete
  * @param partitions of a topic that Millrace creates; 0 for the broker's default
  * @param replicas of a topic that Millrace creates; 0 for the broker's default
  * @param misfits what happens to a document that Kafka rejects
- * @param properties of Kafka's own clients
+ * @param properties further settings for the Kafka clients
  */
 record KafkaTarget(
     List<String> servers,
@@ -46,12 +46,11 @@ record KafkaTarget(
     properties = Map.copyOf(properties);
   }
 
-  /** For messages. */
+  /** Names the cluster in messages. */
   String where() {
     return "Kafka at " + String.join(",", servers);
   }
 
-  /** Has the documents that Kafka rejected. */
   String deadLetterTopic() {
     return stateTopic + ".dead-letters";
   }
@@ -66,7 +65,7 @@ record KafkaTarget(
     return value == ValueForm.DOCUMENT || isOwn(topic);
   }
 
-  /** What a person types to change a setting of a topic. */
+  /** Returns the shell command that changes a setting of a topic, for messages. */
   String alterCommand(String topic, String setting) {
     return "kafka-configs.sh --bootstrap-server %s --alter --topic %s --add-config %s"
         .formatted(servers.getFirst(), topic, setting);

@@ -24,11 +24,12 @@ final class LargeRecords {
   }
 
   /**
-   * Replaces the record that Kafka rejected, and those that it would reject too: each rejection
-   * costs a transaction. These exceed the limit of the topic, or are no smaller than the rejected
-   * one, both with and without compression, which a topic can undo.
+   * Replaces the rejected record by a dead letter. Each rejection costs a transaction, so this also
+   * replaces the records that Kafka would reject next: those over the topic's limit, and those at
+   * least as large as the rejected one. The latter must hold with and without compression, because
+   * a topic may store records uncompressed.
    *
-   * @param topic its name in Kafka
+   * @param topic the topic's name in Kafka
    */
   void replace(List<Outgoing> records, Outgoing.OfDocument rejected, String topic)
       throws ExecutionException, InterruptedException {
@@ -67,7 +68,10 @@ final class LargeRecords {
     }
   }
 
-  /** None if it is unknown, or if the producer compresses at another level than this class. */
+  /**
+   * Returns the topic's size limit in bytes. Returns {@code Long.MAX_VALUE} if it is unknown, or if
+   * a configured compression level makes {@link #batchBytes} inexact.
+   */
   private long limit(String topic) throws ExecutionException, InterruptedException {
     return config.properties().containsKey("compression." + config.compression().type() + ".level")
         ? Long.MAX_VALUE
@@ -78,7 +82,7 @@ final class LargeRecords {
             .orElse(Long.MAX_VALUE);
   }
 
-  /** What the broker compares with its limit if the record is sent alone. */
+  /** Returns the compressed size of the record if it is sent alone. The broker limits this size. */
   private int batchBytes(Outgoing.OfDocument record) {
     return MemoryRecords.withRecords(
             org.apache.kafka.common.compress.Compression.of(config.compression().type()).build(),
@@ -117,7 +121,7 @@ final class LargeRecords {
         : key;
   }
 
-  /** For a record that no dead letter can replace. */
+  /** Returns the error for an oversized record that has no document, and so no dead letter. */
   MillraceException failure(String topic, StateTopic.Next state) {
     return topic.equals(config.stateTopic())
         ? Failure.fatal(

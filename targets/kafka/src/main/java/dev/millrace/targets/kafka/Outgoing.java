@@ -9,19 +9,19 @@ import org.jspecify.annotations.Nullable;
 
 /** An item that a batch writes to Kafka. */
 sealed interface Outgoing {
-  /** What headers and objects take, roughly. */
+  /** The estimated bytes of a record's headers and Java objects. */
   int RECORD_BYTES = 200;
 
-  /** Bytes held. */
+  /** The approximate memory that this item occupies. */
   long bytes();
 
-  /** What it says of a whole collection. */
+  /** The item's effect on a whole collection. */
   default CollectionChange collection() {
     return CollectionChange.None.NONE;
   }
 
   /**
-   * A record of one document, in the partition that its key leads to.
+   * A record of one document. Its key determines the partition.
    *
    * @param value null for a tombstone
    * @param document from which a dead letter is made if Kafka rejects the record
@@ -47,7 +47,10 @@ sealed interface Outgoing {
     }
   }
 
-  /** A record about all documents before it, and so in each partition of each topic. */
+  /**
+   * A record about a whole collection. It goes to every partition of its topics, so that it follows
+   * all earlier records of the documents.
+   */
   @SuppressWarnings("ArrayRecordComponent") // never compared
   record OfCollection(
       List<String> topics,
@@ -62,7 +65,7 @@ sealed interface Outgoing {
     }
   }
 
-  /** Tombstones for documents that are no longer there, as the topics have them. */
+  /** Requests tombstones for the documents that a change removes. The topics supply their keys. */
   record Tombstones(CollectionChange collection) implements Outgoing {
     @Override
     public long bytes() {
@@ -70,7 +73,7 @@ sealed interface Outgoing {
     }
   }
 
-  /** News of a collection for which this form has no record. */
+  /** A change of a collection for which the configured value format has no record. */
   record Unwritten(CollectionChange collection) implements Outgoing {
     @Override
     public long bytes() {
@@ -78,7 +81,7 @@ sealed interface Outgoing {
     }
   }
 
-  /** A document that no record can hold. */
+  /** The dead letter of a document that cannot be written as a record. */
   record Rejected(DeadLetter letter, boolean isRetry) implements Outgoing {
     @Override
     public long bytes() {
@@ -89,17 +92,17 @@ sealed interface Outgoing {
   /**
    * Which document changed, and how.
    *
-   * @param id as dead letters have it
+   * @param id the id that its dead letter would have
    * @param time the cluster time, as the server's 64 bits
-   * @param operation as {@code insert}
+   * @param operation such as {@code insert}
    * @param isRetry whether this is the automatic retry of a dead letter
    */
   record DocumentChange(
       Namespace namespace, String id, long time, String operation, boolean isRetry) {}
 
-  /** What becomes of all documents of a collection. */
+  /** A change that affects all documents of a collection. */
   sealed interface CollectionChange {
-    /** Nothing. */
+    /** No collection changes as a whole. */
     enum None implements CollectionChange {
       NONE,
       /** The pipeline reached a commit point. */
@@ -113,22 +116,22 @@ sealed interface Outgoing {
     }
 
     /**
-     * A new snapshot of them begins.
+     * A new snapshot of the collection begins.
      *
      * @param since as in {@link Swept}
      */
     record Reset(Namespace namespace, long since) implements CollectionChange {}
 
-    /** They are gone. */
+    /** The collection was dropped, or the database if the collection's name is empty. */
     record Dropped(Namespace namespace) implements CollectionChange {}
 
-    /** They have another name, and those that had it before are gone. */
+    /** The collection was renamed, and replaces any collection that had the new name. */
     record Renamed(Namespace from, Namespace to) implements CollectionChange {}
 
     /**
-     * Those that neither a snapshot nor the stream wrote since this cluster time are gone.
+     * A snapshot is complete. Documents that were not written since it began no longer exist.
      *
-     * @param since as the server's 64 bits
+     * @param since the cluster time at which it began, as the server's 64 bits
      */
     record Swept(Namespace namespace, long since) implements CollectionChange {}
   }

@@ -17,12 +17,12 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Makes records of changes. For one thread. */
+/** Converts changes to Kafka records. Not thread-safe. */
 abstract class RecordMaker {
   /** A key with fewer characters is never hashed in the id of a dead letter. */
   private static final int SHORT_KEY = 600;
 
-  /** Collections may come and go for ever. */
+  /** Limits the cache of topic names, because the source may keep creating collections. */
   private static final int MOST_KNOWN = 10_000;
 
   final JsonMode mode;
@@ -31,16 +31,16 @@ abstract class RecordMaker {
   private final String pipelineTopic;
   private final HeaderMaker headers;
 
-  /** Making a topic's name takes longer than looking it up. */
+  /** Caches the topic name of each collection. */
   private final Map<Namespace, String> known = new HashMap<>();
 
-  /** Rows that were read together have the same one. */
+  /** Caches the version of the last snapshot row. Rows that were read together share it. */
   private String copyVersion = "";
 
   private long copiedAt = -1;
 
   /**
-   * @param pipelineTopic gets what is of no collection
+   * @param pipelineTopic the topic for records that belong to no collection
    */
   RecordMaker(KafkaTarget config, String pipeline, String pipelineTopic) {
     this.mode = config.json();
@@ -49,7 +49,7 @@ abstract class RecordMaker {
     this.headers = new HeaderMaker(config.headers(), pipeline);
   }
 
-  /** As the configuration wants them. */
+  /** Returns the converter for the configured value format. */
   static RecordMaker of(KafkaTarget config, String pipeline) {
     return switch (config.value()) {
       case EVENT -> new EventRecords(config, pipeline);
@@ -58,15 +58,15 @@ abstract class RecordMaker {
   }
 
   /**
-   * The records of a change, in order; none of one without news.
+   * Returns the records of a change, in order. A change may have none.
    *
-   * @throws MalformedBsonException for a change whose bytes are no BSON
-   * @throws dev.millrace.model.MillraceException {@code Fatal} for one that records of this form
-   *     cannot tell
+   * @throws MalformedBsonException if the change is not valid BSON
+   * @throws dev.millrace.model.MillraceException {@code Fatal} if this value format cannot
+   *     represent the change
    */
   abstract List<Outgoing> make(Change change);
 
-  /** Of a change of the stream, with the JSON that is written as its value. */
+  /** Creates the record of a change event. Its value, if any, must already be in {@link #json}. */
   final Outgoing.OfDocument streamed(Change.OnDocument change, Event event, boolean hasValue) {
     return document(
         change,
@@ -76,7 +76,7 @@ abstract class RecordMaker {
         hasValue ? json.toByteArray() : null);
   }
 
-  /** Of a document as a snapshot read it. */
+  /** As {@link #streamed}, for a document that was read at the cluster time {@code at}. */
   final Outgoing.OfDocument read(
       Change.OnDocument change, String operation, long at, boolean hasValue) {
     return document(change, operation, afterAll(at), at, hasValue ? json.toByteArray() : null);
@@ -121,12 +121,12 @@ abstract class RecordMaker {
     return topic;
   }
 
-  /** In keys, where documents of several collections share a topic. */
+  /** Returns the key prefix that separates collections in a shared topic. */
   static String prefix(Namespace namespace) {
     return TopicNames.legal(namespace.toString()) + "/";
   }
 
-  /** With the JSON that is written as its value. */
+  /** Creates a record about a whole collection. Its value must already be in {@link #json}. */
   final Outgoing.OfCollection collection(
       String operation, Namespace namespace, long time, CollectionChange change) {
     List<String> places =
@@ -141,14 +141,17 @@ abstract class RecordMaker {
         change);
   }
 
-  /** That of no document: a single {@code $} announces a type, and there is none of this name. */
+  /**
+   * Returns a key that no document can have. In document keys, a single {@code $} begins the name
+   * of a type, and no type is named like an operation.
+   */
   private static byte[] key(String operation, Namespace namespace) {
     JsonBuffer key = new JsonBuffer(64);
     key.ascii("{\"$").ascii(operation).ascii("\": ").quoted(name(namespace)).ascii('}');
     return key.toByteArray();
   }
 
-  /** Of a collection, a database, or nothing. */
+  /** Returns {@code database.collection}, or only the database, which may be empty too. */
   static String name(Namespace namespace) {
     return namespace.collection().isEmpty() ? namespace.database() : namespace.toString();
   }

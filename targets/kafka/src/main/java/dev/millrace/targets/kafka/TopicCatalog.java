@@ -16,8 +16,8 @@ import org.bson.BsonString;
 import org.bson.BsonTimestamp;
 
 /**
- * What the pipeline has written where. It is stored with the resume position, so that a start can
- * tell what happened to the topics since.
+ * Lists the topics that the pipeline has written to. It is stored with the resume position, so that
+ * a start can detect topics that were changed or deleted meanwhile.
  *
  * @param topics by the name that the configuration gives them
  * @param suspended as {@link dev.millrace.sink.Sink#suspended}
@@ -47,7 +47,7 @@ record TopicCatalog(
       return new Topic(facts.name(), facts.id(), facts.partitions(), facts.removed());
     }
 
-    /** As Kafka's own producer chooses it. */
+    /** Returns the partition that Kafka's default producer would choose for this key. */
     int partition(byte[] key) {
       return Utils.toPositive(Utils.murmur2(key)) % partitions;
     }

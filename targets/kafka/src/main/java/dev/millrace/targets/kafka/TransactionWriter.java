@@ -24,10 +24,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes batches, each as one transaction with the state. A failed one is never sent again: whether
- * it was committed is read from the state topic at the next start. The exception are records that
- * are too large, for the transaction is then known to be aborted. One thread writes; any thread may
- * call the other methods.
+ * Writes each batch and the pipeline's state in one transaction. A failed batch is not sent again:
+ * the next start reads from the state topic whether it was committed. Only a batch with an
+ * oversized record is repeated, because its transaction is known to be aborted. One thread writes;
+ * any thread may call the other methods.
  */
 final class TransactionWriter {
   private static final Logger LOG = LoggerFactory.getLogger(TransactionWriter.class);
@@ -40,23 +40,23 @@ final class TransactionWriter {
   private final StateTopic state;
   private final DeadLetters letters;
 
-  /** What the next transaction builds on. */
+  /** The state of the last committed transaction, or that of the start. */
   private volatile StateTopic.State current;
 
-  /** How often the whole state was asked for: each start writes it, even if nothing changes. */
+  /** Counts the requests to write the whole state. It begins at 1, because each start writes it. */
   private final AtomicLong stateRequests = new AtomicLong(1);
 
   private volatile long answeredRequests;
   private volatile long stateOffset;
 
   /**
-   * The first record of the transaction that was too large. Only that one is known to be: the
-   * producer then gives its exception to all records that it has not sent.
+   * The first record of the transaction that failed as too large. Later ones may fit: the producer
+   * reports the same exception for all records that it has not sent.
    */
   private final AtomicReference<@Nullable TooLarge> tooLarge = new AtomicReference<>();
 
   /**
-   * @param document null for a record of no document
+   * @param document null if the record does not belong to a document
    */
   private record TooLarge(String topic, Outgoing.@Nullable OfDocument document) {}
 
@@ -82,12 +82,12 @@ final class TransactionWriter {
     return current.catalog();
   }
 
-  /** Of the last record with the whole state, unless {@link #isStateDue}. */
+  /** The offset of the last record with the whole state. Not valid while {@link #isStateDue}. */
   long stateOffset() {
     return stateOffset;
   }
 
-  /** Has the next transaction write the whole state. */
+  /** Makes the next transaction write the whole state. */
   void repeatState() {
     stateRequests.incrementAndGet();
   }
@@ -96,12 +96,12 @@ final class TransactionWriter {
     return stateRequests.get() > answeredRequests;
   }
 
-  /** Commits the state of the start. */
+  /** Commits the initial state, without other records. */
   void writeState() throws ExecutionException, InterruptedException {
     commit(new ArrayList<>(), current, catalog().suspended());
   }
 
-  /** Returns once all of it is committed. */
+  /** Writes the records and the checkpoint, and waits for the commit. */
   void write(List<Outgoing> records, Checkpoint through)
       throws ExecutionException, InterruptedException {
     if (letters.count() > 0 && records.stream().anyMatch(TransactionWriter::isCommitPoint)) {
@@ -160,7 +160,10 @@ final class TransactionWriter {
     }
   }
 
-  /** The same object if nothing changes, so that thousands of topics cost a batch nothing. */
+  /**
+   * Returns the catalog after this batch. Reuses an unchanged one, which may have thousands of
+   * topics.
+   */
   private TopicCatalog catalogAfter(
       Map<Namespace, Suspension> suspended, Set<Namespace> withNewLetters) {
     TopicCatalog before = catalog();
@@ -174,9 +177,7 @@ final class TransactionWriter {
     return new TopicCatalog(topics.all(), suspended, withDeadLetters);
   }
 
-  /**
-   * @return a record that Kafka rejects; if there is one, nothing is written
-   */
+  /** Runs the transaction once. If a record is too large, aborts it and returns that record. */
   private Optional<TooLarge> attempt(
       List<Outgoing> records, DeadLetters.Changes changes, StateTopic.Next next)
       throws ExecutionException, InterruptedException {
@@ -215,7 +216,7 @@ final class TransactionWriter {
       if (tooLarge.get() == null && !KafkaErrors.isTooLarge(e)) {
         throw e;
       }
-      // Then every record was answered.
+      // After the abort, the callbacks of all records have run.
       producer.abortTransaction();
       TooLarge first = tooLarge.get();
       if (first == null) {
