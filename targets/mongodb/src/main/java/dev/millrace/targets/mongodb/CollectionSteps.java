@@ -37,7 +37,7 @@ final class CollectionSteps {
   private static final Logger LOG = LoggerFactory.getLogger(CollectionSteps.class);
   private static final int IDS_AT_ONCE = 1_000;
 
-  /** Steps of an older Millrace have none. */
+  /** The field with a step's source collections. Older versions of Millrace did not store it. */
   private static final String SOURCES = "sources";
 
   private final TargetClient target;
@@ -149,7 +149,7 @@ final class CollectionSteps {
             .add(step("rename", from.get(), rename.from(), rename.to()).append("to", document(to)));
       }
       plan.then().put(rename.from(), Optional.empty());
-      // Between databases it is copied, and has another UUID.
+      // A rename to another database copies the collection, which gets a new UUID.
       plan.then().put(rename.to(), near ? from.map(Held::uuid) : Optional.empty());
     } else if (copying) {
       plan(new CollectionStep.Drop(rename.to()), plan, true);
@@ -164,7 +164,7 @@ final class CollectionSteps {
   }
 
   /**
-   * @param sources the collections that it is about, by the source's names
+   * @param sources the source names of the collections that the step affects
    */
   private static BsonDocument step(String what, Held at, Namespace... sources) {
     BsonArray names = new BsonArray();
@@ -256,7 +256,7 @@ final class CollectionSteps {
             .append("to", new BsonString(to.toString()))
             .append("dropTarget", BsonBoolean.TRUE);
     if (from.at().database().equals(to.database())) {
-      // Between databases the server copies, and takes no UUID.
+      // A rename to another database copies the collection, and does not accept a UUID.
       command.append("collectionUUID", from.uuid());
     }
     TargetCollections.unlessGone(() -> target.database("admin").runCommand(command));
@@ -293,7 +293,8 @@ final class CollectionSteps {
   }
 
   private boolean sweep(ClientSession in, Held it, Held touched, List<BsonValue> ids) {
-    // Another instance may do the same, and end it: then all is swept, and nothing is noted here.
+    // Another instance may have completed this sweep and dropped the recorded ids. Fail then, or
+    // every document would look outdated.
     state.demand(in);
     target.demand(in, touched);
     Set<String> alive = target.keysOf(in, touched.at(), ids);

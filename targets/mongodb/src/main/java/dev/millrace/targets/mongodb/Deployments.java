@@ -14,17 +14,18 @@ import org.bson.BsonString;
 import org.bson.BsonValue;
 import org.bson.types.ObjectId;
 
-/** Whether a target is the deployment that is followed. */
+/** Detects whether the target and the source are the same MongoDB deployment. */
 final class Deployments {
   private Deployments() {}
 
   /**
-   * By their ids, and where a user may not read those by what every server tells everybody: the
-   * set's name and its members.
+   * Compares the deployment ids. If one is unknown, compares the names and members of the replica
+   * sets, which every user may read.
    *
-   * @param id the target's, as {@code ServerFacts} has it
-   * @param sourceId the source's, likewise; empty where it is not known
-   * @return true also where it cannot be told, as behind mongos for who may not read {@code config}
+   * @param id the target's deployment id, from {@code ServerFacts}
+   * @param sourceId the source's deployment id; empty if unknown
+   * @return also true if the answer is unknown, as on a sharded target whose user may not read
+   *     {@code config}
    */
   static boolean isSame(MongoClient target, String id, Secret source, String sourceId) {
     if (ObjectId.isValid(id) && ObjectId.isValid(sourceId)) {

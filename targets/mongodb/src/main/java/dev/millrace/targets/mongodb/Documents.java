@@ -90,8 +90,8 @@ final class Documents {
     private final Map<String, DeadLetter> rejected = new LinkedHashMap<>();
 
     /**
-     * A value that a unique index has once may move between these documents. So when one is
-     * rejected for such an index the old ones are removed before any is written.
+     * Whether to delete the old documents before writing any new one. Set after a duplicate key
+     * error, because a unique value may have moved from one of these documents to another.
      */
     private boolean moving;
 
@@ -175,9 +175,9 @@ final class Documents {
     }
 
     /**
-     * Finds rejected documents in transactions that come to nothing, of fewer documents each: where
-     * many are rejected, to repeat everything for each takes too long. What is rejected for another
-     * one of these documents is not found so, as that one may have changed by then.
+     * Finds rejected documents with small transactions that are rolled back, because repeating the
+     * whole batch for each of many rejections is too slow. Ignores duplicate keys if the target
+     * already has documents of this batch: the batch may change the conflicting one.
      */
     void searchOnce() {
       if (searched || rejected.size() < MANY) {

@@ -58,10 +58,10 @@ public final class MongoSink implements TableSink, DeadLetterSink, SuspendingSin
   private final CollectionSteps endings;
   private final ExecutorService writer;
 
-  /** Of the newest transaction; for the thread that writes. */
+  /** The mark of the last committed checkpoint. The writing thread advances it. */
   private volatile DataMark mark = DataMark.of(Optional.empty());
 
-  /** The target's id, as far as it may be read. */
+  /** The target's deployment id, if the user may read it. */
   private String deployment = "";
 
   private boolean asked;
@@ -107,15 +107,15 @@ public final class MongoSink implements TableSink, DeadLetterSink, SuspendingSin
   }
 
   /**
-   * Opens it; the first connection is made by {@link #fence}.
+   * Creates a sink, which first connects in {@link #fence}.
    *
-   * @param pipeline the name of its documents among Millrace's own
+   * @param pipeline the name under which the target stores the pipeline's state
    */
   public static Sink open(MongoTarget config, String pipeline) {
     return new MongoSink(config, pipeline);
   }
 
-  /** The checkpoint in the document that the sink's transactions write. */
+  /** Opens a store for the checkpoint document that the sink's transactions write. */
   public static CheckpointStore store(MongoTarget config, String pipeline) {
     return MongoCheckpointStore.besideRows(
         config.uri().reveal(), states(config), pipeline, TargetClient::failure);

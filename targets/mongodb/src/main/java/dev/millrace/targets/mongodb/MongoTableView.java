@@ -24,7 +24,7 @@ import org.bson.ByteBuf;
 import org.bson.RawBsonDocument;
 import org.jspecify.annotations.Nullable;
 
-/** What {@link MongoSink} wrote, its documents as canonical Extended JSON. */
+/** Reads the target's documents as canonical Extended JSON, for {@code millrace verify}. */
 final class MongoTableView implements TableView {
   private final TargetClient target;
   private final TargetNames names;
@@ -33,10 +33,10 @@ final class MongoTableView implements TableView {
   private final String pipeline;
   private final JsonBuffer json = new JsonBuffer();
 
-  /** The last key that was told, for who goes on behind it. */
+  /** The last listed key with its {@code _id}. The next page begins after it. */
   private Map.Entry<String, BsonValue> last = Map.entry("", BsonNull.VALUE);
 
-  /** The first connection is made when something is asked. */
+  /** Connects on first use. */
   MongoTableView(MongoTarget config, String pipeline) {
     this.target = new TargetClient(config);
     this.names = new TargetNames(config.namespaces());
@@ -86,7 +86,7 @@ final class MongoTableView implements TableView {
         });
   }
 
-  /** Compares values of all types: a plain filter would stay within the one of the key. */
+  /** Matches the ids after this key. A plain {@code $gt} would match only ids of the same type. */
   private BsonDocument behind(String after) {
     BsonValue id = last.getKey().equals(after) ? last.getValue() : KeyReader.read(after);
     BsonArray than =

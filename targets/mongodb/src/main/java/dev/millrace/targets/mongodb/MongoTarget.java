@@ -23,8 +23,8 @@ import java.util.stream.Collectors;
  * Collections of a MongoDB.
  *
  * @param source the deployment that is read, whose indexes and options can be copied
- * @param namespaces what collections are called in the target, by {@code database} or {@code
- *     database.collection}, to the same; others keep their names
+ * @param namespaces maps source names to target names, both as {@code database} or {@code
+ *     database.collection}; other collections keep their names
  * @param database where Millrace's own collections are
  * @param indexes whether collections that Millrace creates get the indexes and options of the
  *     source
@@ -42,7 +42,7 @@ public record MongoTarget(
     namespaces = Map.copyOf(namespaces);
   }
 
-  /** With the default for misfits. */
+  /** Creates a target that stores rejected documents as dead letters. */
   public MongoTarget(
       Secret uri, Secret source, Map<String, String> namespaces, String database, boolean indexes) {
     this(uri, source, namespaces, database, indexes, MisfitPolicy.DEAD_LETTER);

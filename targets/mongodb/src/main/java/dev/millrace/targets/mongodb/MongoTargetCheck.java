@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.bson.BsonDocument;
 
-/** Says in words whether a MongoDB would do as a sink, without making or changing anything. */
+/** Checks a MongoDB target for {@code millrace check}, and rolls back all writes. */
 public final class MongoTargetCheck {
   private final TargetClient target;
   private final TargetCollections collections;
@@ -32,7 +32,7 @@ public final class MongoTargetCheck {
     this.troubles = new CollectionErrors(target, collections, config.uri().reveal());
   }
 
-  /** What was looked at, and what is wrong. */
+  /** Returns the passed checks and the problems. */
   public static List<Finding> run(MongoTarget config, Trial trial) {
     try (TargetClient target = new TargetClient(config)) {
       return target.answering("checking", () -> run(target, config, config.source(), trial));
@@ -65,12 +65,12 @@ public final class MongoTargetCheck {
     try {
       return Deployments.isSame(target.client(), facts.deployment(), source, "");
     } catch (MongoException e) {
-      // What is wrong with the source is told of the source.
+      // The check of the source reports its errors.
       return false;
     }
   }
 
-  /** Does what a start would, in a transaction that comes to nothing. */
+  /** Runs the work in a transaction, and rolls it back. */
   private void undone(Consumer<ClientSession> work) {
     target.inTransaction(
         "writing to",
@@ -110,7 +110,7 @@ public final class MongoTargetCheck {
     }
   }
 
-  /** A collection that is missing is made by that, and gone with the transaction. */
+  /** Tests an insert. This creates a missing collection, which the rollback removes again. */
   private void insertInto(Namespace at, ClientSession in) {
     target.collection(at).insertOne(in, new BsonDocument());
   }

@@ -58,7 +58,7 @@ final class PartTransaction {
   }
 
   /**
-   * @param through becomes durable with this; empty leaves the checkpoint as it is
+   * @param through the checkpoint that this transaction stores; empty keeps the stored one
    * @param last the checkpoint of the whole batch
    */
   PartTransaction(Parts parts, BatchPart part, Optional<Checkpoint> through, Checkpoint last) {
@@ -100,7 +100,9 @@ final class PartTransaction {
     return troubles.containsKey(name) || parts.suspended().contains(name);
   }
 
-  /** Made before the transaction, which names collections by UUID. */
+  /**
+   * Finds the collections and plans the step. Runs first, because the transaction needs the UUIDs.
+   */
   private void plan() {
     plan = new CollectionSteps.Plan();
     for (Namespace name : part.edits().keySet()) {

@@ -15,9 +15,9 @@ import org.bson.BsonDocument;
 import org.bson.BsonString;
 
 /**
- * What collections have at the source beside their documents, as far as a collection that is kept
- * in step can have it too. No index is unique there and none removes documents: of two documents
- * that change places the second may come first, and what expires at the source comes as a delete.
+ * Reads the options and indexes that a target collection inherits from the source. Indexes lose
+ * {@code unique}, because documents that exchange a value may arrive in either order. They lose
+ * their TTL, because an expiry in the source arrives as a delete.
  */
 final class SourceIndexes implements AutoCloseable {
   private static final Set<String> OPTIONS =
@@ -27,15 +27,15 @@ final class SourceIndexes implements AutoCloseable {
 
   private final MongoClient client;
 
-  /** Connects when first asked. */
+  /** Connects on first use. */
   SourceIndexes(String uri) {
     this.client = MongoClients.connect(uri);
   }
 
   /**
-   * Of the command {@code create}; none where there is no such collection.
+   * Returns the options for {@code create}; empty if the source collection does not exist.
    *
-   * @throws MillraceException where the source cannot be asked
+   * @throws MillraceException if the source cannot be read
    */
   BsonDocument options(Namespace source) {
     return asked(source, () -> optionsOf(source));
@@ -64,7 +64,10 @@ final class SourceIndexes implements AutoCloseable {
     return options;
   }
 
-  /** Of the command {@code createIndexes}; all but that of {@code _id}. As {@link #options}. */
+  /**
+   * Returns the indexes for {@code createIndexes}, except that on {@code _id}. Fails as {@link
+   * #options} does.
+   */
   List<BsonDocument> indexes(Namespace source) {
     return asked(source, () -> indexesOf(source));
   }

@@ -37,19 +37,19 @@ import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The deployment that is written to, through one session, whose transactions follow one another. An
- * election or a broken connection in the middle of one has the driver begin it again; one whose
- * outcome nobody knows is asked for by its number, so that it is applied once.
+ * Runs transactions on the target, one at a time in one session. The driver repeats a transaction
+ * after an election or a broken connection. If the outcome is unknown, it repeats the commit with
+ * the same transaction number, so the writes are applied once.
  */
 final class TargetClient implements AutoCloseable {
-  /** As a projection the {@code _id} alone, as an order by it. */
+  /** Projects or sorts by {@code _id}. */
   static final BsonDocument BY_ID = new BsonDocument("_id", new BsonInt32(1));
 
   static final int UNAUTHORIZED = 13;
 
   private static final int OUT_OF_DISK_SPACE = 14031;
 
-  /** A command takes what a document may, and one of the largest goes alone. */
+  /** Keeps a command within MongoDB's document size limit. A larger statement is sent alone. */
   private static final long COMMAND_BYTES = 12L << 20;
 
   private static final TransactionOptions WHOLE =
@@ -77,7 +77,7 @@ final class TargetClient implements AutoCloseable {
                 .build());
   }
 
-  /** For messages; nothing secret is in it. */
+  /** Names the target in messages, without secrets. */
   String name() {
     return name;
   }
@@ -86,13 +86,13 @@ final class TargetClient implements AutoCloseable {
     return client;
   }
 
-  /** As the server knows the session. */
+  /** Returns the id of the session on the server. */
   BsonBinary session() {
     return session.getServerSession().getIdentifier().getBinary("id");
   }
 
   /**
-   * @throws MillraceException {@code MR-MONGODB-STANDALONE} where it is of no replica set
+   * @throws MillraceException {@code MR-MONGODB-STANDALONE} if the server is a standalone
    */
   void demandTransactions(ServerFacts facts) {
     if (facts.standalone()) {
@@ -112,7 +112,7 @@ final class TargetClient implements AutoCloseable {
   }
 
   /**
-   * Does work in one transaction, again where that passes; from one thread.
+   * Runs the work in a transaction, and repeats it after a transient error. Not thread-safe.
    *
    * @param doing for messages, as in "writing to"
    */
@@ -120,7 +120,7 @@ final class TargetClient implements AutoCloseable {
     return answering(doing, () -> session.withTransaction(() -> work.apply(session)));
   }
 
-  /** Has the transaction fail where this very collection is not there. */
+  /** Fails the transaction unless the collection still exists with the same UUID. */
   void demand(ClientSession in, Held it) {
     BsonDocument nothing =
         new BsonDocument("q", new BsonDocument("_id", new BsonDocument("$in", new BsonArray())));
@@ -128,7 +128,7 @@ final class TargetClient implements AutoCloseable {
     write(in, it, "delete", "deletes", List.of(statement));
   }
 
-  /** The keys of those of these ids that are there, in the transaction that is open. */
+  /** Returns the canonical keys of those ids that exist, as the open transaction sees them. */
   Set<String> keysOf(ClientSession in, Namespace at, List<BsonValue> ids) {
     Set<String> keys = new HashSet<>();
     if (!ids.isEmpty()) {
@@ -150,13 +150,12 @@ final class TargetClient implements AutoCloseable {
   record Statement(@Nullable String key, BsonDocument document, long bytes) {}
 
   /**
-   * Writes documents of one collection, in the transaction that is open and in as many commands as
-   * it takes.
+   * Writes documents of one collection in the open transaction, with several commands if necessary.
    *
-   * @param field of the command, that has the statements
-   * @return how many documents were there, or are now
-   * @throws RejectedDocumentException for a document that the collection does not take; the
-   *     transaction is over then
+   * @param field the command's field for the statements, such as {@code deletes}
+   * @return the number of documents that were matched, inserted or deleted
+   * @throws RejectedDocumentException if the collection rejects a document, which aborts the
+   *     transaction
    */
   int write(ClientSession in, Held at, String command, String field, List<Statement> statements) {
     int written = 0;
@@ -199,14 +198,14 @@ final class TargetClient implements AutoCloseable {
     return reply.getNumber("n").intValue();
   }
 
-  /** Whatever the driver throws, as an instruction. */
+  /** Runs the work, and converts the driver's exceptions to {@link MillraceException}s. */
   <T> T answering(String doing, Supplier<T> work) {
     try {
       return work.get();
     } catch (MongoException e) {
       throw closed ? closed(e) : failure(e, "%s %s".formatted(doing, name));
     } catch (IllegalStateException e) {
-      // What the driver says of a client that is closed; anything else is a fault of ours.
+      // The driver throws this if the client is closed. Otherwise it is a bug in Millrace.
       throw closed ? closed(e) : e;
     }
   }
@@ -216,7 +215,7 @@ final class TargetClient implements AutoCloseable {
         "MR-MONGODB-CLOSED", "the connection to %s was closed".formatted(name), cause);
   }
 
-  /** What a driver's exception asks for. */
+  /** Classifies a driver's exception as transient or fatal, with an error code of this target. */
   static MillraceException failure(MongoException e, String doing) {
     if (TargetCollections.isGone(e)) {
       return Failure.transientFailure(
@@ -256,12 +255,12 @@ final class TargetClient implements AutoCloseable {
             e);
   }
 
-  /** Atlas has one code for all that it refuses, so only its text tells. */
+  /** Reads the message, because Atlas uses one error code for everything that it refuses. */
   private static boolean isOverQuota(MongoException e) {
     return MongoFailures.isRefusedByAtlas(e) && withoutValues(e).contains("space quota");
   }
 
-  /** The server's words, as far as no document's are among them. */
+  /** Returns the server's message, without the values that a duplicate key error quotes. */
   static String withoutValues(MongoException e) {
     String words =
         e instanceof MongoCommandException refused ? refused.getErrorMessage() : e.getMessage();
