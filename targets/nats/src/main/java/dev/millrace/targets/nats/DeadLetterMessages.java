@@ -98,11 +98,11 @@ final class DeadLetterMessages {
   }
 
   /**
-   * Removes messages.
+   * Deletes the messages of a subject.
    *
    * @param subject may have wildcards
-   * @param through those of up to this sequence; empty for all
-   * @return how many there were
+   * @param through the last sequence to delete; empty for all
+   * @return the number of deleted messages
    */
   long purge(String subject, OptionalLong through) {
     BsonDocument which = new BsonDocument("filter", new BsonString(subject));

@@ -16,7 +16,7 @@ import org.bson.json.JsonParseException;
 import org.bson.json.JsonReader;
 
 /**
- * Reads an event's place from the first fields of a message's body. The user's document is not
+ * Reads an event's position from the first fields of a message's body. The user's document is not
  * read: a field in it may look like Extended JSON without being valid.
  */
 final class EventHead {
@@ -40,12 +40,12 @@ final class EventHead {
         return new LastMessage.Place(whole, isOfDocument);
       }
     } catch (JsonParseException | BSONException | IllegalArgumentException e) {
-      // No event in it, or a field of that name that is something else: the id is all there is.
+      // The body has no valid resume token, so use the message id alone.
     }
     return new LastMessage.Place(Position.of(id), isOfDocument);
   }
 
-  /** The fields up to the token and the operation; all of a dead letter. */
+  /** Parses fields until it has the token and the operation. Parses a dead letter completely. */
   private static BsonDocument read(String body) {
     BsonDocument head = new BsonDocument();
     try (JsonReader reader = new JsonReader(body)) {
@@ -66,7 +66,7 @@ final class EventHead {
         .equals(LoggedDeadLetters.OPERATION);
   }
 
-  /** A dead letter stands for an event, and says of which kind that was. */
+  /** Returns the event's operation or, for a dead letter, that of the rejected event. */
   private static String operation(BsonDocument head) {
     return head.getString(isDeadLetter(head) ? "change" : OPERATION, LastMessage.NOTHING)
         .getValue();

@@ -57,7 +57,7 @@ final class JetStreamParcel extends CountingParcel {
     this.maker = maker;
   }
 
-  /** One less than a batch takes: the state may need a message of its own. */
+  /** Returns the most changes in a batch. It reserves one message, which the state may need. */
   private static int fullChanges(Publisher publisher) {
     return Math.max(1, publisher.maxMessages() - 1);
   }
@@ -74,7 +74,7 @@ final class JetStreamParcel extends CountingParcel {
       return 0;
     }
     boolean isStored = partial.leavesOut(change, message);
-    // A row that is left out says nothing about the dead letters of later changes.
+    // A skipped snapshot row must not resolve the dead letter of a later change.
     if (!isStored || change instanceof Change.Streamed) {
       note(change, message);
     }
@@ -131,7 +131,7 @@ final class JetStreamParcel extends CountingParcel {
     return rename != null || super.isFull();
   }
 
-  /** All but the last message, which carries the state. */
+  /** Sends all messages but the last, which carries the state. */
   @Override
   public void sendAhead() {
     if (messages.size() > 1) {

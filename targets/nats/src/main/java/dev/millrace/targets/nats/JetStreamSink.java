@@ -22,18 +22,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Delivers each change as one message of a JetStream stream. The stream is its own checkpoint: the
- * last message of a batch carries the state, and every write expects the sequence that the stream
- * ended with, so a second writer is refused by the server itself.
+ * Publishes each change as one message of a JetStream stream. The last message of a batch carries
+ * the checkpoint. Every write expects the stream's last sequence, so the server rejects a second
+ * writer.
  *
- * <p>With nats-server 2.12.1 or newer, each batch is written atomically, so messages and state are
- * stored together or not at all: exactly once, in order. A backlog may go another way ({@link
- * FastIngestPublisher}). On older servers the messages form a chain of expected sequences; a batch
- * may then be cut, and goes on after the last message stored. Any server can store a part of a
- * batch if its storage runs out ({@link PartialBatches}).
+ * <p>With nats-server 2.12.1 or newer, each batch is atomic, so messages and checkpoint are stored
+ * together or not at all: exactly once, in order. A backlog may be sent without atomicity ({@link
+ * FastIngestPublisher}). On older servers each message expects the one before. If such a batch is
+ * cut, the pipeline resumes after the last stored message. Any server can store part of a batch if
+ * its storage runs out ({@link PartialBatches}).
  *
- * <p>The connection is never mended. Any doubt is a failure, and whoever starts again asks the
- * stream.
+ * <p>The sink never reconnects. It fails if the outcome of a write is unknown, and the next start
+ * reads the position from the stream.
  */
 public final class JetStreamSink implements DeadLetterSink {
   private static final Logger LOG = LoggerFactory.getLogger(JetStreamSink.class);
@@ -47,7 +47,9 @@ public final class JetStreamSink implements DeadLetterSink {
   private final RetriedDocuments retries = new RetriedDocuments();
   private @Nullable Writing writing;
 
-  /** What is there once the stream's end is known. */
+  /**
+   * The components that write batches. They need the stream's last sequence, so are created late.
+   */
   private record Writing(
       StreamEnd end,
       StateWriter states,
@@ -65,18 +67,18 @@ public final class JetStreamSink implements DeadLetterSink {
   }
 
   /**
-   * Connects. The stream is looked at, and made if need be, by {@link #fence}.
+   * Connects. Later, {@link #fence} reads the stream, and creates it if it is missing.
    *
    * @param pipeline its name, which the server's list of connections shows
    * @throws MillraceException {@code Transient} when no server answers, {@code Fatal} when none
-   *     lets us in
+   *     accepts the login
    */
   public static JetStreamSink open(NatsTarget config, String pipeline) {
     return new JetStreamSink(config, pipeline, NatsSession.open(config, "millrace " + pipeline));
   }
 
   /**
-   * The stream's dead letters; nothing is made.
+   * Opens the stream's dead letters, without creating the stream.
    *
    * @throws MillraceException as {@link #open}
    */
@@ -120,7 +122,7 @@ public final class JetStreamSink implements DeadLetterSink {
 
   private Optional<Checkpoint> lookAt(
       StreamView stream, Optional<LastMessage> tail, Term term, Optional<Checkpoint> stored) {
-    // What is written from now on makes the first batch's expectation false.
+    // The first batch expects this sequence, so it fails if another writer publishes before it.
     StreamMark mark = stream.mark();
     Optional<Checkpoint> start =
         new Resumption(mark, stored, stream.isWrittenByServer()).decide(term, tail);

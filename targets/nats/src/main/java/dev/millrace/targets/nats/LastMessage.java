@@ -49,13 +49,15 @@ sealed interface LastMessage {
     }
   }
 
-  /** It has a resume token for its id and is not ours: mongodb-nats-connector wrote it. */
+  /**
+   * A message of mongodb-nats-connector: its id is a resume token, but it lacks Millrace's headers.
+   */
   record Connector(long sequence, Position position) implements LastMessage {}
 
   /**
-   * Somebody else's.
+   * A message of another program.
    *
-   * @param isByServer whether the server itself wrote it, so that it says nothing of other writers
+   * @param isByServer whether the NATS server wrote it, so that it is no sign of another writer
    */
   record Foreign(long sequence, boolean isByServer) implements LastMessage {
     Foreign(long sequence) {
@@ -70,7 +72,7 @@ sealed interface LastMessage {
    */
   record Place(Position position, boolean isOfDocument) {}
 
-  /** The writer's term, where it left one. */
+  /** The term of the message's writer; {@link Term#NONE} if unknown. */
   default Term term() {
     return switch (this) {
       case State it -> it.checkpoint().term();
@@ -127,9 +129,9 @@ sealed interface LastMessage {
   }
 
   /**
-   * Whether the server wrote a message of its own accord: a marker for a subject whose last message
-   * expired ({@code subject_delete_marker_ttl}), or what a message schedule has it publish. The
-   * latter may be a copy of one of ours, with all headers.
+   * Whether the server itself wrote the message: a marker for a subject whose last message expired
+   * ({@code subject_delete_marker_ttl}), or a scheduled message. The latter may be a copy of a
+   * Millrace message, with all headers.
    *
    * @param message of the reply to {@code STREAM.MSG.GET}
    */

@@ -23,12 +23,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Makes a message of a change. For one thread. */
+/** Converts a change to a JetStream message. Not thread-safe. */
 final class MessageMaker {
-  /** The library's and the server's bound for a message's first line. */
+  /** The limit of client and server for a message's protocol line, which contains the subject. */
   private static final int MAX_LINE = 4_096;
 
-  /** The line's verb, two lengths, the spaces and the line's end. */
+  /** The bytes of that line besides the subjects: verb, two lengths, spaces and line end. */
   private static final int LINE_REST = 32;
 
   private static final byte[] NO_ID = {};
@@ -46,9 +46,9 @@ final class MessageMaker {
   private final JsonBuffer json = new JsonBuffer();
 
   /**
-   * @param identifiesRows whether copied rows get message ids
+   * @param identifiesRows whether snapshot rows get message ids
    * @param keepsMisfits whether a document that no message can hold becomes a dead letter
-   * @param replySubject its length, which takes of the subject's room
+   * @param replySubject the length of the reply subject, which shares the line with the subject
    */
   MessageMaker(
       StreamEnd end,
@@ -70,9 +70,9 @@ final class MessageMaker {
   }
 
   /**
-   * The message, or a dead letter in its place.
+   * Returns the message of a change, or a dead letter in its place.
    *
-   * @param before the message that this one will follow, which it may have to name
+   * @param before the previous message, whose id may need room in this one's headers
    * @throws MillraceException {@code Fatal} for a change that no message can hold
    */
   OutgoingMessage make(Change change, @Nullable OutgoingMessage before) {

@@ -35,7 +35,7 @@ public record NatsTarget(
     int replicas,
     MisfitPolicy misfits)
     implements DeadLetterTarget {
-  /** With the default for misfits. */
+  /** Creates a target that stores rejected documents as dead letters. */
   public NatsTarget(
       List<Secret> servers,
       String stream,

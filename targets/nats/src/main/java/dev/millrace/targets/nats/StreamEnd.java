@@ -54,12 +54,12 @@ final class StreamEnd {
     mark = mark.with(ranges);
   }
 
-  /** So many messages are being sent. */
+  /** Records that this many messages are being sent. */
   void willGrowBy(int messages) {
     afterLastSent = sequence() + messages;
   }
 
-  /** Where the stream ends if what was sent last is stored as it is. */
+  /** The stream's last sequence if the server stores the whole batch that was sent last. */
   long afterLastSent() {
     return afterLastSent;
   }
@@ -79,7 +79,7 @@ final class StreamEnd {
     }
   }
 
-  /** The checkpoint of what was stored. */
+  /** Returns the checkpoint of a stored batch, with the stream's current mark. */
   Checkpoint marked(MessageBatch load) {
     return load.state().checkpoint().marked(mark.toText());
   }

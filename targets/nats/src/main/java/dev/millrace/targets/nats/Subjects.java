@@ -12,22 +12,21 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Which subject a change goes to: {@code <stream>.<collection>.<operation>.<id>}, with the database
- * before the collection where several are followed. What happens to a collection has no id; {@code
- * dropDatabase} has no collection either, and no database where only one is followed. The
- * announcements of copying and the state have names of their own that begin with {@code $}, as the
- * token of no database or collection does.
+ * Builds the subjects of changes: {@code <stream>.<collection>.<operation>.<id>}. If the pipeline
+ * follows several databases, the database precedes the collection. Events of a whole collection
+ * have no id, and {@code dropDatabase} has no collection either. Snapshot announcements and the
+ * state use tokens that begin with {@code $}, which no encoded database or collection name does.
  */
 final class Subjects {
   private static final int REMEMBERED = 1_000;
 
-  /** Of a dead letter, in characters; three bytes of UTF-8 each take nine. */
+  /** The longest unhashed id of a dead letter. Encoding can turn each character into nine. */
   private static final int LONGEST_ID = 200;
 
   private final String stream;
   private final boolean withDatabase;
 
-  /** The beginning up to the operation, with its dot at the end. */
+  /** Caches each collection's subject prefix, including the dot before the operation. */
   private final Map<Namespace, String> beginnings = new HashMap<>();
 
   private Namespace lastNamespace = Namespace.NONE;
@@ -39,7 +38,7 @@ final class Subjects {
   }
 
   /**
-   * @throws IllegalArgumentException for a name or id that no subject can spell
+   * @throws IllegalArgumentException for a name or id that cannot be encoded
    */
   String of(Change.Streamed change) {
     Event event = change.event();
@@ -53,19 +52,19 @@ final class Subjects {
   }
 
   /**
-   * Of a copied row.
+   * Returns the subject of a snapshot row.
    *
    * @param key its {@link #key}
-   * @throws IllegalArgumentException for a name that no subject can spell
+   * @throws IllegalArgumentException for a name that cannot be encoded
    */
   String ofRow(Namespace namespace, String key) {
     return beginning(namespace) + "read." + key;
   }
 
   /**
-   * The {@code _id} as a token.
+   * Encodes the {@code _id} as a subject token.
    *
-   * @throws IllegalArgumentException for one that no subject can spell
+   * @throws IllegalArgumentException if it cannot be encoded
    */
   static String key(Change.OnDocument change) {
     RawValue id = change.id();
@@ -89,8 +88,9 @@ final class Subjects {
   }
 
   /**
-   * Of the dead letter of a document: {@code <stream>.$dead.<database%2Ecollection>.<id>}. Nobody
-   * takes it for a change: its third token has a dot, which no operation has.
+   * Returns the subject of a dead letter: {@code <stream>.$dead.<database%2Ecollection>.<id>}.
+   * Consumers cannot mistake it for a change: its third token has an encoded dot, which no
+   * operation has.
    *
    * @param id the id of the dead letter
    */
@@ -98,7 +98,7 @@ final class Subjects {
     return dead(namespace) + token(id);
   }
 
-  /** Of all dead letters of a collection. */
+  /** Returns the wildcard for all dead letters of a collection. */
   String allDead(Namespace namespace) {
     return dead(namespace) + '*';
   }
@@ -119,7 +119,10 @@ final class Subjects {
     return stream + ".$dead.";
   }
 
-  /** The id, or where a subject has no room for it, a hash of it, which no id's token begins as. */
+  /**
+   * Encodes an id as a token. If it is too long or cannot be encoded, returns {@code $} and its
+   * hash; no encoded id begins with {@code $}.
+   */
   static String token(String id) {
     if (id.length() <= LONGEST_ID) {
       try {
@@ -132,18 +135,18 @@ final class Subjects {
   }
 
   /**
-   * Of all changes of a document.
+   * Returns the wildcard for all changes of a document.
    *
-   * @throws IllegalArgumentException for a name or id that no subject can spell
+   * @throws IllegalArgumentException for a name or id that cannot be encoded
    */
   String ofAny(Namespace namespace, RawValue id) {
     return beginning(namespace) + "*." + SubjectToken.encode(CanonicalKey.of(id));
   }
 
   /**
-   * Of the drop of a collection.
+   * Returns the subject for the drop of a collection.
    *
-   * @throws IllegalArgumentException for a name that no subject can spell
+   * @throws IllegalArgumentException for a name that cannot be encoded
    */
   String ofDrop(Namespace namespace) {
     return beginning(namespace) + Operation.DROP.wireName();
