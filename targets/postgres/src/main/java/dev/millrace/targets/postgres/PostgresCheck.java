@@ -12,11 +12,11 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Says in words whether a PostgreSQL sink would work; all that is written for it is undone. */
+/** Checks a PostgreSQL target for {@code millrace check}, and rolls back all writes. */
 public final class PostgresCheck {
   private PostgresCheck() {}
 
-  /** What was looked at, and what is wrong. */
+  /** Returns the passed checks and the problems. */
   public static List<Finding> run(PostgresTarget config, Trial trial) {
     try (PostgresDatabase database = PostgresDatabase.open(config, "check")) {
       Finding found = database.read("checking", it -> look(it, database.name(), config.schema()));

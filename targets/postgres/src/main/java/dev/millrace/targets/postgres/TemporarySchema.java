@@ -8,7 +8,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Optional;
 
-/** A schema that a sink has for a try-out, for whoever looks at it and removes it behind that. */
+/** Lets the caller read, and then drop, a schema that a sink uses for a trial run. */
 public final class TemporarySchema {
   private final PostgresTarget config;
 
@@ -17,10 +17,10 @@ public final class TemporarySchema {
   }
 
   /**
-   * Talks to nobody yet.
+   * Describes the schema, without connecting.
    *
-   * @param url as a sink's configuration has it
-   * @param name of letters, digits and underscores
+   * @param url the database's URL, as in the target's configuration
+   * @param name the schema's name, of letters, digits and underscores
    */
   public static TemporarySchema of(Secret url, String name) {
     return new TemporarySchema(new PostgresTarget(url, Optional.empty(), name, TableOptions.USUAL));
@@ -40,7 +40,7 @@ public final class TemporarySchema {
   }
 
   /**
-   * Connects once.
+   * Checks that the server accepts a connection.
    *
    * @throws MillraceException when that fails
    */
@@ -48,7 +48,7 @@ public final class TemporarySchema {
     config.open("look").close();
   }
 
-  /** Removes it with all that is in it; nothing where there is none. */
+  /** Drops the schema and its contents, if it exists. */
   public void drop() throws SQLException {
     try (Connection connection = connect();
         Statement statement = connection.createStatement()) {
