@@ -33,7 +33,7 @@ final class ParcelTransaction {
   private final Checkpoint through;
   private final Care care;
 
-  /** Collections whose part ended the whole transaction, each with the reason. */
+  /** The collections whose writes rolled back an earlier attempt, each with the reason. */
   private final Map<Namespace, String> unsafe;
 
   /** Collections that are being written; empty in between. */
@@ -76,7 +76,7 @@ final class ParcelTransaction {
   }
 
   /**
-   * @param through becomes durable with this
+   * @param through the checkpoint that this transaction stores
    * @param unsafe collections that are suspended without trying, each with the reason
    */
   ParcelTransaction(
@@ -92,7 +92,7 @@ final class ParcelTransaction {
     this.unsafe = unsafe;
   }
 
-  /** What failed: {@link TableError#DATABASE} where it was not one collection's part. */
+  /** Classifies an error. It is {@link TableError#DATABASE} if no collection was being written. */
   TableError trouble(Exception failure) {
     return writing.isEmpty() ? TableError.DATABASE : ofPart(failure);
   }
@@ -258,7 +258,7 @@ final class ParcelTransaction {
     try {
       Queries.execute(connection, "ROLLBACK TO SAVEPOINT " + SAVEPOINT);
       Queries.execute(connection, "RELEASE SAVEPOINT " + SAVEPOINT);
-      // What this part made is gone.
+      // The rollback may have removed tables or columns that the catalog has cached.
       parts.tables().forget(names);
     } catch (SQLException e) {
       Map<Namespace, String> because = new HashMap<>();
@@ -268,8 +268,8 @@ final class ParcelTransaction {
   }
 
   /**
-   * Lets the failure end the transaction after all where suspending would not help: the next start
-   * sees to tables that are gone, and without snapshots nothing that is left out can be read again.
+   * Fails the transaction if a suspension would not help. The next start handles missing tables,
+   * and a pipeline without snapshots could never recover the skipped changes.
    */
   private <E extends Exception> void refuse(Set<Namespace> names, E failure)
       throws E, SQLException {

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
 
-/** Statements that are run once, with texts as their parameters. */
+/** Runs single SQL statements with string parameters. */
 public final class Queries {
   private Queries() {}
 

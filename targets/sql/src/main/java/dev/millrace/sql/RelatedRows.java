@@ -7,12 +7,13 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Rows of other tables that follow those of a collection's table, in the same transaction.
+ * Updates tables that derive from a collection's table, such as child tables, in the same
+ * transaction.
  *
- * <p>A version is that of the change, as {@link dev.millrace.table.RowVersion} writes it.
+ * <p>Each {@code version} is the {@link dev.millrace.table.RowVersion} of the change.
  */
 interface RelatedRows extends AutoCloseable {
-  /** Why only a new snapshot of the collection makes them complete; empty if they are. */
+  /** Returns why the related rows need a new snapshot; empty if they are complete. */
   default Optional<String> lacks() {
     return Optional.empty();
   }
@@ -23,26 +24,28 @@ interface RelatedRows extends AutoCloseable {
    */
   default void prepare(Collection<Row> rows) throws SQLException {}
 
-  /** These rows are written next, unless the table has newer ones. */
+  /**
+   * Called before these rows are written. The write skips those of which the table has newer ones.
+   */
   default void writing(Map<String, Row> rows) throws SQLException {}
 
   /**
-   * Rows are deleted or marked next.
+   * Called before rows are deleted or marked as deleted.
    *
-   * @param condition which ones, with a parameter for the version
+   * @param condition the SQL condition that selects them, with a parameter for the version
    */
   default void removing(String condition, String version) throws SQLException {}
 
-  /** These rows were written, unless the table has newer ones. */
+  /** Called after the write that {@link #writing} announced. */
   void written(Map<String, Row> rows) throws SQLException;
 
-  /** Some rows were deleted or marked as deleted. */
+  /** Called after rows were deleted or marked as deleted. */
   void removed(String version) throws SQLException;
 
   /** Called when all of the table's rows may have been replaced, as after a collection rename. */
   void replaced(String version) throws SQLException;
 
-  /** The collection was dropped. Its table may still be there. */
+  /** Called when the collection was dropped. Its table may still exist. */
   void dropped(String version) throws SQLException;
 
   @Override

@@ -33,7 +33,7 @@ final class RowSteps {
   private final DeadLetters letters;
   private final MisfitPolicy policy;
 
-  /** Of the tables on which a statement exceeded a limit of time. */
+  /** Limits the rows per statement, for each table on which a statement has timed out. */
   private final Map<Namespace, StatementSize> paces = new HashMap<>();
 
   RowSteps(Database database, DeadLetters letters, MisfitPolicy policy) {
@@ -43,7 +43,7 @@ final class RowSteps {
   }
 
   /**
-   * @param renewed ids of rows that replace whatever the table has of them
+   * @param renewed the ids of refreshed rows, which replace any stored version
    * @param retried those of them that are automatic retries of dead letters
    */
   void write(
@@ -57,7 +57,7 @@ final class RowSteps {
       throws SQLException {
     Map<String, Row.Misfit> misfits =
         store(connection, tables, namespace, rows, renewed, retried, care);
-    // What is sent again was reported when it was rejected first.
+    // A retried document was already logged at its first rejection.
     report(namespace, misfits, renewed.containsAll(misfits.keySet()) ? Level.DEBUG : Level.WARN);
   }
 
@@ -109,7 +109,7 @@ final class RowSteps {
     }
   }
 
-  /** Writes rows that a table rejected together: what it rejects alone becomes a dead letter. */
+  /** Writes rows that failed as a group. Only a row that also fails alone becomes a dead letter. */
   void oneByOne(Connection connection, Catalog tables, TableStep.Rows rows) throws SQLException {
     for (Map.Entry<Namespace, Map<String, Row>> entry : rows.byNamespace().entrySet()) {
       Namespace name = entry.getKey();
@@ -121,7 +121,9 @@ final class RowSteps {
     }
   }
 
-  /** The rows themselves where none is a misfit, as nearly always. */
+  /**
+   * Returns the rows without the rejected ones. Usually there are none, and the map is not copied.
+   */
   private static Map<String, Row> without(Map<String, Row.Misfit> misfits, Map<String, Row> rows) {
     if (misfits.isEmpty()) {
       return rows;
@@ -137,7 +139,9 @@ final class RowSteps {
 
   /** Writes the rows of one table. */
   private final class Writing {
-    /** More rounds bring hardly more rows, and what is left is tried again later. */
+    /**
+     * Limits the attempts at duplicate keys. More rarely help, and dead letters are retried later.
+     */
     private static final int MOST_ROUNDS = 3;
 
     private final Connection connection;
@@ -183,8 +187,8 @@ final class RowSteps {
     /** Writes the rows, and returns those that the table rejects. */
     Map<String, Row.Misfit> carefully(Map<String, Row> rows) throws SQLException {
       write(List.copyOf(rows.entrySet()));
-      // A value that is to be unique may have moved from one document to another, and by now its
-      // old place is free.
+      // Retry duplicate keys: a unique value may have moved between documents, and its old row may
+      // be updated by now.
       List<Map.Entry<String, Row>> left = duplicates(rows);
       for (int round = 0; round < MOST_ROUNDS && !left.isEmpty(); round++) {
         writeAgain(left);
@@ -218,8 +222,8 @@ final class RowSteps {
     }
 
     /**
-     * Documents exchanged unique values, so that none can be written before the others: removes all
-     * of their rows first. A row that is rejected all the same keeps its old state.
+     * Writes documents that have exchanged unique values. None can be written before the others, so
+     * this deletes all their rows first. A row that is still rejected keeps its old state.
      */
     private void exchange(List<Map.Entry<String, Row>> rows) throws SQLException {
       List<Map.Entry<String, Row>> left = rows;
@@ -255,7 +259,9 @@ final class RowSteps {
       }
     }
 
-    /** Whether these are written or rejected; else fewer are to be tried at once. */
+    /**
+     * Writes or rejects each row. Returns false after a timeout: the caller must try fewer rows.
+     */
     private boolean attempt(List<Map.Entry<String, Row>> rows) throws SQLException {
       StatementSize pace = paces.getOrDefault(namespace, new StatementSize(System::nanoTime));
       pace.begins();
@@ -287,7 +293,7 @@ final class RowSteps {
       };
     }
 
-    /** Writes them together; null where that succeeded, and else nothing of it is left. */
+    /** Writes the rows under a savepoint. Returns null, or the error after rolling back to it. */
     private @Nullable SQLException failure(List<Map.Entry<String, Row>> rows) throws SQLException {
       Queries.execute(connection, "SAVEPOINT millrace_rows");
       SQLException failure = null;

@@ -64,8 +64,8 @@ public final class SqlSink implements TableSink, DeadLetterSink, SuspendingSink 
   private static final Logger LOG = LoggerFactory.getLogger(SqlSink.class);
 
   /**
-   * An index that a person creates locks its table for a while. To wait for that costs less than a
-   * new snapshot.
+   * How long to wait for a locked table before suspending it. Creating an index locks a table for a
+   * while, and waiting costs less than a new snapshot.
    */
   private static final Duration LOCK_PATIENCE = Duration.ofMinutes(1);
 
@@ -85,13 +85,13 @@ public final class SqlSink implements TableSink, DeadLetterSink, SuspendingSink 
   private volatile Optional<Catalog> catalog = Optional.empty();
   private volatile TableParcel.Form form;
 
-  /** Of the newest transaction; for the thread that writes. */
+  /** The mark of the last committed checkpoint. The writing thread advances it. */
   private volatile DataMark mark = DataMark.of(Optional.empty());
 
   /**
-   * Takes over an open database.
+   * Closing the sink closes the database.
    *
-   * @param key what the row of an {@code _id} is known by; no two of them by the same
+   * @param key converts an {@code _id} to the unique key of its row
    * @param pipeline the name of its row in {@code millrace_state}
    */
   public SqlSink(
@@ -133,7 +133,7 @@ public final class SqlSink implements TableSink, DeadLetterSink, SuspendingSink 
   private Optional<Checkpoint> fence(Connection connection, Term term, Optional<Checkpoint> stored)
       throws SQLException {
     state.create(connection);
-    // Before all else: its format is that of the other tables too.
+    // Read the state first: its format version also applies to the other tables.
     Optional<Stored> before = state.read(connection);
     Layout layout = layout(connection, before.flatMap(Stored::checkpoint));
     Catalog opened = new Catalog(database, connection, config, layout.hasColumns());
@@ -196,7 +196,7 @@ public final class SqlSink implements TableSink, DeadLetterSink, SuspendingSink 
     return holding.map(checkpoint -> without(vanished, checkpoint).marked(mark.text()));
   }
 
-  /** Creates related tables, and asks for the snapshots that other settings require. */
+  /** Creates related tables, and asks for the snapshots that changed settings require. */
   private void applySettings(Connection connection, Catalog tables, Optional<Checkpoint> own)
       throws SQLException {
     Optional<ColumnRules> before = settings.replace(connection, config.columns().rules());
@@ -208,7 +208,8 @@ public final class SqlSink implements TableSink, DeadLetterSink, SuspendingSink 
     Map<Namespace, String> mine = tables.known();
     mine.keySet().retainAll(own(tables, own.get()));
     mine.keySet().removeIf(suspended::contains);
-    // A person may have restored a column, and the table's next write may be far away.
+    // Review tables now: the user may have restored a column, and the next write may come much
+    // later.
     Map<Namespace, String> toReview = new HashMap<>(mine);
     if (before.isEmpty()) {
       toReview.values().retainAll(lacking);
@@ -221,7 +222,7 @@ public final class SqlSink implements TableSink, DeadLetterSink, SuspendingSink 
     }
   }
 
-  /** The warnings about columns since the start. Not while a batch is under way. */
+  /** Returns the warnings about columns since the start. Do not call while a batch is in flight. */
   List<Finding> columnWarnings() {
     return fenced().columnWarnings();
   }
@@ -252,7 +253,10 @@ public final class SqlSink implements TableSink, DeadLetterSink, SuspendingSink 
     return layout;
   }
 
-  /** The collections of the pipeline; without snapshots nothing tells them from those of others. */
+  /**
+   * Returns the pipeline's collections. Without snapshots the checkpoint lists none, so this
+   * returns all in the catalog, including those of other pipelines.
+   */
   static Set<Namespace> own(Catalog tables, Checkpoint checkpoint) throws SQLException {
     Set<Namespace> copied = checkpoint.copy().collections().keySet();
     return new HashSet<>(copied.isEmpty() ? tables.known().keySet() : copied);
@@ -272,8 +276,8 @@ public final class SqlSink implements TableSink, DeadLetterSink, SuspendingSink 
   }
 
   /**
-   * False for a table without versions: rows and events of one document could not be told apart
-   * there by age. Waits for the batch that is under way, whose connection it needs.
+   * False for a table without versions, which cannot show whether a snapshot row or an event is
+   * newer. Waits for the batch in flight, whose connection it needs.
    *
    * @throws MillraceException when the database cannot be read
    */
@@ -382,7 +386,7 @@ public final class SqlSink implements TableSink, DeadLetterSink, SuspendingSink 
         for (Namespace name : altered(tables)) {
           CollectionCopy copy = through.copy().collections().get(name);
           if (copy != null && copy.isPending()) {
-            // Rows may have lost the versions by which the snapshot's end tells old from new.
+            // Rows may have lost their versions, which the sweep needs to find outdated rows.
             unsafe.put(name, "the table's columns changed during the snapshot");
           }
         }
@@ -465,7 +469,10 @@ public final class SqlSink implements TableSink, DeadLetterSink, SuspendingSink 
     }
   }
 
-  /** What failed was written for the columns as they were; the next attempt reads the new ones. */
+  /**
+   * Returns the collections whose columns another program has changed, and logs them. The next
+   * attempt reads the new columns.
+   */
   private Set<Namespace> altered(Catalog tables) {
     Set<Namespace> altered =
         database.read("reading the columns of tables in", connection -> tables.altered());

@@ -24,15 +24,15 @@ import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** What {@link SqlSink} wrote. */
+/** Reads the tables of {@link SqlSink} for {@code millrace verify}. */
 public final class SqlTableView implements TableView {
-  /** Every database takes so many parameters. */
+  /** The number of keys in one query, within every database's limit for parameters. */
   private static final int KEYS_AT_ONCE = 500;
 
-  /** So that a driver does not hold all rows of an answer. */
+  /** The fetch size, so that the driver does not hold a whole result in memory. */
   private static final int ROWS_AT_ONCE = 100;
 
-  /** Behind id, document and version. */
+  /** The index of the first field column in a result, after id, document and version. */
   private static final int FIRST_FIELD = 4;
 
   private final Database database;
@@ -43,10 +43,10 @@ public final class SqlTableView implements TableView {
   private final CellReader cells;
 
   /**
-   * Takes over an open database.
+   * Closing the view closes the database.
    *
-   * @param key as the sink's
-   * @param pipeline whose dead letters count
+   * @param key converts an {@code _id} to the key of its row, as in the sink
+   * @param pipeline the pipeline whose dead letters and layout are read
    */
   public SqlTableView(
       Database database, TableOptions config, Function<RawValue, String> key, String pipeline) {
@@ -59,10 +59,10 @@ public final class SqlTableView implements TableView {
   }
 
   /**
-   * A table with our columns.
+   * A table that has Millrace's columns.
    *
-   * @param fields empty if it has documents alone
-   * @param children of its child tables
+   * @param fields its columns for fields; empty if it stores only whole documents
+   * @param children the readers of its child tables
    */
   private record Found(
       String name,
@@ -79,7 +79,7 @@ public final class SqlTableView implements TableView {
     }
   }
 
-  /** The columns that are compared: those that a table had when it was looked at first. */
+  /** Each table as it was first read. Columns for fields that are added later are not compared. */
   private final Map<Namespace, Found> known = new HashMap<>();
 
   @Override
@@ -183,7 +183,7 @@ public final class SqlTableView implements TableView {
 
   private void rows(Connection connection, Found table, List<String> keys, Shown shown)
       throws SQLException {
-    // Bytes, for a text of a large document is twice as large, and is made only to be taken apart.
+    // Read the document as bytes: a String can be twice as large, and would only be parsed.
     String sql =
         "SELECT id, CAST(document AS TEXT), %s%s FROM %s WHERE %s AND id IN (%s)"
             .formatted(
@@ -241,7 +241,7 @@ public final class SqlTableView implements TableView {
     return letters.versions(namespace, keys).keySet();
   }
 
-  /** Empty where it was dropped, or is none of ours: then it has no rows of the collection. */
+  /** Returns the collection's table; empty if it is missing or lacks Millrace's columns. */
   private Optional<Found> table(Connection connection, Namespace namespace) throws SQLException {
     Catalog catalog = new Catalog(database, connection, config);
     Optional<String> name = catalog.isThere() ? catalog.nameOf(namespace) : Optional.empty();

@@ -22,7 +22,7 @@ final class SuspendedTables extends Suspensions {
   private static final Logger LOG = LoggerFactory.getLogger(SuspendedTables.class);
   private static final String NAME = "millrace_suspended";
 
-  /** Begins the reason of a table that accepts writes, but lacks values. */
+  /** The prefix of the reason if a table accepts writes, but lacks values. */
   private static final String INCOMPLETE = "a new snapshot is due: ";
 
   private final Dialect dialect;
@@ -76,7 +76,9 @@ final class SuspendedTables extends Suspensions {
     restore(stored);
   }
 
-  /** Whether these steps are the first to write to a table again that rejected writes. */
+  /**
+   * Whether these steps may write to a table that was suspended earlier, and so need savepoints.
+   */
   boolean isAnyTriedBy(List<TableStep> steps) {
     return !everSuspended.isEmpty() && steps.stream().anyMatch(this::isTried);
   }
@@ -117,7 +119,9 @@ final class SuspendedTables extends Suspensions {
     });
   }
 
-  /** Leaves out a collection whose table accepts writes, so that a new snapshot begins. */
+  /**
+   * Suspends a collection although its table accepts writes, so that the engine takes a snapshot.
+   */
   void awaitSnapshot(Connection connection, Namespace namespace, String reason, Checkpoint at)
       throws SQLException {
     if (!isTrial) {
@@ -126,7 +130,9 @@ final class SuspendedTables extends Suspensions {
     }
   }
 
-  /** Leaves changes of incomplete tables out until their new snapshots, which then begin. */
+  /**
+   * Suspends incomplete tables, so that they get new snapshots. Only warns if snapshots are off.
+   */
   void addIncomplete(Connection connection, Catalog tables, Checkpoint through)
       throws SQLException {
     for (Map.Entry<Namespace, String> entry : tables.incomplete().entrySet()) {
