@@ -22,6 +22,7 @@ public final class RetriedDocuments {
 
   private final Map<Namespace, Set<String>> expected = new HashMap<>();
   private Optional<DeadLetterId> lastRetried = Optional.empty();
+  private boolean isPassComplete;
 
   /** Lists dead letters, as {@link DeadLetterStore#page} does. */
   @FunctionalInterface
@@ -37,6 +38,7 @@ public final class RetriedDocuments {
   public Map<Namespace, List<BsonValue>> next(Pages pages, Set<Namespace> suspended) {
     List<DeadLetter> page = pages.page(DeadLetterFilter.ALL, lastRetried, PAGE);
     lastRetried = page.size() < PAGE ? Optional.empty() : Optional.of(page.getLast().address());
+    isPassComplete = lastRetried.isEmpty();
     expected.clear();
     Map<Namespace, List<BsonValue>> ids = new HashMap<>();
     for (DeadLetter letter : page) {
@@ -48,6 +50,17 @@ public final class RetriedDocuments {
       }
     }
     return ids;
+  }
+
+  /** Returns whether {@link #next} has just returned the last page. */
+  public boolean isPassComplete() {
+    return isPassComplete;
+  }
+
+  /** Makes {@link #next} continue with the first page. */
+  public void beginPass() {
+    lastRetried = Optional.empty();
+    isPassComplete = false;
   }
 
   /**

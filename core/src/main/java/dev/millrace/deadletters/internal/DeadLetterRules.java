@@ -37,7 +37,8 @@ public abstract class DeadLetterRules<T, E extends Exception> {
   /** Updates code, reason and document of those dead letters that are still stored. */
   protected abstract void updateReasons(T transaction, List<DeadLetter> letters) throws E;
 
-  protected abstract void delete(T transaction, Namespace collection, Collection<String> ids)
+  /** Returns whether to count again, which is required if a dead letter was deleted. */
+  protected abstract boolean delete(T transaction, Namespace collection, Collection<String> ids)
       throws E;
 
   protected abstract void deleteAll(T transaction, Namespace collection) throws E;
@@ -82,8 +83,7 @@ public abstract class DeadLetterRules<T, E extends Exception> {
 
   /** Deletes the dead letters of documents that the target has written or deleted. */
   public final void accepted(T transaction, Namespace collection, Collection<String> ids) throws E {
-    if (mayHaveAny(collection) && !ids.isEmpty()) {
-      delete(transaction, collection, ids);
+    if (mayHaveAny(collection) && !ids.isEmpty() && delete(transaction, collection, ids)) {
       changed(collection);
     }
   }

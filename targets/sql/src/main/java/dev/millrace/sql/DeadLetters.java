@@ -114,7 +114,7 @@ final class DeadLetters extends DeadLetterRules<Connection, SQLException> {
   }
 
   @Override
-  protected void delete(Connection connection, Namespace collection, Collection<String> ids)
+  protected boolean delete(Connection connection, Namespace collection, Collection<String> ids)
       throws SQLException {
     try (PreparedStatement delete = prepare(connection, "DELETE FROM %s WHERE %s AND id = ?")) {
       for (String id : ids) {
@@ -123,6 +123,8 @@ final class DeadLetters extends DeadLetterRules<Connection, SQLException> {
         delete.addBatch();
       }
       delete.executeBatch();
+      // The recount also notices dead letters that the user has deleted from the table.
+      return true;
     }
   }
 

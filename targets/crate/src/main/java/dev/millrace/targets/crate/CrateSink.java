@@ -148,8 +148,8 @@ public final class CrateSink implements TableSink, DeadLetterSink, SuspendingSin
 
   @Override
   public Map<Namespace, List<BsonValue>> rejected() {
-    if (onMisfit == OnMisfit.STOP) {
-      // A rejected retry would stop the pipeline.
+    if (onMisfit != OnMisfit.DEAD_LETTER) {
+      // A rejected retry could stop the pipeline.
       return Map.of();
     }
     return await(submit(() -> retries.next(letters.store()::page, suspended().keySet())));

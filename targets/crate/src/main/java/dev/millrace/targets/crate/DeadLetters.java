@@ -85,6 +85,13 @@ final class DeadLetters extends DeadLetterRules<CrateClient, RuntimeException> {
     rejectedIds.add(address.id());
   }
 
+  /** Returns the version of the dead letter if this row is a rejected retry, which is no change. */
+  Optional<String> originalVersion(Namespace collection, String id) {
+    return retriedIds.contains(id) && rejectedIds.contains(id)
+        ? Optional.ofNullable(versions(collection).get(id))
+        : Optional.empty();
+  }
+
   /**
    * Deletes the dead letters of the rows that were not rejected. A change that is repeated after a
    * crash leaves a newer dead letter alone.
@@ -170,12 +177,14 @@ final class DeadLetters extends DeadLetterRules<CrateClient, RuntimeException> {
   }
 
   @Override
-  protected void delete(CrateClient client, Namespace name, Collection<String> ids) {
+  protected boolean delete(CrateClient client, Namespace name, Collection<String> ids) {
     String sql = "DELETE FROM %s WHERE %s".formatted(table, DeadLetterTable.OF_DOCUMENT);
+    boolean hadAny = false;
     for (String id : ids) {
       client.run("deleting from", NAME, sql, pipeline, name.database(), name.collection(), id);
-      versions(name).remove(id);
+      hadAny |= versions(name).remove(id) != null;
     }
+    return hadAny;
   }
 
   @Override

@@ -19,6 +19,11 @@ final class RejectedDocuments {
     this.letters = letters;
   }
 
+  /** As {@link DeadLetters#originalVersion}. */
+  Optional<String> originalVersion(Namespace namespace, String id) {
+    return letters.originalVersion(namespace, id);
+  }
+
   /**
    * Handles a rejected document.
    *

@@ -91,6 +91,8 @@ final class RowWriter {
     work.bringing.forEach(document -> bring(document, work));
     settle(bulk.write(work.later), work);
     if (table.isSoft()) {
+      work.gone.replaceAll(
+          (oid, version) -> misfits.originalVersion(namespace, oid).orElse(version));
       removal.mark(work.gone);
     } else {
       removal.remove(work.gone);

@@ -6,11 +6,14 @@ import dev.millrace.deadletters.DeadLetter;
 import dev.millrace.deadletters.DeadLetterFilter;
 import dev.millrace.deadletters.DeadLetterId;
 import dev.millrace.deadletters.DeadLetterStore;
+import dev.millrace.json.JsonMode;
 import dev.millrace.model.Change;
 import dev.millrace.model.CommitPoint;
 import dev.millrace.model.Generation;
 import dev.millrace.model.RawValue;
 import dev.millrace.sink.Sink;
+import dev.millrace.table.TableName;
+import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableView;
 import java.util.ArrayList;
 import java.util.List;
@@ -210,6 +213,35 @@ class CrateDeadLettersTest extends CrateFixture {
     deliver(sink, retry(1));
     assertThat(ids()).isEmpty();
     assertThat(documents(ORDERS)).containsKey("1");
+  }
+
+  @Test
+  void retriesNothingIfARejectionCouldStopThePipeline() {
+    deliver(sink, bad(1));
+    assertThat(started(CrateObjects.DYNAMIC, OnMisfit.TEXT).rejected()).isEmpty();
+    assertThat(started(CrateObjects.DYNAMIC, OnMisfit.STOP).rejected()).isEmpty();
+  }
+
+  @Test
+  void keepsTheTimeAndVersionOfASoftDeleteWhenARetryIsRejected() {
+    CrateTarget usual = crate.config();
+    TableOptions soft = new TableOptions(JsonMode.RELAXED, TableName.OF_COLLECTION, false, true);
+    sink =
+        fenced(
+            new CrateTarget(
+                usual.nodes(),
+                usual.login(),
+                usual.schema(),
+                soft,
+                CrateObjects.DYNAMIC,
+                OnMisfit.DEAD_LETTER));
+    deliver(sink, bad(1));
+    String select =
+        "SELECT version, deleted_at::TEXT FROM %s WHERE oid = '1'".formatted(table(ORDERS));
+    List<List<String>> before = crate.query(select);
+    assertThat(sink.rejected()).containsOnlyKeys(ORDERS);
+    deliver(sink, retry(1));
+    assertThat(crate.query(select)).hasSize(1).isEqualTo(before);
   }
 
   private Change retry(int id) {

@@ -80,7 +80,7 @@ abstract class CrateFixture extends SinkFixture {
     others.add(sink);
   }
 
-  private Sink fenced(CrateTarget config) {
+  protected final Sink fenced(CrateTarget config) {
     Sink sink = CrateSink.open(config, "orders");
     closing(sink);
     sink.fence(FIRST, Optional.empty());

@@ -92,8 +92,12 @@ final class DeadLetters extends DeadLetterRules<DeadLetters.Changes, RuntimeExce
   protected void updateReasons(Changes changes, List<DeadLetter> letters) {}
 
   @Override
-  protected void delete(Changes changes, Namespace collection, Collection<String> ids) {
-    ids.forEach(id -> changes.remove(new DeadLetterId(collection, id)));
+  protected boolean delete(Changes changes, Namespace collection, Collection<String> ids) {
+    boolean hadAny = false;
+    for (String id : ids) {
+      hadAny |= changes.remove(new DeadLetterId(collection, id));
+    }
+    return hadAny;
   }
 
   @Override
@@ -124,12 +128,12 @@ final class DeadLetters extends DeadLetterRules<DeadLetters.Changes, RuntimeExce
   final class Changes {
     private final Map<DeadLetterId, Optional<DeadLetter>> changed = new LinkedHashMap<>();
 
-    private void remove(DeadLetterId address) {
+    private boolean remove(DeadLetterId address) {
       if (stored.containsKey(address)) {
         changed.put(address, Optional.empty());
-      } else {
-        changed.remove(address);
+        return true;
       }
+      return changed.remove(address) != null;
     }
 
     private Stream<DeadLetter> written() {

@@ -20,11 +20,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.Producer;
 import org.bson.BsonValue;
@@ -63,6 +65,7 @@ final class KafkaSink implements DeadLetterSink, SuspendingSink {
   private @Nullable Producer<byte[], byte[]> producer;
   private volatile @Nullable Taken taken;
   private @Nullable TopicWatch watch;
+  private Map<String, Long> retriedLimits = Map.of();
 
   /** Why the pipeline has to start again; null while the topics are as they were. */
   private volatile @Nullable MillraceException changed;
@@ -249,7 +252,30 @@ final class KafkaSink implements DeadLetterSink, SuspendingSink {
     if (topics.exists(config.deadLetterTopic())) {
       letters.load(readers);
     }
-    return retries.next(letters::page, suspended().keySet());
+    // Only another size limit can help a document that has not changed.
+    Map<String, Long> limits = knownLimits(letters.collections());
+    if (!retriedLimits.entrySet().containsAll(limits.entrySet())) {
+      retries.beginPass();
+    }
+    retriedLimits = limits;
+    return retries.isPassComplete() ? Map.of() : retries.next(letters::page, suspended().keySet());
+  }
+
+  /** Returns {@code max.message.bytes} by topic, if Millrace may read it. */
+  private Map<String, Long> knownLimits(Set<Namespace> collections)
+      throws ExecutionException, InterruptedException {
+    TopicCatalog catalog = Objects.requireNonNull(taken).writer.catalog();
+    Set<String> names =
+        collections.stream()
+            .map(config.topics()::of)
+            .filter(catalog.topics()::containsKey)
+            .map(it -> catalog.topic(it).name())
+            .collect(Collectors.toSet());
+    Map<String, Long> limits = new TreeMap<>();
+    for (TopicFacts topic : topics.existing(names)) {
+      topic.settings().ifPresent(it -> limits.put(topic.name(), it.mostBytes()));
+    }
+    return limits;
   }
 
   @Override

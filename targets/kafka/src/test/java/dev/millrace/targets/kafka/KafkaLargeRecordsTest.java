@@ -61,6 +61,19 @@ class KafkaLargeRecordsTest extends PipelineFixture {
   }
 
   @Test
+  void retriesADeadLetterAgainOnlyAfterTheLimitHasChanged() throws Exception {
+    administrator.create(topic, 1, Map.of("max.message.bytes", "3000"));
+    start();
+    deliver(source.insert(users, document(1, 4_000)));
+    assertThat(sink.rejected()).containsOnlyKeys(users);
+    assertThat(sink.rejected()).isEmpty();
+
+    administrator.set(topic, "max.message.bytes", "9000");
+    assertThat(sink.rejected()).containsOnlyKeys(users);
+    assertThat(sink.rejected()).isEmpty();
+  }
+
+  @Test
   void waitsForADeadLetterTopicThatAcceptsNothing() throws Exception {
     administrator.create(config.deadLetterTopic(), 1, Map.of("max.message.bytes", "200"));
     start();

@@ -359,6 +359,7 @@ class KafkaRecordsTest {
       deliver(sink, new Change.Renewed(items, id, RawValue.of(large), source.time()));
       assertThat(store.newest(2)).hasSize(1).isEqualTo(before);
 
+      sink = sink(config);
       assertThat(sink.rejected()).containsOnlyKeys(items);
       deliver(sink, new Change.Renewed(items, id, RawValue.of(doc(1, "small")), source.time()));
       assertThat(store.newest(2)).isEmpty();

@@ -196,8 +196,8 @@ final class DeadLetters extends DeadLetterRules<ClientSession, RuntimeException>
   }
 
   @Override
-  protected void delete(ClientSession session, Namespace collection, Collection<String> ids) {
-    letters.deleteMany(session, of(pipeline, collection, ids));
+  protected boolean delete(ClientSession session, Namespace collection, Collection<String> ids) {
+    return letters.deleteMany(session, of(pipeline, collection, ids)).getDeletedCount() > 0;
   }
 
   @Override

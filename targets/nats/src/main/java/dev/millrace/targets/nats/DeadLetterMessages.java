@@ -58,6 +58,11 @@ final class DeadLetterMessages {
     return letter(subjects.dead(address.namespace(), address.id()));
   }
 
+  /** Returns whether the collection was renamed after this dead letter was written. */
+  boolean hasOldName(Stored it) {
+    return isFollowedBy(it, () -> subjects.ofRename(it.letter().namespace()));
+  }
+
   private boolean isResolved(Stored it) {
     Namespace namespace = it.letter().namespace();
     return isFollowedBy(it, () -> subjects.ofDrop(namespace))

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedSet;
+import java.util.function.Predicate;
 
 /** Lists and discards the dead letters of a stream, in the order of their subjects. */
 final class JetStreamDeadLetterStore implements DeadLetterStore {
@@ -25,11 +26,24 @@ final class JetStreamDeadLetterStore implements DeadLetterStore {
 
   @Override
   public long count(DeadLetterFilter which) {
-    return letters(store.subjects(), which, Integer.MAX_VALUE).size();
+    return letters(store.subjects(), which, Integer.MAX_VALUE, any -> true).size();
   }
 
   @Override
   public List<DeadLetter> page(DeadLetterFilter which, Optional<DeadLetterId> after, int limit) {
+    return pageOf(which, after, limit, any -> true);
+  }
+
+  /** Leaves out dead letters with an old collection name: their documents would seem deleted. */
+  List<DeadLetter> pageToRetry(DeadLetterFilter which, Optional<DeadLetterId> after, int limit) {
+    return pageOf(which, after, limit, it -> !store.hasOldName(it));
+  }
+
+  private List<DeadLetter> pageOf(
+      DeadLetterFilter which,
+      Optional<DeadLetterId> after,
+      int limit,
+      Predicate<DeadLetterMessages.Stored> isIncluded) {
     SortedSet<String> all = store.subjects();
     // The appended NUL excludes the last subject itself.
     return letters(
@@ -37,15 +51,21 @@ final class JetStreamDeadLetterStore implements DeadLetterStore {
             .map(last -> all.tailSet(subjects.dead(last.namespace(), last.id()) + '\0'))
             .orElse(all),
         which,
-        limit);
+        limit,
+        isIncluded);
   }
 
-  private List<DeadLetter> letters(Collection<String> some, DeadLetterFilter which, int limit) {
+  private List<DeadLetter> letters(
+      Collection<String> some,
+      DeadLetterFilter which,
+      int limit,
+      Predicate<DeadLetterMessages.Stored> isIncluded) {
     List<DeadLetter> letters = new ArrayList<>();
     for (String subject : some) {
       if (letters.size() < limit) {
         store
             .letter(subject)
+            .filter(isIncluded)
             .map(DeadLetterMessages.Stored::letter)
             .filter(letter -> which.has(letter.address()))
             .ifPresent(letters::add);

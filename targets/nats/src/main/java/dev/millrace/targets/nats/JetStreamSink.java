@@ -186,9 +186,13 @@ public final class JetStreamSink implements DeadLetterSink {
       // A rejected retry would stop the pipeline.
       return Map.of();
     }
+    if (retries.isPassComplete()) {
+      // Only a higher size limit can help, and the limits are read at the start.
+      return Map.of();
+    }
     // A request on the sink's connection would consume the acknowledgements of a batch under way.
-    try (DeadLetterStore store = letters(config, pipeline)) {
-      return retries.next(store::page, Set.of());
+    try (JetStreamDeadLetterStore store = new JetStreamDeadLetterStore(config, pipeline)) {
+      return retries.next(store::pageToRetry, Set.of());
     } catch (MillraceException e) {
       LOG.warn("cannot read the dead letters, so Millrace retries them later: {}", e.getMessage());
       return Map.of();

@@ -152,6 +152,11 @@ final class Subjects {
     return beginning(namespace) + Operation.DROP.wireName();
   }
 
+  /** As {@link #ofDrop}, for a rename from this name. */
+  String ofRename(Namespace namespace) {
+    return beginning(namespace) + Operation.RENAME.wireName();
+  }
+
   private String beginning(Namespace namespace) {
     if (!namespace.equals(lastNamespace)) {
       if (beginnings.size() >= REMEMBERED) {

@@ -308,12 +308,16 @@ abstract class JetStreamLetterCases extends JetStreamFixture {
   }
 
   @Test
-  void isRetriedWithoutANewMessageUntilItsDocumentFits() throws Exception {
+  void isRetriedOncePerStartWithoutANewMessageUntilItsDocumentFits() throws Exception {
     put(large(1));
     List<DeadLetter> before = letters();
     assertThat(sink.rejected()).containsExactly(Map.entry(DOCS, List.of(new BsonInt32(1))));
     put(renewed(1, LARGE));
     assertThat(letters()).isEqualTo(before);
+    assertThat(sink.rejected()).isEmpty();
+
+    sink = open();
+    sink.fence(FIRST, Optional.of(last));
 
     Parcel batch = sink.newParcel();
     batch.add(Samples.insert(2));
@@ -323,6 +327,18 @@ abstract class JetStreamLetterCases extends JetStreamFixture {
     put(renewed(1, "small"));
     assertThat(ids()).isEmpty();
     assertThat(reader().message(4).getSubject()).isEqualTo(stream + ".docs.read.1");
+  }
+
+  @Test
+  void isNotRetriedUnderTheOldNameOfItsCollection() throws Exception {
+    put(large(1));
+    // As if the process had ended before the dead letter was moved.
+    reader().publish(stream + ".docs.rename", new Headers(), "{}");
+    sink = open();
+    sink.fence(SECOND, Optional.of(last));
+    put(large(2));
+    assertThat(sink.rejected()).containsExactly(Map.entry(DOCS, List.of(new BsonInt32(2))));
+    assertThat(ids()).containsExactly("1", "2");
   }
 
   @Test
