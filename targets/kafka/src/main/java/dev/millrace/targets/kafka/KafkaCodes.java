@@ -51,7 +51,7 @@ public final class KafkaCodes implements CodeSection {
         new Code(
             "MR-KAFKA-SUSPENDED",
             Reaction.SNAPSHOTS,
-            "Millrace cannot create or use the topic of one collection, and leaves out its changes. The other collections continue.",
+            "With `value: document`, Millrace cannot create or use the topic of one collection, and leaves out its changes. The other collections continue.",
             "Run the command in the message. The new snapshot starts within 5 minutes."),
         new Code(
             "MR-KAFKA-TOPIC-CHANGED",
@@ -71,7 +71,7 @@ public final class KafkaCodes implements CodeSection {
         new Code(
             "MR-KAFKA-PARTITIONS",
             Reaction.CONTINUES,
-            "Partitions were added to a topic. Keys stay in their partitions if it is compacted or has documents, and move otherwise.",
+            "Partitions were added to a topic. Keys stay in their partitions if it is compacted or has documents, or if Millrace cannot read its settings. Otherwise they move.",
             "To spread documents over all partitions, stop Millrace, set `sink.partitions` and delete the topic. Millrace fills it again, unless it has `snapshot: never`."),
         new Code(
             "MR-KAFKA-TOPIC-NAME",

@@ -36,10 +36,13 @@ enum TopicChange {
 
   /**
    * Compaction works within a partition, so a key that moves leaves its last record behind for
-   * ever. A tombstone there is no remedy: a consumer may read it after the key's new record.
+   * ever. A tombstone there is no remedy: a consumer may read it after the key's new record. A
+   * topic with unknown settings may be compacted.
    */
   static boolean keysStay(KafkaTarget config, TopicFacts topic) {
-    return config.isTable(topic.name()) || topic.has(TopicSettings::isCompacted);
+    return config.isTable(topic.name())
+        || topic.settings().isEmpty()
+        || topic.has(TopicSettings::isCompacted);
   }
 
   String sentence(String topic) {

@@ -53,13 +53,18 @@ final class TopicWarnings {
     if (!config.isOwn(topic)
         && now.partitions() > before.partitions()
         && TopicChange.keysStay(config, now)) {
-      warnings.add(
-          Finding.warning(
-              "MR-KAFKA-PARTITIONS",
-              "Millrace writes documents to only %d of the %d partitions of topic %s, because compaction needs all records of a key in one partition. To use all, stop Millrace, set `sink.partitions: %d` and delete the topic: Millrace fills it again, unless it has `snapshot: never`"
-                  .formatted(before.partitions(), now.partitions(), topic, now.partitions())));
+      warnings.add(Finding.warning("MR-KAFKA-PARTITIONS", unusedPartitions(before, now)));
     }
     return warnings;
+  }
+
+  private String unusedPartitions(TopicCatalog.Topic before, TopicFacts now) {
+    if (!config.isTable(now.name()) && now.settings().isEmpty()) {
+      return "Millrace writes to only %d of the %d partitions of topic %s, because it cannot read whether the topic is compacted. Grant it the permission `DescribeConfigs` on the topic"
+          .formatted(before.partitions(), now.partitions(), now.name());
+    }
+    return "Millrace writes documents to only %d of the %d partitions of topic %s, because compaction needs all records of a key in one partition. To use all, stop Millrace, set `sink.partitions: %d` and delete the topic: Millrace fills it again, unless it has `snapshot: never`"
+        .formatted(before.partitions(), now.partitions(), now.name(), now.partitions());
   }
 
   static Finding otherName(String configured, String topic) {

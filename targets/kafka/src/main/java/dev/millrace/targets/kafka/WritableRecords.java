@@ -1,6 +1,7 @@
 package dev.millrace.targets.kafka;
 
 import dev.millrace.model.Checkpoint;
+import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
@@ -8,6 +9,7 @@ import dev.millrace.sink.internal.Suspensions;
 import dev.millrace.sink.internal.Suspensions.Suspension;
 import dev.millrace.targets.kafka.Outgoing.CollectionChange;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
@@ -36,7 +38,7 @@ final class WritableRecords {
     if (suspended.cannotBeRepaired(through)) {
       throw Failure.fatal(
           "MR-KAFKA-SUSPENDED",
-          "changes of %s are missing in Kafka, and only a snapshot can replace them: set `snapshot: initial`"
+          "changes of %s are missing in Kafka, and only a snapshot can replace them: set `snapshot: initial`. If you removed them from `collections`, one run with that setting is enough"
               .formatted(suspended.reasons().keySet()));
     }
     this.config = config;
@@ -50,14 +52,22 @@ final class WritableRecords {
 
   /** After the batch. */
   Map<Namespace, Suspension> suspended() {
-    return suspended.all();
+    Map<Namespace, Suspension> after = new HashMap<>(suspended.all());
+    after.keySet().removeIf(this::isRemoved);
+    return after;
+  }
+
+  /** Such a collection needs no suspension: it gets a new snapshot if it is added again. */
+  private boolean isRemoved(Namespace name) {
+    CollectionCopy copy = through.copy().collections().get(name);
+    return copy != null && copy.status() == CollectionCopy.Status.LEFT;
   }
 
   void add(Outgoing record) throws ExecutionException, InterruptedException {
     switch (record) {
       case Outgoing.OfDocument it ->
           addIf(accepts(it.document().namespace(), it.topic(), false), it);
-      case Outgoing.Rejected it -> addIf(!suspended.contains(it.letter().namespace()), it);
+      case Outgoing.Rejected it -> addIf(!isLeftOut(it.letter().namespace()), it);
       default -> addAboutCollection(record);
     }
   }
@@ -123,14 +133,14 @@ final class WritableRecords {
 
   private boolean accepts(Namespace name, String topic, boolean reads)
       throws ExecutionException, InterruptedException {
-    if (suspended.contains(name)) {
+    if (isLeftOut(name)) {
       return false;
     }
     try {
       topics.open(topic, reads);
       return true;
     } catch (MillraceException e) {
-      if (!maySuspend(topic)) {
+      if (!maySuspend()) {
         throw e;
       }
       String reason = e.failure().code() + ": " + e.failure().message();
@@ -139,11 +149,16 @@ final class WritableRecords {
     }
   }
 
+  /** A suspension can date from before {@code value} was changed to events. */
+  private boolean isLeftOut(Namespace name) {
+    return config.value() == ValueForm.DOCUMENT && suspended.contains(name);
+  }
+
   /** A snapshot cannot fill a gap in a log of events, so the pipeline waits for such a topic. */
-  private boolean maySuspend(String topic) {
+  private boolean maySuspend() {
     return through.copy().active()
         && !config.topics().isOne()
-        && (config.value() == ValueForm.DOCUMENT || !isWritten(topic));
+        && config.value() == ValueForm.DOCUMENT;
   }
 
   private boolean isWritten(String topic) {

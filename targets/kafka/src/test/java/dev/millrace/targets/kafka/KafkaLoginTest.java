@@ -30,7 +30,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
@@ -208,7 +211,7 @@ class KafkaLoginTest {
 
   @Test
   void suspendsACollectionWithoutATopicUntilItsNextSnapshot() throws Exception {
-    KafkaTarget config = withAllPermissions(ValueForm.EVENT);
+    KafkaTarget config = withAllPermissions(ValueForm.DOCUMENT);
     CopyState copy = CopyStates.copied(orders, items);
     AclBinding rule = deny(AclOperation.CREATE, ResourceType.TOPIC, orders.toString());
     Generation early = source.generation();
@@ -228,14 +231,62 @@ class KafkaLoginTest {
     assertThat(
             deliver(config, copy, new Change.Reset(orders, source.generation()), insert(orders, 3)))
         .isEmpty();
-    assertThat(topics.events(orders.toString()))
-        .extracting(it -> it.getString("operationType").getValue())
-        .containsExactly("reset", "insert");
+    assertThat(topics.records(orders.toString()))
+        .extracting(it -> Topics.text(it.key()))
+        .containsExactly("3");
+  }
+
+  @Test
+  void waitsForATopicOfEvents() throws Exception {
+    KafkaTarget config = withAllPermissions(ValueForm.EVENT);
+    CopyState copy = CopyStates.copied(orders, items);
+    Change event = insert(orders, 1);
+    AclBinding rule = deny(AclOperation.CREATE, ResourceType.TOPIC, orders.toString());
+    assertThat(PipelineFixture.failure(() -> deliver(config, copy, event)))
+        .isInstanceOf(Failure.Transient.class);
+    remove(rule);
+    deliver(config, copy, event);
+    assertThat(new Topics(config).records(orders.toString())).hasSize(1);
 
     deny(AclOperation.WRITE, ResourceType.TOPIC, orders.toString());
-    assertThat(PipelineFixture.failure(() -> deliver(config, copy, insert(orders, 4))))
-        .as("a log that has begun gets no gap")
+    assertThat(PipelineFixture.failure(() -> deliver(config, copy, insert(orders, 2))))
         .isInstanceOf(Failure.Transient.class);
+
+    deny(AclOperation.CREATE, ResourceType.TOPIC, orders.toString());
+    try (Administrator administrator = new Administrator(config("admin", "of-admin"))) {
+      administrator.delete(orders.toString());
+    }
+    assertThat(PipelineFixture.failure(() -> deliver(config, copy, insert(orders, 2))))
+        .isInstanceOf(Failure.Transient.class);
+  }
+
+  @Test
+  void endsTheSuspensionOfARemovedCollection() throws Exception {
+    KafkaTarget config = withAllPermissions(ValueForm.DOCUMENT);
+    deny(AclOperation.CREATE, ResourceType.TOPIC, orders.toString());
+    assertThat(deliver(config, CopyStates.copied(orders, items), insert(orders, 1)))
+        .containsOnlyKeys(orders);
+    CopyState removed = CopyState.over(Set.of(orders));
+    assertThat(deliver(config, removed)).isEmpty();
+    assertThat(deliver(config, CopyState.NONE)).isEmpty();
+  }
+
+  @Test
+  void keepsKeysInTheirPartitionsIfSettingsAreUnknown() throws Exception {
+    KafkaTarget config = withAllPermissions(ValueForm.EVENT);
+    deny(AclOperation.DESCRIBE_CONFIGS, ResourceType.TOPIC, orders.toString());
+    deliver(config, CopyState.NONE, insert(orders, 1));
+    try (Administrator administrator = new Administrator(config)) {
+      administrator.grow(orders.toString(), 4);
+    }
+    deliver(
+        config,
+        CopyState.NONE,
+        IntStream.range(0, 30).mapToObj(id -> insert(orders, id)).toArray(Change[]::new));
+    assertThat(new Topics(config).records(orders.toString()))
+        .extracting(ConsumerRecord::partition)
+        .containsOnly(0);
+    assertThat(config.check(trial())).anyMatch(it -> it.message().contains("DescribeConfigs"));
   }
 
   @Test
