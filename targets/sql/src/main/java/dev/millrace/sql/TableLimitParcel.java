@@ -20,6 +20,7 @@ final class TableLimitParcel implements Parcel {
   private final int mostTables;
   private final Set<Namespace> counted = new HashSet<>();
   private int tables;
+  private int collections;
 
   TableLimitParcel(Parcel parcel, ColumnRules rules, int mostTables) {
     this.parcel = parcel;
@@ -46,13 +47,15 @@ final class TableLimitParcel implements Parcel {
   private void count(Namespace namespace) {
     if (counted.add(namespace)) {
       FieldRules its = rules.of(namespace);
+      collections++;
       tables += 1 + its.childTables().size() + (its.history() ? 1 : 0);
     }
   }
 
   @Override
   public boolean isFull() {
-    return tables >= mostTables || parcel.isFull();
+    // More changes of a single collection need no more locks.
+    return (collections > 1 && tables >= mostTables) || parcel.isFull();
   }
 
   @Override

@@ -11,10 +11,14 @@ final class LockBudget {
   /** An estimate for a new table with its indexes, types and TOAST table. */
   private static final int LOCKS_OF_TABLE = 10;
 
-  /** By database, for the next connection: a pipeline connects again after each failure. */
-  private static final Map<String, Integer> REDUCED = new ConcurrentHashMap<>();
+  /** For the next connection: a pipeline connects again after each failure. */
+  private static final Map<LockTable, Integer> REDUCED = new ConcurrentHashMap<>();
+
+  /** A reduction does not apply to a lock table of another size. */
+  private record LockTable(String database, long locks) {}
 
   private final String database;
+  private volatile long locks;
   private volatile int tables = Integer.MAX_VALUE;
 
   LockBudget(String database) {
@@ -23,15 +27,21 @@ final class LockBudget {
 
   /** Leaves half of the lock table to other sessions. */
   void read(Connection connection) throws SQLException {
-    long locks =
+    fitInto(
         Long.parseLong(
             Queries.texts(
                     connection,
                     "SELECT current_setting('max_locks_per_transaction')::bigint * current_setting('max_connections')::bigint")
-                .getFirst());
+                .getFirst()));
+  }
+
+  void fitInto(long serverLocks) {
+    locks = serverLocks;
     tables =
         Math.clamp(
-            locks / 2 / LOCKS_OF_TABLE, 1, REDUCED.getOrDefault(database, Integer.MAX_VALUE));
+            locks / 2 / LOCKS_OF_TABLE,
+            1,
+            REDUCED.getOrDefault(new LockTable(database, locks), Integer.MAX_VALUE));
   }
 
   int tables() {
@@ -40,6 +50,6 @@ final class LockBudget {
 
   /** Tables have more indexes or partitions than estimated, or other sessions hold more locks. */
   void exceeded() {
-    REDUCED.merge(database, Math.max(1, tables / 2), Math::min);
+    REDUCED.merge(new LockTable(database, locks), Math.max(1, tables / 2), Math::min);
   }
 }
