@@ -63,6 +63,7 @@ final class Catalog {
   private final TableNames names;
   private final ColumnWarnings warnings;
   private final PrivateRows privateRows;
+  private boolean keepsPrivateNotes;
 
   /** Empty if tables have documents alone. */
   private final Optional<TypedTables> typed;
@@ -122,6 +123,11 @@ final class Catalog {
     return mismatches.sum();
   }
 
+  /** For a caller that only rewrites stored documents, and does not know the private fields. */
+  void keepPrivateNotes() {
+    keepsPrivateNotes = true;
+  }
+
   void create() throws SQLException {
     names.create();
     privateRows.create();
@@ -163,6 +169,10 @@ final class Catalog {
           typed.isPresent() ? typed.get().related(namespace, shape) : List.of();
       for (RelatedRows each : related) {
         each.lacks().ifPresent(reason -> incomplete.put(namespace, reason));
+      }
+      if (!keepsPrivateNotes) {
+        privateRows.opened(
+            namespace, name, related.stream().anyMatch(HistoryTable.class::isInstance));
       }
       table = new Table(connection, dialect, shape, fields, related, mismatches);
       open.put(namespace, table);
@@ -234,6 +244,7 @@ final class Catalog {
       make(namespace, name, first);
     } else if (inventory().hasRows(name)) {
       foreign.add(name);
+      privateRows.takenOver(name);
       LOG.warn(
           "{}: {}: table {} contains rows that Millrace did not write. A snapshot of collection {} will DELETE every row whose document does not exist in MongoDB, and save it in table {}. To keep the table as it is, stop the pipeline now and choose other table names with `sink.table`",
           dialect.code(OVER),
@@ -242,8 +253,13 @@ final class Catalog {
           namespace,
           names.unused(name + BEFORE));
     }
-    names.add(namespace, name);
+    assign(namespace, name);
     return name;
+  }
+
+  private void assign(Namespace namespace, String name) throws SQLException {
+    names.historyWithoutOwner(name).ifPresent(it -> warnings.historyOfUnknownOwner(namespace, it));
+    names.add(namespace, name);
   }
 
   private TableRows rows(String name, OptionalColumns columns) {
@@ -600,7 +616,7 @@ final class Catalog {
       if (typed.isPresent()) {
         typed.get().rename(name, next);
       }
-      names.add(to, next);
+      assign(to, next);
       names.reserve(from, name);
       privateRows.renamed(name, next);
       return true;

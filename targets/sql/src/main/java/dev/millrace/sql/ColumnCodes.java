@@ -44,6 +44,11 @@ public final class ColumnCodes {
                     "A history can lack states, and show later ones too early, because updates arrive without post-images.",
                     "Run the `collMod` of the message. With `snapshot: never`, also set `full_document: post_image_when_available`."),
                 new Code(
+                    prefix + "HISTORY-OWNER",
+                    Reaction.CONTINUES,
+                    "A collection continues the history of a dropped collection whose database is unknown.",
+                    "If the older states belong to another database, stop the pipeline and rename the history table."),
+                new Code(
                     prefix + "PRIVATE-HISTORY",
                     Reaction.CONTINUES,
                     "A history has states from before a field became private.",

@@ -195,6 +195,20 @@ final class ColumnWarnings {
             .formatted(table, names(columns), removal));
   }
 
+  void privateRowsUnknown(String table, List<String> paths, String condition) {
+    warn(
+        dialect.code("PRIVATE-KEPT"),
+        "table %s can have clear values of %s, because the version of Millrace that created it did not note which fields were private. This warning appears once. If the fields were private from the start, do nothing. If you made them private later, let a snapshot complete (`millrace snapshot`). If clear values remain, run DELETE FROM %s WHERE %s"
+            .formatted(table, paths, dialect.quoted(table), condition));
+  }
+
+  void historyOfUnknownOwner(Namespace namespace, String history) {
+    warn(
+        dialect.code("HISTORY-OWNER"),
+        "collection %s continues the history in table %s, whose older states can belong to another database, because an earlier version of Millrace did not note which collection was dropped. If they do, stop the pipeline and rename that table: Millrace then begins a new history"
+            .formatted(namespace, history));
+  }
+
   void privateValuesInHistory(String table, String condition) {
     warn(
         dialect.code("PRIVATE-HISTORY"),

@@ -42,7 +42,8 @@ public interface Dialect {
   String later(String one, String other);
 
   /** Lets a table without a primary key accept updates, if the database replicates it. */
-  default void identifyRows(Connection connection, String table) throws SQLException {}
+  default void identifyRows(Connection connection, String table, boolean isNew)
+      throws SQLException {}
 
   /** The same JSON, or name, in characters that a column for text can store. */
   default String storable(String text) {

@@ -64,7 +64,7 @@ final class HistoryTable implements RelatedRows {
     copy("document", "document");
     copy(TableShape.MISMATCHES, TableShape.MISMATCHES);
     copyFields();
-    dialect.identifyRows(connection, name);
+    dialect.identifyRows(connection, name, !exists);
     this.isBehind = !exists || !known.get().isCurrent();
     if (exists && isBehind) {
       related.setCurrent(known.get(), true);

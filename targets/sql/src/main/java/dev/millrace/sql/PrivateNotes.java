@@ -3,6 +3,7 @@ package dev.millrace.sql;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Which fields were private when the rows of a table were written: the rows of {@code
@@ -36,7 +37,8 @@ final class PrivateNotes {
             .formatted(notes));
   }
 
-  Note of(String table) throws SQLException {
+  /** Empty if that is unknown: earlier versions of Millrace stored no notes. */
+  Optional<Note> of(String table) throws SQLException {
     return Queries.pairs(
             connection,
             "SELECT paths, clear_until FROM %s WHERE table_name = ?".formatted(notes),
@@ -44,24 +46,30 @@ final class PrivateNotes {
         .entrySet()
         .stream()
         .map(it -> new Note(dialect.original(it.getKey()).lines().toList(), it.getValue()))
-        .findFirst()
-        .orElse(Note.NONE);
+        .findFirst();
   }
 
   void set(String table, Note note) throws SQLException {
+    remove(table);
+    Queries.update(
+        connection,
+        "INSERT INTO %s VALUES (?, ?, ?)".formatted(notes),
+        table,
+        dialect.storable(String.join("\n", note.paths())),
+        note.clearUntil());
+  }
+
+  void remove(String table) throws SQLException {
     Queries.update(connection, "DELETE FROM %s WHERE table_name = ?".formatted(notes), table);
-    if (!note.paths().isEmpty()) {
-      Queries.update(
-          connection,
-          "INSERT INTO %s VALUES (?, ?, ?)".formatted(notes),
-          table,
-          dialect.storable(String.join("\n", note.paths())),
-          note.clearUntil());
-    }
   }
 
   /** A new table begins with the rows of another one. */
   void copy(String from, String to) throws SQLException {
-    set(to, of(from));
+    Optional<Note> note = of(from);
+    if (note.isPresent()) {
+      set(to, note.get());
+    } else {
+      remove(to);
+    }
   }
 }

@@ -20,6 +20,8 @@ import java.util.Optional;
  * <p>Every method works inside the transaction that is open.
  */
 final class PrivateRows {
+  private static final String PAST_STATES = "valid_to IS NOT NULL";
+
   private final Dialect dialect;
   private final Connection connection;
   private final DeclaredTypes source;
@@ -44,8 +46,32 @@ final class PrivateRows {
     notes.set(table, new Note(source.privatePaths(namespace), ""));
   }
 
-  void dropped(String table) throws SQLException {
+  /** The table has rows of another program. */
+  void takenOver(String table) throws SQLException {
     notes.set(table, Note.NONE);
+  }
+
+  /** The table and its history are about to get clear values of every field that is not private. */
+  void opened(Namespace namespace, String table, boolean hasHistory) throws SQLException {
+    List<String> paths = source.privatePaths(namespace);
+    reduceNote(table, paths);
+    if (hasHistory) {
+      reduceNote(historyOf(table), paths);
+    }
+  }
+
+  private void reduceNote(String table, List<String> paths) throws SQLException {
+    Optional<Note> note = notes.of(table);
+    if (note.isEmpty() && paths.isEmpty()) {
+      notes.set(table, Note.NONE);
+    } else if (note.isPresent() && !paths.containsAll(note.get().paths())) {
+      List<String> still = note.get().paths().stream().filter(paths::contains).toList();
+      notes.set(table, new Note(still, note.get().clearUntil()));
+    }
+  }
+
+  void dropped(String table) throws SQLException {
+    notes.remove(table);
   }
 
   void renamed(String table, String name) throws SQLException {
@@ -55,18 +81,22 @@ final class PrivateRows {
 
   /** A snapshot has ended each state with clear values in the table's history. */
   void historyRenewed(Namespace namespace, String table) throws SQLException {
-    String history =
-        new RelatedTables(dialect, connection)
-            .of(table, RelatedTables.HISTORY)
-            .orElseThrow()
-            .name();
+    String history = historyOf(table);
     List<String> paths = source.privatePaths(namespace);
-    Note before = notes.of(history);
-    notes.set(
-        history,
-        new Note(
-            paths, before.paths().containsAll(paths) ? before.clearUntil() : lastEnd(history)));
-    review(namespace, history);
+    Optional<Note> before = notes.of(history);
+    if (before.isPresent()) {
+      boolean werePrivate = before.get().paths().containsAll(paths);
+      notes.set(
+          history, new Note(paths, werePrivate ? before.get().clearUntil() : lastEnd(history)));
+    }
+    review(namespace, history, PAST_STATES);
+  }
+
+  private String historyOf(String table) throws SQLException {
+    return new RelatedTables(dialect, connection)
+        .of(table, RelatedTables.HISTORY)
+        .orElseThrow()
+        .name();
   }
 
   private String lastEnd(String history) throws SQLException {
@@ -81,7 +111,7 @@ final class PrivateRows {
     for (Map.Entry<Namespace, String> entry : tables.entrySet()) {
       CollectionCopy copy = snapshots.collections().get(entry.getKey());
       if (copy == null || !(copy.isPending() || copy.status() == CollectionCopy.Status.DONE)) {
-        review(entry.getKey(), entry.getValue());
+        review(entry.getKey(), entry.getValue(), TableRows.ALL);
       }
     }
   }
@@ -97,18 +127,30 @@ final class PrivateRows {
         Optional<Namespace> owner =
             present == null ? former.ownerOf(each.table()) : Optional.of(present);
         // Without a known owner, the table most likely had the name of its collection.
-        review(owner.orElseGet(() -> new Namespace("*", each.table())), each.name());
+        review(
+            owner.orElseGet(() -> new Namespace("*", each.table())),
+            each.name(),
+            each.isCurrent() ? PAST_STATES : TableRows.ALL);
       }
     }
   }
 
-  private void review(Namespace namespace, String table) throws SQLException {
+  /**
+   * @param unreached the condition for the rows that no snapshot replaces
+   */
+  private void review(Namespace namespace, String table, String unreached) throws SQLException {
     List<String> paths = source.privatePaths(namespace);
     if (paths.isEmpty() || !dialect.exists(connection, table)) {
       return;
     }
-    Note note = notes.of(table);
-    if (!note.paths().containsAll(paths)) {
+    Note note = notes.of(table).orElse(null);
+    if (note == null) {
+      // Only a person knows, and the rows may well be clean, so one warning is enough.
+      if (mayHaveRows(table, TableRows.ALL)) {
+        warnings.privateRowsUnknown(table, paths, unreached);
+      }
+      notes.set(table, new Note(paths, ""));
+    } else if (!note.paths().containsAll(paths)) {
       if (mayHaveRows(table, TableRows.ALL)) {
         warnings.privateValuesKept(namespace, table);
       }

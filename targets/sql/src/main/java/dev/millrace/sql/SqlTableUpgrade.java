@@ -180,6 +180,7 @@ public final class SqlTableUpgrade implements TableUpgrade {
   private long write(Connection connection, Part part) throws SQLException {
     Catalog tables = new Catalog(database, connection, config, true);
     tables.create();
+    tables.keepPrivateNotes();
     String table = part.table();
     // Opening it adds the columns of Millrace's own.
     tables.table(part.namespace());

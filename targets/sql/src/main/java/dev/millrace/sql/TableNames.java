@@ -121,9 +121,31 @@ final class TableNames {
 
   /** Within a database a name can pass on, unless a history or child table would pass with it. */
   private boolean isReservedAgainst(Namespace namespace, String name) throws SQLException {
-    Optional<Namespace> other = former.ownerOf(name).filter(it -> !it.equals(namespace));
-    return other.isPresent()
-        && (!other.get().database().equals(namespace.database()) || related.areAnyOf(name));
+    Namespace owner = former.ownerOf(name).orElse(null);
+    if (owner == null) {
+      return historyWithoutOwner(name).isPresent() && isWantedByAnotherDatabase(namespace, name);
+    }
+    return !owner.equals(namespace)
+        && (!owner.database().equals(namespace.database()) || related.areAnyOf(name));
+  }
+
+  private boolean isWantedByAnotherDatabase(Namespace namespace, String name) throws SQLException {
+    return known().keySet().stream()
+        .anyMatch(it ->
+            !it.database().equals(namespace.database())
+                && dialect.isSameName(configured(it), name));
+  }
+
+  /** The history that a free name has if an earlier version of Millrace dropped its table. */
+  Optional<String> historyWithoutOwner(String name) throws SQLException {
+    if (!related.areAnyOf(name) || former.ownerOf(name).isPresent()) {
+      return Optional.empty();
+    }
+    Optional<String> history =
+        related.of(name, RelatedTables.HISTORY).map(RelatedTables.Related::name);
+    return history.isPresent() && dialect.exists(connection, history.get())
+        ? history
+        : Optional.empty();
   }
 
   private void set(PreparedStatement statement, Namespace namespace) throws SQLException {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.model.Change;
 import dev.millrace.model.Namespace;
+import dev.millrace.sink.Parcel;
 import dev.millrace.table.ColumnType;
 import dev.millrace.table.DeclaredTypes;
 import dev.millrace.table.TableOptions;
@@ -78,6 +79,42 @@ public abstract class HistoryCases extends ColumnFixture {
   }
 
   @Test
+  void givesNoTenantTheHistoryOfAnUnknownOne() {
+    open(HISTORY);
+    deliver(put(10, ORDERS, "{_id: 'a'}"));
+    deliver(put(11, new Namespace("south", "orders"), "{_id: 'a'}"), at(20).drop(ORDERS));
+    execute("DROP TABLE millrace_former_tables");
+    restart(HISTORY);
+    deliver(put(30, new Namespace("east", "orders"), "{_id: 'a'}"));
+    assertThat(periods()).containsExactly("a|10|20");
+  }
+
+  @Test
+  void warnsIfACollectionContinuesTheHistoryOfAnUnknownOne() {
+    open(HISTORY);
+    deliver(put(10, ORDERS, "{_id: 'a'}"), at(20).drop(ORDERS));
+    deliver(put(30, ORDERS, "{_id: 'a'}"), at(40).drop(ORDERS));
+    assertThat(warnings("HISTORY-OWNER")).isEmpty();
+    execute("DROP TABLE millrace_former_tables");
+    restart(HISTORY);
+    deliver(put(50, ORDERS, "{_id: 'a'}"));
+    assertThat(warnings("HISTORY-OWNER")).contains("orders_history");
+    execute("ALTER TABLE orders_history RENAME TO older");
+    restart(HISTORY);
+    assertThat(periods()).containsExactly("a|50|null");
+  }
+
+  @Test
+  void appliesTheTableLimitOnlyToABatchOfSeveralCollections() {
+    open(HISTORY);
+    Parcel parcel = new TableLimitParcel(sink.newParcel(), HISTORY.columns().rules(), 1);
+    parcel.add(order("{_id: 1}"));
+    assertThat(parcel.isFull()).isFalse();
+    parcel.add(put(10, NEXT, "{_id: 1}"));
+    assertThat(parcel.isFull()).isTrue();
+  }
+
+  @Test
   void warnsWithoutPostImages() {
     open(
         HISTORY.with(
@@ -132,6 +169,44 @@ public abstract class HistoryCases extends ColumnFixture {
     deliver(source.drop(ORDERS));
     assertThat(lines("SELECT id FROM orders_history WHERE valid_to IS NOT NULL"))
         .containsExactly("1");
+  }
+
+  @Test
+  void warnsOnceIfItIsUnknownWhichFieldsWerePrivate() {
+    TableOptions hidden = HISTORY.with(hiding("card"));
+    open(hidden);
+    deliver(order("{_id: 1, card: 'hash'}"), order("{_id: 1, card: 'other'}"));
+    execute("DROP TABLE millrace_private_fields");
+    restart(hidden);
+    assertThat(warnings("PRIVATE-KEPT"))
+        .contains("orders_history", "If you made them private later");
+    restart(hidden);
+    snapshot("{_id: 1, card: 'other'}");
+    assertThat(warnings("PRIVATE-HISTORY") + warnings("PRIVATE-KEPT")).isEmpty();
+  }
+
+  @Test
+  void namesTheRowsFromATimeWithoutThePrivateRule() {
+    TableOptions hidden = HISTORY.with(hiding("card", "pin"));
+    open(hidden);
+    deliver(order("{_id: 1, card: 'hash'}"));
+    restart(HISTORY.with(hiding("pin")));
+    deliver(order("{_id: 1, card: '4000'}"));
+    assertThat(warnings("PRIVATE-KEPT")).isEmpty();
+    restart(hidden);
+    assertThat(warnings("PRIVATE-KEPT")).contains("table orders can", "table orders_history can");
+    snapshot("{_id: 1, card: 'hash'}");
+    assertThat(warnings("PRIVATE-HISTORY")).contains("orders_history");
+  }
+
+  @Test
+  void remembersPrivateFieldsThroughAnUpgradeOfTables() {
+    open(TableOptions.USUAL.with(hiding("card")));
+    deliver(order("{_id: 1, card: 'hash'}"));
+    close();
+    upgradeAll(HISTORY);
+    assertThat(lines("SELECT table_name, paths FROM millrace_private_fields ORDER BY 1"))
+        .containsExactly("orders|card", "orders_history|card");
   }
 
   @Test

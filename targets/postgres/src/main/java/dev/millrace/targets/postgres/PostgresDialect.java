@@ -113,18 +113,25 @@ record PostgresDialect(String schema, ServerEncoding encoding) implements Dialec
     return "greatest(%s, %s)".formatted(one, other);
   }
 
-  /** A published table needs a replica identity. One that an administrator chose stays. */
+  /**
+   * A published table needs a replica identity. One that an administrator chose stays. The change
+   * waits for all readers, so only a new table gets it in advance.
+   */
   @Override
-  public void identifyRows(Connection connection, String table) throws SQLException {
+  public void identifyRows(Connection connection, String table, boolean isNew) throws SQLException {
     if (Queries.any(
         connection,
         """
         SELECT 1 FROM pg_class c
         WHERE c.oid = ?::regclass AND c.relreplident = 'd' AND pg_has_role(c.relowner, 'USAGE')
           AND EXISTS (SELECT 1 FROM pg_publication)
+          AND (?::boolean OR EXISTS (
+            SELECT 1 FROM pg_publication_tables p JOIN pg_namespace n ON n.nspname = p.schemaname
+            WHERE n.oid = c.relnamespace AND p.tablename = c.relname))
           AND NOT EXISTS (SELECT 1 FROM pg_index i WHERE i.indrelid = c.oid AND i.indisprimary)
         """,
-        quoted(table))) {
+        quoted(table),
+        Boolean.toString(isNew))) {
       Queries.execute(connection, "ALTER TABLE %s REPLICA IDENTITY FULL".formatted(quoted(table)));
     }
   }

@@ -36,6 +36,22 @@ class PostgresServerSettingsTest extends ColumnFixture {
   }
 
   @Test
+  void altersNoExistingHistoryForAnUnrelatedPublication() {
+    String identity = "SELECT relreplident FROM pg_class WHERE oid = 'orders_history'::regclass";
+    open(settings("{history: true}"));
+    execute("CREATE PUBLICATION " + schema.name());
+    try {
+      deliver(order("{_id: 1, n: 1}"));
+      assertThat(lines(identity)).containsExactly("f");
+      execute("ALTER TABLE orders_history REPLICA IDENTITY DEFAULT");
+      restart(settings("{history: true}"));
+      assertThat(lines(identity)).containsExactly("d");
+    } finally {
+      execute("DROP PUBLICATION " + schema.name());
+    }
+  }
+
+  @Test
   void endsABatchBeforeItsTablesFillTheLockTable() {
     open(settings("{history: true}"));
     Parcel parcel = sink.newParcel();
@@ -46,6 +62,15 @@ class PostgresServerSettingsTest extends ColumnFixture {
         Integer.parseInt(lines("SHOW max_connections").getFirst())
             * Integer.parseInt(lines("SHOW max_locks_per_transaction").getFirst());
     assertThat(parcel.changes()).isBetween(2, locks / 20);
+  }
+
+  @Test
+  void forgetsAReductionWhenTheLockTableGrows() {
+    LockBudget budget = new LockBudget(schema.name());
+    budget.fitInto(40);
+    budget.exceeded();
+    budget.fitInto(4000);
+    assertThat(budget.tables()).isEqualTo(200);
   }
 
   @Test
