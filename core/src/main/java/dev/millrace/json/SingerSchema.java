@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * #MOST_PROPERTIES} fields it describes no new ones.
  */
 public final class SingerSchema {
-  /** The whole is told again with each one that is new. */
+  /** Limits the schema, because it is sent again in full each time it grows. */
   static final int MOST_PROPERTIES = 2_000;
 
   private static final int SEARCHED = 16;
@@ -158,7 +158,10 @@ public final class SingerSchema {
     private @Nullable Properties object;
     private @Nullable AnyOf items;
 
-    /** Shown once something is said of what is in them; which of the two came first. */
+    /**
+     * An object or array is written to the schema only once it contains a time or a fraction. The
+     * two keep the order in which that happened.
+     */
     private boolean objectShown;
 
     private boolean itemsShown;

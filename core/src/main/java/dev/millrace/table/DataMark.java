@@ -9,12 +9,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What checkpoints of a sink carry that keeps its own with its rows, so that it can tell whether it
- * still has what they speak of: a database that was put back to what it was, or made anew, has
- * written less, or is another place.
+ * Identifies the data of a target that stores its checkpoint with its rows. Checkpoints carry this
+ * mark. A restored database has a lower count, and a recreated one has another id.
  *
- * @param place made up when a pipeline first wrote there
- * @param written how many transactions of the pipeline's there were
+ * @param place a random id, chosen when the pipeline first writes to the target
+ * @param written the number of the pipeline's transactions
  */
 public record DataMark(String place, long written) {
   private static final Logger LOG = LoggerFactory.getLogger(DataMark.class);
@@ -39,13 +38,13 @@ public record DataMark(String place, long written) {
   }
 
   /**
-   * The checkpoint to go on from: the sink's own, unless what is stored elsewhere holds against it
-   * and is of the rows as they are. Of an earlier state of them, as after a backup or on a standby
-   * that was behind, their own checkpoint knows better. A checkpoint without a mark was set by a
-   * person, or is of a first start.
+   * Returns the checkpoint to resume from. The target's own wins if it supersedes the stored one,
+   * or if the data is older than the stored one, as after a restore or on a lagging standby. A
+   * stored checkpoint without a mark, set by a user or a first start, is not checked against the
+   * data.
    *
-   * @param sink its name, for messages
-   * @throws MillraceException {@code PositionLost} where the stored one is of other rows
+   * @param sink the target's name, for messages
+   * @throws MillraceException {@code PositionLost} if the stored checkpoint belongs to other data
    */
   public static Optional<Checkpoint> holding(
       Optional<Checkpoint> own, Optional<Checkpoint> stored, String sink) {
@@ -84,7 +83,7 @@ public record DataMark(String place, long written) {
     return new DataMark(place, written + 1);
   }
 
-  /** As checkpoints carry it; nothing where a start may as well make up another place. */
+  /** Returns the mark for a checkpoint; empty before the first write, when the id may change. */
   public String text() {
     return written == 0 ? "" : toString();
   }

@@ -10,10 +10,11 @@ import java.sql.SQLException;
 import java.sql.Statement;
 
 /**
- * A pipeline's row in {@code millrace_commits}: what the tables may be taken for as a whole. Who
- * reads it and the tables in one transaction sees the state that it speaks of. No row: never yet.
+ * A pipeline's row in {@code millrace_commits}: whether the tables are consistent with each other,
+ * and as of which time. A query that reads the row and the tables in one transaction sees that
+ * state. There is no row before the first commit point.
  *
- * <p>Every method works inside the transaction that is open.
+ * <p>Every method works inside the open transaction.
  */
 final class CommitTable {
   private static final String NAME = "millrace_commits";
@@ -21,7 +22,7 @@ final class CommitTable {
   private final Dialect dialect;
   private final String pipeline;
 
-  /** Whether the row can say that its point holds. */
+  /** False only if the stored commit point is known to be inconsistent, which saves an update. */
   private boolean mayHold = true;
 
   CommitTable(Dialect dialect, String pipeline) {
@@ -35,7 +36,7 @@ final class CommitTable {
 
   void create(Connection connection) throws SQLException {
     try (Statement statement = connection.createStatement()) {
-      // Two spellings of one time: for people, and as the rows' versions begin.
+      // committed_at is for people; cluster_time is the same time as a prefix of row versions.
       statement.execute(
           """
           CREATE TABLE IF NOT EXISTS %s (

@@ -83,7 +83,7 @@ public final class ChangeRecords {
             records.add(new One(topic, it.key(), it.value(), it.headers()));
           }
         }
-        // Which documents a topic has is known to those alone who read it.
+        // These tombstones need the keys in the topic, which this class does not read.
         case Outgoing.Tombstones it -> {}
         case Outgoing.Unwritten it -> {}
         case Outgoing.Rejected it -> {}

@@ -20,7 +20,7 @@ final class CommitDocument {
   private final MongoCollection<BsonDocument> commits;
   private final BsonDocument id;
 
-  /** Whether the document can say that its point holds. */
+  /** False only if the stored commit point is known to be inconsistent, which saves an update. */
   private boolean mayHold = true;
 
   private boolean mayHoldInTransaction = true;
@@ -57,7 +57,7 @@ final class CommitDocument {
         in,
         id,
         new BsonDocument("consistent", BsonBoolean.valueOf(point.consistent()))
-            // The server would put the present in place of a timestamp of nothing.
+            // MongoDB would replace Timestamp(0, 0) with the current time.
             .append("clusterTime", any ? new BsonTimestamp(point.time()) : BsonNull.VALUE)
             .append("reason", new BsonString(point.reason()))
             .append("excluded", excluded)
