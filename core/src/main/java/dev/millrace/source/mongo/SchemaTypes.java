@@ -1,5 +1,6 @@
 package dev.millrace.source.mongo;
 
+import com.mongodb.MongoCommandException;
 import com.mongodb.client.MongoClient;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Operation;
@@ -109,7 +110,9 @@ public final class SchemaTypes implements DeclaredTypes {
       LOG.info(
           "Millrace could not read a sample of {} ({}), and chooses columns from the documents that arrive first",
           namespace,
-          e.getClass().getSimpleName());
+          e instanceof MongoCommandException refused
+              ? "MongoDB returned error " + refused.getErrorCode()
+              : "MongoDB did not answer in time");
       return List.of();
     }
   }

@@ -193,7 +193,9 @@ class VerifyCommandTest {
 
       Outcome countRepaired = verify("--repair");
       assertThat(countRepaired.code()).as(countRepaired.toString()).isZero();
-      assertThat(countRepaired.told().getNumber("repaired").intValue()).isEqualTo(9);
+      assertThat(countRepaired.told().getNumber("repaired").intValue())
+          .as(countRepaired.toString())
+          .isEqualTo(9);
       Outcome again = verify();
       assertThat(again.code()).as(again.toString()).isZero();
       assertThat(again.err()).doesNotContain("missing").doesNotContain("different");
