@@ -159,7 +159,10 @@ final class TargetSteps {
         3,
         turn -> {
           try {
-            act.on(type.cast(turn.walk().target()), turn);
+            // A rename can leave a table of another collection, which Millrace does not look after.
+            if (turn.walk().replicates(turn.name())) {
+              act.on(type.cast(turn.walk().target()), turn);
+            }
           } catch (RuntimeException e) {
             throw e;
           } catch (Exception e) {

@@ -124,6 +124,10 @@ final class Walk implements AutoCloseable {
     return oracle.excuses();
   }
 
+  boolean replicates(String collection) {
+    return setup.includes(collection);
+  }
+
   Target target() {
     return target;
   }
