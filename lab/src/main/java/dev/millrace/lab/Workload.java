@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.bson.BsonDocument;
 import org.bson.BsonInt64;
 import org.bson.BsonString;
@@ -198,7 +199,14 @@ public final class Workload implements Runnable {
       BsonDocument filter = target.filter(id);
       target.zones.assign(id, random);
       BsonDocument update = new BsonDocument("$set", target.zones.addTo(new BsonDocument(), id));
-      execute(List.of(new Planned(target, id, new UpdateOneModel<>(filter, update))), true);
+      // MongoDB uses the whole document as the query that deletes it from its old shard, and a
+      // query cannot have every value.
+      BsonDocument withoutOddValues = BsonDocument.parse("{$unset: {edge: 1, edge2: 1}}");
+      execute(
+          Stream.of(withoutOddValues, update)
+              .map(it -> new Planned(target, id, new UpdateOneModel<>(filter, it)))
+              .toList(),
+          true);
       operations.incrementAndGet();
     }
   }
