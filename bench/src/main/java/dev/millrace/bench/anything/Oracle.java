@@ -40,7 +40,7 @@ final class Oracle {
    */
   private static final Pattern NO_EXCUSE =
       Pattern.compile(
-          "MR-(SOURCE|PRIVATE)-|-(MISMATCH|JOIN|HISTORY-IMAGES|COLUMN-UNFILLED|TABLE-GONE|TOPIC-LOST|TOPIC-CHANGED|SUSPENDED)");
+          "MR-(SOURCE|PRIVATE)-|-(MISMATCH|JOIN|HISTORY-IMAGES|COLUMN-UNFILLED|TABLE-GONE|TOPIC-LOST|TOPIC-CHANGED|SUSPENDED)|writes documents to only");
 
   private final MongoClient client;
   private final String database;
