@@ -100,7 +100,7 @@ final class TopicAdmin {
   }
 
   boolean exists(String topic) throws ExecutionException, InterruptedException {
-    return find(topic, any -> false).isPresent();
+    return foundIn(TopicSurvey.withoutDetails(admin, topic), topic).isPresent();
   }
 
   Optional<TopicFacts> find(String topic) throws ExecutionException, InterruptedException {
@@ -109,7 +109,10 @@ final class TopicAdmin {
 
   private Optional<TopicFacts> find(String topic, Predicate<String> withOffsets)
       throws ExecutionException, InterruptedException {
-    TopicSurvey survey = TopicSurvey.of(admin, List.of(topic), withOffsets);
+    return foundIn(TopicSurvey.of(admin, List.of(topic), withOffsets), topic);
+  }
+
+  private Optional<TopicFacts> foundIn(TopicSurvey survey, String topic) {
     if (survey.found().isEmpty() && survey.missing().isEmpty()) {
       // Also where it does not exist: its existence is a secret as well.
       throw KafkaErrors.forbidden(config, topic, null);

@@ -48,6 +48,16 @@ record TopicSurvey(Map<String, TopicFacts> found, Set<String> missing) {
     return survey;
   }
 
+  /** Does not ask for the topic's settings and offsets, which take a request each. */
+  static TopicSurvey withoutDetails(Admin admin, String topic)
+      throws ExecutionException, InterruptedException {
+    TopicSurvey survey = new TopicSurvey(new HashMap<>(), new HashSet<>());
+    survey
+        .describe(admin, List.of(topic))
+        .forEach(it -> survey.found.put(topic, TopicFacts.of(it)));
+    return survey;
+  }
+
   private void add(Admin admin, List<String> topics, Predicate<String> withOffsets)
       throws ExecutionException, InterruptedException {
     List<TopicFacts> described = new ArrayList<>();
