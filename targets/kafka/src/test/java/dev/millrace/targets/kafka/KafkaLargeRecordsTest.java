@@ -37,8 +37,7 @@ class KafkaLargeRecordsTest extends PipelineFixture {
   void needsFewTransactionsForManyDocumentsAboveALowLimit() throws Exception {
     administrator.create(topic, 1, Map.of("max.message.bytes", "3000"));
     assertRejectsOnly(200, 2, 4_000);
-    // Each aborted transaction takes up offsets.
-    assertThat(records(topic).getFirst().offset()).isLessThan(100);
+    assertThat(new Topics(config).transactionsBefore(records(topic).getFirst())).isEqualTo(1);
   }
 
   @Test

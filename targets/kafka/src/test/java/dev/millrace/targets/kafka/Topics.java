@@ -3,13 +3,18 @@ package dev.millrace.targets.kafka;
 import dev.millrace.deadletters.MisfitPolicy;
 import dev.millrace.json.JsonMode;
 import dev.millrace.lab.KafkaServer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.bson.BsonDocument;
 
 /** Looks at topics, and meddles with them, as somebody else would. */
@@ -57,6 +62,29 @@ final class Topics {
       return records;
     } catch (ExecutionException | InterruptedException e) {
       throw new IllegalStateException("cannot read topic " + topic, e);
+    }
+  }
+
+  /**
+   * The number of transactions, aborted ones too, that ended in a record's partition before it.
+   * Each leaves a marker, which has an offset that no consumer sees.
+   */
+  long transactionsBefore(ConsumerRecord<byte[], byte[]> record) {
+    Map<String, Object> settings =
+        Map.of("bootstrap.servers", config.servers(), "isolation.level", "read_uncommitted");
+    ByteArrayDeserializer bytes = new ByteArrayDeserializer();
+    TopicPartition partition = new TopicPartition(record.topic(), record.partition());
+    try (Consumer<byte[], byte[]> consumer = new KafkaConsumer<>(settings, bytes, bytes)) {
+      consumer.assign(List.of(partition));
+      consumer.seek(partition, 0);
+      long markers = record.offset();
+      while (consumer.position(partition) < record.offset()) {
+        markers -=
+            consumer.poll(Duration.ofSeconds(1)).records(partition).stream()
+                .filter(it -> it.offset() < record.offset())
+                .count();
+      }
+      return markers;
     }
   }
 
