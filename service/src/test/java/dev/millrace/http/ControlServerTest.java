@@ -176,9 +176,13 @@ class ControlServerTest {
         .contains("millrace_events_total{pipeline=\"good\"} 0.0")
         .contains("millrace_events_total{pipeline=\"bad\"} 0.0")
         .contains("millrace_lag_seconds{pipeline=\"good\"}")
-        .contains("millrace_queue_bytes{pipeline=\"good\"}")
         .contains("millrace_state{pipeline=\"good\",state=\"running\"} 1.0")
         .contains("millrace_state{pipeline=\"bad\",state=\"running\"} 0.0");
+    // A reply of the stream can be in the queue for a moment.
+    await()
+        .untilAsserted(() ->
+            assertThat(get("metrics").body())
+                .contains("millrace_queue_bytes{pipeline=\"good\"} 0.0"));
   }
 
   @Test
