@@ -9,6 +9,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -18,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A loopback port in front of a server, for faults of the link between them: {@link #cut} and
- * {@link #stall}, ended by {@link #heal}. Thread-safe.
+ * {@link #stall}, ended by {@link #heal}; and for distance: {@link #delay} and {@link #roundTrips}.
+ * Thread-safe.
  */
 public final class TcpProxy implements AutoCloseable {
   private static final int BUFFER_BYTES = 64 * 1024;
@@ -39,6 +41,8 @@ public final class TcpProxy implements AutoCloseable {
   private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
   private final Object gate = new Object();
   private final AtomicLong bytesUntilStall = new AtomicLong(Long.MAX_VALUE);
+  private final RoundTrips roundTrips = new RoundTrips();
+  private volatile Duration oneWay = Duration.ZERO;
   private volatile Link link = Link.CUT;
   private @Nullable ServerSocket listener;
   private @Nullable Thread acceptor;
@@ -69,6 +73,16 @@ public final class TcpProxy implements AutoCloseable {
   /** {@code 127.0.0.1:port}. */
   public String address() {
     return "127.0.0.1:" + port;
+  }
+
+  /** Adds this time to each round trip, half in each direction, on open connections too. */
+  public void delay(Duration roundTrip) {
+    oneWay = roundTrip.dividedBy(2);
+  }
+
+  /** The round trips that clients have made through this proxy. */
+  public RoundTrips roundTrips() {
+    return roundTrips;
   }
 
   /** Closes all connections, and refuses new ones. */
@@ -164,8 +178,10 @@ public final class TcpProxy implements AutoCloseable {
       if (link == Link.CUT) {
         throw new IOException("cut");
       }
-      Thread back = Thread.ofVirtual().start(() -> pump(server, client));
-      pump(client, server);
+      RoundTrips.Connection counted = roundTrips.newConnection();
+      Thread back =
+          Thread.ofVirtual().start(() -> pump(server, client, () -> {}, counted::clientReceives));
+      pump(client, server, counted::clientSends, () -> {});
       back.join();
     } catch (IOException e) {
       // The server is not there: the client sees its connection close, as with any relay.
@@ -180,26 +196,57 @@ public final class TcpProxy implements AutoCloseable {
     }
   }
 
-  private void pump(Socket from, Socket to) {
-    byte[] buffer = new byte[BUFFER_BYTES];
+  private void pump(Socket from, Socket to, Runnable whenSent, Runnable whenArriving) {
+    Runnable closeBoth =
+        () -> {
+          closeQuietly(from);
+          closeQuietly(to);
+        };
     try {
-      InputStream in = from.getInputStream();
       OutputStream out = to.getOutputStream();
-      for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
-        awaitOpen();
-        out.write(buffer, 0, count);
-        if (bytesUntilStall.addAndGet(-count) <= 0) {
-          bytesUntilStall.set(Long.MAX_VALUE);
-          stall();
-        }
-      }
+      DelayLine.Receiver receiver =
+          (bytes, count) -> {
+            awaitOpen();
+            whenArriving.run();
+            out.write(bytes, 0, count);
+            if (bytesUntilStall.addAndGet(-count) <= 0) {
+              bytesUntilStall.set(Long.MAX_VALUE);
+              stall();
+            }
+          };
+      forward(from.getInputStream(), whenSent, receiver, closeBoth);
     } catch (IOException e) {
       // One side closed or the link was cut: so is the other side, below.
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    closeQuietly(from);
-    closeQuietly(to);
+    closeBoth.run();
+  }
+
+  /** After its first delayed bytes a connection keeps its line, so that none overtake others. */
+  private void forward(
+      InputStream in, Runnable whenSent, DelayLine.Receiver receiver, Runnable whenOver)
+      throws IOException, InterruptedException {
+    byte[] buffer = new byte[BUFFER_BYTES];
+    DelayLine line = null;
+    try {
+      for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
+        whenSent.run();
+        Duration delay = oneWay;
+        if (line == null && delay.isPositive()) {
+          line = new DelayLine(receiver, whenOver);
+        }
+        if (line == null) {
+          receiver.receive(buffer, count);
+        } else {
+          line.send(Arrays.copyOf(buffer, count), delay);
+        }
+      }
+    } finally {
+      if (line != null) {
+        line.finish();
+      }
+    }
   }
 
   private void awaitOpen() throws IOException, InterruptedException {

@@ -9,6 +9,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
+import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -90,5 +91,48 @@ class TcpProxyTest {
       socket.setSoTimeout(5_000);
       assertThat(socket.getInputStream().read()).isEqualTo(2);
     }
+  }
+
+  @Test
+  void aDelayLengthensEachRoundTripAndKeepsTheOrder() throws IOException {
+    try (Socket socket = connect()) {
+      proxy.delay(Duration.ofMillis(40));
+      long start = System.nanoTime();
+      socket.getOutputStream().write(1);
+      assertThat(socket.getInputStream().read()).isEqualTo(1);
+      assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThan(Duration.ofMillis(38));
+      socket.getOutputStream().write(2);
+      proxy.delay(Duration.ZERO);
+      socket.getOutputStream().write(3);
+      assertThat(socket.getInputStream().readNBytes(2)).containsExactly(2, 3);
+    }
+  }
+
+  @Test
+  void roundTripsAreCountedOverAllConnections() throws IOException {
+    try (Socket first = connect();
+        Socket second = connect()) {
+      answer(first, 1);
+      proxy.roundTrips().reset();
+      answer(first, 2);
+      answer(second, 3);
+      answer(first, 4);
+      assertThat(proxy.roundTrips().total()).isEqualTo(3);
+      assertThat(proxy.roundTrips().inSequence()).isEqualTo(3);
+    }
+  }
+
+  @Test
+  void concurrentAndPipelinedRequestsAreOneRoundTripInSequence() {
+    RoundTrips trips = new RoundTrips();
+    RoundTrips.Connection first = trips.newConnection();
+    RoundTrips.Connection second = trips.newConnection();
+    first.clientSends();
+    first.clientSends();
+    second.clientSends();
+    first.clientReceives();
+    second.clientReceives();
+    assertThat(trips.total()).isEqualTo(2);
+    assertThat(trips.inSequence()).isEqualTo(1);
   }
 }
