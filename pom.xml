@@ -114,6 +114,18 @@
         <groupId>io.nats</groupId>
         <artifactId>jnats</artifactId>
         <version>2.26.2</version>
+        <exclusions>
+          <!-- Another edition of the Bouncy Castle that core brings, with the same class names. -->
+          <exclusion>
+            <groupId>org.bouncycastle</groupId>
+            <artifactId>bcprov-lts8on</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>org.bouncycastle</groupId>
+        <artifactId>bcpkix-jdk18on</artifactId>
+        <version>1.87</version>
       </dependency>
       <dependency>
         <groupId>org.xerial</groupId>

@@ -28,6 +28,11 @@
       <artifactId>snappy-java</artifactId>
       <optional>true</optional>
     </dependency>
+    <!-- Reads PEM files. It is loaded only for them, so a program without such files can exclude it. -->
+    <dependency>
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcpkix-jdk18on</artifactId>
+    </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>

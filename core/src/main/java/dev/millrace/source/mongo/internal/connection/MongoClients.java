@@ -5,6 +5,7 @@ import com.mongodb.ConnectionString;
 import com.mongodb.MongoClientSettings;
 import com.mongodb.ReadPreference;
 import com.mongodb.client.MongoClient;
+import dev.millrace.internal.tls.TlsContexts;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -136,7 +137,7 @@ public final class MongoClients {
     });
     if (uri.matches("(?i).*[?&]tlsInsecure=true.*")) {
       // For this option, the driver skips only the check of the host name.
-      settings.applyToSslSettings(tls -> tls.context(InsecureTrustManager.context()));
+      settings.applyToSslSettings(tls -> tls.context(TlsContexts.trustingAnyone()));
     }
     return settings;
   }

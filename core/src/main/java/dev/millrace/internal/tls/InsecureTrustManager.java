@@ -1,27 +1,12 @@
-package dev.millrace.source.mongo.internal.connection;
+package dev.millrace.internal.tls;
 
 import java.net.Socket;
-import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
-import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
-import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/** Accepts every TLS certificate, for the URI option {@code tlsInsecure}. */
+/** Accepts every TLS certificate, for {@link Trust.Anyone}. */
 final class InsecureTrustManager extends X509ExtendedTrustManager {
-  private InsecureTrustManager() {}
-
-  static SSLContext context() {
-    try {
-      SSLContext context = SSLContext.getInstance("TLS");
-      context.init(null, new TrustManager[] {new InsecureTrustManager()}, null);
-      return context;
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every Java has TLS", e);
-    }
-  }
-
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String type) {}
 

@@ -1,0 +1,48 @@
+package dev.millrace.internal.tls;
+
+import java.util.Objects;
+import java.util.Optional;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The context for what the files hold at present. Renewed files get a new context, because the old
+ * one would resume its sessions, and so go on using the old certificates. Thread-safe.
+ */
+final class Renewal {
+  private static final Logger LOG = LoggerFactory.getLogger(Renewal.class);
+
+  private final Trust trust;
+  private final Optional<Identity> identity;
+  private TlsFiles files;
+  private SSLContext context;
+  private @Nullable String reported;
+
+  Renewal(Trust trust, Optional<Identity> identity) throws TlsFileException {
+    this.trust = trust;
+    this.identity = identity;
+    this.files = TlsFiles.read(trust, identity);
+    this.context = files.context();
+  }
+
+  /** While the files cannot be used, as between the two writes of a renewal, the last ones stay. */
+  synchronized SSLContext current() {
+    try {
+      TlsFiles present = TlsFiles.read(trust, identity);
+      if (!present.equals(files)) {
+        context = present.context();
+        files = present;
+        LOG.debug("Read renewed TLS files");
+      }
+      reported = null;
+    } catch (TlsFileException e) {
+      if (!Objects.equals(e.getMessage(), reported)) {
+        reported = e.getMessage();
+        LOG.warn("Millrace uses the TLS files that it read earlier, because {}", reported);
+      }
+    }
+    return context;
+  }
+}

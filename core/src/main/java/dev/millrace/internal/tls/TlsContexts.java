@@ -1,0 +1,55 @@
+package dev.millrace.internal.tls;
+
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
+
+/**
+ * Makes TLS contexts that read their files again for each connection, so a renewal needs no
+ * restart. The files must be usable when a context is made. If they are not usable later, the
+ * context keeps the last ones that were, and logs a warning.
+ */
+public final class TlsContexts {
+  private TlsContexts() {}
+
+  /** The server's name is checked only if the library that connects asks for it. */
+  public static SSLContext client(Trust trust, Optional<Identity> identity)
+      throws TlsFileException {
+    return new DelegatingContext(new Renewal(trust, identity)::current, UnaryOperator.identity());
+  }
+
+  /** A client without a certificate that checks nothing. */
+  public static SSLContext trustingAnyone() {
+    try {
+      return client(new Trust.Anyone(), Optional.empty());
+    } catch (TlsFileException e) {
+      throw new IllegalStateException("this context has no files", e);
+    }
+  }
+
+  /** For a server that makes an {@code SSLEngine} for each connection, as Jetty does. */
+  public static SSLContext server(Identity identity) throws TlsFileException {
+    return client(new Trust.OfJava(), Optional.of(identity));
+  }
+
+  /** Has the context's sockets check that the certificate names the host that was asked for. */
+  public static SSLContext checkingNames(SSLContext context) {
+    return withSockets(
+        context,
+        socket -> {
+          SSLParameters parameters = socket.getSSLParameters();
+          parameters.setEndpointIdentificationAlgorithm("HTTPS");
+          socket.setSSLParameters(parameters);
+          return socket;
+        });
+  }
+
+  /**
+   * @param prepare gets each new client socket of the context, and returns the one to use
+   */
+  public static SSLContext withSockets(SSLContext context, UnaryOperator<SSLSocket> prepare) {
+    return new DelegatingContext(() -> context, prepare);
+  }
+}
