@@ -249,4 +249,14 @@ class CrateDeadLettersTest extends CrateFixture {
     RawValue document = RawValue.of(json("{_id: %d, n: 'x'}".formatted(id)));
     return new Change.Renewed(ORDERS, RawValue.of(new BsonInt32(id)), document, source.time());
   }
+
+  @Test
+  void createsItsTableAtTheRetryAfterAPersonDroppedIt() {
+    deliver(sink, bad(1));
+    crate.run("DROP TABLE " + crate.quoted(DeadLetters.NAME));
+    Change next = bad(2);
+    assertFails("MR-CRATE-TABLE-GONE", () -> deliver(sink, next));
+    deliver(reopened(), next);
+    assertThat(ids()).containsExactly("shop.orders 2");
+  }
 }
