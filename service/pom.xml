@@ -144,6 +144,12 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <!-- Draws the charts of the web page. -->
+    <dependency>
+      <groupId>org.webjars.npm</groupId>
+      <artifactId>uplot</artifactId>
+      <scope>runtime</scope>
+    </dependency>
     <dependency>
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-registry-prometheus</artifactId>

@@ -2,7 +2,10 @@ package dev.millrace.deadletters;
 
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
+import dev.millrace.model.Namespace;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -23,6 +26,24 @@ public interface DeadLetterStore extends AutoCloseable {
    * @throws MillraceException when they cannot be read
    */
   long count(DeadLetterFilter which);
+
+  /**
+   * Counts the dead letters of each collection that has some. By default, this reads all pages.
+   *
+   * @throws MillraceException when they cannot be read
+   */
+  default Map<Namespace, Long> countByCollection() {
+    Map<Namespace, Long> counts = new HashMap<>();
+    Optional<DeadLetterId> after = Optional.empty();
+    while (true) {
+      List<DeadLetter> page = page(DeadLetterFilter.ALL, after, PAGE);
+      page.forEach(letter -> counts.merge(letter.namespace(), 1L, Long::sum));
+      if (page.size() < PAGE) {
+        return counts;
+      }
+      after = Optional.of(page.getLast().address());
+    }
+  }
 
   /**
    * Returns the next page, in an order that new and deleted dead letters do not change.

@@ -1,7 +1,9 @@
 package dev.millrace.engine;
 
 import dev.millrace.engine.internal.pipeline.MetricsRecorder;
+import dev.millrace.model.Namespace;
 import dev.millrace.model.Position;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,6 +16,14 @@ public final class PipelineMetrics {
   /** The number of changes that the target has stored. */
   public long events() {
     return recorder.events.sum();
+  }
+
+  /**
+   * The changes that the target has stored, by collection. A collection is absent until its first
+   * change, and again after a drop or a rename. Each call returns a copy.
+   */
+  public Map<Namespace, CollectionActivity> collections() {
+    return recorder.collections();
   }
 
   /** The size of the stored changes, in the target's format. */

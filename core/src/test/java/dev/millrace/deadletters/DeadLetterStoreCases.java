@@ -17,6 +17,7 @@ import dev.millrace.sink.Sink;
 import dev.millrace.testing.Changes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.bson.BsonDocument;
@@ -99,6 +100,7 @@ public abstract class DeadLetterStoreCases {
   void isEmptyBeforeAnySinkHasWritten() {
     DeadLetterStore box = box();
     assertThat(box.count(DeadLetterFilter.ALL)).isZero();
+    assertThat(box.countByCollection()).isEmpty();
     assertThat(box.page(DeadLetterFilter.ALL, Optional.empty(), 10)).isEmpty();
     assertThat(box.find(new DeadLetterId(ORDERS, "1"))).isEmpty();
     assertThat(box.discard(List.of())).isZero();
@@ -173,6 +175,7 @@ public abstract class DeadLetterStoreCases {
     deliver(sink, changes.toArray(new Change[0]));
     DeadLetterStore box = box();
     assertThat(box.count(DeadLetterFilter.ALL)).isEqualTo(1_050);
+    assertThat(box.countByCollection()).isEqualTo(Map.of(ORDERS, 1_000L, ITEMS, 50L));
     List<DeadLetterId> seen = new ArrayList<>();
     List<DeadLetter> page;
     do {

@@ -108,6 +108,7 @@ public final class ControlServer implements AutoCloseable {
     writes.addTo(config.routes);
     letters.addTo(config.routes);
     pages.addTo(config.routes);
+    PageFiles.addTo(config.routes);
   }
 
   private ServerConnector connector(Server server, HttpConfiguration http) {
@@ -193,6 +194,7 @@ public final class ControlServer implements AutoCloseable {
     javalin.stop();
     health.close();
     letters.close();
+    pages.close();
     figures.close();
     synchronized (this) {
       if (metrics != null) {

@@ -6,7 +6,7 @@ import dev.millrace.model.ClusterTime;
 import dev.millrace.model.CollectionCopy.Status;
 import dev.millrace.model.CommitPoint;
 import dev.millrace.model.CopyState;
-import java.util.Comparator;
+import dev.millrace.model.Namespace;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -44,36 +44,15 @@ final class CopyViews {
     return view;
   }
 
-  /**
-   * Some of the collections, those with trouble or an incomplete snapshot first.
-   *
-   * @param search a part of their names, in any case
-   */
-  static Map<String, Object> page(CopyView copy, String search, int from, int limit) {
-    String part = search.strip().toLowerCase(Locale.ROOT);
-    List<CopyView.Collection> matching =
-        copy.collections().stream()
-            .filter(it -> it.namespace().toString().toLowerCase(Locale.ROOT).contains(part))
-            .sorted(
-                Comparator.comparingInt(CopyViews::calm)
-                    .thenComparing(it -> it.namespace().toString()))
-            .toList();
-    Map<String, Object> view = new LinkedHashMap<>();
-    view.put("matching", matching.size());
-    view.put("from", Math.min(from, matching.size()));
-    view.put(
-        "collections",
-        matching.stream().skip(from).limit(limit).map(CopyViews::collection).toList());
+  /** Has the same keys as one with a snapshot. */
+  static Map<String, @Nullable Object> withoutSnapshot(Namespace name) {
+    Map<String, @Nullable Object> view =
+        collection(new CopyView.Collection(name, Status.DONE, "", 0, -1, 0, 0, 0, false));
+    view.put("status", "none");
     return view;
   }
 
-  private static int calm(CopyView.Collection collection) {
-    return collection.suspended() || collection.status() == Status.UNREADABLE
-        ? 0
-        : collection.status() == Status.PENDING ? 1 : 2;
-  }
-
-  private static Map<String, @Nullable Object> collection(CopyView.Collection collection) {
+  static Map<String, @Nullable Object> collection(CopyView.Collection collection) {
     Map<String, @Nullable Object> view = new LinkedHashMap<>();
     view.put("name", collection.namespace().toString());
     view.put("status", collection.status().name().toLowerCase(Locale.ROOT));

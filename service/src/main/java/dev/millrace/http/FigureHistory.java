@@ -25,13 +25,17 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * The figures of each pipeline over the last hour and day, for the lines on the web page. A file
- * for each pipeline keeps them over restarts; without a folder for it, they begin with the process.
+ * The figures of each pipeline over the last minutes, hour and day, for the charts of the web page.
+ * A file for each pipeline keeps them over restarts; without a folder for it, they begin with the
+ * process.
  */
 final class FigureHistory implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(FigureHistory.class);
-  private static final int LOOK_SECONDS = 10;
-  private static final int LOOKS_BETWEEN_SAVES = 6;
+  private static final int LOOKS_BETWEEN_SAVES = 60;
+  private static final int SECOND_MILLIS = 1_000;
+
+  /** A look that is later than this leaves a gap: the process was suspended, or the clock set. */
+  private static final int LONGEST_DELAY_SECONDS = 10;
 
   private final List<PipelineHandle> watched;
   private final Optional<Path> folder;
@@ -46,10 +50,37 @@ final class FigureHistory implements AutoCloseable {
   private static final class Pipeline {
     private final Map<String, FigureSeries> spans = new LinkedHashMap<>();
     private long changes = -1;
+    private long lookedAtSecond;
 
     Pipeline() {
+      spans.put("minutes", FigureSeries.minutes());
       spans.put("hour", FigureSeries.hour());
       spans.put("day", FigureSeries.day());
+    }
+
+    /**
+     * Spreads the changes of a late look over the seconds since the last one.
+     *
+     * @param now with the changes since the pipeline's start
+     */
+    void record(long second, Figures now) {
+      long left = changes < 0 ? 0 : Math.max(0, now.changes() - changes);
+      long seconds = changes < 0 ? 1 : Math.max(1, second - lookedAtSecond);
+      changes = now.changes();
+      lookedAtSecond = second;
+      if (seconds > LONGEST_DELAY_SECONDS) {
+        left /= seconds;
+        seconds = 1;
+      }
+      for (; seconds > 0; seconds--) {
+        long share = left / seconds;
+        left -= share;
+        for (FigureSeries span : spans.values()) {
+          span.add(
+              second - seconds + 1,
+              new Figures(share, now.lagSeconds(), now.deadLetters(), now.memoryBytes()));
+        }
+      }
     }
   }
 
@@ -61,8 +92,10 @@ final class FigureHistory implements AutoCloseable {
     this.folder = folder;
   }
 
+  /** Looks in the middle of each second, so that a small delay leaves no second without a look. */
   void start() {
-    thread.scheduleAtFixedRate(this::safely, 0, LOOK_SECONDS, TimeUnit.SECONDS);
+    long first = Math.floorMod(SECOND_MILLIS / 2 - System.currentTimeMillis(), SECOND_MILLIS);
+    thread.scheduleAtFixedRate(this::safely, first, SECOND_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   private void safely() {
@@ -80,17 +113,14 @@ final class FigureHistory implements AutoCloseable {
   synchronized void look(Instant now) {
     Runtime runtime = Runtime.getRuntime();
     for (PipelineHandle one : watched) {
-      Pipeline pipeline = pipeline(one);
-      long changes = one.metrics().events();
-      long since = pipeline.changes < 0 ? 0 : Math.max(0, changes - pipeline.changes);
-      pipeline.changes = changes;
-      Figures figures =
-          new Figures(
-              since,
-              one.metrics().lagSeconds(),
-              one.deadLetters(),
-              runtime.totalMemory() - runtime.freeMemory());
-      pipeline.spans.values().forEach(span -> span.add(now.getEpochSecond(), figures));
+      pipeline(one)
+          .record(
+              now.getEpochSecond(),
+              new Figures(
+                  one.metrics().events(),
+                  one.metrics().lagSeconds(),
+                  one.deadLetters(),
+                  runtime.totalMemory() - runtime.freeMemory()));
     }
   }
 

@@ -26,6 +26,10 @@ final class FigureSeries {
   private final long[] deadLetters;
   private final long[] memory;
 
+  static FigureSeries minutes() {
+    return new FigureSeries(1, 301);
+  }
+
   static FigureSeries hour() {
     return new FigureSeries(10, 361);
   }

@@ -2,29 +2,34 @@ package dev.millrace.http;
 
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.function.BiFunction;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.BiConsumer;
 
-/** The web page, and what it reads beside the figures that programs read too. */
-final class PagePaths {
-  /** Nothing from elsewhere, and nothing that somebody's document could bring along. */
-  private static final String POLICY =
-      "default-src 'none'; script-src 'self'; style-src 'self'; img-src data:; connect-src 'self';"
-          + " base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
-
+/** What the web page reads of one pipeline, beside the figures that programs read too. */
+final class PagePaths implements AutoCloseable {
   private static final int BAD = 400;
   private static final int MOST = 1_000;
   private static final int USUAL = 100;
 
+  /** A target that hangs delays the list of collections no longer than this. */
+  private static final Duration COUNTED_WITHIN = Duration.ofSeconds(2);
+
   private final List<PipelineHandle> watched;
   private final FigureHistory figures;
   private final Verifications verifications;
+
+  /** At most one for each pipeline, so one target that hangs holds up no other. */
+  private final ExecutorService threads =
+      Executors.newCachedThreadPool(
+          Thread.ofPlatform().daemon().name("millrace-letter-counts-", 1).factory());
+
+  private final DeadLetterCounts deadLetters =
+      new DeadLetterCounts(threads, System::nanoTime, COUNTED_WITHIN);
 
   PagePaths(List<PipelineHandle> watched, FigureHistory figures, Verifications verifications) {
     this.watched = watched;
@@ -33,60 +38,57 @@ final class PagePaths {
   }
 
   void addTo(RoutesConfig routes) {
-    routes.get("/", context -> file(context, "page.html", "text/html"));
-    routes.get("/page.js", context -> file(context, "page.js", "text/javascript"));
-    routes.get("/page.css", context -> file(context, "page.css", "text/css"));
-    routes.get("/api/openapi.yaml", context -> file(context, "openapi.yaml", "application/yaml"));
     String one = "/api/pipelines/{name}/";
-    routes.get(one + "collections", context -> answer(context, PagePaths::collections));
-    routes.get(one + "figures", context -> answer(context, this::figures));
-    routes.get(
-        one + "verify",
-        context -> answer(context, (c, it) -> verifications.status(it.config()).view()));
+    routes.get(one + "collections", context -> on(context, this::collections));
+    routes.get(one + "figures", context -> on(context, this::figures));
+    routes.get(one + "verify", context -> on(context, this::verification));
   }
 
-  private static void file(Context context, String name, String type) throws IOException {
-    try (InputStream in = PagePaths.class.getResourceAsStream(name)) {
-      context
-          .header("Content-Security-Policy", POLICY)
-          .header("X-Content-Type-Options", "nosniff")
-          .header("Referrer-Policy", "no-referrer")
-          .header("Cache-Control", "no-cache")
-          .contentType(type + "; charset=utf-8")
-          .result(new String(Objects.requireNonNull(in).readAllBytes(), StandardCharsets.UTF_8));
+  private void on(Context context, BiConsumer<Context, PipelineHandle> answer) {
+    String name = context.pathParam("name");
+    PipelineHandle.named(watched, name)
+        .ifPresentOrElse(
+            pipeline -> answer.accept(context, pipeline),
+            () -> Json.answer(context, ChangeAnswer.noPipeline(name)));
+  }
+
+  private void verification(Context context, PipelineHandle pipeline) {
+    Json.answer(context, verifications.status(pipeline.config()).view());
+  }
+
+  private void figures(Context context, PipelineHandle pipeline) {
+    Object view = figures.view(pipeline, text(context, "span", "hour"), Instant.now());
+    if (view == null) {
+      refuse(context, "span: expected minutes, hour or day");
+    } else {
+      Json.answer(context, view);
     }
   }
 
-  private void answer(Context context, BiFunction<Context, PipelineHandle, Object> view) {
-    String name = context.pathParam("name");
-    Optional<PipelineHandle> pipeline = PipelineHandle.named(watched, name);
-    if (pipeline.isEmpty()) {
-      Json.answer(context, ChangeAnswer.noPipeline(name));
+  private void collections(Context context, PipelineHandle pipeline) {
+    Optional<CollectionRows.Order> order =
+        CollectionRows.Order.named(text(context, "order", "trouble"));
+    if (order.isEmpty()) {
+      refuse(context, "order: expected trouble, name, changes or dead_letters");
       return;
     }
-    Object answer = view.apply(context, pipeline.get());
-    if (answer instanceof ChangeAnswer refusal) {
-      Json.answer(context, refusal);
-    } else {
-      Json.answer(context, answer);
-    }
+    String search = text(context, "search", "");
+    int from = number(context, "from", 0, Integer.MAX_VALUE);
+    int limit = number(context, "limit", USUAL, MOST);
+    context.future(() ->
+        deadLetters
+            .of(pipeline)
+            .thenApply(
+                it -> new CollectionRows(pipeline.copy(), pipeline.metrics().collections(), it))
+            .thenAccept(rows -> Json.answer(context, rows.page(search, order.get(), from, limit))));
   }
 
-  private Object figures(Context context, PipelineHandle pipeline) {
-    String span = Optional.ofNullable(context.queryParam("span")).orElse("hour");
-    Object view = figures.view(pipeline, span, Instant.now());
-    return view == null
-        ? new ChangeAnswer(BAD, RequestBody.FAULT, "span: expected hour or day")
-        : view;
+  private static void refuse(Context context, String message) {
+    Json.answer(context, new ChangeAnswer(BAD, RequestBody.FAULT, message));
   }
 
-  private static Object collections(Context context, PipelineHandle pipeline) {
-    String search = Optional.ofNullable(context.queryParam("search")).orElse("");
-    return CopyViews.page(
-        pipeline.copy(),
-        search,
-        number(context, "from", 0, Integer.MAX_VALUE),
-        number(context, "limit", USUAL, MOST));
+  private static String text(Context context, String key, String usual) {
+    return Optional.ofNullable(context.queryParam(key)).orElse(usual);
   }
 
   private static int number(Context context, String key, int usual, int most) {
@@ -96,5 +98,10 @@ final class PagePaths {
     } catch (NumberFormatException e) {
       return usual;
     }
+  }
+
+  @Override
+  public void close() {
+    threads.shutdownNow();
   }
 }

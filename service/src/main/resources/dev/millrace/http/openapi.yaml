@@ -21,6 +21,13 @@ paths:
       summary: The style of the web page
       responses:
         "200": {description: CSS}
+  /page/{file}:
+    get:
+      summary: The modules of the web page, and its chart library
+      parameters: [{name: file, in: path, required: true, schema: {type: string}}]
+      responses:
+        "200": {description: JavaScript or CSS}
+        "404": {description: no such file}
   /health:
     get:
       summary: Whether MongoDB and all targets answer
@@ -76,9 +83,10 @@ paths:
   /api/pipelines/{name}/collections:
     parameters: [{$ref: "#/components/parameters/pipeline"}]
     get:
-      summary: Collections with the progress of their snapshots; those with trouble first
+      summary: Collections with their changes, their dead letters and the progress of their snapshots
       parameters:
         - {name: search, in: query, schema: {type: string}, description: "a part of their names"}
+        - {name: order, in: query, schema: {enum: [trouble, name, changes, dead_letters], default: trouble}, description: "what comes first"}
         - {name: from, in: query, schema: {type: integer}, description: "how many to leave out"}
         - {name: limit, in: query, schema: {type: integer, maximum: 1000, default: 100}, description: "the most to return"}
       responses:
@@ -97,7 +105,7 @@ paths:
     get:
       summary: Rate, lag, dead letters and memory over time
       parameters:
-        - {name: span, in: query, schema: {enum: [hour, day], default: hour}, description: "the last hour or day"}
+        - {name: span, in: query, schema: {enum: [minutes, hour, day], default: hour}, description: "the last five minutes, hour or day"}
       responses:
         "200": {description: JSON}
         "404": {$ref: "#/components/responses/refused"}

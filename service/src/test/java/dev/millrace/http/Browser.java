@@ -14,7 +14,6 @@ import java.net.http.WebSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,6 +28,20 @@ import tools.jackson.databind.json.JsonMapper;
 final class Browser implements AutoCloseable {
   private static final List<Path> PLACES =
       List.of(Path.of("/usr/bin/chromium"), Path.of("/usr/bin/google-chrome"));
+
+  /** Notes what goes wrong in a page, and the text on each canvas. */
+  private static final String WATCH =
+      """
+      window.problems = [];
+      addEventListener("error", e => problems.push(e.message));
+      addEventListener("unhandledrejection", e => problems.push(String(e.reason?.stack ?? e.reason)));
+      addEventListener("securitypolicyviolation", e => problems.push(e.violatedDirective + " " + e.blockedURI));
+      const { clearRect, fillText } = CanvasRenderingContext2D.prototype;
+      Object.assign(CanvasRenderingContext2D.prototype, {
+        clearRect(...all) { this.canvas.texts = []; clearRect.apply(this, all); },
+        fillText(...all) { this.canvas.texts?.push(all[0]); fillText.apply(this, all); },
+      });
+      """;
 
   private final Process process;
   private final WebSocket socket;
@@ -86,6 +99,7 @@ final class Browser implements AutoCloseable {
     String page = pages.get(0).get("webSocketDebuggerUrl").asString();
     socket = client.newWebSocketBuilder().buildAsync(URI.create(page), new Listening()).join();
     command("Page.enable", Map.of());
+    command("Page.addScriptToEvaluateOnNewDocument", Map.of("source", WATCH));
   }
 
   private final class Listening implements WebSocket.Listener {
@@ -174,18 +188,32 @@ final class Browser implements AutoCloseable {
             List.of(Map.of("name", "prefers-color-scheme", "value", isDark ? "dark" : "light"))));
   }
 
-  void screenshot(Path file) throws IOException {
-    String data =
-        command("Page.captureScreenshot", Map.of("captureBeyondViewport", true))
-            .get("data")
-            .asString();
-    Files.write(file, Base64.getDecoder().decode(data));
+  /** The errors of the page's scripts, and what its content security policy has blocked. */
+  List<String> problems() {
+    return texts("window.problems ?? []");
+  }
+
+  /** The value of an expression that is a list of texts. */
+  List<String> texts(String script) {
+    return run(script).values().stream().map(JsonNode::asString).toList();
+  }
+
+  void width(int pixels) {
+    command(
+        "Emulation.setDeviceMetricsOverride",
+        Map.of("width", pixels, "height", 800, "deviceScaleFactor", 1, "mobile", false));
+  }
+
+  void timeZone(String id) {
+    command("Emulation.setTimezoneOverride", Map.of("timezoneId", id));
   }
 
   @Override
   public void close() {
     socket.abort();
+    List<ProcessHandle> helpers = process.descendants().toList();
     process.destroyForcibly();
+    helpers.forEach(ProcessHandle::destroyForcibly);
     process.onExit().join();
   }
 }

@@ -117,11 +117,16 @@ class ControlServerTest {
 
   @Test
   void servesThePageWithAStrictPolicy() throws Exception {
-    for (String file : List.of("", "page.js", "page.css")) {
+    for (String file :
+        List.of("", "page.js", "page.css", "page/charts.js", "page/uplot.js", "page/uplot.css")) {
       HttpResponse<String> answer = get(file);
       assertThat(answer.statusCode()).isEqualTo(200);
       assertThat(answer.headers().firstValue("Content-Security-Policy").orElse(""))
-          .startsWith("default-src 'none'; script-src 'self'; style-src 'self'");
+          .startsWith("default-src 'none'; script-src 'self'; style-src 'self'")
+          .doesNotContain("unsafe");
+    }
+    for (String file : List.of("page/none.js", "page/PageFiles.class")) {
+      assertThat(get(file).statusCode()).isEqualTo(404);
     }
   }
 

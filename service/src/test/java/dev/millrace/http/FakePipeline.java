@@ -38,6 +38,7 @@ public final class FakePipeline implements PipelineHandle {
   public volatile CompletableFuture<Void> answer = CompletableFuture.completedFuture(null);
   public volatile CopyView copy = CopyView.NONE;
   public volatile Optional<DeadLetterStore> letters = Optional.empty();
+  public volatile long deadLetters;
   private final PipelineConfig config;
   private final PipelineMetrics metrics = new PipelineMetrics();
 
@@ -105,7 +106,7 @@ public final class FakePipeline implements PipelineHandle {
 
   @Override
   public long deadLetters() {
-    return 0;
+    return deadLetters;
   }
 
   @Override

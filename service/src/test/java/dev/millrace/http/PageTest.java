@@ -9,7 +9,6 @@ import dev.millrace.deadletters.DeadLetter;
 import dev.millrace.deadletters.DeadLetterFilter;
 import dev.millrace.deadletters.DeadLetterId;
 import dev.millrace.deadletters.DeadLetterStore;
-import dev.millrace.docs.Repository;
 import dev.millrace.engine.CopyRequest;
 import dev.millrace.engine.CopyView;
 import dev.millrace.engine.PipelineMetrics;
@@ -36,11 +35,15 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.io.TempDirDeletionStrategy.IgnoreFailures;
 import tools.jackson.databind.json.JsonMapper;
 
 /** The web page, in a real browser. */
@@ -52,11 +55,13 @@ class PageTest {
   private final Listener listener = Listener.bind(new HttpConfig("127.0.0.1", 0));
   private final Shop shop = new Shop("shop");
   private final Shop other = new Shop("analytics");
+  private final List<PipelineHandle> pipelines = new CopyOnWriteArrayList<>(List.of(shop, other));
   private final FakeReload reload = new FakeReload();
+
+  private static Browser browser;
 
   @TempDir Path folder;
   private ControlServer server;
-  private Browser browser;
 
   static boolean hasBrowser() {
     return Browser.program().isPresent();
@@ -69,6 +74,7 @@ class PageTest {
     private final List<DeadLetter> letters = new CopyOnWriteArrayList<>();
     private volatile PipelineState state = new PipelineState.Running(new Term(1));
     private volatile CopyView copy = CopyView.NONE;
+    private volatile Predicate<DeadLetter> accepts = any -> true;
 
     Shop(String name) {
       config = FakePipeline.config(name, List.of());
@@ -114,10 +120,10 @@ class PageTest {
       return new Letters(letters);
     }
 
-    /** Replays succeed. */
+    /** Any request is a replay. */
     @Override
     public CompletableFuture<Void> request(CopyRequest request) {
-      letters.clear();
+      letters.removeIf(accepts);
       return CompletableFuture.completedFuture(null);
     }
   }
@@ -125,7 +131,7 @@ class PageTest {
   private record Letters(List<DeadLetter> all) implements DeadLetterStore {
     @Override
     public long count(DeadLetterFilter which) {
-      return all.size();
+      return all.stream().filter(it -> which.has(it.address())).count();
     }
 
     @Override
@@ -155,13 +161,26 @@ class PageTest {
     public void close() {}
   }
 
+  /** A process of the browser that is ending can still write into the profile. */
+  @BeforeAll
+  static void startBrowser(@TempDir(deletionStrategy = IgnoreFailures.class) Path profile)
+      throws Exception {
+    browser = new Browser(profile, 1100, 900);
+    browser.timeZone("Asia/Kolkata");
+  }
+
+  @AfterAll
+  static void stopBrowser() {
+    browser.close();
+  }
+
   @BeforeEach
   void start() throws Exception {
     server =
         ControlServer.start(
             listener,
             new Instance("me", "1.2.3", Instant.now(), listener.address()),
-            List.of(shop, other),
+            pipelines,
             Map.of("mongo", () -> true, "postgres", () -> true),
             new ControlOptions(
                 Optional.of(new Secret(TOKEN)),
@@ -169,7 +188,8 @@ class PageTest {
                 Patience.LIMIT,
                 Verifications.NONE,
                 Optional.of(figures())));
-    browser = new Browser(folder.resolve("browser"), 1100, 900);
+    browser.width(1100);
+    browser.dark(false);
   }
 
   /** An hour with a break in it, as an instance before this one left it. */
@@ -191,27 +211,56 @@ class PageTest {
     return figures;
   }
 
-  @Test
-  void showsWhatWasRecordedBeforeARestart() {
-    browser.open(listener.url());
-    sees("at most 10,000 /s");
-    sees("at most 9 min");
-  }
-
   @AfterEach
   void stop() {
-    browser.close();
+    List<String> problems = browser.problems();
+    // A later test may get the same port.
+    browser.run("try { sessionStorage.clear() } catch {}");
+    browser.open("about:blank");
+    await().until(() -> browser.text().isEmpty());
     server.close();
     listener.close();
+    assertThat(problems).isEmpty();
   }
 
   private void sees(String text) {
     await().untilAsserted(() -> assertThat(browser.text()).contains(text));
   }
 
+  private void confirmWithToken(String token, String button) {
+    browser.run("document.querySelector('#confirm input').focus()");
+    browser.type(token);
+    browser.click(button);
+  }
+
+  /** The classes and the text of each result in the row of this button. */
+  private void seesBeside(String button, String result) {
+    String script =
+        """
+        [...document.querySelector('[aria-label="%s"]').parentElement.querySelectorAll("output")]
+          .filter(it => it.checkVisibility()).map(it => it.className + ": " + it.innerText)
+        """
+            .formatted(button);
+    await().untilAsserted(() -> assertThat(browser.texts(script)).containsExactly(result));
+  }
+
+  private List<String> marksOfChart(int index) {
+    return browser.texts("document.querySelectorAll('canvas')[%d]?.texts ?? []".formatted(index));
+  }
+
+  private List<String> column(int index) {
+    return browser.texts(
+        "[...document.querySelector('.collections tbody').rows].map(row => row.cells[%d].innerText)"
+            .formatted(index));
+  }
+
   private static DeadLetter letter(String id, String document) {
+    return letter("orders", id, document);
+  }
+
+  private static DeadLetter letter(String collection, String id, String document) {
     return DeadLetter.ofRow(
-        new DeadLetterId(new Namespace("shop", "orders"), id),
+        new DeadLetterId(new Namespace("shop", collection), id),
         DocumentKey.of(id, null),
         "6B018B6B0000000900000000",
         "MR-POSTGRES-MISFIT",
@@ -239,37 +288,47 @@ class PageTest {
   }
 
   @Test
-  void aStoppedPipelineIsFoundUnderstoodAndRestarted() throws Exception {
+  void chartsHaveAxesFromTheStartAndShowWhatWasRecordedBeforeARestart() {
+    browser.open(listener.url());
+    await()
+        .untilAsserted(() ->
+            assertThat(marksOfChart(3))
+                .anyMatch(mark -> mark.matches("\\d\\d:\\d\\d(:\\d\\d)?"))
+                .anyMatch(mark -> mark.endsWith("iB")));
+    browser.click("1 hour");
+    sees("peak 10,000");
+    sees("peak 9 min");
+    await().untilAsserted(() -> assertThat(marksOfChart(0)).contains("0", "5K", "10K"));
+    await().untilAsserted(() -> assertThat(marksOfChart(1)).contains("5 min", "10 min"));
+  }
+
+  @Test
+  void aStoppedPipelineIsFoundUnderstoodAndRestarted() {
     shop.state =
         new PipelineState.Stopped(
-            Failure.fatal("MR-HISTORY-LOST", "the oplog no longer has the changes since 12:00")
+            Failure.fatal(
+                    "MR-HISTORY-LOST",
+                    "the oplog begins at 2020-01-02T07:50:56.309352437Z, see `--at 2020-01-02T07:50:56Z`")
                 .failure());
     browser.open(listener.url());
-    sees("the oplog no longer has the changes since 12:00");
+    sees("the oplog begins at 2 Jan 2020, 13:20, see --at 2020-01-02T07:50:56Z");
     sees("What to do: ");
-    sees("for 5 min");
-    sees("at most 10,000 /s");
     assertThat(browser.run("document.title").asString()).isEqualTo("1 stopped – Millrace");
-    write("page.png");
     browser.click("Restart: pipeline shop");
     sees("Other pipelines continue.");
-    browser.run("document.querySelector('#confirm input').focus()");
-    browser.type("wrong");
-    browser.click("Restart");
-    sees("the token is missing or wrong");
+    confirmWithToken("wrong", "Restart");
+    sees("Restart: the token is missing or wrong");
     assertThat(reload.restarts).isEmpty();
     browser.click("Restart: pipeline shop");
-    browser.run("document.querySelector('#confirm input').focus()");
-    browser.type(TOKEN);
-    browser.click("Restart");
-    sees("restarted shop");
+    confirmWithToken(TOKEN, "Restart");
+    seesBeside("Restart: pipeline shop", "result good: Restart: restarted shop");
     assertThat(reload.restarts).containsExactly("shop");
     shop.state = new PipelineState.Running(new Term(2));
     await().until(() -> browser.run("document.title").asString().equals("Millrace"));
   }
 
   @Test
-  void aDeadLetterIsReadReplayedAndGone() throws Exception {
+  void aDeadLetterIsReadAndReplayedAndItsResultStays() {
     shop.letters.add(letter("7", "{\"_id\": 7, \"note\": \"" + EVIL + "\"}"));
     browser.open(listener.url());
     sees("Dead letters: 1");
@@ -277,15 +336,60 @@ class PageTest {
     sees("violates check constraint total_positive");
     browser.click("Document");
     sees("requires the token");
-    browser.run("document.querySelector('#confirm input').focus()");
-    browser.type(TOKEN);
-    browser.click("Show");
+    confirmWithToken(TOKEN, "Show");
     sees(EVIL);
-    write("page-dead-letters.png");
+    browser.run("document.querySelectorAll('details').forEach(d => d.open = true)");
+    assertThat(browser.text()).doesNotContainPattern("\\d\\dT\\d\\d:");
     browser.click("Replay document 7 of shop.orders");
     browser.click("Replay");
-    await().until(() -> shop.letters.isEmpty());
     await().untilAsserted(() -> assertThat(browser.text()).doesNotContain("total_positive"));
+    sees("Dead letters: 0");
+    seesBeside("Replay document 7 of shop.orders", "result good: Replay: 1 of 1 accepted");
+  }
+
+  @Test
+  void aReplayIsGreenOnlyIfTheTargetAcceptsAll() {
+    String replay = "Replay all of pipeline shop";
+    shop.letters.addAll(List.of(letter("1", "{}"), letter("2", "{}"), letter("3", "{}")));
+    shop.accepts = any -> false;
+    browser.open(listener.url());
+    sees("Dead letters: 3");
+    browser.click("Dead letters: 3");
+    sees("total_positive");
+    browser.click(replay);
+    confirmWithToken(TOKEN, "Replay all");
+    seesBeside(replay, "result bad: Replay all: 0 of 3 accepted");
+    shop.accepts = it -> it.id().equals("1");
+    browser.click(replay);
+    browser.click("Replay all");
+    seesBeside(replay, "result warn: Replay all: 1 of 3 accepted");
+    shop.accepts = any -> true;
+    browser.click(replay);
+    browser.click("Replay all");
+    seesBeside(replay, "result good: Replay all: 2 of 2 accepted");
+  }
+
+  @Test
+  void deadLettersAreCountedAndDiscardedByCollection() {
+    shop.letters.addAll(
+        List.of(letter(EVIL, "1", "{}"), letter("users", "2", "{}"), letter("users", "3", "{}")));
+    browser.open(listener.url());
+    sees("Dead letters: 3");
+    await().untilAsserted(() -> assertThat(column(4)).containsExactly("1", "2"));
+    browser.click("Sort by Dead letters");
+    await()
+        .untilAsserted(() -> assertThat(column(0)).containsExactly("shop.users", "shop." + EVIL));
+    browser.click("Dead letters: 3");
+    sees("shop.users (2)");
+    browser.run(
+        """
+        Object.assign(document.querySelector("select"), { value: "shop.users" }).dispatchEvent(new Event("change"))
+        """);
+    browser.click("Discard all of pipeline shop");
+    sees("Discard all: shop.users");
+    confirmWithToken(TOKEN, "Discard all");
+    seesBeside("Discard all of pipeline shop", "result good: Discard all: 2 discarded");
+    assertThat(shop.letters).extracting(DeadLetter::id).containsExactly("1");
   }
 
   @Test
@@ -293,14 +397,41 @@ class PageTest {
     shop.copy = collections(5_000);
     browser.open(listener.url());
     sees("Collections: 5,000, 1 with an incomplete snapshot");
-    browser.click("Collections: 5,000, 1 with an incomplete snapshot");
-    sees("shop.tenant_3");
-    assertThat(browser.run("document.querySelectorAll('tbody tr').length").asInt()).isEqualTo(100);
-    browser.run("document.querySelector('input[type=search]').focus()");
+    sees("1–10 of 5,000");
+    assertThat(column(0)).hasSize(10).startsWith("shop.tenant_3");
+    browser.click("Next");
+    sees("11–20 of 5,000");
+    browser.run("document.querySelector('.collections input').focus()");
     browser.type("script");
-    sees("shop." + EVIL);
     sees("1 found");
+    assertThat(column(0)).containsExactly("shop." + EVIL);
     assertThat(browser.run("document.title").asString()).isEqualTo("Millrace");
+  }
+
+  @Test
+  void manyPipelinesAreAListWithTroubleFirst() {
+    for (int i = 0; i < 28; i++) {
+      Shop tenant = new Shop("tenant_" + i);
+      if (i == 20) {
+        tenant.state = new PipelineState.Stopped(Failure.fatal("MR-TEST", EVIL).failure());
+      }
+      pipelines.add(tenant);
+    }
+    String names =
+        "[...document.querySelectorAll('.pipeline:not([hidden]) h2 .name')].map(it => it.innerText)";
+    browser.open(listener.url());
+    sees("30 pipelines: 1 stopped, 29 running");
+    sees("MR-TEST: " + EVIL);
+    assertThat(browser.texts(names)).hasSize(30).startsWith("tenant_20", "shop");
+    assertThat(browser.texts("performance.getEntriesByType('resource').map(it => it.name)"))
+        .as("a closed pipeline costs no request")
+        .isNotEmpty()
+        .noneMatch(address -> address.contains("api/pipelines/"));
+    browser.run("document.querySelector('#overview input').focus()");
+    browser.type("ANALY");
+    assertThat(browser.texts(names)).containsExactly("analytics");
+    browser.run("document.querySelector('.pipeline:not([hidden]) summary').click()");
+    sees("Changes per second");
   }
 
   @Test
@@ -314,17 +445,19 @@ class PageTest {
   }
 
   @Test
-  void hasNoSeriousAccessibilityProblem() throws Exception {
-    shop.letters.add(letter("7", "{}"));
+  void fitsANarrowScreenAndHasNoSeriousAccessibilityProblem() throws Exception {
+    shop.letters.add(letter("7".repeat(200), "{}"));
     shop.copy = collections(20);
     other.state = new PipelineState.Stopped(Failure.fatal("MR-TEST", "no more").failure());
     browser.open(listener.url());
     sees("Dead letters: 1");
     browser.click("Dead letters: 1");
     sees("total_positive");
-    browser.run("token = '" + TOKEN + "'");
+    browser.run("sessionStorage.setItem('millrace-token', '" + TOKEN + "')");
     browser.run("document.querySelectorAll('details').forEach(d => d.open = true)");
-    sees("tenant_5");
+    sees("tenant_3");
+    pipelines.add(new Shop("closed"));
+    sees("3 pipelines");
     try (InputStream axe = PageTest.class.getResourceAsStream("/axe.min.js")) {
       browser.run(
           new String(Objects.requireNonNull(axe).readAllBytes(), StandardCharsets.UTF_8) + "; 1");
@@ -332,22 +465,15 @@ class PageTest {
     for (boolean dark : new boolean[] {false, true}) {
       browser.dark(dark);
       assertThat(
-              browser
-                  .run(
-                      """
-                      axe.run().then(found => JSON.stringify(found.violations
-                        .filter(v => v.impact === "serious" || v.impact === "critical")
-                        .map(v => v.id + ": " + v.nodes.map(n => n.html).slice(0, 3))))
-                      """)
-                  .asString())
-          .isEqualTo("[]");
+              browser.texts(
+                  """
+                  axe.run({ preload: false }).then(found => found.violations
+                    .filter(v => v.impact === "serious" || v.impact === "critical")
+                    .map(v => v.id + ": " + v.nodes.map(n => n.html).slice(0, 3)))
+                  """))
+          .isEmpty();
     }
-  }
-
-  /** Pictures of the manual: {@code ./try PageTest -Dwrite.docs}. */
-  private void write(String picture) throws Exception {
-    if (System.getProperty("write.docs") != null) {
-      browser.screenshot(Repository.root().resolve("docs").resolve(picture));
-    }
+    browser.width(360);
+    await().until(() -> browser.run("document.documentElement.scrollWidth").asInt() == 360);
   }
 }

@@ -70,6 +70,17 @@ public abstract class DeadLetterTable implements DeadLetterStore {
   }
 
   @Override
+  public final Map<Namespace, Long> countByCollection() {
+    Map<Namespace, Long> counts = new HashMap<>();
+    String names = "database_name, collection_name";
+    for (List<String> row :
+        select(names + ", count(*)", where(DeadLetterFilter.ALL), "GROUP BY " + names, it -> it)) {
+      counts.put(new Namespace(decode(row.get(0)), decode(row.get(1))), Long.valueOf(row.get(2)));
+    }
+    return counts;
+  }
+
+  @Override
   public final List<DeadLetter> page(
       DeadLetterFilter filter, Optional<DeadLetterId> after, int limit) {
     Condition condition = where(filter);

@@ -56,6 +56,8 @@ public final class DeliverStage implements Stage {
   /** The number of events and rows in {@link #filling}, without announcements. */
   private int counted;
 
+  private ChangeCounts.Tally tally = new ChangeCounts.Tally();
+
   /** The checkpoint of the last batch that was sent. */
   private Checkpoint sent;
 
@@ -66,7 +68,7 @@ public final class DeliverStage implements Stage {
 
   private boolean finished;
 
-  private record InFlight(Delivery delivery, long covered, int counted) {}
+  private record InFlight(Delivery delivery, long covered, int counted, ChangeCounts.Tally tally) {}
 
   DeliverStage(
       PipelineStart opened,
@@ -184,6 +186,7 @@ public final class DeliverStage implements Stage {
         return;
       }
       counted += next instanceof Change.Streamed || next instanceof Change.OnDocument ? 1 : 0;
+      tally.add(next);
       sequencer.taken();
     }
   }
@@ -201,8 +204,9 @@ public final class DeliverStage implements Stage {
     metrics.sending(counted, batch.bytes());
     Checkpoint through = sequencer.checkpoint();
     sent = through;
-    inFlight = new InFlight(batch.send(through), sequencer.covered(), counted);
+    inFlight = new InFlight(batch.send(through), sequencer.covered(), counted, tally);
     counted = 0;
+    tally = new ChangeCounts.Tally();
     filling = sink.newParcel();
     transactionFrom = 0;
   }
@@ -216,6 +220,7 @@ public final class DeliverStage implements Stage {
       sequencer.durable(acknowledged);
       delivered |= it.counted() > 0;
       coordinator.acknowledged(acknowledged, it.covered());
+      metrics.stored(it.tally());
       metrics.delivered(acknowledged.position());
       saver.delivered(acknowledged);
     }

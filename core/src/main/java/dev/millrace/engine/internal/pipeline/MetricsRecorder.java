@@ -1,8 +1,11 @@
 package dev.millrace.engine.internal.pipeline;
 
+import dev.millrace.engine.CollectionActivity;
 import dev.millrace.engine.PipelineState;
+import dev.millrace.model.Namespace;
 import dev.millrace.model.Position;
 import java.time.InstantSource;
+import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
 import org.bson.BsonTimestamp;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +22,7 @@ public final class MetricsRecorder {
   public final LongAdder saves = new LongAdder();
   private final InstantSource clock;
   private final Lag lag;
+  private final ChangeCounts byCollection = new ChangeCounts();
   private volatile int changesInFlight;
   private volatile long bytesInFlight;
   private volatile long savedAt;
@@ -63,6 +67,10 @@ public final class MetricsRecorder {
     lag.reached(through);
   }
 
+  void stored(ChangeCounts.Tally batch) {
+    byCollection.add(batch, clock.instant());
+  }
+
   /** Records that the target has everything that was read. */
   void applied(Position through) {
     delivered = through;
@@ -77,6 +85,10 @@ public final class MetricsRecorder {
 
   void historyLeft(long seconds) {
     historyLeft = seconds;
+  }
+
+  public Map<Namespace, CollectionActivity> collections() {
+    return byCollection.all();
   }
 
   public long lagSeconds() {

@@ -18,6 +18,7 @@ import dev.millrace.table.TableView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.bson.BsonInt32;
 import org.bson.BsonString;
 import org.junit.jupiter.api.BeforeEach;
@@ -50,6 +51,10 @@ class CrateDeadLettersTest extends CrateFixture {
     try (DeadLetterStore box = box()) {
       List<DeadLetter> letters = box.page(DeadLetterFilter.ALL, Optional.empty(), 1_000);
       assertThat(box.count(DeadLetterFilter.ALL)).isEqualTo(letters.size());
+      assertThat(box.countByCollection())
+          .isEqualTo(
+              letters.stream()
+                  .collect(Collectors.groupingBy(DeadLetter::namespace, Collectors.counting())));
       return letters.stream().map(letter -> letter.namespace() + " " + letter.id()).toList();
     }
   }

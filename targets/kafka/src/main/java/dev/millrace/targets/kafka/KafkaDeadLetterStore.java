@@ -4,6 +4,7 @@ import dev.millrace.deadletters.DeadLetter;
 import dev.millrace.deadletters.DeadLetterFilter;
 import dev.millrace.deadletters.DeadLetterId;
 import dev.millrace.deadletters.DeadLetterStore;
+import dev.millrace.model.Namespace;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
@@ -42,6 +44,12 @@ final class KafkaDeadLetterStore implements DeadLetterStore {
   @Override
   public long count(DeadLetterFilter which) {
     return all().keySet().stream().filter(which::has).count();
+  }
+
+  @Override
+  public Map<Namespace, Long> countByCollection() {
+    return all().keySet().stream()
+        .collect(Collectors.groupingBy(DeadLetterId::namespace, Collectors.counting()));
   }
 
   @Override

@@ -299,6 +299,7 @@ class KafkaRecordsTest {
       assertThat(letters.getFirst().code()).isEqualTo("MR-KAFKA-TOO-LARGE");
       assertThat(store.newest(1)).extracting(DeadLetter::id).containsAnyOf("2", "4");
       assertThat(store.count(DeadLetterFilter.ALL)).isEqualTo(2);
+      assertThat(store.countByCollection().values()).containsExactly(2L);
 
       deliver(sink, source.update(orders, doc(2, "small")));
       assertThat(sink.deadLetters()).isOne();

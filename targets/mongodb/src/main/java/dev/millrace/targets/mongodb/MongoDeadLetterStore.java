@@ -1,6 +1,8 @@
 package dev.millrace.targets.mongodb;
 
 import com.mongodb.client.MongoCollection;
+import com.mongodb.client.model.Accumulators;
+import com.mongodb.client.model.Aggregates;
 import com.mongodb.client.model.Filters;
 import com.mongodb.client.model.Projections;
 import com.mongodb.client.model.Sorts;
@@ -10,10 +12,13 @@ import dev.millrace.deadletters.DeadLetterId;
 import dev.millrace.deadletters.DeadLetterStore;
 import dev.millrace.model.Namespace;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.bson.BsonDocument;
+import org.bson.BsonString;
 import org.bson.conversions.Bson;
 
 /** Lists and discards a pipeline's dead letters in MongoDB. Creates no collection. */
@@ -74,6 +79,23 @@ final class MongoDeadLetterStore implements DeadLetterStore {
   @Override
   public long count(DeadLetterFilter which) {
     return reading(() -> letters.countDocuments(filter(which)));
+  }
+
+  @Override
+  public Map<Namespace, Long> countByCollection() {
+    BsonDocument name =
+        new BsonDocument(DeadLetters.DATABASE, new BsonString("$" + DeadLetters.DATABASE))
+            .append(DeadLetters.COLLECTION, new BsonString("$" + DeadLetters.COLLECTION));
+    List<Bson> stages =
+        List.of(
+            Aggregates.match(DeadLetters.of(pipeline)),
+            Aggregates.group(name, Accumulators.sum("count", 1)));
+    Map<Namespace, Long> counts = new HashMap<>();
+    for (BsonDocument group : reading(() -> letters.aggregate(stages).into(new ArrayList<>()))) {
+      counts.put(
+          DeadLetters.namespace(group.getDocument("_id")), group.getNumber("count").longValue());
+    }
+    return counts;
   }
 
   @Override

@@ -23,7 +23,7 @@ final class DeadLetterSubjects {
   private static final Logger LOG = LoggerFactory.getLogger(DeadLetterSubjects.class);
 
   /** A start checks whether dead letters are resolved only if there are at most this many. */
-  private static final int MAX_CHECKED = 1_000;
+  static final int MAX_CHECKED = 1_000;
 
   private final DeadLetterMessages store;
   private final Set<String> open = new HashSet<>();

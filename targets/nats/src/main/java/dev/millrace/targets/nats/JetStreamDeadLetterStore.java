@@ -4,13 +4,17 @@ import dev.millrace.deadletters.DeadLetter;
 import dev.millrace.deadletters.DeadLetterFilter;
 import dev.millrace.deadletters.DeadLetterId;
 import dev.millrace.deadletters.DeadLetterStore;
+import dev.millrace.model.Namespace;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedSet;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /** Lists and discards the dead letters of a stream, in the order of their subjects. */
 final class JetStreamDeadLetterStore implements DeadLetterStore {
@@ -27,6 +31,27 @@ final class JetStreamDeadLetterStore implements DeadLetterStore {
   @Override
   public long count(DeadLetterFilter which) {
     return letters(store.subjects(), which, Integer.MAX_VALUE, any -> true).size();
+  }
+
+  /**
+   * A check whether a dead letter is resolved takes three requests. So of many, this counts the
+   * subjects, as the pipeline does, and reads one message of each collection for its name.
+   */
+  @Override
+  public Map<Namespace, Long> countByCollection() {
+    SortedSet<String> all = store.subjects();
+    if (all.size() <= DeadLetterSubjects.MAX_CHECKED) {
+      return letters(all, DeadLetterFilter.ALL, all.size(), any -> true).stream()
+          .collect(Collectors.groupingBy(DeadLetter::namespace, Collectors.counting()));
+    }
+    Map<Namespace, Long> counts = new HashMap<>();
+    Map<String, List<String>> byCollection =
+        all.stream().collect(Collectors.groupingBy(it -> it.substring(0, it.lastIndexOf('.'))));
+    for (List<String> some : byCollection.values()) {
+      letters(some, DeadLetterFilter.ALL, 1, any -> true)
+          .forEach(first -> counts.put(first.namespace(), (long) some.size()));
+    }
+    return counts;
   }
 
   @Override

@@ -22,6 +22,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.bson.BsonDocument;
@@ -91,6 +92,10 @@ abstract class JetStreamLetterCases extends JetStreamFixture {
     try (DeadLetterStore box = JetStreamSink.letters(keeping(), "test")) {
       List<DeadLetter> letters = box.page(DeadLetterFilter.ALL, Optional.empty(), 1_000);
       assertThat(box.count(DeadLetterFilter.ALL)).isEqualTo(letters.size());
+      assertThat(box.countByCollection())
+          .isEqualTo(
+              letters.stream()
+                  .collect(Collectors.groupingBy(DeadLetter::namespace, Collectors.counting())));
       return letters;
     }
   }

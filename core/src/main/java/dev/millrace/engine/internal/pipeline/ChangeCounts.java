@@ -1,0 +1,62 @@
+package dev.millrace.engine.internal.pipeline;
+
+import dev.millrace.engine.CollectionActivity;
+import dev.millrace.model.Change;
+import dev.millrace.model.Namespace;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Counts the delivered changes of each collection. A count ends when its name does, by a drop or a
+ * rename. Thread-safe.
+ */
+final class ChangeCounts {
+  /** A pipeline may leave out drops, so names could add up without end. */
+  static final int MOST_COLLECTIONS = 100_000;
+
+  /** The collection that changed last is the last one. */
+  private final LinkedHashMap<Namespace, CollectionActivity> counts = new LinkedHashMap<>();
+
+  /** The changes of one batch. For one thread. */
+  static final class Tally {
+    private final Map<Namespace, int[]> changes = new HashMap<>();
+    private final Set<Namespace> ended = new HashSet<>();
+
+    void add(Change change) {
+      if (change instanceof Change.Streamed && change instanceof Change.OnDocument) {
+        changes.computeIfAbsent(change.namespace(), first -> new int[1])[0]++;
+      } else if (change instanceof Change.Dropped) {
+        end(change.namespace());
+      } else if (change instanceof Change.Renamed renamed) {
+        end(renamed.namespace());
+        end(renamed.to());
+      }
+    }
+
+    private void end(Namespace collection) {
+      changes.remove(collection);
+      ended.add(collection);
+    }
+  }
+
+  /** Adds a batch that the target has stored. */
+  synchronized void add(Tally batch, Instant now) {
+    batch.ended.forEach(counts::remove);
+    batch.changes.forEach((collection, changes) -> {
+      CollectionActivity before = counts.get(collection);
+      long sum = changes[0] + (before == null ? 0 : before.changes());
+      counts.putLast(collection, new CollectionActivity(sum, now));
+    });
+    while (counts.size() > MOST_COLLECTIONS) {
+      counts.pollFirstEntry();
+    }
+  }
+
+  synchronized Map<Namespace, CollectionActivity> all() {
+    return new HashMap<>(counts);
+  }
+}

@@ -1,0 +1,97 @@
+package dev.millrace.http;
+
+import dev.millrace.deadletters.DeadLetterStore;
+import dev.millrace.engine.PipelineState;
+import dev.millrace.model.Namespace;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.WeakHashMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The dead letters of each collection. The target counts them only on request, only if the pipeline
+ * has some, and for all requests together at most every few seconds.
+ */
+final class DeadLetterCounts {
+  private static final Logger LOG = LoggerFactory.getLogger(DeadLetterCounts.class);
+
+  /** The pause between two counts while the pipeline's total changes. */
+  static final Duration PAUSE = Duration.ofSeconds(3);
+
+  /** The same total can be of other collections. */
+  static final Duration VALID_FOR = Duration.ofMinutes(1);
+
+  /** A count that takes the target long is followed by a pause of so many times that. */
+  private static final int PAUSE_FACTOR = 10;
+
+  private final Executor threads;
+  private final LongSupplier nanos;
+  private final Duration patience;
+
+  /** Weak, because a reload removes pipelines. */
+  private final Map<PipelineHandle, Attempt> attempts = new WeakHashMap<>();
+
+  /**
+   * @param total the pipeline's dead letters when it began
+   * @param counts empty if the target did not answer
+   */
+  private record Result(Optional<Map<Namespace, Long>> counts, long total, long began, long ended) {
+    boolean isOutdated(long totalNow, long now) {
+      Duration usual = counts.isPresent() && total == totalNow ? VALID_FOR : PAUSE;
+      return now - ended >= Math.max(usual.toNanos(), PAUSE_FACTOR * (ended - began));
+    }
+  }
+
+  /**
+   * @param before what to answer if the result is late
+   */
+  private record Attempt(CompletableFuture<Result> result, Optional<Map<Namespace, Long>> before) {}
+
+  /**
+   * @param patience how long a request waits for the target
+   */
+  DeadLetterCounts(Executor threads, LongSupplier nanos, Duration patience) {
+    this.threads = threads;
+    this.nanos = nanos;
+    this.patience = patience;
+  }
+
+  /** Empty if they are not known: the pipeline does not run, or its target does not answer. */
+  synchronized CompletableFuture<Optional<Map<Namespace, Long>>> of(PipelineHandle pipeline) {
+    long total = pipeline.deadLetters();
+    if (total == 0) {
+      attempts.remove(pipeline);
+      boolean isKnown = pipeline.state() instanceof PipelineState.Running;
+      return CompletableFuture.completedFuture(isKnown ? Optional.of(Map.of()) : Optional.empty());
+    }
+    Attempt attempt = attempts.get(pipeline);
+    Result last = attempt == null ? null : attempt.result().getNow(null);
+    if (attempt == null || (last != null && last.isOutdated(total, nanos.getAsLong()))) {
+      attempt =
+          new Attempt(
+              CompletableFuture.supplyAsync(() -> count(pipeline, total), threads),
+              last == null ? Optional.empty() : last.counts());
+      attempts.put(pipeline, attempt);
+    }
+    return attempt
+        .result()
+        .thenApply(Result::counts)
+        .completeOnTimeout(attempt.before(), patience.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  private Result count(PipelineHandle pipeline, long total) {
+    long began = nanos.getAsLong();
+    try (DeadLetterStore store = pipeline.letters()) {
+      return new Result(Optional.of(store.countByCollection()), total, began, nanos.getAsLong());
+    } catch (RuntimeException e) {
+      LOG.debug("counting the dead letters of pipeline {}", pipeline.name(), e);
+      return new Result(Optional.empty(), total, began, nanos.getAsLong());
+    }
+  }
+}

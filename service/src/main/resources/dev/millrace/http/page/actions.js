@@ -1,0 +1,105 @@
+// Requests that need the token. Each asks first, and shows its result beside its button.
+import { $, button, make, setMessage, setText, setTone } from "./dom.js";
+import { count } from "./format.js";
+
+const TOKEN_KEY = "millrace-token";
+
+/** Resolves to the token, or to null if the user cancels. */
+const confirm = async (title, text, yes) => {
+  const dialog = $("#confirm"), input = $("input", dialog), known = sessionStorage.getItem(TOKEN_KEY);
+  setText($("#confirm-title"), title);
+  setText($("#confirm-text"), text);
+  setText($("button.main", dialog), yes);
+  $("#confirm-token").hidden = known !== null;
+  input.required = known === null;
+  input.value = "";
+  dialog.returnValue = "no";
+  dialog.showModal();
+  await new Promise(resolve => dialog.addEventListener("close", resolve, { once: true }));
+  return dialog.returnValue === "yes" ? known ?? input.value : null;
+};
+
+/** Keeps a token for this tab only after the instance has accepted it. */
+const send = async (address, token, options) => {
+  const headers = token === null ? {} : { Authorization: "Bearer " + token };
+  const answer = await fetch(address, { cache: "no-store", headers, ...options });
+  if (answer.status === 401) sessionStorage.removeItem(TOKEN_KEY);
+  else if (token !== null && answer.status !== 403) sessionStorage.setItem(TOKEN_KEY, token);
+  return { status: answer.status, body: await answer.json() };
+};
+
+/** The content of a document needs the token too, if the instance has one. */
+export const getDocument = async address => {
+  let answer = await send(address, sessionStorage.getItem(TOKEN_KEY));
+  if (answer.status === 401) {
+    const token = await confirm("Show the document", "The content of a document requires the token.", "Show");
+    if (token !== null) answer = await send(address, token);
+  }
+  if (answer.status !== 200) throw new Error(answer.body.message);
+  return answer.body;
+};
+
+/** An answer about dead letters covers a thousand at most, so this repeats the request and adds up. */
+const post = async (address, request, token) => {
+  const sum = {};
+  for (let after; ;) {
+    const { status, body } = await send(address, token, { method: "POST", body: JSON.stringify({ ...request, after }) });
+    for (const key of ["replayed", "ended", "discarded"]) if (key in body) sum[key] = (sum[key] ?? 0) + body[key];
+    if (status !== 200 || !body.next) return { status, message: body.message, ...sum };
+    after = body.next;
+  }
+};
+
+const replayed = ({ replayed: all, ended }) => all === 0 ? ["quiet", "no dead letters to replay"]
+  : [ended === all ? "good" : ended === 0 ? "bad" : "warn", `${count(ended)} of ${count(all)} accepted`];
+
+/** The tone and the text. Green is only for a request that did all that was asked. */
+const describe = answer => {
+  const [tone, text] = "replayed" in answer ? replayed(answer)
+    : "discarded" in answer ? [answer.discarded ? "good" : "quiet", count(answer.discarded) + " discarded"]
+    : ["good", undefined];
+  if (answer.status === 200) return [tone, text ?? answer.message];
+  return [answer.status === 202 ? "warn" : "bad", [text, answer.message].filter(Boolean).join(", then: ")];
+};
+
+/** A row of buttons, which ends with the result of the last one that was used. */
+export class Actions {
+  #result = make("output", undefined, "result");
+  #latest = 0;
+
+  /** `began` and `ended` are called around each request that the user confirms. */
+  constructor(node, { began = () => {}, ended = () => {} } = {}) {
+    Object.assign(this, { node, began, ended });
+    node.append(this.#result);
+  }
+
+  /** `request` returns the address, the body, and the title and text of the question. */
+  add(text, label, request) {
+    const node = button(text, () => this.#run(node, request()), label);
+    this.#result.before(node);
+    return node;
+  }
+
+  clear() {
+    this.#latest++;
+    this.#show("quiet", "");
+  }
+
+  async #run(node, { address, body = {}, title, consequence }) {
+    const name = node.textContent, token = await confirm(title, consequence, name);
+    if (token === null) return;
+    const mine = ++this.#latest;
+    this.began();
+    this.#show("quiet", name + " …");
+    // A token with characters that no header can have fails here too.
+    const [tone, text] = await post(address, body, token)
+      .then(describe, () => ["bad", "the request got no answer. Check the token, and whether this instance responds"]);
+    if (mine === this.#latest) this.#show(tone, `${name}: ${text}`);
+    this.ended();
+  }
+
+  #show(tone, text) {
+    setTone(this.#result, tone);
+    setMessage(this.#result, text);
+  }
+}

@@ -1,0 +1,121 @@
+// The table of a pipeline's collections. The instance searches, sorts and pages, because there may be thousands.
+import { get, pipelinePath, Poll, Rates } from "./api.js";
+import { $, button, make, setText, setTone } from "./dom.js";
+import { ago, count, counted, duration, orDash, rate } from "./format.js";
+
+const PAGE = 10;
+
+const STATUS = { none: "none", pending: "not complete", unreadable: "cannot be read", not_copyable: "not possible", left: "no longer followed" };
+
+const snapshotText = (c, speed) => {
+  const reason = c.reason ? ": " + c.reason : "";
+  if (c.suspended) return "the table rejects writes" + reason;
+  if (c.status === "done") return "complete, " + counted(c.copied, "document") + reason;
+  if (c.status !== "pending") return STATUS[c.status] + reason;
+  const done = count(c.copied) + (c.estimated ? " of about " + count(c.estimated) : " documents");
+  const left = speed >= 1 && c.estimated > c.copied ? duration((c.estimated - c.copied) / speed) + " left" : "";
+  return [done, c.paused ? "paused" : speed ? count(speed) + " /s" : STATUS.pending, left].filter(Boolean).join(", ") + reason;
+};
+
+const showSnapshot = (cell, c, table) => {
+  if (!cell.firstChild) cell.append(make("progress"), make("span"));
+  const [bar, text] = cell.children, isPending = c.status === "pending";
+  bar.hidden = !isPending || c.suspended;
+  bar.value = c.estimated ? Math.min(1, c.copied / c.estimated) : 0;
+  bar.ariaLabel = "Snapshot of " + c.name;
+  setText(text, snapshotText(c, isPending && !c.paused ? table.copied.of(c.name, c.copied) : null));
+  setTone(text, c.suspended || c.status === "unreadable" ? "bad" : c.paused ? "warn" : isPending ? "" : "quiet");
+};
+
+const showNumber = (cell, value, format, tone) => {
+  setText(cell, orDash(value, format));
+  setTone(cell, value ? tone : "quiet");
+};
+
+/** `order` is the API's word for sorting by the column; `show` fills a cell from a collection of the API. */
+const COLUMNS = [
+  { title: "Collection", order: "name", show: (cell, c) => setText(cell, c.name) },
+  { title: "Changes", kind: "number", order: "changes", show: (cell, c) => showNumber(cell, c.changes, count) },
+  { title: "Per second", kind: "number", show: (cell, c, table) => showNumber(cell, table.changed.of(c.name, c.changes), rate) },
+  { title: "Last change", kind: "number", show: (cell, c) => showNumber(cell, c.last_change, ago) },
+  { title: "Dead letters", kind: "number", order: "dead_letters", show: (cell, c) => showNumber(cell, c.dead_letters, count, "warn") },
+  { title: "Snapshot", kind: "snapshot", show: showSnapshot }];
+
+export class Collections {
+  changed = new Rates();
+  copied = new Rates();
+  #order = "trouble";
+  #from = 0;
+  #total = 0;
+  #summary = {};
+
+  constructor(pipeline, node) {
+    this.node = node;
+    const search = $("input", node);
+    this.poll = new Poll(
+      () => get(pipelinePath(pipeline, "collections", { search: search.value, order: this.#order, from: this.#from, limit: PAGE })),
+      answer => this.#show(answer));
+    search.addEventListener("input", () => this.#turnTo(0));
+    node.addEventListener("toggle", () => node.open && this.poll.now());
+    this.previous = button("Previous", () => this.#turnTo(this.#from - PAGE));
+    this.next = button("Next", () => this.#turnTo(this.#from + PAGE));
+    this.previous.hidden = this.next.hidden = true;
+    $(".buttons", node).append(this.previous, this.next);
+    $(".wide", node).ariaLabel = "Collections of " + pipeline;
+    $("thead tr", node).append(...COLUMNS.map(column => this.#heading(column)));
+  }
+
+  /** A second click returns to the usual order, trouble first. */
+  #heading({ title, kind, order }) {
+    const cell = Object.assign(make("th", undefined, kind), { scope: "col" });
+    const sort = () => {
+      this.#order = this.#order === order ? "trouble" : order;
+      for (const each of cell.parentElement.children) each.ariaSort = null;
+      if (this.#order === order) cell.ariaSort = order === "name" ? "ascending" : "descending";
+      this.#turnTo(0);
+    };
+    cell.append(order ? button(title, sort, "Sort by " + title) : title);
+    return cell;
+  }
+
+  #turnTo(from) {
+    this.#from = Math.max(0, from);
+    this.poll.now();
+  }
+
+  update(pipeline) {
+    this.#summary = pipeline.copy.summary;
+    this.#title();
+    if (this.node.open) this.poll.ifOlderThan(1900);
+  }
+
+  #title() {
+    const { collections = 0, pending, suspended } = this.#summary;
+    setText($("summary", this.node), "Collections: " + [
+      count(Math.max(collections, this.#total)),
+      pending && count(pending) + " with an incomplete snapshot",
+      suspended && count(suspended) + " whose table rejects writes"].filter(Boolean).join(", "));
+  }
+
+  #show({ total, matching, from, collections }) {
+    // Collections can be dropped while the last page is shown.
+    if (from > 0 && !collections.length) return this.#turnTo(0);
+    this.#total = total;
+    this.#title();
+    const isPaged = matching > PAGE, isSearched = $("input", this.node).value !== "";
+    $(".bar", this.node).hidden = total <= PAGE && !isSearched;
+    $(".wide", this.node).hidden = !collections.length;
+    setText($(".found", this.node), isPaged
+      ? `${count(from + 1)}–${count(from + collections.length)} of ${count(matching)}` : count(matching) + " found");
+    this.previous.hidden = this.next.hidden = !isPaged;
+    this.previous.disabled = from === 0;
+    this.next.disabled = from + collections.length >= matching;
+    const body = $("tbody", this.node);
+    while (body.rows.length > collections.length) body.lastElementChild.remove();
+    collections.forEach((collection, i) => {
+      const row = body.rows[i] ?? body.insertRow();
+      COLUMNS.forEach((column, j) =>
+        column.show(row.cells[j] ?? row.appendChild(make("td", undefined, column.kind)), collection, this));
+    });
+  }
+}

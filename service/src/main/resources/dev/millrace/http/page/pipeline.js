@@ -1,0 +1,142 @@
+// One pipeline: a line that is always shown, and a body that exists only while it is open.
+import { Actions } from "./actions.js";
+import { get, pipelinePath, Poll, Rates } from "./api.js";
+import { Charts } from "./charts.js";
+import { Collections } from "./collections.js";
+import { $, fromTemplate, make, setMessage, setText, setTone } from "./dom.js";
+import { age, bytes, count, counted, duration, orDash, rate, secondsAgo } from "./format.js";
+import { DeadLetters } from "./letters.js";
+
+const TONES = { running: "good", stopped: "bad", ended: "quiet" };
+const toneOf = p => TONES[p.state] ?? "warn";
+const problemOf = p => p.state === "running" ? "" : p.detail;
+
+const SHORT_OPLOG_SECONDS = 4 * 3600;
+
+const FIGURES = [
+  ["Changes", p => count(p.events), "Changes and snapshot documents written to the target"],
+  ["Data written", p => bytes(p.bytes_out), "Bytes written to the target"],
+  ["Queue", p => bytes(p.queue_bytes), "Bytes read from MongoDB that wait for delivery to the target"],
+  ["Restarts", p => count(p.restarts), "Starts of the pipeline after its first start"],
+  ["Position saved", p => orDash(p.saved_age_seconds, secondsAgo), "When the resume position was last saved"],
+  ["Oplog lasts", p => orDash(p.copy.history_left_seconds, duration), "If delivery stops now, MongoDB's oplog contains the resume position for this long"]];
+
+const commitText = ({ time, consistent, reason }) => !time ? "none yet"
+  : consistent ? `${time}. The target contains all changes up to this time.`
+  : `${time}. The target is not consistent${reason ? ": " + reason : ""}.`;
+
+const verificationTone = v => v.state === "failed" ? "bad" : v.state !== "done" ? "quiet" : v.equal ? "good" : v.differences ? "bad" : "warn";
+
+class Body {
+  node = fromTemplate("pipeline-body");
+  #at = selector => $(selector, this.node);
+
+  constructor(name) {
+    this.figures = FIGURES.map(([label, , title]) => {
+      const entry = Object.assign(make("div"), { title });
+      entry.append(make("dt", label), make("dd"));
+      return this.#at(".figures").appendChild(entry).lastChild;
+    });
+    this.verification = new Poll(() => get(pipelinePath(name, "verify")), answer => this.#showVerification(answer));
+    this.#addActions(name);
+    this.charts = new Charts(name, this.#at(".charts"), this.#at(".span"));
+    this.parts = [this.charts, new DeadLetters(name, this.#at(".letters")), new Collections(name, this.#at(".collections"))];
+  }
+
+  #addActions(name) {
+    const actions = new Actions(this.#at(".actions"), { ended: () => this.verification.now() });
+    const add = (text, path, consequence) => actions.add(text, `${text}: pipeline ${name}`, () =>
+      ({ address: pipelinePath(name, path), title: `${text}: ${name}`, consequence }));
+    this.restart = add("Restart", "restart",
+      "The pipeline starts again with the configuration file as it is now, and resumes where it stopped. Other pipelines continue.");
+    add("New snapshot", "snapshot",
+      "When a collection is complete, rows whose documents no longer exist are DELETED from the target. Millrace reads all documents of all collections again, which loads MongoDB and the target.");
+    this.pause = add("Pause snapshots", "pause", "Millrace copies no more existing documents until you resume. It continues to deliver changes.");
+    this.resume = add("Resume snapshots", "resume", "Millrace continues to copy existing documents.");
+    add("Verify", "verify", "Millrace compares every document in MongoDB with the target. This only reads, but takes time and loads both.");
+  }
+
+  update(p) {
+    this.#showTrouble(p);
+    FIGURES.forEach(([, value], i) => setText(this.figures[i], value(p)));
+    const isPaused = p.copy.edits.paused.length > 0;
+    this.restart.classList.toggle("main", p.state === "stopped");
+    this.pause.hidden = isPaused || !p.copy.summary.pending;
+    this.resume.hidden = !isPaused;
+    setMessage(this.#at(".commit"), commitText(p.copy.commit));
+    setMessage(this.#at(".delivered"), p.position_time ?? "none yet");
+    setText(this.#at(".delivered-token"), p.position ?? "");
+    setMessage(this.#at(".saved"), p.saved_position_time ?? "none yet");
+    setText(this.#at(".saved-token"), p.saved_position ?? "");
+    this.parts.forEach(part => part.update(p));
+    this.verification.ifOlderThan(3000);
+  }
+
+  #showTrouble(p) {
+    const trouble = this.#at(".trouble"), oplog = this.#at(".oplog"), left = p.copy.history_left_seconds;
+    trouble.hidden = !problemOf(p);
+    setTone(trouble, toneOf(p));
+    setMessage(this.#at(".detail"), problemOf(p));
+    setMessage(this.#at(".advice"), p.advice ? "What to do: " + p.advice : "");
+    oplog.hidden = left === null || left >= SHORT_OPLOG_SECONDS;
+    setText(oplog, oplog.hidden ? "" : `If delivery stops now, MongoDB's oplog contains the resume position for another ${duration(left)}.`
+      + " Then a new snapshot is necessary. Make the target available, or enlarge the oplog.");
+  }
+
+  #showVerification(answer) {
+    const line = this.#at(".verified");
+    line.hidden = answer.state === "none";
+    setMessage(line, answer.message);
+    setTone(line, verificationTone(answer));
+  }
+}
+
+export class Pipeline {
+  node = fromTemplate("pipeline");
+  #rates = new Rates();
+  #body;
+
+  constructor(name, isOpen) {
+    this.name = name;
+    setText($(".name", this.node), name);
+    this.node.open = isOpen;
+    this.node.addEventListener("toggle", () => this.#updateBody());
+  }
+
+  /** `p` is the pipeline as the API has it. */
+  update(p) {
+    this.last = p;
+    const show = (selector, text, tone) => {
+      const node = $(":scope > summary " + selector, this.node);
+      setText(node, text);
+      setTone(node, tone);
+    };
+    const speed = this.#rates.of("events", p.events);
+    this.node.classList.toggle("stopped", p.state === "stopped");
+    show(".route", `${p.source} → ${p.sink}`, "quiet");
+    show(".state", p.state, toneOf(p));
+    show(".since", "for " + age(p.since), "quiet");
+    show(".rate", orDash(speed, rate) + " changes/s", speed ? "" : "quiet");
+    show(".lag", "lag " + orDash(p.lag_seconds, duration), p.lag_seconds >= 60 ? "warn" : "quiet");
+    show(".rejected", p.dead_letters ? counted(p.dead_letters, "dead letter") : "", "warn");
+    const problem = $(".problem", this.node), { suspended } = p.copy.summary;
+    setMessage(problem, problemOf(p) || (suspended ? counted(suspended, "collection") + " whose table rejects writes" : ""));
+    setTone(problem, problemOf(p) ? toneOf(p) : "bad");
+    this.#updateBody();
+  }
+
+  #updateBody() {
+    if (!this.node.open) return this.close();
+    if (!this.#body) {
+      this.#body = new Body(this.name);
+      this.node.append(this.#body.node);
+    }
+    if (!this.node.hidden) this.#body.update(this.last);
+  }
+
+  close() {
+    this.#body?.charts.close();
+    this.#body?.node.remove();
+    this.#body = undefined;
+  }
+}

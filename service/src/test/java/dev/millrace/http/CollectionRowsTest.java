@@ -1,0 +1,48 @@
+package dev.millrace.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.millrace.engine.CollectionActivity;
+import dev.millrace.http.CollectionRows.Order;
+import dev.millrace.model.Namespace;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+class CollectionRowsTest {
+  private static final Namespace USERS = new Namespace("shop", "users");
+  private static final Namespace EVENTS = new Namespace("shop", "events");
+  private static final Instant AT = Instant.parse("2026-01-02T07:50:56.309Z");
+
+  private static JsonNode page(Order order, String search, Optional<Map<Namespace, Long>> letters) {
+    Map<Namespace, CollectionActivity> changes =
+        Map.of(USERS, new CollectionActivity(5, AT), EVENTS, new CollectionActivity(9, AT));
+    CollectionRows rows = new CollectionRows(FakePipeline.someCopied(), changes, letters);
+    return JsonMapper.shared().valueToTree(rows.page(search, order, 0, 3)).get("collections");
+  }
+
+  private static List<String> names(Order order) {
+    return page(order, "", Optional.of(Map.of(USERS, 2L))).findValuesAsString("name");
+  }
+
+  @Test
+  void sortsByWhatIsAskedFor() {
+    assertThat(names(Order.TROUBLE)).containsExactly("shop.secrets", "shop.users", "shop.orders");
+    assertThat(names(Order.NAME)).containsExactly("shop.events", "shop.orders", "shop.secrets");
+    assertThat(names(Order.CHANGES)).containsExactly("shop.events", "shop.users", "shop.orders");
+    assertThat(names(Order.DEAD_LETTERS)).startsWith("shop.users");
+  }
+
+  @Test
+  void hasCollectionsWithoutASnapshotAndClaimsNoZeroThatItDoesNotKnow() {
+    JsonNode events = page(Order.NAME, " EVE", Optional.empty()).get(0);
+    assertThat(events.get("status").asString()).isEqualTo("none");
+    assertThat(events.get("changes").asLong()).isEqualTo(9);
+    assertThat(events.get("last_change").asString()).isEqualTo("2026-01-02T07:50:56Z");
+    assertThat(events.get("dead_letters").isNull()).isTrue();
+  }
+}
