@@ -1,6 +1,7 @@
 package dev.millrace.config;
 
 import dev.millrace.engine.CopyPlan;
+import dev.millrace.source.ScanLimit;
 import dev.millrace.targets.Target;
 
 /**
@@ -14,4 +15,8 @@ public record PipelineConfig(
     CheckpointConfig checkpoint,
     Target target,
     LimitsConfig limits,
-    CopyPlan copy) {}
+    CopyPlan copy) {
+  public PipelineConfig with(ScanLimit limit) {
+    return new PipelineConfig(name, source.with(limit), checkpoint, target, limits, copy);
+  }
+}

@@ -98,7 +98,9 @@ final class PipelineReader {
             preImage(source),
             start(source),
             new PrivateFieldsReader(source.section("private"), collections, deployment, database)
-                .read());
+                .read(),
+            SourceLoadReader.secondaries(source),
+            SourceLoadReader.scanLimit(source));
     source.finish();
     return read;
   }

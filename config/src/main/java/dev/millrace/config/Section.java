@@ -52,6 +52,10 @@ final class Section implements Settings {
     return has(key) && child(key).isObject();
   }
 
+  boolean isList(String key) {
+    return has(key) && child(key).isArray();
+  }
+
   String path(String key) {
     return path.isEmpty() ? key : path + "." + key;
   }

@@ -6,6 +6,8 @@ import dev.millrace.settings.Secret;
 import dev.millrace.source.FullDocument;
 import dev.millrace.source.PreImage;
 import dev.millrace.source.PrivateFields;
+import dev.millrace.source.ScanLimit;
+import dev.millrace.source.Secondaries;
 import dev.millrace.source.StartFrom;
 import dev.millrace.source.Subset;
 import java.util.List;
@@ -23,6 +25,8 @@ import java.util.Set;
  * @param operations those that are delivered
  * @param start where a pipeline without a stored position begins
  * @param privateFields what is masked, hashed or left out of documents
+ * @param secondaries the reads that go to secondaries
+ * @param scanLimit how fast snapshots and {@code verify} read
  */
 public record SourceConfig(
     Secret uri,
@@ -33,13 +37,15 @@ public record SourceConfig(
     FullDocument fullDocument,
     PreImage preImage,
     StartFrom start,
-    PrivateFields privateFields) {
+    PrivateFields privateFields,
+    Secondaries secondaries,
+    ScanLimit scanLimit) {
   public SourceConfig {
     collections = List.copyOf(collections);
     operations = Set.copyOf(operations);
   }
 
-  /** Without private fields. */
+  /** Without private fields; reads from the primary, without a limit. */
   public SourceConfig(
       Secret uri,
       Optional<String> database,
@@ -58,7 +64,9 @@ public record SourceConfig(
         fullDocument,
         preImage,
         start,
-        PrivateFields.NONE);
+        PrivateFields.NONE,
+        Secondaries.NONE,
+        ScanLimit.NONE);
   }
 
   /** For a target that needs the whole document of an update: {@code delta} reads it too. */
@@ -74,7 +82,24 @@ public record SourceConfig(
             FullDocument.LOOKUP,
             preImage,
             start,
-            privateFields);
+            privateFields,
+            secondaries,
+            scanLimit);
+  }
+
+  public SourceConfig with(ScanLimit limit) {
+    return new SourceConfig(
+        uri,
+        database,
+        collections,
+        subset,
+        operations,
+        fullDocument,
+        preImage,
+        start,
+        privateFields,
+        secondaries,
+        limit);
   }
 
   /** Whether there is, and can be, only one. */

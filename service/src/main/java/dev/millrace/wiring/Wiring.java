@@ -25,6 +25,7 @@ import dev.millrace.sink.Sink;
 import dev.millrace.source.FullDocument;
 import dev.millrace.source.PreImage;
 import dev.millrace.source.SourceOpener;
+import dev.millrace.source.internal.ScanLimiter;
 import dev.millrace.source.mongo.MongoPing;
 import dev.millrace.source.mongo.MongoSourceOpener;
 import dev.millrace.source.mongo.MongoSourceOptions;
@@ -55,10 +56,17 @@ public final class Wiring {
   }
 
   public PipelinePlan plan(PipelineConfig pipeline) {
+    return plan(pipeline, new ScanLimiter(pipeline.source().scanLimit()));
+  }
+
+  /**
+   * @param limiter slows down the snapshots
+   */
+  public PipelinePlan plan(PipelineConfig pipeline, ScanLimiter limiter) {
     LimitsConfig limits = pipeline.limits();
     return new PipelinePlan(
         pipeline.name(),
-        source(pipeline),
+        limiter.ofSnapshots(source(pipeline)),
         () -> sink(pipeline),
         () -> store(pipeline),
         pipeline.source().start(),
@@ -115,14 +123,15 @@ public final class Wiring {
   private MongoSourceOptions sourceOptions(PipelineConfig pipeline, FullDocument updates) {
     SourceConfig source = pipeline.source();
     return new MongoSourceOptions(
-        source.uri().reveal(),
-        new Scope(source.database().orElse(null), source.patterns(), config.own()),
-        source.subset(),
-        toldOf(pipeline),
-        updates,
-        source.preImage(),
-        0,
-        source.privateFields());
+            source.uri().reveal(),
+            new Scope(source.database().orElse(null), source.patterns(), config.own()),
+            source.subset(),
+            toldOf(pipeline),
+            updates,
+            source.preImage(),
+            0,
+            source.privateFields())
+        .with(source.secondaries());
   }
 
   /** Who copies has to know what happens to collections, whether or not the sink is to. */
@@ -152,14 +161,15 @@ public final class Wiring {
     MongoSourceOptions options = sourceOptions(pipeline);
     return new MongoSourceOpener(
         new MongoSourceOptions(
-            options.uri(),
-            options.scope(),
-            options.subset(),
-            EnumSet.allOf(Operation.class),
-            FullDocument.DELTA,
-            PreImage.OFF,
-            options.batchSize(),
-            options.privateFields()));
+                options.uri(),
+                options.scope(),
+                options.subset(),
+                EnumSet.allOf(Operation.class),
+                FullDocument.DELTA,
+                PreImage.OFF,
+                options.batchSize(),
+                options.privateFields())
+            .with(options.secondaries().withStream()));
   }
 
   /** Opens the store that a pipeline keeps its position in. */

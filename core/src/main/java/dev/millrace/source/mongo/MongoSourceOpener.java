@@ -125,7 +125,7 @@ public final class MongoSourceOpener implements SourceOpener {
       Stream.concat(rules.ofPrivateCollections().stream(), rules.ofAmbiguousNames().stream())
           .forEach(unused -> LOG.warn("{}: {}", unused.code(), unused.message()));
       if (edited.requiresImages()) {
-        edited = edited.leavingOut(PositionCollections.withoutImages(client, edited.scope()));
+        edited = edited.leavingOut(PositionCollections.withoutImages(client, edited));
       }
       if (sharded) {
         cursorClient = MongoClients.forStreamOfShards(options.uri());

@@ -8,6 +8,7 @@ import dev.millrace.model.Operation;
 import dev.millrace.source.FullDocument;
 import dev.millrace.source.PreImage;
 import dev.millrace.source.PrivateFields;
+import dev.millrace.source.Secondaries;
 import dev.millrace.source.Subset;
 import dev.millrace.source.mongo.internal.connection.MongoFailures;
 import dev.millrace.source.mongo.internal.privacy.KeyedHash;
@@ -28,6 +29,7 @@ import java.util.stream.Stream;
  * @param rules how changes of documents are delivered
  * @param range the ids to follow in each collection. It does not limit events about whole
  *     collections, and must not change if the pipeline takes snapshots.
+ * @param secondaries the reads that go to secondaries
  */
 public record MongoSourceOptions(
     String uri,
@@ -39,11 +41,38 @@ public record MongoSourceOptions(
     int batchSize,
     PrivateFields privateFields,
     EventRules rules,
-    IdRange range) {
+    IdRange range,
+    Secondaries secondaries) {
   private static final int FINGERPRINT_LENGTH = 16;
 
   public MongoSourceOptions {
     operations = Set.copyOf(operations);
+  }
+
+  /** Creates options that read from the primary. */
+  public MongoSourceOptions(
+      String uri,
+      Scope scope,
+      Subset subset,
+      Set<Operation> operations,
+      FullDocument fullDocument,
+      PreImage preImage,
+      int batchSize,
+      PrivateFields privateFields,
+      EventRules rules,
+      IdRange range) {
+    this(
+        uri,
+        scope,
+        subset,
+        operations,
+        fullDocument,
+        preImage,
+        batchSize,
+        privateFields,
+        rules,
+        range,
+        Secondaries.NONE);
   }
 
   /** Creates options that follow the whole range of {@code _id}s. */
@@ -138,7 +167,24 @@ public record MongoSourceOptions(
         batchSize,
         privateFields,
         rules,
-        documents);
+        documents,
+        secondaries);
+  }
+
+  /** Returns a copy that reads from these secondaries. */
+  public MongoSourceOptions with(Secondaries members) {
+    return new MongoSourceOptions(
+        uri,
+        scope,
+        subset,
+        operations,
+        fullDocument,
+        preImage,
+        batchSize,
+        privateFields,
+        rules,
+        range,
+        members);
   }
 
   /**

@@ -23,6 +23,7 @@ import dev.millrace.source.mongo.internal.connection.MongoFailures;
 import dev.millrace.source.mongo.internal.connection.RemovedShards;
 import dev.millrace.source.mongo.internal.connection.ServerFacts;
 import dev.millrace.source.mongo.internal.lookup.PositionCollections;
+import dev.millrace.source.mongo.internal.protocol.DocumentReads;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -86,6 +87,7 @@ public final class Preflight {
         shards(client, facts);
       }
       new Privileges(client, options.scope(), checkpoint, isAtlasFreeOrFlex).check(findings);
+      SecondaryCheck.of(options).ifPresent(findings::add);
       database(client);
       collections(client);
       notReplicated(client);
@@ -192,7 +194,8 @@ public final class Preflight {
 
   /** Collections of resume positions do not count. */
   private boolean hasCollections(MongoClient client, String database) {
-    PositionCollections positions = new PositionCollections(client, options.scope(), true);
+    PositionCollections positions =
+        new PositionCollections(DocumentReads.ofSnapshots(client, options), options.scope(), true);
     return client.getDatabase(database).listCollectionNames().into(new ArrayList<>()).stream()
         .map(name -> new Namespace(database, name))
         .anyMatch(name ->
@@ -206,7 +209,8 @@ public final class Preflight {
     if (scope.named().isEmpty() && options.preImage() == PreImage.OFF && !needsPostImages()) {
       return;
     }
-    PositionCollections positions = new PositionCollections(client, scope, true);
+    PositionCollections positions =
+        new PositionCollections(DocumentReads.ofSnapshots(client, options), scope, true);
     Map<Namespace, BsonDocument> known = new HashMap<>();
     for (String database : databases(client)) {
       for (BsonDocument info : client.getDatabase(database).listCollections(BsonDocument.class)) {

@@ -78,6 +78,26 @@ public final class SourceCodes implements CodeSection {
             "After an election the primary has not reached the time that was read " + "before.",
             "Nothing. If a command reports it, run the command again."),
         new Code(
+            "MR-SOURCE-NO-SECONDARY",
+            Reaction.RETRIES,
+            "`secondary_reads` is set, but no secondary with the configured tags is available and at most 90 s behind its primary. Millrace does not read from the primary instead.",
+            "Check the members with `rs.status()` and their tags with `rs.conf()`, in a sharded cluster on each shard. The URI needs `replicaSet=`. To read from the primary, set `secondary_reads: none`."),
+        new Code(
+            "MR-SOURCE-SECONDARY-BEHIND",
+            Reaction.RETRIES,
+            "The secondary has not applied the changes that a read needs, or answers too slowly. Millrace waits for it.",
+            "Check it with `rs.printSecondaryReplicationInfo()`. If snapshots overload it, set `scan_limit`."),
+        new Code(
+            "MR-SOURCE-SECONDARY-OPLOG",
+            Reaction.RETRIES,
+            "The secondary's oplog no longer reaches back to the resume position, but the primary's does. No change is lost yet.",
+            "Set `secondary_reads: snapshots` and run `millrace reload`. Set it back when the pipeline has caught up."),
+        new Code(
+            "MR-SOURCE-READ-PREFERENCE",
+            Reaction.REPORTS,
+            "The URI has a `readPreference`, but Millrace reads from the primary.",
+            "To read from secondaries, set `secondary_reads`. Otherwise remove the option from the URI."),
+        new Code(
             "MR-SOURCE-CURSOR-LOST",
             Reaction.RETRIES,
             "The oplog was overwritten faster than Millrace read it.",

@@ -11,6 +11,7 @@ import dev.millrace.model.Namespace;
 import dev.millrace.model.Nearest;
 import dev.millrace.source.PrivateFields.Field;
 import dev.millrace.source.mongo.internal.connection.MongoFailures;
+import dev.millrace.source.mongo.internal.protocol.DocumentReads;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -35,12 +36,14 @@ final class UnusedRules {
   private static final int MOST_COLLECTIONS = 200;
 
   private final MongoClient client;
+  private final DocumentReads reads;
   private final Scope scope;
   private final List<Field> fields;
   private @Nullable List<Namespace> existing;
 
   UnusedRules(MongoClient client, MongoSourceOptions options) {
     this.client = client;
+    this.reads = DocumentReads.ofSnapshots(client, options);
     this.scope = options.scope();
     this.fields = options.privateFields().fields();
   }
@@ -168,8 +171,8 @@ final class UnusedRules {
    * which are usually the newest. The server returns only a count, so no private value leaves it.
    */
   private boolean sampleHas(Namespace name, Bson filter) {
-    return client
-            .getDatabase(name.database())
+    return reads
+            .database(name.database())
             .getCollection(name.collection())
             .aggregate(
                 List.of(

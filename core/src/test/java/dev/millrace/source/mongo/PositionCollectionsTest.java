@@ -12,6 +12,7 @@ import dev.millrace.model.Namespace;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.Source;
 import dev.millrace.source.mongo.internal.lookup.PositionCollections;
+import dev.millrace.source.mongo.internal.protocol.DocumentReads;
 import dev.millrace.testing.NeedsServers;
 import java.util.ArrayList;
 import java.util.List;
@@ -95,7 +96,9 @@ class PositionCollectionsTest {
     r.in("c7").replaceOne(doc("{_id: 1}"), doc("{format: 2}"));
     Scope scope = new Scope(r.database, List.of(), Set.of());
 
-    assertThat(new PositionCollections(r.client(), scope, true).candidates(names))
+    assertThat(
+            new PositionCollections(DocumentReads.ofPrimary(r.client()), scope, true)
+                .candidates(names))
         .containsExactly(r.named("c7"));
   }
 

@@ -5,6 +5,7 @@ import dev.millrace.config.PipelineConfig;
 import dev.millrace.engine.CopyPlan;
 import dev.millrace.engine.CopyRequest;
 import dev.millrace.engine.CopyView;
+import dev.millrace.engine.PipelinePlan;
 import dev.millrace.engine.PipelineState;
 import dev.millrace.engine.Supervisor;
 import dev.millrace.ha.ClusterView;
@@ -12,13 +13,16 @@ import dev.millrace.ha.Leadership;
 import dev.millrace.http.PipelineHandle;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.Failure;
+import dev.millrace.source.internal.ScanLimiter;
 import dev.millrace.wiring.Wiring;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -40,6 +44,11 @@ final class Pipelines implements Reloader.PipelineControl {
   private final Consumer<List<PipelineConfig>> whenChanged;
   private final List<Supervisor> supervisors = new CopyOnWriteArrayList<>();
   private final List<PipelineHandle> watched = new CopyOnWriteArrayList<>();
+
+  /** The settings of each pipeline. Its scan limit can change while it runs. */
+  private final Map<String, PipelineConfig> configs = new ConcurrentHashMap<>();
+
+  private final Map<String, ScanLimiter> limiters = new ConcurrentHashMap<>();
 
   /** Completes when pipelines begin to change. */
   private CompletableFuture<Void> change = new CompletableFuture<>();
@@ -105,12 +114,16 @@ final class Pipelines implements Reloader.PipelineControl {
       throw Failure.transientFailure("MR-NOT-RUNNING", "Millrace is stopping", null);
     }
     String name = config.name();
+    limit(config);
+    PipelinePlan plan = wiring.plan(config, limiter(config));
     Optional<Supervisor> before = find(name);
     Supervisor next =
         before
-            .map(one -> one.successor(wiring.plan(config)))
-            .orElseGet(() -> new Supervisor(wiring.plan(config), leadership, owner));
-    PipelineHandle shown = PipelineHandle.of(() -> config, next, () -> wiring.letters(config));
+            .map(one -> one.successor(plan))
+            .orElseGet(() -> new Supervisor(plan, leadership, owner));
+    PipelineHandle shown =
+        PipelineHandle.of(
+            () -> configs.getOrDefault(name, config), next, () -> wiring.letters(config));
     if (before.isPresent()) {
       int at = supervisors.indexOf(before.get());
       supervisors.set(at, next);
@@ -156,8 +169,22 @@ final class Pipelines implements Reloader.PipelineControl {
                 it.status() == CollectionCopy.Status.PENDING && !it.paused() && !it.suspended());
   }
 
+  /** The limiter that a pipeline's snapshots and comparisons share, also across its restarts. */
+  ScanLimiter limiter(PipelineConfig config) {
+    return limiters.computeIfAbsent(
+        config.name(), any -> new ScanLimiter(config.source().scanLimit()));
+  }
+
+  @Override
+  public void limit(PipelineConfig config) {
+    configs.put(config.name(), config);
+    limiter(config).change(config.source().scanLimit());
+  }
+
   @Override
   public synchronized void remove(String name) {
+    configs.remove(name);
+    limiters.remove(name);
     supervisors.removeIf(one -> one.name().equals(name));
     watched.removeIf(one -> one.name().equals(name));
   }

@@ -10,6 +10,7 @@ import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.NamePattern;
 import dev.millrace.model.Namespace;
+import dev.millrace.source.ScanLimit;
 import dev.millrace.wiring.Wiring;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -32,7 +33,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Applies a changed configuration. It restarts the pipelines whose settings changed; the others
- * continue.
+ * continue. A new scan limit needs no restart.
  */
 final class Reloader implements Reload {
   private static final Logger LOG = LoggerFactory.getLogger(Reloader.class);
@@ -70,6 +71,9 @@ final class Reloader implements Reload {
      * @return completes with its state after the start
      */
     CompletableFuture<PipelineState> start(PipelineConfig config, Wiring wiring);
+
+    /** Applies the scan limit of these settings to the running pipeline. */
+    void limit(PipelineConfig config);
 
     /** Removes a stopped pipeline. */
     void remove(String name);
@@ -189,7 +193,8 @@ final class Reloader implements Reload {
     for (PipelineConfig pipeline : wanted) {
       String name = pipeline.name();
       if (!changed.contains(pipeline)) {
-        told.add(withoutEdits(name).thenApply(v -> name + " has no changes"));
+        String what = applyLimit(pipeline) ? " uses the changed scan_limit" : " has no changes";
+        told.add(withoutEdits(name).thenApply(v -> name + what));
       } else if (!started.containsKey(name)) {
         told.add(CompletableFuture.failedFuture(stillStopping(name)));
       } else {
@@ -218,6 +223,17 @@ final class Reloader implements Reload {
         });
   }
 
+  /** For a pipeline that is not restarted; returns whether its limit has changed. */
+  private boolean applyLimit(PipelineConfig pipeline) {
+    Applied now = applied.get(pipeline.name());
+    if (now == null || now.config().equals(pipeline)) {
+      return false;
+    }
+    control.limit(pipeline);
+    applied.put(pipeline.name(), new Applied(pipeline, now.own()));
+    return true;
+  }
+
   /** Discards collections that commands added or removed, so that the file applies again. */
   private CompletableFuture<Void> withoutEdits(String name) {
     return control.isEdited(name)
@@ -238,7 +254,7 @@ final class Reloader implements Reload {
   private boolean isChanged(PipelineConfig pipeline, Set<Namespace> own) {
     Applied now = applied.get(pipeline.name());
     return now == null
-        || !now.config().equals(pipeline)
+        || !now.config().with(ScanLimit.NONE).equals(pipeline.with(ScanLimit.NONE))
         || own.stream().anyMatch(name -> !now.own().contains(name) && follows(pipeline, name));
   }
 

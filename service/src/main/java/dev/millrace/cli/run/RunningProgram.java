@@ -100,7 +100,7 @@ public final class RunningProgram implements AutoCloseable {
             config.http().token(),
             new Reloader(config, configReader, pipelines),
             ControlOptions.PATIENCE,
-            new BackgroundVerifications(config),
+            new BackgroundVerifications(config, pipelines::limiter),
             // The launcher sets the folder. The port separates instances on one machine.
             Optional.ofNullable(System.getProperty("millrace.state"))
                 .map(folder -> Path.of(folder, "http-" + config.http().port())));

@@ -6,6 +6,7 @@ import dev.millrace.http.Verifications;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
+import dev.millrace.source.internal.ScanLimiter;
 import dev.millrace.verify.Findings;
 import dev.millrace.verify.Progress;
 import dev.millrace.wiring.Wiring;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 
 /** Verifies pipelines of this instance for the web page, each on a thread of its own. */
 public final class BackgroundVerifications implements Verifications {
@@ -24,12 +26,18 @@ public final class BackgroundVerifications implements Verifications {
   private static final String RUNNING = "running";
 
   private final MillraceConfig config;
+  private final Function<PipelineConfig, ScanLimiter> limiters;
   private final Map<String, Status> last = new ConcurrentHashMap<>();
 
   /** The pipelines that are being compared. */
   private final Set<String> running = ConcurrentHashMap.newKeySet();
 
-  public BackgroundVerifications(MillraceConfig config) {
+  /**
+   * @param limiters gives a pipeline's limiter, which its snapshots use too
+   */
+  public BackgroundVerifications(
+      MillraceConfig config, Function<PipelineConfig, ScanLimiter> limiters) {
+    this.limiters = limiters;
     this.config = config;
   }
 
@@ -66,7 +74,8 @@ public final class BackgroundVerifications implements Verifications {
           }
         };
     try (Comparison comparison =
-        Comparison.open(new Wiring(config), pipeline, PATIENCE, progress)) {
+        Comparison.open(
+            new Wiring(config), pipeline, PATIENCE, limiters.apply(pipeline), progress)) {
       return done(comparison.verification().run());
     } catch (MillraceException e) {
       return new Status("failed", "Comparison failed: " + e.failure().message(), 0);

@@ -4,6 +4,7 @@ import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.cli.common.PipelineOwners;
 import dev.millrace.config.PipelineConfig;
 import dev.millrace.model.Operation;
+import dev.millrace.source.internal.ScanLimiter;
 import dev.millrace.table.TableView;
 import dev.millrace.verify.Progress;
 import dev.millrace.verify.Verification;
@@ -39,9 +40,14 @@ final class Comparison implements AutoCloseable {
 
   /**
    * @param patience how long rows are checked again that keep changing
+   * @param limiter slows down the reads of the source
    */
   static Comparison open(
-      Wiring wiring, PipelineConfig pipeline, Duration patience, Progress progress) {
+      Wiring wiring,
+      PipelineConfig pipeline,
+      Duration patience,
+      ScanLimiter limiter,
+      Progress progress) {
     TableView tables = wiring.tables(pipeline);
     CheckpointStore store = null;
     try {
@@ -49,7 +55,7 @@ final class Comparison implements AutoCloseable {
       VerificationParts parts =
           new VerificationParts(
               store,
-              wiring.changes(pipeline),
+              limiter.ofAllReads(wiring.changes(pipeline)),
               edits -> wiring.scope(pipeline, edits),
               tables,
               stored -> PipelineOwners.isMoving(stored, pipeline.name()));

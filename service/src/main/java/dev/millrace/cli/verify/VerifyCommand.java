@@ -97,7 +97,9 @@ public final class VerifyCommand implements Callable<Integer> {
         progress.say(
             "the pipeline has `snapshot: never`: documents that are older than its first start count as missing");
       }
-      try (Comparison comparison = Comparison.open(wiring, one, patience, progress)) {
+      try (FileScanLimit limit =
+              new FileScanLimit(one, () -> options.read(console), console.err()::println);
+          Comparison comparison = Comparison.open(wiring, one, patience, limit.start(), progress)) {
         Verification verification = comparison.verification();
         Findings found = verification.run();
         progress.end();

@@ -11,6 +11,7 @@ import dev.millrace.engine.CopyRequest;
 import dev.millrace.engine.PipelineState;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Term;
+import dev.millrace.source.ScanLimit;
 import dev.millrace.wiring.Wiring;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -80,6 +81,11 @@ class ReloaderTest {
     @Override
     public void remove(String name) {
       done.add("remove " + name);
+    }
+
+    @Override
+    public void limit(PipelineConfig config) {
+      done.add("limit " + config.name() + " to " + config.source().scanLimit());
     }
 
     @Override
@@ -154,6 +160,17 @@ class ReloaderTest {
     assertThat(pipelines.done).containsExactly("stop a", "start a");
     assertThat(reloader.reload(Optional.of("a")).join())
         .isEqualTo("applied the configuration: a has no changes");
+  }
+
+  @Test
+  void aNewScanLimitAppliesWithoutARestart() throws IOException {
+    edit("[users]", "[users], scan_limit: {documents_per_second: 50, bytes_per_second: 1KiB}");
+
+    assertThat(reload())
+        .isEqualTo("applied the configuration: a uses the changed scan_limit, b has no changes");
+    assertThat(reload()).isEqualTo("applied the configuration: a has no changes, b has no changes");
+
+    assertThat(pipelines.done).containsExactly("limit a to " + new ScanLimit(50, 1_024));
   }
 
   @Test

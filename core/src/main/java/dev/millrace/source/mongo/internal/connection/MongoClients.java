@@ -5,8 +5,12 @@ import com.mongodb.ConnectionString;
 import com.mongodb.MongoClientSettings;
 import com.mongodb.ReadPreference;
 import com.mongodb.client.MongoClient;
+import com.mongodb.selector.CompositeServerSelector;
+import com.mongodb.selector.ServerSelector;
 import dev.millrace.internal.tls.TlsContexts;
 import java.time.Duration;
+import java.util.List;
+import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
@@ -15,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Creates MongoDB clients with Millrace's timeouts. They always read from the primary, because a
- * secondary may be behind the change stream or a saved position.
+ * Creates MongoDB clients with Millrace's timeouts. They read from the primary, unless a command
+ * asks for {@link SecondaryMembers}: a secondary may be behind the stream or a saved position.
  */
 public final class MongoClients {
   private static final Logger LOG = LoggerFactory.getLogger(MongoClients.class);
@@ -52,7 +56,7 @@ public final class MongoClients {
         && !preference.equals(ReadPreference.primary())
         && REPORTED.compareAndSet(false, true)) {
       LOG.info(
-          "readPreference={} in the MongoDB URI has no effect: Millrace reads from the primary, because a secondary may be behind the change stream",
+          "readPreference={} in the MongoDB URI has no effect: the setting `secondary_reads` decides whether Millrace reads from secondaries",
           preference.getName());
     }
   }
@@ -86,6 +90,11 @@ public final class MongoClients {
             .build());
   }
 
+  private static ServerSelector sticky() {
+    return new CompositeServerSelector(
+        List.of(new StickyRouterSelector(), new StickySecondarySelector(new SplittableRandom())));
+  }
+
   private static MongoClientSettings.Builder oneConnection(String uri) {
     return settings(uri, SILENCE).applyToConnectionPoolSettings(pool -> pool.minSize(0).maxSize(1));
   }
@@ -106,7 +115,7 @@ public final class MongoClients {
     MongoClientSettings.Builder settings =
         MongoClientSettings.builder()
             .applyConnectionString(connection)
-            .applyToClusterSettings(cluster -> cluster.serverSelector(new StickyRouterSelector()))
+            .applyToClusterSettings(cluster -> cluster.serverSelector(sticky()))
             .readPreference(ReadPreference.primary());
     if (connection.getApplicationName() == null) {
       settings.applicationName("millrace");

@@ -2,13 +2,13 @@ package dev.millrace.source.mongo.internal.lookup;
 
 import com.mongodb.MongoCommandException;
 import com.mongodb.client.MongoClient;
-import com.mongodb.client.MongoDatabase;
 import com.mongodb.client.model.Filters;
 import dev.millrace.model.Namespace;
 import dev.millrace.source.mongo.MongoSourceOptions;
 import dev.millrace.source.mongo.internal.connection.MongoFailures;
 import dev.millrace.source.mongo.internal.privacy.PrivateFieldRewriter;
 import dev.millrace.source.mongo.internal.protocol.CollectionEvent;
+import dev.millrace.source.mongo.internal.protocol.DocumentReads;
 import dev.millrace.source.mongo.internal.protocol.IdQuery;
 import dev.millrace.source.mongo.internal.protocol.RawReply;
 import dev.millrace.source.mongo.internal.protocol.ReadCommands;
@@ -41,6 +41,7 @@ public final class CollectionReader {
   private static final int MOST_REMEMBERED = 20_000;
 
   private final MongoClient client;
+  private final DocumentReads reads;
   private final MongoSourceOptions options;
   private final BsonDocument projection;
   private final @Nullable CollectionLookahead lookahead;
@@ -53,6 +54,7 @@ public final class CollectionReader {
   public CollectionReader(
       MongoClient client, MongoSourceOptions options, @Nullable CollectionLookahead lookahead) {
     this.client = client;
+    this.reads = DocumentReads.ofStream(client, options);
     this.options = options;
     this.projection = SubsetStages.fields(options.subset());
     this.lookahead = lookahead;
@@ -158,10 +160,9 @@ public final class CollectionReader {
     if (uuid != null) {
       command.append("collectionUUID", new BsonBinary(uuid));
     }
-    MongoDatabase database = client.getDatabase(namespace.database());
-    RawReply reply = RawReply.run(database, command);
+    RawReply reply = reads.run(namespace.database(), null, command);
     if (reply.cursorId != 0) {
-      database.runCommand(ReadCommands.closing(namespace, reply.cursorId));
+      reads.close(namespace, null, reply.cursorId);
     }
     if (oneByOne) {
       // $lookup reads by name. This read fails if the collection was renamed meanwhile.

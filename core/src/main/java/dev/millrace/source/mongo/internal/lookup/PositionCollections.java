@@ -2,14 +2,16 @@ package dev.millrace.source.mongo.internal.lookup;
 
 import com.mongodb.MongoCommandException;
 import com.mongodb.MongoExecutionTimeoutException;
-import com.mongodb.ReadPreference;
+import com.mongodb.client.ClientSession;
 import com.mongodb.client.FindIterable;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoCollection;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Position;
+import dev.millrace.source.mongo.MongoSourceOptions;
 import dev.millrace.source.mongo.Scope;
 import dev.millrace.source.mongo.internal.connection.MongoFailures;
+import dev.millrace.source.mongo.internal.protocol.DocumentReads;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -18,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import org.bson.BsonArray;
 import org.bson.BsonBoolean;
@@ -51,7 +54,7 @@ public final class PositionCollections {
   private static final BsonDocument MAY_BE_POSITION =
       BsonDocument.parse("{$or: [{format: {$type: 'number'}}, {value: {$type: 'string'}}]}");
 
-  private final MongoClient client;
+  private final DocumentReads reads;
   private final Set<Namespace> named;
   private final boolean whole;
   private final Map<Namespace, Boolean> known = new ConcurrentHashMap<>();
@@ -59,8 +62,8 @@ public final class PositionCollections {
   /**
    * @param whole whether events have whole documents, without a projection
    */
-  public PositionCollections(MongoClient client, Scope scope, boolean whole) {
-    this.client = client;
+  public PositionCollections(DocumentReads reads, Scope scope, boolean whole) {
+    this.reads = reads;
     this.named = new HashSet<>(scope.named());
     this.whole = whole;
   }
@@ -81,11 +84,14 @@ public final class PositionCollections {
       return Set.copyOf(open);
     }
     try {
-      return collection(open.getFirst())
-          .aggregate(placesOfCandidates(open))
-          .maxTime(MAX_MILLIS, TimeUnit.MILLISECONDS)
-          .map(found -> open.get(found.getNumber("place").intValue()))
-          .into(new HashSet<>());
+      return read(
+          open.getFirst(),
+          (collection, session) ->
+              collection
+                  .aggregate(session, placesOfCandidates(open))
+                  .maxTime(MAX_MILLIS, TimeUnit.MILLISECONDS)
+                  .map(found -> open.get(found.getNumber("place").intValue()))
+                  .into(new HashSet<Namespace>()));
     } catch (MongoCommandException | MongoExecutionTimeoutException e) {
       MongoFailures.throwIfWorthRetrying(e);
       // For example, the user may not read one of them.
@@ -140,8 +146,10 @@ public final class PositionCollections {
    * Finds the collections of positions that store no images. A stream that requires images must
    * exclude them on the server, or their first change ends it.
    */
-  public static Set<Namespace> withoutImages(MongoClient client, Scope scope) {
-    PositionCollections positions = new PositionCollections(client, scope, true);
+  public static Set<Namespace> withoutImages(MongoClient client, MongoSourceOptions options) {
+    Scope scope = options.scope();
+    PositionCollections positions =
+        new PositionCollections(DocumentReads.ofStream(client, options), scope, true);
     try {
       List<String> databases =
           scope.database() == null
@@ -187,13 +195,17 @@ public final class PositionCollections {
       return Optional.of(note(name, false));
     }
     try {
-      FindIterable<BsonDocument> found =
-          collection(name).find().maxTime(MAX_MILLIS, TimeUnit.MILLISECONDS);
-      // Read only one at first, because the user's documents may be large.
-      BsonDocument first = found.first();
-      return first == null
-          ? Optional.empty()
-          : Optional.of(note(name, isPosition(first) && areAll(found.limit(LOOKED_AT))));
+      return read(
+          name,
+          (collection, session) -> {
+            FindIterable<BsonDocument> found =
+                collection.find(session).maxTime(MAX_MILLIS, TimeUnit.MILLISECONDS);
+            // Read only one at first, because the user's documents may be large.
+            BsonDocument first = found.first();
+            return first == null
+                ? Optional.empty()
+                : Optional.of(note(name, isPosition(first) && areAll(found.limit(LOOKED_AT))));
+          });
     } catch (MongoCommandException | MongoExecutionTimeoutException e) {
       MongoFailures.throwIfWorthRetrying(e);
       // The snapshot or the stream reports this error.
@@ -201,11 +213,13 @@ public final class PositionCollections {
     }
   }
 
-  private MongoCollection<BsonDocument> collection(Namespace name) {
-    return client
-        .getDatabase(name.database())
-        .getCollection(name.collection(), BsonDocument.class)
-        .withReadPreference(ReadPreference.primary());
+  /** Reads the present state: an earlier collection of this name may have had other documents. */
+  private <T> T read(
+      Namespace name, BiFunction<MongoCollection<BsonDocument>, ClientSession, T> query) {
+    return reads.current(
+        name,
+        (database, session) ->
+            query.apply(database.getCollection(name.collection(), BsonDocument.class), session));
   }
 
   private static boolean areAll(FindIterable<BsonDocument> found) {

@@ -1,9 +1,9 @@
 package dev.millrace.source.mongo.internal.protocol;
 
-import com.mongodb.ReadPreference;
 import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoDatabase;
 import dev.millrace.json.BsonBytes;
+import dev.millrace.model.ClusterTime;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Position;
 import dev.millrace.model.RawValue;
@@ -116,23 +116,28 @@ public final class RawReply {
         RawValue.document(bytes, tokenAt, BsonBytes.readInt32(bytes, tokenAt)).toDocument());
   }
 
+  /** No document of this reply is newer than this time. */
+  public long readAt() {
+    return ClusterTime.later(atClusterTime, operationTime);
+  }
+
   /** The server's newest cluster time; 0 on a standalone server. */
   public BsonTimestamp operationTime() {
     return new BsonTimestamp(operationTime);
   }
 
-  /** Runs a cursor command on the primary. */
+  /** Runs a cursor command on the member that the database's read preference selects. */
   public static RawReply run(MongoDatabase database, ClientSession session, BsonDocument command) {
     return database
         .withCodecRegistry(REGISTRY)
-        .runCommand(session, command, ReadPreference.primary(), RawReply.class);
+        .runCommand(session, command, database.getReadPreference(), RawReply.class);
   }
 
-  /** Runs a cursor command on the primary, in an implicit session. */
+  /** As {@link #run(MongoDatabase, ClientSession, BsonDocument)}, in an implicit session. */
   public static RawReply run(MongoDatabase database, BsonDocument command) {
     return database
         .withCodecRegistry(REGISTRY)
-        .runCommand(command, ReadPreference.primary(), RawReply.class);
+        .runCommand(command, database.getReadPreference(), RawReply.class);
   }
 
   /**

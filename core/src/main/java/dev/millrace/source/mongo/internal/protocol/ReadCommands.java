@@ -39,6 +39,13 @@ public final class ReadCommands {
     return nothing(after("majority", time), maxMillis);
   }
 
+  /** A read of no document, which the server answers once it has all up to this time. */
+  static BsonDocument none(Namespace namespace, long time, long maxMillis) {
+    return kept(time, maxMillis)
+        .append("find", new BsonString(namespace.collection()))
+        .append("filter", new BsonDocument("_id", new BsonDocument("$in", new BsonArray())));
+  }
+
   private static BsonDocument nothing(BsonDocument concern, long maxMillis) {
     return new BsonDocument("find", new BsonString(NOTHING))
         .append("filter", new BsonDocument("_id", new BsonInt32(0)))

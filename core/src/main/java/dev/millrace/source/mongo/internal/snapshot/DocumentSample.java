@@ -8,6 +8,7 @@ import dev.millrace.model.RawValue;
 import dev.millrace.source.Subset;
 import dev.millrace.source.mongo.MongoSourceOptions;
 import dev.millrace.source.mongo.internal.privacy.PrivateFieldRewriter;
+import dev.millrace.source.mongo.internal.protocol.DocumentReads;
 import dev.millrace.source.mongo.internal.protocol.SubsetStages;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,8 +43,8 @@ public final class DocumentSample {
       MongoClient client, MongoSourceOptions source, Namespace namespace) {
     DocumentSample sample =
         new DocumentSample(
-            client
-                .getDatabase(namespace.database())
+            DocumentReads.ofSnapshots(client, source)
+                .database(namespace.database())
                 .getCollection(namespace.collection(), RawBsonDocument.class));
     Subset subset = source.subset();
     sample.add(stages(subset, FEWEST_DOCUMENTS));

@@ -2,7 +2,6 @@ package dev.millrace.source.mongo.internal.snapshot;
 
 import com.mongodb.MongoCommandException;
 import com.mongodb.ReadConcern;
-import com.mongodb.ReadPreference;
 import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoCollection;
@@ -12,6 +11,7 @@ import com.mongodb.connection.ClusterType;
 import dev.millrace.model.Namespace;
 import dev.millrace.source.CopySource.Span;
 import dev.millrace.source.mongo.internal.connection.MongoFailures;
+import dev.millrace.source.mongo.internal.protocol.DocumentReads;
 import dev.millrace.source.mongo.internal.protocol.ReadCommands;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,14 +43,13 @@ final class IdSample {
   private final ClientSession session;
   private final MongoCollection<BsonDocument> collection;
 
-  IdSample(MongoClient client, ClientSession session, Namespace namespace) {
+  IdSample(MongoClient client, DocumentReads reads, ClientSession session, Namespace namespace) {
     this.client = client;
     this.session = session;
     this.collection =
-        client
-            .getDatabase(namespace.database())
-            .getCollection(namespace.collection(), BsonDocument.class)
-            .withReadPreference(ReadPreference.primary());
+        reads
+            .database(namespace.database())
+            .getCollection(namespace.collection(), BsonDocument.class);
   }
 
   /** Returns up to {@code parts - 1} split keys. */

@@ -6,7 +6,6 @@ import com.mongodb.MongoExecutionTimeoutException;
 import com.mongodb.ReadPreference;
 import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoClient;
-import com.mongodb.client.MongoDatabase;
 import com.mongodb.connection.ClusterType;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.Failure;
@@ -23,6 +22,7 @@ import dev.millrace.source.mongo.internal.connection.ServerFacts;
 import dev.millrace.source.mongo.internal.lookup.PositionCollections;
 import dev.millrace.source.mongo.internal.lookup.SharedIds;
 import dev.millrace.source.mongo.internal.privacy.PrivateFieldRewriter;
+import dev.millrace.source.mongo.internal.protocol.DocumentReads;
 import dev.millrace.source.mongo.internal.protocol.IdQuery;
 import dev.millrace.source.mongo.internal.protocol.RawReply;
 import dev.millrace.source.mongo.internal.protocol.ReadCommands;
@@ -73,6 +73,7 @@ public final class MongoSnapshotSource implements CopySource {
   private static final int NOTHING_BETWEEN = 51175;
 
   private final MongoClient client;
+  private final DocumentReads reads;
   private final Scope scope;
   private final MongoSourceOptions options;
 
@@ -99,6 +100,7 @@ public final class MongoSnapshotSource implements CopySource {
     this.readTimeout =
         options.subset().isFiltering() || options.rules().filtersSnapshots() ? SEARCH : READ;
     this.client = MongoClients.connect(options.uri(), readTimeout.plusSeconds(15));
+    this.reads = DocumentReads.ofSnapshots(client, options);
     this.scope = options.scope();
   }
 
@@ -158,6 +160,7 @@ public final class MongoSnapshotSource implements CopySource {
               session,
               ReadCommands.kept(
                   ClusterTime.later(listing.time(), shown.getValue()), CONFIRM.toMillis()));
+          reads.notBefore(shown.getValue());
           if (!primary.equals(primary(session))) {
             throw Failure.transientFailure(
                 "MR-SOURCE-ELECTION",
@@ -177,14 +180,14 @@ public final class MongoSnapshotSource implements CopySource {
                     client,
                     session,
                     scope,
-                    new PositionCollections(client, scope, true),
+                    new PositionCollections(reads, scope, true),
                     ClusterTime.NONE)
                 .names());
   }
 
   private Listing listing(ClientSession session, long after, Map<Namespace, UUID> copied) {
     try {
-      PositionCollections found = new PositionCollections(client, scope, true);
+      PositionCollections found = new PositionCollections(reads, scope, true);
       Listing listing = new CollectionList(client, session, scope, found, after).look(copied);
       positions = found.all();
       if (isSharded()) {
@@ -246,7 +249,7 @@ public final class MongoSnapshotSource implements CopySource {
         doing,
         session -> {
           try {
-            return cuts.apply(new IdSample(client, session, namespace));
+            return cuts.apply(new IdSample(client, reads, session, namespace));
           } catch (MongoCommandException | MongoExecutionTimeoutException e) {
             MongoFailures.throwIfWorthRetrying(e);
             LOG.info(
@@ -307,20 +310,19 @@ public final class MongoSnapshotSource implements CopySource {
     return call(
         "looking up documents of " + namespace,
         session -> {
-          MongoDatabase database = client.getDatabase(namespace.database());
           RawReply reply;
           try {
             boolean clustered = wanted.ids().size() > 1 && IdQuery.isClustered(client, namespace);
             reply =
-                RawReply.run(
-                    database,
+                reads.run(
+                    namespace.database(),
                     session,
                     ReadCommands.byIds(wanted, subset, clustered, readTimeout.toMillis()));
           } catch (MongoCommandException e) {
             return refusal(namespace, wanted.at(), wanted.exact(), e);
           }
           if (reply.cursorId != 0) {
-            database.runCommand(session, ReadCommands.closing(namespace, reply.cursorId));
+            reads.close(namespace, session, reply.cursorId);
           }
           ReplyRows rows = rows(namespace, reply, wanted.ids().size() + 1, null);
           // If the collection did not exist at that time, the server reads at the present.
@@ -330,16 +332,16 @@ public final class MongoSnapshotSource implements CopySource {
               rows.count(),
               null,
               reply.cursorId == 0,
-              asOf ? wanted.at() : reply.operationTime().getValue(),
+              asOf ? wanted.at() : reply.readAt(),
               reply.bytes.length);
         });
   }
 
   private Outcome rows(ClientSession session, Chunk chunk, BsonDocument command, boolean greatest) {
-    MongoDatabase database = client.getDatabase(chunk.namespace().database());
+
     RawReply reply;
     try {
-      reply = RawReply.run(database, session, command);
+      reply = reads.run(chunk.namespace().database(), session, command);
     } catch (MongoCommandException e) {
       return refusal(chunk.namespace(), chunk.at(), chunk.exact(), e);
     }
@@ -349,7 +351,7 @@ public final class MongoSnapshotSource implements CopySource {
     }
     ReplyRows rows = rows(chunk.namespace(), reply, ReadCommands.rows(chunk), chunk.span().after());
     if (reply.cursorId != 0) {
-      database.runCommand(session, ReadCommands.closing(chunk.namespace(), reply.cursorId));
+      reads.close(chunk.namespace(), session, reply.cursorId);
     }
     BsonValue after = chunk.span().after();
     if (after != null
@@ -363,7 +365,7 @@ public final class MongoSnapshotSource implements CopySource {
     if (isSharded()) {
       rows.leaveOutRepeats(id -> sharedIds.found(chunk.namespace(), id));
     }
-    long replyTime = reply.operationTime().getValue();
+
     // An open cursor means that the reply was full before the span ended.
     boolean ended = reply.cursorId == 0 && rows.sent() < ReadCommands.rows(chunk);
     return new Outcome.Rows(
@@ -371,7 +373,7 @@ public final class MongoSnapshotSource implements CopySource {
         rows.count(),
         rows.last(),
         greatest || (ended && !ReadCommands.endsBeforeGreatest(chunk.span())),
-        chunk.exact() ? chunk.at() : replyTime,
+        chunk.exact() ? chunk.at() : reply.readAt(),
         reply.bytes.length);
   }
 
@@ -423,10 +425,9 @@ public final class MongoSnapshotSource implements CopySource {
         session -> {
           try {
             BsonDocument first =
-                client
-                    .getDatabase("local")
+                DocumentReads.ofStream(client, options)
+                    .database("local")
                     .getCollection("oplog.rs", BsonDocument.class)
-                    .withReadPreference(ReadPreference.primary())
                     .find(session)
                     .sort(new BsonDocument("$natural", new BsonInt32(1)))
                     .projection(new BsonDocument("ts", new BsonInt32(1)))
@@ -474,7 +475,7 @@ public final class MongoSnapshotSource implements CopySource {
       BsonArray sessions = new BsonArray();
       activeSessions.forEach(session -> sessions.add(session.getServerSession().getIdentifier()));
       if (!sessions.isEmpty()) {
-        client.getDatabase("admin").runCommand(new BsonDocument("killSessions", sessions));
+        reads.kill(new BsonDocument("killSessions", sessions));
       }
     } catch (MongoException | IllegalStateException e) {
       LOG.debug("could not end the running reads; they end by themselves", e);

@@ -24,6 +24,7 @@ import dev.millrace.source.mongo.internal.lookup.CollectionReader;
 import dev.millrace.source.mongo.internal.lookup.DocumentLookup;
 import dev.millrace.source.mongo.internal.lookup.PositionCollections;
 import dev.millrace.source.mongo.internal.privacy.PrivateFieldRewriter;
+import dev.millrace.source.mongo.internal.protocol.DocumentReads;
 import dev.millrace.source.mongo.internal.protocol.EventFields;
 import dev.millrace.source.mongo.internal.protocol.RawReply;
 import dev.millrace.source.mongo.internal.protocol.ReplyOffsets;
@@ -73,6 +74,11 @@ public final class MongoSource implements Source {
 
   private final @Nullable ShardTransactions transactions;
 
+  /** Null if the stream is read from the primary. */
+  private final @Nullable SecondaryStream secondary;
+
+  private final String databaseName;
+  private final StreamCommands commands;
   private final MongoSourceOptions options;
   private final ServerFacts facts;
   private final StreamWatch watch;
@@ -89,6 +95,7 @@ public final class MongoSource implements Source {
   /** The token with which the cursor was opened; null if it was opened without one. */
   private @Nullable Position resumedAfter;
 
+  private From openedFrom = new From.Opening();
   private Stream stream;
 
   /** The error that ended the stream. It is thrown after all held batches were returned. */
@@ -131,14 +138,21 @@ public final class MongoSource implements Source {
     this.options = context.options;
     this.fingerprint = context.options.fingerprint();
     this.batchSize = context.options.batchSize();
+    this.databaseName = scope.database() == null ? "admin" : scope.database();
+    this.secondary =
+        options.secondaries().serveStream()
+            ? new SecondaryStream(client, cursorClient, options, System::nanoTime)
+            : null;
     MongoDatabase database =
-        cursorClient.getDatabase(scope.database() == null ? "admin" : scope.database());
+        secondary == null
+            ? cursorClient.getDatabase(databaseName)
+            : secondary.database(databaseName);
     this.lookahead = facts.isSharded() ? new CollectionLookahead(client, options.uri()) : null;
     this.transactions = facts.isSharded() ? new ShardTransactions() : null;
     this.lookup = new DocumentLookup(new CollectionReader(client, options, lookahead), options);
     MongoSourceOptions ofServer =
         DocumentLookup.canReplaceServerLookup(client, options) ? options.withoutLookup() : options;
-    StreamCommands commands = new StreamCommands(ofServer, facts.splitsLargeEvents());
+    this.commands = new StreamCommands(ofServer, facts.splitsLargeEvents());
     this.decoder =
         new ChangeDecoder(
             scope,
@@ -146,7 +160,8 @@ public final class MongoSource implements Source {
             context.options.fullDocument(),
             new CollectionChanges(client, lookahead),
             lookup,
-            new PositionCollections(client, scope, context.options.subset().isAll()),
+            new PositionCollections(
+                DocumentReads.ofStream(client, options), scope, context.options.subset().isAll()),
             PrivateFieldRewriter.of(context.options),
             context.options.rules());
     this.cursors =
@@ -154,7 +169,7 @@ public final class MongoSource implements Source {
             new CursorSession(cursorClient, database, context.session, facts.sessionTimeout()),
             commands,
             allowsSecondCursor(ofServer, facts) ? new Backlog() : StreamCursors.Planner.ONE_CURSOR);
-    Stream.Open open = open(from, false);
+    Stream.Open open = open(secondary == null ? from : secondary.start(from, facts), false);
     this.stream = open;
     this.skipThrough = skipThrough != null ? skipThrough : resumedAfter;
     // A stream that was opened by time can begin before the delivered position.
@@ -192,7 +207,13 @@ public final class MongoSource implements Source {
   }
 
   private Stream.Open open(From from, boolean slim) {
-    RawReply reply = cursors.open(from, slim);
+    RawReply reply;
+    try {
+      reply = cursors.open(from, slim);
+    } catch (MongoCommandException e) {
+      throw explained(e, from);
+    }
+    openedFrom = from;
     resumedAfter = from instanceof From.After after ? after.position() : null;
     Position at = from instanceof From.After after ? after.position() : reply.position();
     if (facts.isSharded()) {
@@ -201,6 +222,10 @@ public final class MongoSource implements Source {
           client);
     }
     return new Stream.Open(reply.cursorId, at, slim, 0);
+  }
+
+  private RuntimeException explained(MongoCommandException e, From from) {
+    return secondary == null ? e : secondary.explained(e, databaseName, commands, from);
   }
 
   @Override
@@ -273,6 +298,8 @@ public final class MongoSource implements Source {
       return afterRefusal(open, e);
     }
     Position at = reply.position();
+    BsonTimestamp sourceTime =
+        secondary == null ? reply.operationTime() : secondary.sourceTime(reply, at);
     noteTransaction(reply, at);
     boolean pastTheLargeOne = open.slim() && slimmedIn(reply);
     if (reply.cursorId == 0) {
@@ -289,12 +316,12 @@ public final class MongoSource implements Source {
     }
     if (!reply.hasDocuments()) {
       watch.quiet(at, client);
-      return new EmptyBatch(
-          orSkipped(at), frontier(at, reply.cursorId != 0), reply.operationTime());
+      return new EmptyBatch(orSkipped(at), frontier(at, reply.cursorId != 0), sourceTime);
     }
     Position through = stream.at();
     lookup.wasRead(reply);
-    ReplyEvents events = new ReplyEvents(reply, orSkipped(through), decoder, skipThrough);
+    ReplyEvents events =
+        new ReplyEvents(reply, orSkipped(through), decoder, skipThrough, sourceTime);
     if (skipThrough != null
         && !ChangeDecoder.isThrough(reply.bytes, lastOffset(reply), skipThrough)) {
       skipThrough = null;
@@ -335,13 +362,14 @@ public final class MongoSource implements Source {
    * The time before which all events have arrived. After a high-water token of time t, events of t
    * may still follow. An empty {@code getMore} reply with an event's token shows that t is complete
    * (measured on 6.0.5). That does not hold on a sharded cluster, where events wait for other
-   * shards.
+   * shards. Nor does it hold for the token that a secondary was given: it may not have t yet.
    *
    * @param waited whether the reply was empty and the cursor is still open
    */
   private long frontier(Position at, boolean waited) {
     long time = at.clusterTime();
-    return waited && !at.isHighWater() && !facts.isSharded() ? time + 1 : time;
+    boolean isEchoed = secondary != null && at.equals(resumedAfter);
+    return waited && !at.isHighWater() && !facts.isSharded() && !isEchoed ? time + 1 : time;
   }
 
   private Batch afterRefusal(Stream.Open open, MongoCommandException e) {
@@ -382,7 +410,7 @@ public final class MongoSource implements Source {
           "MongoDB removed oplog entries that the open cursor had not read yet; trying the stored resume position",
           e);
     }
-    throw e;
+    throw explained(e, openedFrom);
   }
 
   private static int lastOffset(RawReply reply) {

@@ -21,9 +21,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param through the position after the last event
  * @param skipThrough events up to this position are skipped; null skips none
+ * @param sourceTime what lag is measured against
  */
 record ReplyEvents(
-    RawReply reply, Position through, ChangeDecoder decoder, @Nullable Position skipThrough)
+    RawReply reply,
+    Position through,
+    ChangeDecoder decoder,
+    @Nullable Position skipThrough,
+    BsonTimestamp sourceTime)
     implements Batch {
   @Override
   public Iterator<Change.Streamed> changes() {
@@ -86,10 +91,5 @@ record ReplyEvents(
   @Override
   public long bytes() {
     return reply.bytes.length;
-  }
-
-  @Override
-  public BsonTimestamp sourceTime() {
-    return reply.operationTime();
   }
 }

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Set;
 import org.bson.BsonDocument;
+import org.bson.BsonTimestamp;
 import org.bson.RawBsonDocument;
 import org.bson.codecs.BsonDocumentCodec;
 import org.jspecify.annotations.Nullable;
@@ -48,7 +49,11 @@ class ReplyEventsTest {
     byte[] copy = new byte[bytes.remaining()];
     bytes.get(copy);
     return new ReplyEvents(
-        new RawReply(copy), Position.of(TOKEN.formatted(99)), decoder, skipThrough);
+        new RawReply(copy),
+        Position.of(TOKEN.formatted(99)),
+        decoder,
+        skipThrough,
+        new BsonTimestamp(0));
   }
 
   private static int id(Change.Streamed change) {

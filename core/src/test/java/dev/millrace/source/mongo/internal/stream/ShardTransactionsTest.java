@@ -54,7 +54,8 @@ class ShardTransactionsTest {
             new RawReply(RawValue.of(new BsonDocument("cursor", cursor)).bytes()),
             token,
             decoder,
-            null),
+            null,
+            new BsonTimestamp(0)),
         time);
   }
 

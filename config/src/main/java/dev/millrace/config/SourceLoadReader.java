@@ -1,0 +1,67 @@
+package dev.millrace.config;
+
+import dev.millrace.settings.Values;
+import dev.millrace.settings.Words;
+import dev.millrace.source.ScanLimit;
+import dev.millrace.source.Secondaries;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Reads the keys of {@code source} that say where and how fast Millrace reads documents. */
+final class SourceLoadReader {
+  private static final String READS = "secondary_reads";
+  private static final String TAGS = "secondary_tags";
+  private static final String LIMIT = "scan_limit";
+  private static final int MOST_DOCUMENTS = 999_999_999;
+
+  private SourceLoadReader() {}
+
+  static Secondaries secondaries(Section source) {
+    Optional<Secondaries.Reads> reads = Words.of(Secondaries.Reads.class).in(source, READS);
+    if (source.has(TAGS) && !source.has(READS)) {
+      source.fault(READS, "nothing, although secondary_tags is set", "snapshots or all");
+    }
+    return new Secondaries(reads.orElse(Secondaries.Reads.NONE), tagSets(source));
+  }
+
+  private static List<Map<String, String>> tagSets(Section source) {
+    if (source.isMapping(TAGS)) {
+      return List.of(tagSet(source.section(TAGS)));
+    }
+    if (source.isList(TAGS)) {
+      return source.sections(TAGS).stream().map(SourceLoadReader::tagSet).toList();
+    }
+    return source
+        .value(TAGS, Secondaries::tagSets, "a mapping, a list of mappings, or " + Secondaries.TAGS)
+        .orElse(List.of());
+  }
+
+  private static Map<String, String> tagSet(Section tags) {
+    Map<String, String> set = new LinkedHashMap<>();
+    for (String name : tags.keys()) {
+      tags.text(name, "the value of this tag").ifPresent(value -> set.put(name, value));
+    }
+    return set;
+  }
+
+  static ScanLimit scanLimit(Section source) {
+    if (source.has(LIMIT) && !source.isMapping(LIMIT)) {
+      source.fault(
+          LIMIT, "no mapping", "{documents_per_second: 5000}, {bytes_per_second: 20MiB} or both");
+      return ScanLimit.NONE;
+    }
+    Section at = source.section(LIMIT);
+    ScanLimit limit =
+        new ScanLimit(
+            at.value(
+                    "documents_per_second",
+                    text -> Values.integer(text, 1, MOST_DOCUMENTS),
+                    "a whole number above 0 (for no limit, remove the key)")
+                .orElse(0),
+            at.value("bytes_per_second", Values::bytes, Values.BYTES).orElse(0L));
+    at.finish();
+    return limit;
+  }
+}

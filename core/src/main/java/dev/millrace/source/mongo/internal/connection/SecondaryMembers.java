@@ -1,0 +1,143 @@
+package dev.millrace.source.mongo.internal.connection;
+
+import com.mongodb.MongoCommandException;
+import com.mongodb.MongoTimeoutException;
+import com.mongodb.ReadPreference;
+import com.mongodb.Tag;
+import com.mongodb.TagSet;
+import com.mongodb.client.MongoClient;
+import com.mongodb.connection.ClusterConnectionMode;
+import com.mongodb.connection.ClusterDescription;
+import com.mongodb.connection.ClusterType;
+import dev.millrace.model.Failure;
+import dev.millrace.model.MillraceException;
+import dev.millrace.source.Secondaries;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import org.bson.BsonDocument;
+import org.bson.BsonInt32;
+import org.jspecify.annotations.Nullable;
+
+/** The secondaries that a setting selects: their read preference, and the errors about them. */
+public final class SecondaryMembers {
+  /** A secondary that lags more does not match. MongoDB accepts no lower value. */
+  public static final long MOST_SECONDS_BEHIND = 90;
+
+  /** FailedToSatisfyReadPreference: mongos found no matching member of a shard. */
+  private static final int NO_MATCHING_MEMBER = 133;
+
+  private static final Pattern MODE = Pattern.compile("(?i)[?&;]readPreference=([^&;]+)");
+  private static final Pattern TAGS = Pattern.compile("(?i)[?&;]readPreferenceTags=([^&;]*)");
+  private static final BsonDocument PING = new BsonDocument("ping", new BsonInt32(1));
+
+  private final Secondaries wanted;
+  private final ReadPreference preference;
+
+  /**
+   * @param uri its tags apply if the setting has none
+   */
+  public SecondaryMembers(Secondaries setting, String uri) {
+    this.wanted =
+        setting.tagSets().isEmpty() ? new Secondaries(setting.reads(), tagSetsOf(uri)) : setting;
+    this.preference =
+        ReadPreference.secondary(
+            wanted.tagSets().stream().map(SecondaryMembers::tagSet).toList(),
+            MOST_SECONDS_BEHIND,
+            TimeUnit.SECONDS);
+  }
+
+  /** The URI's {@code readPreference}, unless that is the primary. */
+  public static Optional<String> preferredBy(String uri) {
+    return MODE.matcher(uri)
+        .results()
+        .map(found -> found.group(1))
+        .filter(mode -> !mode.equalsIgnoreCase("primary"))
+        .findFirst();
+  }
+
+  /** The driver's parser is not used, because it may query DNS. An empty set matches any member. */
+  private static List<Map<String, String>> tagSetsOf(String uri) {
+    return TAGS.matcher(uri)
+        .results()
+        .map(found -> URLDecoder.decode(found.group(1), StandardCharsets.UTF_8))
+        .map(text ->
+            text.isBlank() ? Optional.of(Map.<String, String>of()) : Secondaries.tagSet(text))
+        .map(tags ->
+            tags.orElseThrow(() ->
+                Failure.fatal(
+                    "MR-CONFIG",
+                    "readPreferenceTags in the MongoDB URI is not valid: write "
+                        + Secondaries.TAGS)))
+        .toList();
+  }
+
+  private static TagSet tagSet(Map<String, String> tags) {
+    return new TagSet(
+        tags.entrySet().stream().map(tag -> new Tag(tag.getKey(), tag.getValue())).toList());
+  }
+
+  public ReadPreference preference() {
+    return preference;
+  }
+
+  /** For people: {@code secondary with the tags use:reports}. */
+  public String describe() {
+    return wanted.describe();
+  }
+
+  /**
+   * Returns when the client knows a matching member or a mongos. That takes no request if it
+   * already does, and otherwise at most the time for server selection.
+   */
+  public void require(MongoClient client) {
+    if (!isKnown(client)) {
+      try {
+        client.getDatabase("admin").runCommand(PING, preference);
+      } catch (MongoTimeoutException e) {
+        throw client.getClusterDescription().hasWritableServer() ? noneMatches(e) : e;
+      }
+    }
+    ClusterDescription cluster = client.getClusterDescription();
+    // With a direct connection, the driver ignores the read preference.
+    if (cluster.getType() == ClusterType.STANDALONE
+        || (cluster.getConnectionMode() == ClusterConnectionMode.SINGLE
+            && cluster.getType() == ClusterType.REPLICA_SET)) {
+      throw Failure.transientFailure(
+          "MR-SOURCE-NO-SECONDARY",
+          "Millrace cannot read from a secondary, because the URI connects to one server only: add replicaSet= with the name of the set to the URI, and remove directConnection=true",
+          null);
+    }
+  }
+
+  /** Whether a command for these members can be sent without waiting for one to appear. */
+  public boolean isKnown(MongoClient client) {
+    return client.getClusterDescription().hasReadableServer(preference);
+  }
+
+  /** Replaces the error of a mongos that found no matching member; returns others unchanged. */
+  public RuntimeException explained(MongoCommandException e) {
+    return e.getErrorCode() == NO_MATCHING_MEMBER ? noneMatches(e) : e;
+  }
+
+  private MillraceException noneMatches(RuntimeException cause) {
+    return Failure.transientFailure(
+        "MR-SOURCE-NO-SECONDARY",
+        "no %s is available that is at most %d s behind its primary, and Millrace does not read from the primary instead: check the members with rs.status() and their tags with rs.conf(), in a sharded cluster on each shard"
+            .formatted(describe(), MOST_SECONDS_BEHIND),
+        cause);
+  }
+
+  /** The error for a member that has not applied what a read needs. */
+  public MillraceException behind(@Nullable RuntimeException cause) {
+    return Failure.transientFailure(
+        "MR-SOURCE-SECONDARY-BEHIND",
+        "the %s is too far behind its primary, or too slow to answer: check it with rs.printSecondaryReplicationInfo()"
+            .formatted(describe()),
+        cause);
+  }
+}

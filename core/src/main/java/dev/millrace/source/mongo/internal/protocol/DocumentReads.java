@@ -1,0 +1,68 @@
+package dev.millrace.source.mongo.internal.protocol;
+
+import com.mongodb.client.ClientSession;
+import com.mongodb.client.MongoClient;
+import com.mongodb.client.MongoDatabase;
+import dev.millrace.model.Namespace;
+import dev.millrace.source.Secondaries;
+import dev.millrace.source.mongo.MongoSourceOptions;
+import dev.millrace.source.mongo.internal.connection.SecondaryMembers;
+import java.util.function.BiFunction;
+import org.bson.BsonDocument;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends reads of the user's documents to the primary or to a secondary, as configured. All other
+ * commands use the client directly, which asks the primary. Thread-safe.
+ *
+ * <p>Methods throw the driver's exceptions, and a transient {@code MillraceException} if no
+ * matching secondary can serve the read.
+ */
+public sealed interface DocumentReads permits PrimaryReads, SecondaryReads {
+  static DocumentReads ofPrimary(MongoClient client) {
+    return new PrimaryReads(client);
+  }
+
+  /** For snapshots, samples and comparisons. */
+  static DocumentReads ofSnapshots(MongoClient client, MongoSourceOptions options) {
+    return ofSnapshots(client, options.secondaries(), options.uri());
+  }
+
+  static DocumentReads ofSnapshots(MongoClient client, Secondaries secondaries, String uri) {
+    return secondaries.serveSnapshots()
+        ? new SecondaryReads(client, new SecondaryMembers(secondaries, uri), false)
+        : ofPrimary(client);
+  }
+
+  /** For a change stream and the documents of its events. */
+  static DocumentReads ofStream(MongoClient client, MongoSourceOptions options) {
+    return options.secondaries().serveStream()
+        ? new SecondaryReads(
+            client, new SecondaryMembers(options.secondaries(), options.uri()), true)
+        : ofPrimary(client);
+  }
+
+  /** The database, for reads that need no particular state, such as samples. */
+  MongoDatabase database(String name);
+
+  /**
+   * Runs a {@code find} or {@code aggregate} that has a read concern. Unless that names an exact
+   * time, the reply is not older than an earlier reply, whichever member gives it.
+   *
+   * @param session null for an implicit one
+   */
+  RawReply run(String database, @Nullable ClientSession session, BsonDocument command);
+
+  /** Closes a cursor that {@link #run} left open. */
+  void close(Namespace namespace, @Nullable ClientSession session, long cursor);
+
+  /** Reads a collection with the driver's API, and sees all that the primary had at the call. */
+  <T extends @Nullable Object> T current(
+      Namespace namespace, BiFunction<MongoDatabase, ClientSession, T> read);
+
+  /** Makes later calls of {@link #run} see all that the primary had at this time. */
+  void notBefore(long time);
+
+  /** Ends the running commands of sessions. */
+  void kill(BsonDocument killSessions);
+}

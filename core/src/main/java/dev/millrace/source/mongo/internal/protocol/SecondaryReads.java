@@ -1,0 +1,237 @@
+package dev.millrace.source.mongo.internal.protocol;
+
+import com.mongodb.ClientSessionOptions;
+import com.mongodb.MongoCommandException;
+import com.mongodb.MongoExecutionTimeoutException;
+import com.mongodb.client.ClientSession;
+import com.mongodb.client.MongoClient;
+import com.mongodb.client.MongoDatabase;
+import com.mongodb.connection.ClusterType;
+import dev.millrace.model.ClusterTime;
+import dev.millrace.model.Namespace;
+import dev.millrace.source.mongo.internal.connection.MongoFailures;
+import dev.millrace.source.mongo.internal.connection.SecondaryMembers;
+import dev.millrace.source.mongo.internal.connection.ServerFacts;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiFunction;
+import org.bson.BsonDocument;
+import org.bson.BsonInt64;
+import org.bson.BsonTimestamp;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads documents from secondaries. Each read names a cluster time, and the member waits until it
+ * has applied that time. So it does not matter which member answers, or how far it lags;
+ * docs/ARCHITECTURE.md has the argument.
+ */
+final class SecondaryReads implements DocumentReads {
+  private static final Logger LOG = LoggerFactory.getLogger(SecondaryReads.class);
+
+  /** InvalidOptions, which a member also returns for a time that it has not heard of yet. */
+  private static final int AHEAD_OF_CLOCK = 72;
+
+  /** For a command without a limit. It is below the client's timeout, which explains nothing. */
+  private static final long COMMAND_MILLIS = 25_000;
+
+  /** One wait for a member. mongos needs 15 s to report that a shard has no matching member. */
+  private static final long WAIT_MILLIS = 5_000;
+
+  private static final long WAIT_THROUGH_MONGOS_MILLIS = 20_000;
+
+  /** A little longer than a member may lag and still match. */
+  private static final long ALL_WAITS_MILLIS =
+      TimeUnit.SECONDS.toMillis(SecondaryMembers.MOST_SECONDS_BEHIND + 10);
+
+  private static final long WARN_EVERY_NANOS = TimeUnit.MINUTES.toNanos(1);
+  private static final String AFTER = "afterClusterTime";
+  private static final String AT = "atClusterTime";
+  private static final ClientSessionOptions CAUSAL =
+      ClientSessionOptions.builder().causallyConsistent(true).build();
+
+  private final MongoClient client;
+  private final SecondaryMembers members;
+  private final boolean ofStream;
+
+  /** No read without an exact time is older. It starts at the primary's time of the first read. */
+  private final AtomicLong floor = new AtomicLong(ClusterTime.NONE);
+
+  /** A secondary has applied this time. It only saves requests: each read waits by itself. */
+  private final AtomicLong applied = new AtomicLong(ClusterTime.NONE);
+
+  private final AtomicLong warnedAt = new AtomicLong(System.nanoTime() - WARN_EVERY_NANOS);
+
+  /**
+   * @param ofStream whether the times of reads are those of events, which a secondary has sent
+   */
+  SecondaryReads(MongoClient client, SecondaryMembers members, boolean ofStream) {
+    this.client = client;
+    this.members = members;
+    this.ofStream = ofStream;
+  }
+
+  @Override
+  public MongoDatabase database(String name) {
+    members.require(client);
+    return client.getDatabase(name).withReadPreference(members.preference());
+  }
+
+  @Override
+  public RawReply run(String database, @Nullable ClientSession session, BsonDocument command) {
+    Namespace namespace =
+        new Namespace(database, command.getString(command.getFirstKey()).getValue());
+    BsonDocument concern = command.getDocument("readConcern");
+    String level = concern.getString("level").getValue();
+    if (concern.containsKey(AT)) {
+      await(namespace, session, time(concern, AT));
+      return read(database, session, command);
+    }
+    boolean throughMongos = isThroughMongos();
+    if (floor.get() == ClusterTime.NONE || (throughMongos && !level.equals("snapshot"))) {
+      // For a snapshot, mongos chooses its newest time by itself.
+      notBefore(ServerFacts.newest(client).getValue());
+    }
+    long after = ClusterTime.later(floor.get(), time(concern, AFTER));
+    await(namespace, session, ofStream ? floor.get() : after);
+    if (throughMongos && !ofStream) {
+      try {
+        // A shard's secondary deletes a moved chunk without waiting for the reads of it.
+        return read(database, session, with(command, ReadCommands.after("snapshot", after)));
+      } catch (MongoCommandException e) {
+        if (!MongoFailures.isNotAtThatTime(e)) {
+          throw e;
+        }
+      }
+    }
+    return read(database, session, with(command, ReadCommands.after(level, after)));
+  }
+
+  private boolean isThroughMongos() {
+    members.require(client);
+    return client.getClusterDescription().getType() != ClusterType.REPLICA_SET;
+  }
+
+  private static long time(BsonDocument concern, String name) {
+    return concern.getTimestamp(name, new BsonTimestamp(ClusterTime.NONE)).getValue();
+  }
+
+  private static BsonDocument with(BsonDocument command, BsonDocument concern) {
+    return copy(command).append("readConcern", concern);
+  }
+
+  /** Shallow, because a command can have thousands of ids. */
+  private static BsonDocument copy(BsonDocument command) {
+    BsonDocument copy = new BsonDocument();
+    copy.putAll(command);
+    return copy;
+  }
+
+  private RawReply read(String database, @Nullable ClientSession session, BsonDocument command) {
+    BsonDocument limited = copy(command);
+    limited.putIfAbsent("maxTimeMS", new BsonInt64(COMMAND_MILLIS));
+    try {
+      RawReply reply = send(database, session, limited);
+      long readAt = reply.readAt();
+      notBefore(readAt);
+      applied.accumulateAndGet(readAt, ClusterTime::later);
+      return reply;
+    } catch (MongoExecutionTimeoutException e) {
+      throw members.behind(e);
+    }
+  }
+
+  /** The driver passes on the newest time that it has seen, so a member hears the primary's. */
+  private RawReply send(String database, @Nullable ClientSession session, BsonDocument command) {
+    try {
+      return sendOnce(database, session, command);
+    } catch (MongoCommandException e) {
+      if (e.getErrorCode() != AHEAD_OF_CLOCK) {
+        throw e;
+      }
+      ServerFacts.newest(client);
+      return sendOnce(database, session, command);
+    }
+  }
+
+  private RawReply sendOnce(
+      String database, @Nullable ClientSession session, BsonDocument command) {
+    try {
+      return session == null
+          ? RawReply.run(database(database), command)
+          : RawReply.run(database(database), session, command);
+    } catch (MongoCommandException e) {
+      throw members.explained(e);
+    }
+  }
+
+  /**
+   * Waits until the secondary has applied a time. The read itself would wait too, but silently, and
+   * within its time limit: with a constant lag above that limit, no read would ever succeed.
+   */
+  private void await(Namespace namespace, @Nullable ClientSession session, long time) {
+    if (!ClusterTime.isAfter(time, applied.get())) {
+      return;
+    }
+    long each = isThroughMongos() ? WAIT_THROUGH_MONGOS_MILLIS : WAIT_MILLIS;
+    BsonDocument noDocument = ReadCommands.none(namespace, time, each);
+    for (long waited = each; ; waited += each) {
+      try {
+        send(namespace.database(), session, noDocument);
+        applied.accumulateAndGet(time, ClusterTime::later);
+        return;
+      } catch (MongoExecutionTimeoutException e) {
+        if (waited >= ALL_WAITS_MILLIS) {
+          throw members.behind(e);
+        }
+        warn(namespace);
+      } catch (MongoCommandException e) {
+        // The read gets the same error, and its caller knows what that means.
+        MongoFailures.throwIfWorthRetrying(e);
+        return;
+      }
+    }
+  }
+
+  private void warn(Namespace namespace) {
+    long now = System.nanoTime();
+    long before = warnedAt.get();
+    if (now - before >= WARN_EVERY_NANOS && warnedAt.compareAndSet(before, now)) {
+      LOG.warn(
+          "MR-SOURCE-SECONDARY-BEHIND: Millrace waits to read {}, because the {} is behind its primary: check it with rs.printSecondaryReplicationInfo()",
+          namespace,
+          members.describe());
+    }
+  }
+
+  @Override
+  public void close(Namespace namespace, @Nullable ClientSession session, long cursor) {
+    sendOnce(namespace.database(), session, ReadCommands.closing(namespace, cursor));
+  }
+
+  @Override
+  public <T extends @Nullable Object> T current(
+      Namespace namespace, BiFunction<MongoDatabase, ClientSession, T> read) {
+    BsonTimestamp present = ServerFacts.newest(client);
+    await(namespace, null, present.getValue());
+    try (ClientSession session = client.startSession(CAUSAL)) {
+      session.advanceOperationTime(present);
+      return read.apply(database(namespace.database()), session);
+    } catch (MongoCommandException e) {
+      throw members.explained(e);
+    }
+  }
+
+  @Override
+  public void notBefore(long time) {
+    floor.accumulateAndGet(time, ClusterTime::later);
+  }
+
+  @Override
+  public void kill(BsonDocument killSessions) {
+    if (members.isKnown(client)) {
+      client.getDatabase("admin").runCommand(killSessions, members.preference());
+    }
+  }
+}

@@ -1,0 +1,127 @@
+package dev.millrace.source.mongo.internal.stream;
+
+import com.mongodb.MongoCommandException;
+import com.mongodb.client.ClientSession;
+import com.mongodb.client.MongoClient;
+import com.mongodb.client.MongoDatabase;
+import dev.millrace.model.ClusterTime;
+import dev.millrace.model.Failure;
+import dev.millrace.model.Namespace;
+import dev.millrace.model.Position;
+import dev.millrace.source.mongo.MongoSourceOptions;
+import dev.millrace.source.mongo.internal.connection.MongoClients;
+import dev.millrace.source.mongo.internal.connection.MongoFailures;
+import dev.millrace.source.mongo.internal.connection.SecondaryMembers;
+import dev.millrace.source.mongo.internal.connection.ServerFacts;
+import dev.millrace.source.mongo.internal.protocol.RawReply;
+import dev.millrace.source.mongo.internal.protocol.ReadCommands;
+import dev.millrace.source.mongo.internal.protocol.StreamCommands;
+import dev.millrace.source.mongo.internal.protocol.StreamCommands.From;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.bson.BsonTimestamp;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a change stream on a secondary must ask the primary, because the secondary cannot know it:
+ * the present time, and whether history is really lost. The reading thread uses it.
+ */
+final class SecondaryStream {
+  private static final long ASK_EVERY_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /** Even the stream of an idle deployment advances every 10 s. */
+  private static final long STANDSTILL_NANOS =
+      TimeUnit.SECONDS.toNanos(SecondaryMembers.MOST_SECONDS_BEHIND);
+
+  private final MongoClient client;
+  private final MongoClient cursorClient;
+  private final SecondaryMembers members;
+  private final LongSupplier nanoClock;
+
+  private long present = ClusterTime.NONE;
+  private long askedAt;
+  private @Nullable Position standsAt;
+  private long standsSince;
+
+  SecondaryStream(
+      MongoClient client,
+      MongoClient cursorClient,
+      MongoSourceOptions options,
+      LongSupplier nanoClock) {
+    this.client = client;
+    this.cursorClient = cursorClient;
+    this.members = new SecondaryMembers(options.secondaries(), options.uri());
+    this.nanoClock = nanoClock;
+    this.askedAt = nanoClock.getAsLong() - ASK_EVERY_NANOS;
+  }
+
+  /** The database, with the read preference of the stream. */
+  MongoDatabase database(String name) {
+    members.require(cursorClient);
+    return cursorClient.getDatabase(name).withReadPreference(members.preference());
+  }
+
+  /**
+   * Replaces "now" with the primary's time. A secondary would begin at its own, before changes that
+   * the caller has already seen. mongos uses its own time anyway.
+   */
+  From start(From from, ServerFacts facts) {
+    return from instanceof From.Opening && !facts.isSharded()
+        ? new From.Time(new BsonTimestamp(ServerFacts.newest(client).getValue() + 1))
+        : from;
+  }
+
+  /**
+   * The time that lag is measured against. By its own time, a secondary never lags.
+   *
+   * @throws dev.millrace.model.MillraceException if the stream stands still. Through mongos, a
+   *     cursor would otherwise stay on a member that no longer replicates.
+   */
+  BsonTimestamp sourceTime(RawReply reply, Position at) {
+    long now = nanoClock.getAsLong();
+    if (reply.hasDocuments() || !at.equals(standsAt)) {
+      standsAt = at;
+      standsSince = now;
+    } else if (now - standsSince >= STANDSTILL_NANOS) {
+      throw members.behind(null);
+    }
+    if (now - askedAt >= ASK_EVERY_NANOS) {
+      askedAt = now;
+      present = ServerFacts.newest(client).getValue();
+    }
+    return new BsonTimestamp(ClusterTime.later(present, reply.operationTime().getValue()));
+  }
+
+  /**
+   * Replaces an error that is only about the secondary. Each member has an oplog of its own, which
+   * is short after an initial sync. So history is lost only if the primary has lost it too.
+   *
+   * @param from where the stream was opened
+   */
+  RuntimeException explained(
+      MongoCommandException e, String database, StreamCommands commands, From from) {
+    return e.getErrorCode() == MongoFailures.HISTORY_LOST && primaryHas(database, commands, from)
+        ? Failure.transientFailure(
+            "MR-SOURCE-SECONDARY-OPLOG",
+            "the oplog of the %s no longer reaches back to the resume position, but the primary's does: set `secondary_reads: snapshots` until the pipeline has caught up"
+                .formatted(members.describe()),
+            e)
+        : members.explained(e);
+  }
+
+  private boolean primaryHas(String name, StreamCommands commands, From from) {
+    MongoDatabase primary = cursorClient.getDatabase(name);
+    try (ClientSession session = cursorClient.startSession(MongoClients.PLAIN_SESSION)) {
+      long cursor = RawReply.run(primary, session, commands.open(from, true)).cursorId;
+      cursor = RawReply.run(primary, session, StreamCommands.getMore(cursor, 1, 1_000)).cursorId;
+      if (cursor != 0) {
+        primary.runCommand(
+            session, ReadCommands.closing(new Namespace(name, "$cmd.aggregate"), cursor));
+      }
+      return true;
+    } catch (MongoCommandException e) {
+      MongoFailures.throwIfWorthRetrying(e);
+      return e.getErrorCode() != MongoFailures.HISTORY_LOST;
+    }
+  }
+}
