@@ -38,6 +38,14 @@ public interface Batch {
     return event.clusterTime();
   }
 
+  /**
+   * False while the source is still fetching what the first changes need. {@link #changes} would
+   * wait for that, so a caller that has earlier changes should deliver them first.
+   */
+  default boolean isReady() {
+    return true;
+  }
+
   /** Bytes held while this batch is. */
   long bytes();
 

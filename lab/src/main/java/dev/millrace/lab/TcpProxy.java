@@ -43,6 +43,7 @@ public final class TcpProxy implements AutoCloseable {
   private final AtomicLong bytesUntilStall = new AtomicLong(Long.MAX_VALUE);
   private final RoundTrips roundTrips = new RoundTrips();
   private volatile Duration oneWay = Duration.ZERO;
+  private volatile @Nullable Lockstep lockstep;
   private volatile Link link = Link.CUT;
   private @Nullable ServerSocket listener;
   private @Nullable Thread acceptor;
@@ -83,6 +84,17 @@ public final class TcpProxy implements AutoCloseable {
   /** The round trips that clients have made through this proxy. */
   public RoundTrips roundTrips() {
     return roundTrips;
+  }
+
+  /**
+   * Forwards requests only in steps of so many.
+   *
+   * @param marker an ASCII text that each of them has once, in its first kilobyte; others pass
+   */
+  public Lockstep inSteps(String marker, int requests) {
+    Lockstep steps = new Lockstep(marker, requests);
+    lockstep = steps;
+    return steps;
   }
 
   /** Closes all connections, and refuses new ones. */
@@ -180,8 +192,19 @@ public final class TcpProxy implements AutoCloseable {
       }
       RoundTrips.Connection counted = roundTrips.newConnection();
       Thread back =
-          Thread.ofVirtual().start(() -> pump(server, client, () -> {}, counted::clientReceives));
-      pump(client, server, counted::clientSends, () -> {});
+          Thread.ofVirtual()
+              .start(() -> pump(server, client, (bytes, count) -> {}, counted::clientReceives));
+      pump(
+          client,
+          server,
+          (bytes, count) -> {
+            counted.clientSends();
+            Lockstep steps = lockstep;
+            if (steps != null) {
+              steps.await(bytes, count);
+            }
+          },
+          () -> {});
       back.join();
     } catch (IOException e) {
       // The server is not there: the client sees its connection close, as with any relay.
@@ -196,7 +219,7 @@ public final class TcpProxy implements AutoCloseable {
     }
   }
 
-  private void pump(Socket from, Socket to, Runnable whenSent, Runnable whenArriving) {
+  private void pump(Socket from, Socket to, DelayLine.Receiver whenSent, Runnable whenArriving) {
     Runnable closeBoth =
         () -> {
           closeQuietly(from);
@@ -225,13 +248,13 @@ public final class TcpProxy implements AutoCloseable {
 
   /** After its first delayed bytes a connection keeps its line, so that none overtake others. */
   private void forward(
-      InputStream in, Runnable whenSent, DelayLine.Receiver receiver, Runnable whenOver)
+      InputStream in, DelayLine.Receiver whenSent, DelayLine.Receiver receiver, Runnable whenOver)
       throws IOException, InterruptedException {
     byte[] buffer = new byte[BUFFER_BYTES];
     DelayLine line = null;
     try {
       for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
-        whenSent.run();
+        whenSent.receive(buffer, count);
         Duration delay = oneWay;
         if (line == null && delay.isPositive()) {
           line = new DelayLine(receiver, whenOver);

@@ -162,6 +162,11 @@ public final class ResumedOpener implements SourceOpener {
       }
 
       @Override
+      public boolean isReady() {
+        return batch.isReady();
+      }
+
+      @Override
       public long bytes() {
         return batch.bytes();
       }

@@ -170,7 +170,8 @@ public final class DeliverStage implements Stage {
     while (failure == null && (!isFull() || continuesTransaction())) {
       Change next;
       try {
-        next = sequencer.next();
+        // Under a steady load the next lookup is always under way, and must not delay this batch.
+        next = sequencer.next(filling.changes() == 0 || sequencer.isInsideTransaction());
         if (next == null) {
           return;
         }

@@ -63,6 +63,9 @@ public final class Sequencer {
   /** The time of the first event of the open transactions. */
   private long transactionBegan;
 
+  /** Whether no change of the current reply of the stream was decoded yet. */
+  private boolean runIsNew;
+
   private boolean chunkIsNext;
 
   /** Bytes of the stream since the last chunk. */
@@ -124,10 +127,11 @@ public final class Sequencer {
    * Returns the next change, and the same one again until it is {@link #taken}. Returns null if no
    * change waits or the batch must end.
    *
+   * @param mayWait false to return null instead of waiting for the documents of the next reply
    * @throws dev.millrace.model.MillraceException if the next change cannot be read, or the pipeline
    *     must restart; earlier changes stay valid
    */
-  public @Nullable Change next() {
+  public @Nullable Change next(boolean mayWait) {
     while (offered == null && !batchMustEnd) {
       Change.Streamed event = deferred;
       Run now = run;
@@ -140,7 +144,13 @@ public final class Sequencer {
         offered = nextRow(chunk);
       } else if (now instanceof RefreshRun again) {
         offered = nextRenewed(again);
+      } else if (now instanceof StreamRun batch
+          && runIsNew
+          && !mayWait
+          && !batch.batch().isReady()) {
+        return null;
       } else if (now instanceof StreamRun batch && batch.changes().hasNext()) {
+        runIsNew = false;
         offered = nextEvent(batch.changes().next());
       } else if (!beginNext()) {
         return null;
@@ -247,6 +257,7 @@ public final class Sequencer {
       return false;
     }
     run = new StreamRun(batch, batch.changes());
+    runIsNew = true;
     streamed += batch.bytes();
     chunkIsNext = streamed >= CollectionSnapshot.CHUNK_BYTES;
     return true;

@@ -5,6 +5,7 @@ import com.mongodb.ConnectionString;
 import com.mongodb.MongoClientSettings;
 import com.mongodb.ReadPreference;
 import com.mongodb.client.MongoClient;
+import com.mongodb.connection.ConnectionPoolSettings;
 import com.mongodb.selector.CompositeServerSelector;
 import com.mongodb.selector.ServerSelector;
 import dev.millrace.internal.tls.TlsContexts;
@@ -105,7 +106,23 @@ public final class MongoClients {
    * @param silence the read timeout, unless the URI has one
    */
   public static MongoClient connect(String uri, Duration silence) {
-    return com.mongodb.client.MongoClients.create(settings(uri, silence).build());
+    return com.mongodb.client.MongoClients.create(
+        settings(uri, silence)
+            .applyToConnectionPoolSettings(pool -> growsAndShrinks(pool, uri))
+            .build());
+  }
+
+  /**
+   * For {@link ConcurrentRequests}. A new connection takes several round trips, and by default the
+   * driver opens only two at a time and keeps all of them for ever.
+   */
+  private static void growsAndShrinks(ConnectionPoolSettings.Builder pool, String uri) {
+    if (!uri.matches("(?i).*[?&;]maxConnecting=.*")) {
+      pool.maxConnecting(32);
+    }
+    if (!uri.matches("(?i).*[?&;]maxIdleTimeMS=.*")) {
+      pool.maxConnectionIdleTime(2, TimeUnit.MINUTES);
+    }
   }
 
   private static MongoClientSettings.Builder settings(String uri, Duration silence) {

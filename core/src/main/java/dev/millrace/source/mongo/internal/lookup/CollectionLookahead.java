@@ -20,6 +20,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -31,7 +33,7 @@ import org.bson.BsonTimestamp;
 /**
  * Finds out what happened to a collection of a sharded cluster after the event that is being
  * delivered. It briefly opens a second change stream without the events of documents, and caches
- * the result. The delivering thread uses it, but any thread may close it.
+ * the result. Thread-safe.
  */
 public final class CollectionLookahead implements AutoCloseable {
   private static final int WAIT_MILLIS = 200;
@@ -39,6 +41,7 @@ public final class CollectionLookahead implements AutoCloseable {
   private final MongoClient client;
   private final String uri;
   private final Map<String, Known> byDatabase = new HashMap<>();
+  private final Lock lock = new ReentrantLock();
   private volatile boolean closed;
 
   /** The collection events of a database from {@code from} to {@code until}, exclusive. */
@@ -63,6 +66,16 @@ public final class CollectionLookahead implements AutoCloseable {
 
   /** The first wanted event after a time; empty if there is none up to the present. */
   public Optional<CollectionEvent> first(
+      String database, long after, Predicate<CollectionEvent> wanted) {
+    lock.lock();
+    try {
+      return search(database, after, wanted);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private Optional<CollectionEvent> search(
       String database, long after, Predicate<CollectionEvent> wanted) {
     Known known =
         byDatabase.compute(

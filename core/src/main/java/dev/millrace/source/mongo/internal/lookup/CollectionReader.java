@@ -13,12 +13,12 @@ import dev.millrace.source.mongo.internal.protocol.IdQuery;
 import dev.millrace.source.mongo.internal.protocol.RawReply;
 import dev.millrace.source.mongo.internal.protocol.ReadCommands;
 import dev.millrace.source.mongo.internal.protocol.SubsetStages;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import org.bson.BsonBinary;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * <p>It finds the collection by UUID, because after a rename the old name would make the documents
  * look deleted. On a sharded cluster the UUID can change too, which later events show. After a drop
  * it reads by name. That may read a newer collection too early, but the drop and the inserts follow
- * in the stream.
+ * in the stream. Thread-safe.
  */
 public final class CollectionReader {
   private static final int COLLECTION_UUID_MISMATCH = 361;
@@ -46,7 +46,7 @@ public final class CollectionReader {
   private final BsonDocument projection;
   private final @Nullable CollectionLookahead lookahead;
   private final @Nullable PrivateFieldRewriter privateFields;
-  private final Map<CollectionId, Boolean> clustered = new HashMap<>();
+  private final Map<CollectionId, Boolean> clustered = new ConcurrentHashMap<>();
 
   /**
    * @param lookahead null unless the source is a sharded cluster
@@ -70,8 +70,10 @@ public final class CollectionReader {
    *
    * @param namedAt the time of the event that names the collection
    * @param time the documents are read at this time or later
+   * @param mostBytes as {@link IdQuery#mostBytes}
    */
-  RawReply find(CollectionId collection, long namedAt, List<BsonValue> ids, long time) {
+  RawReply find(
+      CollectionId collection, long namedAt, List<BsonValue> ids, long time, int mostBytes) {
     CollectionId current = collection;
     CollectionId traced = collection;
     long tracedAt = namedAt;
@@ -82,7 +84,7 @@ public final class CollectionReader {
         current = new CollectionId(collection.namespace(), null);
       }
       try {
-        return newest(current, ids, time);
+        return newest(current, ids, time, mostBytes);
       } catch (MongoCommandException e) {
         if (current.uuid() == null || !isElsewhere(e)) {
           throw options.redacted(e);
@@ -104,9 +106,9 @@ public final class CollectionReader {
   }
 
   /** The document as it was at a time; null if the server can no longer read that. */
-  @Nullable RawReply findAsOf(CollectionId collection, BsonValue id, long time) {
+  @Nullable RawReply findAsOf(CollectionId collection, BsonValue id, long time, int mostBytes) {
     try {
-      return read(collection, List.of(id), ReadCommands.concern(time, true));
+      return read(collection, List.of(id), ReadCommands.concern(time, true), mostBytes);
     } catch (MongoCommandException e) {
       if (isElsewhere(e) || MongoFailures.isNotAtThatTime(e)) {
         return null;
@@ -139,23 +141,25 @@ public final class CollectionReader {
   }
 
   /** Reads all shards at one time; otherwise each could miss a document that is moving. */
-  private RawReply newest(CollectionId collection, List<BsonValue> ids, long time) {
+  private RawReply newest(CollectionId collection, List<BsonValue> ids, long time, int mostBytes) {
     if (isSharded()) {
       try {
-        return read(collection, ids, ReadCommands.after("snapshot", time));
+        return read(collection, ids, ReadCommands.after("snapshot", time), mostBytes);
       } catch (MongoCommandException e) {
         if (!MongoFailures.isNotAtThatTime(e)) {
           throw e;
         }
       }
     }
-    return read(collection, ids, ReadCommands.after("majority", time));
+    return read(collection, ids, ReadCommands.after("majority", time), mostBytes);
   }
 
-  private RawReply read(CollectionId collection, List<BsonValue> ids, BsonDocument concern) {
+  private RawReply read(
+      CollectionId collection, List<BsonValue> ids, BsonDocument concern, int mostBytes) {
     Namespace namespace = collection.namespace();
     boolean oneByOne = ids.size() > 1 && isClustered(collection);
-    BsonDocument command = query(namespace, ids).command(oneByOne).append("readConcern", concern);
+    BsonDocument command =
+        query(namespace, ids, mostBytes).command(oneByOne).append("readConcern", concern);
     UUID uuid = collection.uuid();
     if (uuid != null) {
       command.append("collectionUUID", new BsonBinary(uuid));
@@ -166,19 +170,25 @@ public final class CollectionReader {
     }
     if (oneByOne) {
       // $lookup reads by name. This read fails if the collection was renamed meanwhile.
-      read(collection, ids.subList(0, 1), concern);
+      read(collection, ids.subList(0, 1), concern, 1);
     }
     return reply;
   }
 
-  private IdQuery query(Namespace namespace, List<BsonValue> ids) {
-    return new IdQuery(namespace, ids, options.subset().filter(), projection);
+  private IdQuery query(Namespace namespace, List<BsonValue> ids, int mostBytes) {
+    return new IdQuery(namespace, ids, options.subset().filter(), projection, mostBytes);
   }
 
   private boolean isClustered(CollectionId collection) {
-    if (clustered.size() == MOST_REMEMBERED) {
+    if (clustered.size() >= MOST_REMEMBERED) {
       clustered.clear();
     }
-    return clustered.computeIfAbsent(collection, it -> IdQuery.isClustered(client, it.namespace()));
+    // Not computeIfAbsent, which would make other collections wait for this request.
+    Boolean known = clustered.get(collection);
+    if (known == null) {
+      known = IdQuery.isClustered(client, collection.namespace());
+      clustered.put(collection, known);
+    }
+    return known;
   }
 }

@@ -4,14 +4,18 @@ import dev.millrace.json.BsonBytes;
 import dev.millrace.json.CanonicalKey;
 import dev.millrace.model.RawValue;
 import dev.millrace.source.CopySource.Row;
+import dev.millrace.source.mongo.internal.protocol.IdQuery;
 import dev.millrace.source.mongo.internal.protocol.RawReply;
 import dev.millrace.source.mongo.internal.protocol.ReplyOffsets;
 import dev.millrace.source.mongo.internal.protocol.ReplyRows;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
+import java.util.Set;
 import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 
@@ -20,55 +24,108 @@ final class DocumentGroup {
   /** By canonical key. */
   private final Map<String, BsonValue> ids = new HashMap<>();
 
-  /** The documents by canonical key; null until they were read. */
-  private @Nullable Map<String, RawValue> found;
+  /** The documents by canonical key. */
+  private final Map<String, RawValue> found = new HashMap<>();
 
   /** Further documents with an {@code _id} that was found: different shards can have the same. */
   private final Map<String, List<RawValue>> others = new HashMap<>();
 
-  /** Whether an {@code _id} that was not found has no document. */
-  private boolean isComplete;
+  private final Set<String> absent = new HashSet<>();
 
-  void add(RawValue id) {
-    ids.computeIfAbsent(CanonicalKey.of(id), any -> id.toValue());
-  }
+  /** The sizes of documents that exceeded the limit of their query, and were not read since. */
+  private final Map<String, Integer> sizes = new HashMap<>();
 
-  boolean includes(String id) {
-    return ids.containsKey(id);
+  private long bytes;
+
+  /** Returns whether the {@code _id} is new. */
+  boolean add(String id, RawValue value) {
+    return !ids.containsKey(id) && ids.put(id, value.toValue()) == null;
   }
 
   int size() {
     return ids.size();
   }
 
-  List<BsonValue> ids() {
-    return List.copyOf(ids.values());
+  List<String> ids() {
+    return List.copyOf(ids.keySet());
   }
 
-  boolean isRead() {
-    return found != null;
+  List<BsonValue> values(List<String> some) {
+    return some.stream().map(ids::get).toList();
   }
 
-  /** Stores the documents of a reply, and returns their number. */
-  int read(RawReply reply) {
-    found = HashMap.newHashMap(ids.size());
-    isComplete = reply.cursorId == 0;
-    int count = 0;
-    for (ReplyOffsets at = new ReplyOffsets(reply); at.hasNext(); count++) {
+  /**
+   * Stores the documents of a reply.
+   *
+   * @param limited whether the query had a {@linkplain IdQuery#mostBytes limit}
+   * @return the ids to ask for again in smaller groups, because a collation may have matched them
+   */
+  List<String> read(List<String> asked, RawReply reply, boolean limited) {
+    bytes += reply.bytes.length;
+    Set<String> open = new HashSet<>(asked);
+    Set<String> answered = HashSet.newHashSet(asked.size());
+    asked.forEach(sizes::remove);
+    boolean hasUnasked = false;
+    for (ReplyOffsets at = new ReplyOffsets(reply); at.hasNext(); ) {
       Row row = ReplyRows.row(reply.bytes, at.next());
-      String id = CanonicalKey.of(row.id());
-      if (found.putIfAbsent(id, row.document()) != null) {
-        others.computeIfAbsent(id, any -> new ArrayList<>()).add(row.document());
-      }
       // With a collation, "a" is found by "A", too.
-      isComplete &= ids.containsKey(id);
+      String id = asked.size() == 1 ? asked.getFirst() : CanonicalKey.of(row.id());
+      if (open.contains(id)) {
+        answered.add(id);
+        store(id, limited ? IdQuery.documentOrSize(row.document()) : row.document());
+      } else {
+        hasUnasked = true;
+      }
     }
-    return count;
+    // One of several documents with the same _id is no answer.
+    found.keySet().removeAll(sizes.keySet());
+    others.keySet().removeAll(sizes.keySet());
+    open.removeAll(answered);
+    if (reply.cursorId != 0) {
+      return List.of();
+    }
+    if (hasUnasked) {
+      return List.copyOf(open);
+    }
+    absent.addAll(open);
+    return List.of();
   }
 
-  /** Whether the reply shows for certain if this document exists. */
+  private void store(String id, RawValue documentOrSize) {
+    if (documentOrSize.type() != BsonBytes.DOCUMENT) {
+      sizes.merge(
+          id, BsonBytes.readInt32(documentOrSize.bytes(), documentOrSize.offset()), Integer::sum);
+    } else if (found.putIfAbsent(id, documentOrSize) != null) {
+      others.computeIfAbsent(id, any -> new ArrayList<>()).add(documentOrSize);
+    }
+  }
+
+  /** Whether the replies show for certain if this document exists. */
   boolean isCertain(String id) {
-    return found != null && (isComplete || found.containsKey(id));
+    return found.containsKey(id) || absent.contains(id);
+  }
+
+  /** The size of a document that was too large to be read. */
+  OptionalInt sizeOf(String id) {
+    Integer size = sizes.get(id);
+    return size == null ? OptionalInt.empty() : OptionalInt.of(size);
+  }
+
+  /** The size of all replies. */
+  long bytes() {
+    return bytes;
+  }
+
+  /** The average size of the documents, read or not; 0 without any. */
+  long averageBytes() {
+    long unread = sizes.values().stream().mapToLong(Integer::longValue).sum();
+    int count = found.size() + sizes.size();
+    return count == 0 ? 0 : (bytes + unread) / count;
+  }
+
+  /** One of the documents; null if none was read. */
+  @Nullable RawValue any() {
+    return found.values().stream().findAny().orElse(null);
   }
 
   /** Whether several shards have a document with this {@code _id}. */
@@ -87,7 +144,7 @@ final class DocumentGroup {
         return other;
       }
     }
-    return found == null ? null : found.get(id);
+    return found.get(id);
   }
 
   /** Whether a document has the values of an event's {@code documentKey}. */

@@ -54,6 +54,11 @@ public final class PositionCollections {
   private static final BsonDocument MAY_BE_POSITION =
       BsonDocument.parse("{$or: [{format: {$type: 'number'}}, {value: {$type: 'string'}}]}");
 
+  /** The same test, as a projection. */
+  private static final BsonDocument WHETHER_IT_MAY_BE =
+      BsonDocument.parse(
+          "{mayBe: {$or: [{$isNumber: '$format'}, {$eq: [{$type: '$value'}, 'string']}]}}");
+
   private final DocumentReads reads;
   private final Set<Namespace> named;
   private final boolean whole;
@@ -137,6 +142,11 @@ public final class PositionCollections {
     return inspect(name).orElse(evidence != null);
   }
 
+  /** Whether the document of an event usually makes a query unnecessary. */
+  public boolean decidesByDocument() {
+    return whole;
+  }
+
   /** Whether it is still unknown if the collection stores positions. */
   public boolean isUndecided(Namespace name) {
     return !known.containsKey(name);
@@ -200,8 +210,11 @@ public final class PositionCollections {
           (collection, session) -> {
             FindIterable<BsonDocument> found =
                 collection.find(session).maxTime(MAX_MILLIS, TimeUnit.MILLISECONDS);
-            // Read only one at first, because the user's documents may be large.
-            BsonDocument first = found.first();
+            // The user's documents may be large, and many collections are inspected at once.
+            BsonDocument first = found.projection(WHETHER_IT_MAY_BE).first();
+            if (first != null && first.getBoolean("mayBe").getValue()) {
+              first = found.projection(null).first();
+            }
             return first == null
                 ? Optional.empty()
                 : Optional.of(note(name, isPosition(first) && areAll(found.limit(LOOKED_AT))));

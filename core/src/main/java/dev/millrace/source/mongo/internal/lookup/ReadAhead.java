@@ -3,58 +3,106 @@ package dev.millrace.source.mongo.internal.lookup;
 import dev.millrace.source.mongo.internal.protocol.EventFields;
 import dev.millrace.source.mongo.internal.protocol.RawReply;
 import dev.millrace.source.mongo.internal.protocol.ReplyOffsets;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.function.Predicate;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Iterator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the replies that wait for delivery, so that the documents of their events can be looked up
- * together. The reading thread adds replies, and the delivering thread scans and removes them.
+ * The replies that wait for delivery. Each event has a <em>place</em>, which sorts like the stream:
+ * the number of its reply, then its offset. Not thread-safe.
  */
 final class ReadAhead {
-  private final Queue<RawReply> replies = new ConcurrentLinkedQueue<>();
+  static final long NOWHERE = -1;
 
-  void add(RawReply reply) {
-    replies.add(reply);
-  }
-
-  /** Removes a delivered reply and all earlier ones. */
-  void passed(RawReply reply) {
-    if (replies.contains(reply)) {
-      while (replies.poll() != reply) {
-        // Discards an earlier reply.
-      }
+  private record Numbered(RawReply reply, long start) {
+    long end() {
+      return start + (1L << Integer.SIZE);
     }
   }
 
-  boolean isEmpty() {
-    return replies.isEmpty();
+  private final Deque<Numbered> replies = new ArrayDeque<>();
+  private long end;
+
+  void add(RawReply reply) {
+    Numbered added = new Numbered(reply, end);
+    replies.add(added);
+    end = added.end();
   }
 
-  /**
-   * Visits this event and the following ones until the visitor returns false. Visits nothing if the
-   * event was joined from fragments, because it is then in no reply.
-   */
+  /** Removes a delivered reply and all earlier ones, and returns the place after them. */
+  long passed(RawReply reply) {
+    Numbered last = find(reply.bytes);
+    if (last == null) {
+      return NOWHERE;
+    }
+    replies.removeIf(each -> each.start() <= last.start());
+    return last.end();
+  }
+
+  /** The place after the last reply. */
+  long end() {
+    return end;
+  }
+
+  /** {@link #NOWHERE} for an event that was joined from fragments, because it is in no reply. */
+  long placeOf(byte[] bytes, int offset) {
+    Numbered reply = find(bytes);
+    return reply == null ? NOWHERE : reply.start() + offset;
+  }
+
   @SuppressWarnings("ReferenceEquality") // the same array, not one with equal bytes
-  void lookFrom(EventFields event, Predicate<EventFields> visitor) {
-    boolean isFound = false;
-    for (RawReply reply : replies) {
-      ReplyOffsets next = new ReplyOffsets(reply);
-      if (!isFound) {
-        if (reply.bytes != event.bytes) {
-          continue;
-        }
-        isFound = true;
-        if (!visitor.test(event)) {
-          return;
-        }
-        next = new ReplyOffsets(reply, event.raw.offset());
+  private @Nullable Numbered find(byte[] bytes) {
+    for (Numbered each : replies) {
+      if (each.reply().bytes == bytes) {
+        return each;
       }
-      while (next.hasNext()) {
-        if (!visitor.test(new EventFields(reply.bytes, next.next()))) {
-          return;
+    }
+    return null;
+  }
+
+  /** The events that were read so far, from a place on. Another thread may use the result. */
+  Events from(long place) {
+    return new Events(replies.stream().filter(each -> each.end() > place).toList(), place);
+  }
+
+  /** Iterates over events. */
+  static final class Events {
+    private final Iterator<Numbered> replies;
+    private final long from;
+    private @Nullable Numbered reply;
+    private @Nullable ReplyOffsets offsets;
+    private long place;
+
+    private Events(List<Numbered> replies, long from) {
+      this.replies = replies.iterator();
+      this.from = from;
+      this.place = from;
+    }
+
+    /** Null after the last one. */
+    @Nullable EventFields next() {
+      while (true) {
+        while (reply != null && offsets != null && offsets.hasNext()) {
+          int offset = offsets.next();
+          if (reply.start() + offset >= from) {
+            place = reply.start() + offset;
+            return new EventFields(reply.reply().bytes, offset);
+          }
         }
+        if (!replies.hasNext()) {
+          place = reply == null ? place : reply.end();
+          return null;
+        }
+        reply = replies.next();
+        offsets = new ReplyOffsets(reply.reply());
       }
+    }
+
+    /** The place of the event that {@link #next} returned, or the one after all events. */
+    long place() {
+      return place;
     }
   }
 }

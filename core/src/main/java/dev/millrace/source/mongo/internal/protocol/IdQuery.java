@@ -2,8 +2,11 @@ package dev.millrace.source.mongo.internal.protocol;
 
 import com.mongodb.MongoCommandException;
 import com.mongodb.client.MongoClient;
+import dev.millrace.json.BsonBytes;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.RawValue;
 import dev.millrace.source.mongo.internal.connection.MongoFailures;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
@@ -17,9 +20,25 @@ import org.bson.BsonValue;
  *
  * @param filter a further condition; empty for none
  * @param projection empty for whole documents
+ * @param mostBytes with a limit, the reply has only the size of each larger document, and {@link
+ *     #documentOrSize} reads its rows
  */
 public record IdQuery(
-    Namespace namespace, List<BsonValue> ids, BsonDocument filter, BsonDocument projection) {
+    Namespace namespace,
+    List<BsonValue> ids,
+    BsonDocument filter,
+    BsonDocument projection,
+    int mostBytes) {
+  public static final int ANY_SIZE = 0;
+
+  private static final String FOUND = "found";
+  private static final byte[] FOUND_BYTES = FOUND.getBytes(StandardCharsets.US_ASCII);
+
+  public IdQuery(
+      Namespace namespace, List<BsonValue> ids, BsonDocument filter, BsonDocument projection) {
+    this(namespace, ids, filter, projection, ANY_SIZE);
+  }
+
   public IdQuery {
     ids = ids.stream().filter(IdQuery::canBeId).toList();
   }
@@ -59,17 +78,47 @@ public record IdQuery(
     // One more, so that the server sees the end and closes the cursor.
     BsonInt32 batchSize = new BsonInt32(ids.size() + 1);
     BsonString collection = new BsonString(namespace.collection());
-    if (clustered) {
-      return new BsonDocument("aggregate", collection)
-          .append("pipeline", oneByOne(collection))
-          .append("cursor", new BsonDocument("batchSize", batchSize));
-    }
     BsonDocument these = new BsonDocument("_id", new BsonDocument("$in", new BsonArray(ids)));
     these.putAll(filter);
+    if (clustered || mostBytes != ANY_SIZE) {
+      BsonArray pipeline = clustered ? oneByOne(collection) : matching(these);
+      if (mostBytes != ANY_SIZE) {
+        pipeline.add(limiting());
+      }
+      return new BsonDocument("aggregate", collection)
+          .append("pipeline", pipeline)
+          .append("cursor", new BsonDocument("batchSize", batchSize));
+    }
     return new BsonDocument("find", collection)
         .append("filter", these)
         .append("projection", projection)
         .append("batchSize", batchSize);
+  }
+
+  private BsonArray matching(BsonDocument condition) {
+    BsonArray stages = new BsonArray(List.of(new BsonDocument("$match", condition)));
+    if (!projection.isEmpty()) {
+      stages.add(new BsonDocument("$project", projection));
+    }
+    return stages;
+  }
+
+  /** The document is nested, so that none of its own fields can be mistaken for the size. */
+  private BsonDocument limiting() {
+    BsonString document = new BsonString("$$ROOT");
+    BsonDocument size = new BsonDocument("$bsonSize", document);
+    BsonDocument fits = SubsetStages.operator("$lte", size, new BsonInt32(mostBytes));
+    return new BsonDocument(
+        "$project", new BsonDocument(FOUND, SubsetStages.operator("$cond", fits, document, size)));
+  }
+
+  /** The document in a row of a query with a limit, or its size as a 32-bit integer. */
+  public static RawValue documentOrSize(RawValue row) {
+    byte[] bytes = row.bytes();
+    int field = BsonBytes.findField(bytes, row.offset(), FOUND_BYTES);
+    int value = field + FOUND_BYTES.length + 2;
+    return new RawValue(
+        bytes[field], bytes, value, BsonBytes.skipValue(bytes[field], bytes, value) - value);
   }
 
   /**
@@ -77,10 +126,7 @@ public record IdQuery(
    * A {@code $lookup} with a pipeline runs one query for each id, within the server.
    */
   private BsonArray oneByOne(BsonString collection) {
-    BsonArray ofEach = new BsonArray(List.of(new BsonDocument("$match", filter)));
-    if (!projection.isEmpty()) {
-      ofEach.add(new BsonDocument("$project", projection));
-    }
+    BsonArray ofEach = matching(filter);
     BsonDocument wanted = new BsonDocument("id", new BsonDocument("$literal", new BsonArray(ids)));
     BsonDocument lookup =
         BsonDocument.parse("{localField: 'id', foreignField: '_id', as: 'found'}")

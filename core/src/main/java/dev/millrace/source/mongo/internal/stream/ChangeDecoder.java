@@ -23,6 +23,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.bson.BsonDocument;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -102,6 +103,11 @@ public final class ChangeDecoder {
   /** Whether fragments of an event are still missing. The stream cannot resume from here. */
   public boolean isInsideEvent() {
     return fragments.isOpen();
+  }
+
+  /** As {@link dev.millrace.model.Batch#isReady}. */
+  boolean isReady(RawReply reply) {
+    return lookup == null || lookup.isReady(reply);
   }
 
   /** Releases a reply after all its events were decoded. */
@@ -263,7 +269,7 @@ public final class ChangeDecoder {
       if (lastInScope && positions != null) {
         lastInScope =
             positions.isUndecided(lastNamespace)
-                ? !positions.storesPositions(lastNamespace, f.document())
+                ? !storesPositions(positions, f, lastNamespace)
                 : !positions.storesPositions(lastNamespace);
         if (positions.isUndecided(lastNamespace)) {
           lastNamespaceBytes = new byte[0];
@@ -271,6 +277,15 @@ public final class ChangeDecoder {
       }
     }
     return lastInScope ? lastNamespace : null;
+  }
+
+  /** Decides for a collection's first event. A query for it includes the following collections. */
+  private boolean storesPositions(
+      PositionCollections positions, EventFields f, Namespace namespace) {
+    BsonDocument document = f.document();
+    boolean needsQuery = document == null || !positions.decidesByDocument();
+    Boolean ahead = (lookup != null && needsQuery) ? lookup.storesPositions(f, namespace) : null;
+    return ahead != null ? ahead : positions.storesPositions(namespace, document);
   }
 
   private boolean isIncluded(Namespace namespace) {

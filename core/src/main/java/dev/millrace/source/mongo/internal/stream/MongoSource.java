@@ -16,6 +16,7 @@ import dev.millrace.source.FullDocument;
 import dev.millrace.source.Source;
 import dev.millrace.source.mongo.MongoSourceOptions;
 import dev.millrace.source.mongo.Scope;
+import dev.millrace.source.mongo.internal.connection.ConcurrentRequests;
 import dev.millrace.source.mongo.internal.connection.MongoFailures;
 import dev.millrace.source.mongo.internal.connection.RemovedShards;
 import dev.millrace.source.mongo.internal.connection.ServerFacts;
@@ -149,7 +150,15 @@ public final class MongoSource implements Source {
             : secondary.database(databaseName);
     this.lookahead = facts.isSharded() ? new CollectionLookahead(client, options.uri()) : null;
     this.transactions = facts.isSharded() ? new ShardTransactions() : null;
-    this.lookup = new DocumentLookup(new CollectionReader(client, options, lookahead), options);
+    PositionCollections positions =
+        new PositionCollections(
+            DocumentReads.ofStream(client, options), scope, options.subset().isAll());
+    this.lookup =
+        new DocumentLookup(
+            new CollectionReader(client, options, lookahead),
+            new ConcurrentRequests(client, options.uri()),
+            positions,
+            options);
     MongoSourceOptions ofServer =
         DocumentLookup.canReplaceServerLookup(client, options) ? options.withoutLookup() : options;
     this.commands = new StreamCommands(ofServer, facts.splitsLargeEvents());
@@ -160,8 +169,7 @@ public final class MongoSource implements Source {
             context.options.fullDocument(),
             new CollectionChanges(client, lookahead),
             lookup,
-            new PositionCollections(
-                DocumentReads.ofStream(client, options), scope, context.options.subset().isAll()),
+            positions,
             PrivateFieldRewriter.of(context.options),
             context.options.rules());
     this.cursors =
@@ -444,7 +452,8 @@ public final class MongoSource implements Source {
   public void close() {
     try (client;
         cursorClient;
-        lookahead) {
+        lookahead;
+        lookup) {
       cursors.close();
     }
   }

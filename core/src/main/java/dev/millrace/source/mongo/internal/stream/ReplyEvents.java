@@ -77,6 +77,11 @@ record ReplyEvents(
     }
   }
 
+  @Override
+  public boolean isReady() {
+    return decoder.isReady(reply);
+  }
+
   /** Valid after all changes were read; null if the reply ends inside a split event. */
   @Override
   public @Nullable Position through() {

@@ -130,6 +130,11 @@ final class ShardTransactions {
     }
 
     @Override
+    public boolean isReady() {
+      return batch.isReady();
+    }
+
+    @Override
     public long bytes() {
       return batch.bytes();
     }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.millrace.json.CanonicalKey;
 import dev.millrace.model.RawValue;
 import dev.millrace.source.mongo.internal.protocol.RawReply;
+import java.util.List;
 import org.bson.BsonValue;
 import org.junit.jupiter.api.Test;
 
@@ -16,20 +17,26 @@ class DocumentGroupTest {
     return CanonicalKey.of(doc(key).get("_id"));
   }
 
-  private void read(String cursor, String documents) {
-    group.read(
+  private List<String> read(String cursor, String documents) {
+    return read(group.ids(), cursor, documents, false);
+  }
+
+  private List<String> read(List<String> ids, String cursor, String documents, boolean limited) {
+    return group.read(
+        ids,
         new RawReply(
             RawValue.of(
                     doc(
                         "{cursor: {id: {$numberLong: '%s'}, firstBatch: [%s]}}"
                             .formatted(cursor, documents)))
-                .bytes()));
+                .bytes()),
+        limited);
   }
 
   private void add(String... ids) {
     for (String id : ids) {
       BsonValue value = doc("{_id: %s}".formatted(id)).get("_id");
-      group.add(RawValue.of(value));
+      group.add(CanonicalKey.of(value), RawValue.of(value));
     }
   }
 
@@ -62,9 +69,25 @@ class DocumentGroupTest {
 
   @Test
   void doesNotKnowWhatACollationFound() {
-    add("'A'");
-    read("0", "{_id: 'a'}");
+    add("'A'", "'B'");
+    assertThat(read("0", "{_id: 'a'}")).containsExactlyInAnyOrder("A", "B");
     assertThat(isCertain("{_id: 'A'}")).isFalse();
+    assertThat(read(List.of("A"), "0", "{_id: 'a'}", false)).isEmpty();
+    assertThat(document("{_id: 'A'}").toDocument()).isEqualTo(doc("{_id: 'a'}"));
+  }
+
+  @Test
+  void takesNoDocumentForDeletedThatWasTooLarge() {
+    add("1", "2", "3");
+    read(
+        group.ids(),
+        "0",
+        "{_id: 1, found: {_id: 1}}, {_id: 2, found: 900}, {_id: 3, found: {_id: 3}}, {_id: 3, found: 50}",
+        true);
+    assertThat(document("{_id: 1}").toDocument()).isEqualTo(doc("{_id: 1}"));
+    assertThat(isCertain("{_id: 2}")).isFalse();
+    assertThat(group.sizeOf("2")).hasValue(900);
+    assertThat(isCertain("{_id: 3}")).as("another shard has a large one").isFalse();
   }
 
   @Test

@@ -1,0 +1,132 @@
+package dev.millrace.source.mongo.internal.connection;
+
+import com.mongodb.MongoInterruptedException;
+import com.mongodb.client.MongoClient;
+import com.mongodb.connection.ClusterDescription;
+import com.mongodb.connection.ClusterType;
+import com.mongodb.connection.ServerDescription;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+
+/**
+ * Runs short requests for many collections at once, so that their round trips overlap. The farther
+ * away the server is, the more requests are under way, so its load does not depend on the distance.
+ * Thread-safe; a request must not use the same instance again.
+ */
+public final class ConcurrentRequests {
+  private static final int FEWEST = 4;
+  private static final int MOST = 64;
+
+  /** About what a short request costs the server. */
+  private static final long REQUEST_NANOS = 250_000;
+
+  /** The two cursors of a change stream must not wait for a connection. */
+  private static final int SPARE_CONNECTIONS = 2;
+
+  private static final Pattern POOL_SIZE =
+      Pattern.compile("(?i)[?&;]maxPoolSize=0*([1-9]\\d{0,8})");
+
+  private final MongoClient client;
+  private final int most;
+  private final Semaphore connections;
+
+  /**
+   * @param uri that of the client
+   */
+  public ConcurrentRequests(MongoClient client, String uri) {
+    Matcher pool = POOL_SIZE.matcher(uri);
+    this.client = client;
+    this.most =
+        pool.find() ? Math.clamp(Long.parseLong(pool.group(1)) - SPARE_CONNECTIONS, 1, MOST) : MOST;
+    this.connections = new Semaphore(most);
+  }
+
+  /** As {@link #forEach}, with the results in the order of the items. */
+  public <T, R> List<R> map(List<T> items, Function<T, R> request) {
+    AtomicReferenceArray<R> results = new AtomicReferenceArray<>(items.size());
+    List<Integer> places = IntStream.range(0, items.size()).boxed().toList();
+    forEach(places, place -> results.set(place, request.apply(items.get(place))));
+    return places.stream().map(results::get).toList();
+  }
+
+  /**
+   * Returns when all are done. After one has thrown, no further one starts, and this throws too.
+   */
+  public <T> void forEach(List<T> items, Consumer<T> request) {
+    if (items.size() <= 1) {
+      items.forEach(request);
+      return;
+    }
+    AtomicInteger taken = new AtomicInteger();
+    AtomicReference<Throwable> failure = new AtomicReference<>();
+    Runnable work =
+        () -> {
+          try {
+            for (int i = taken.getAndIncrement();
+                i < items.size() && failure.get() == null;
+                i = taken.getAndIncrement()) {
+              connections.acquire();
+              try {
+                request.accept(items.get(i));
+              } finally {
+                connections.release();
+              }
+            }
+          } catch (InterruptedException e) {
+            failure.compareAndSet(null, interrupted(e));
+          } catch (RuntimeException | Error e) {
+            failure.compareAndSet(null, e);
+          }
+        };
+    runOnThreads(Math.min(width(), items.size()), work);
+    switch (failure.get()) {
+      case RuntimeException e -> throw e;
+      case Error e -> throw e;
+      case null, default -> {}
+    }
+  }
+
+  private static void runOnThreads(int count, Runnable work) {
+    List<Thread> threads = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      threads.add(Thread.ofVirtual().name("millrace-request").start(work));
+    }
+    try {
+      for (Thread thread : threads) {
+        thread.join();
+      }
+    } catch (InterruptedException e) {
+      threads.forEach(Thread::interrupt);
+      Thread.currentThread().interrupt();
+      throw interrupted(e);
+    }
+  }
+
+  private int width() {
+    ClusterDescription cluster = client.getClusterDescription();
+    if (cluster.getType() == ClusterType.LOAD_BALANCED) {
+      // The driver does not measure the distance of a load balancer.
+      return most;
+    }
+    long roundTripNanos =
+        cluster.getServerDescriptions().stream()
+            .mapToLong(ServerDescription::getRoundTripTimeNanos)
+            .max()
+            .orElse(0);
+    return Math.clamp(roundTripNanos / REQUEST_NANOS, Math.min(FEWEST, most), most);
+  }
+
+  /** The error with which the driver reports an interrupt. */
+  public static MongoInterruptedException interrupted(InterruptedException e) {
+    return new MongoInterruptedException("interrupted while waiting for MongoDB", e);
+  }
+}

@@ -1,0 +1,187 @@
+package dev.millrace.source.mongo.internal.lookup;
+
+import dev.millrace.source.mongo.internal.connection.ConcurrentRequests;
+import dev.millrace.source.mongo.internal.connection.MongoFailures;
+import dev.millrace.source.mongo.internal.protocol.EventFields;
+import dev.millrace.source.mongo.internal.protocol.RawReply;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.function.DoubleSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads {@link LookupWindow}s on a thread of its own, ahead of the delivery and up to a limit in
+ * bytes. It reads one window after the other, so that no event gets an older document than an
+ * earlier event. It starts when the delivery first asks, and rests while no events need it.
+ * Thread-safe.
+ */
+final class LookupQueue implements AutoCloseable {
+  private static final long MOST_BYTES = 16 << 20;
+
+  /** With a slow target, later windows grow instead, and need fewer queries. */
+  private static final int MOST_WINDOWS = 8;
+
+  private static final int UNNEEDED_EVENTS_BEFORE_REST = 10_000;
+
+  private final WindowReader reader;
+  private final ReadAhead replies = new ReadAhead();
+  private final Deque<LookupWindow> windows = new ArrayDeque<>();
+  private volatile DoubleSupplier memoryFraction = () -> 1;
+
+  /** The place at which the next window begins; {@link ReadAhead#NOWHERE} during a rest. */
+  private long next = ReadAhead.NOWHERE;
+
+  /** Changes when the window that is being read becomes obsolete. */
+  private int generation;
+
+  private long unneededEvents;
+  private @Nullable Thread thread;
+
+  /** What ended the thread. It is thrown to the first event that has no window. */
+  private @Nullable Throwable failure;
+
+  private record Task(ReadAhead.Events events, long budget, long limit, int generation) {}
+
+  LookupQueue(WindowReader reader) {
+    this.reader = reader;
+  }
+
+  void limitMemory(DoubleSupplier fraction) {
+    memoryFraction = fraction;
+  }
+
+  synchronized void add(RawReply reply) {
+    replies.add(reply);
+    if (next != ReadAhead.NOWHERE) {
+      notifyAll();
+    }
+  }
+
+  synchronized void passed(RawReply reply) {
+    reached(replies.passed(reply));
+    if (unneededEvents >= UNNEEDED_EVENTS_BEFORE_REST && windows.isEmpty()) {
+      unneededEvents = 0;
+      discard();
+    }
+  }
+
+  /** Whether the first events of this reply need not wait for a window that is being read. */
+  synchronized boolean isReady(RawReply reply) {
+    return next == ReadAhead.NOWHERE || failure != null || next > replies.placeOf(reply.bytes, 0);
+  }
+
+  /** Waits for the window of an event; null if it has none. Events must ask in stream order. */
+  synchronized @Nullable LookupWindow of(EventFields event) {
+    long place = replies.placeOf(event.bytes, event.raw.offset());
+    if (place == ReadAhead.NOWHERE) {
+      return null;
+    }
+    reached(place);
+    while (windows.isEmpty() && next <= place) {
+      switch (failure) {
+        case RuntimeException e -> throw e;
+        case Error e -> throw e;
+        case null, default -> awaitWindowFrom(place);
+      }
+      reached(place);
+    }
+    LookupWindow first = windows.peek();
+    return first != null && first.from() <= place ? first : null;
+  }
+
+  private void awaitWindowFrom(long place) {
+    if (thread == null) {
+      thread = Thread.ofPlatform().daemon().name("millrace-lookup").start(this::run);
+    }
+    next = place;
+    notifyAll();
+    try {
+      awaitChange();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw ConcurrentRequests.interrupted(e);
+    }
+  }
+
+  @SuppressWarnings("WaitNotInLoop") // Both callers loop.
+  private void awaitChange() throws InterruptedException {
+    wait();
+  }
+
+  /** Releases the windows before a place. */
+  private void reached(long place) {
+    while (!windows.isEmpty() && windows.element().until() <= place) {
+      windows.remove();
+      notifyAll();
+    }
+    if (next != ReadAhead.NOWHERE) {
+      next = Math.max(next, place);
+    }
+  }
+
+  /** Forgets all windows. Call it before a lookup outside them, which could be newer than they. */
+  synchronized void discard() {
+    windows.clear();
+    next = ReadAhead.NOWHERE;
+    generation++;
+  }
+
+  private void run() {
+    try {
+      while (true) {
+        readNext();
+      }
+    } catch (InterruptedException e) {
+      fail(ConcurrentRequests.interrupted(e));
+    } catch (RuntimeException | Error e) {
+      fail(e);
+    }
+  }
+
+  private void readNext() throws InterruptedException {
+    Task task = awaitTask();
+    publish(reader.read(task.events(), task.budget(), task.limit()), task.generation());
+  }
+
+  private synchronized Task awaitTask() throws InterruptedException {
+    while (true) {
+      long limit = (long) (MOST_BYTES * memoryFraction.getAsDouble());
+      long held = windows.stream().mapToLong(LookupWindow::bytes).sum();
+      if (next != ReadAhead.NOWHERE
+          && next < replies.end()
+          && windows.size() < MOST_WINDOWS
+          && held <= limit / 2) {
+        return new Task(replies.from(next), limit - held, limit, generation);
+      }
+      awaitChange();
+    }
+  }
+
+  private synchronized void publish(LookupWindow window, int ofGeneration) {
+    if (ofGeneration != generation) {
+      return;
+    }
+    boolean isNeeded = !window.collections().isEmpty();
+    unneededEvents = isNeeded ? 0 : unneededEvents + window.events();
+    if (isNeeded && window.until() > next) {
+      windows.add(window);
+    }
+    next = Math.max(next, window.until());
+    notifyAll();
+  }
+
+  private synchronized void fail(Throwable e) {
+    if (failure == null) {
+      failure = e;
+    }
+    notifyAll();
+  }
+
+  @Override
+  public synchronized void close() {
+    fail(MongoFailures.closed("fetching a document", null));
+    if (thread != null) {
+      thread.interrupt();
+    }
+  }
+}

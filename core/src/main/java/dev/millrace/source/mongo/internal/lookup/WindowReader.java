@@ -1,0 +1,285 @@
+package dev.millrace.source.mongo.internal.lookup;
+
+import com.mongodb.MongoCommandException;
+import dev.millrace.json.BsonBytes;
+import dev.millrace.json.CanonicalKey;
+import dev.millrace.model.ClusterTime;
+import dev.millrace.model.Namespace;
+import dev.millrace.model.Operation;
+import dev.millrace.model.RawValue;
+import dev.millrace.source.mongo.MongoSourceOptions;
+import dev.millrace.source.mongo.internal.connection.ConcurrentRequests;
+import dev.millrace.source.mongo.internal.connection.MongoFailures;
+import dev.millrace.source.mongo.internal.protocol.EventFields;
+import dev.millrace.source.mongo.internal.protocol.IdQuery;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Chooses the events of a {@link LookupWindow}, and queries all their collections at once. For one
+ * thread.
+ *
+ * <p>No event shows how large its document is, and each reply could have 16 MB. So each query gets
+ * a share of the memory, and MongoDB returns only the size of a document that exceeds it. A second
+ * round reads as many of those as fit. The window ends before the first event that is still open.
+ */
+final class WindowReader {
+  /** The limit of ids in one query, so that the first event does not wait long. */
+  private static final int MOST_OF_COLLECTION = 4_000;
+
+  private static final int MOST_EVENTS = 20_000;
+
+  /** The share of a document until some of its collection were read. */
+  private static final int FIRST_SHARE_BYTES = 2 << 10;
+
+  /** About what the maps of a window hold for each {@code _id}. */
+  private static final int KEY_BYTES = 200;
+
+  /** No reply is larger, so a single query that has this much memory needs no limit. */
+  private static final int REPLY_BYTES = 16 << 20;
+
+  /** Limits the caches, because an application may create new collections endlessly. */
+  private static final int MOST_REMEMBERED = 20_000;
+
+  private final CollectionReader reader;
+  private final ConcurrentRequests requests;
+  private final PositionCollections positions;
+  private final LookupRules rules;
+  private final MongoSourceOptions options;
+  private final Map<Namespace, Boolean> included = new HashMap<>();
+
+  /** Half as much again as the average document of the collection's last query. */
+  private final Map<Namespace, Long> shares = new HashMap<>();
+
+  /** An event that needs a document. */
+  private record Wanted(long place, EventFields event, CollectionLookup lookup, String id) {}
+
+  /** The events of one window. */
+  private static final class Plan {
+    final Map<CollectionId, CollectionLookup> collections = new LinkedHashMap<>();
+    final List<Wanted> wanted = new ArrayList<>();
+    long through = ClusterTime.NONE;
+    long shareBytes;
+    long keyBytes;
+    int events;
+
+    long bytes() {
+      return keyBytes + collections.values().stream().mapToLong(it -> it.documents.bytes()).sum();
+    }
+  }
+
+  WindowReader(
+      CollectionReader reader,
+      ConcurrentRequests requests,
+      PositionCollections positions,
+      LookupRules rules,
+      MongoSourceOptions options) {
+    this.reader = reader;
+    this.requests = requests;
+    this.positions = positions;
+    this.rules = rules;
+    this.options = options;
+  }
+
+  /**
+   * @param budget the bytes that the window may hold; its first document may be larger
+   * @param limit the bytes that all windows may hold
+   */
+  LookupWindow read(ReadAhead.Events events, long budget, long limit) {
+    long from = events.place();
+    Plan plan = plan(events, budget);
+    boolean needsNoLimit =
+        plan.wanted.size() == 1 || (plan.collections.size() == 1 && limit >= REPLY_BYTES);
+    double factor = (double) (budget - plan.keyBytes) / Math.max(1, plan.shareBytes);
+    requests.forEach(
+        List.copyOf(plan.collections.values()),
+        each -> {
+          long mostBytes = (long) (shareOf(each) * Math.max(1, factor));
+          each.read(
+              each.documents.ids(),
+              plan.through,
+              needsNoLimit ? IdQuery.ANY_SIZE : Math.clamp(mostBytes, 1, REPLY_BYTES / 2));
+          inspect(each);
+        });
+    readLarge(plan, budget - plan.bytes());
+    plan.collections.values().forEach(this::noteSizes);
+    List<Wanted> answered =
+        plan.wanted.stream().takeWhile(it -> it.lookup().answers(it.id())).toList();
+    long until =
+        answered.size() < plan.wanted.size()
+            // The first event is passed in any case; its delivery would look the document up.
+            ? Math.max(plan.wanted.get(answered.size()).place(), from + 1)
+            : events.place();
+    long bytes = plan.bytes();
+    bytes += examineDeletes(answered, budget - bytes);
+    return new LookupWindow(from, until, plan.collections, bytes, plan.events);
+  }
+
+  /** Leaves {@code events} at the first one that is not part of the window. */
+  private Plan plan(ReadAhead.Events events, long budget) {
+    Plan plan = new Plan();
+    boolean isFull = false;
+    for (EventFields event = events.next(); event != null && !isFull; event = events.next()) {
+      CollectionLookup lookup = add(plan, event, events.place());
+      isFull =
+          ++plan.events == MOST_EVENTS
+              || plan.shareBytes + plan.keyBytes >= budget
+              || (lookup != null && lookup.documents.size() == MOST_OF_COLLECTION);
+    }
+    return plan;
+  }
+
+  /** Returns null if the event needs no query. */
+  private @Nullable CollectionLookup add(Plan plan, EventFields event, long place) {
+    boolean hasDocument = event.fullType == BsonBytes.DOCUMENT && !event.slimmed;
+    if (event.splitAt != 0 || (hasDocument && positions.decidesByDocument())) {
+      return null;
+    }
+    Operation operation = event.operation();
+    if (operation == null
+        || !operation.isOnDocument()
+        || !options.operations().contains(operation)) {
+      return null;
+    }
+    CollectionId collection = CollectionId.of(event);
+    boolean needsDocument = rules.needsDocument(event);
+    CollectionLookup lookup = plan.collections.get(collection);
+    if (lookup == null) {
+      Namespace namespace = collection.namespace();
+      if (!isFollowed(namespace) || !(needsDocument || positions.isUndecided(namespace))) {
+        return null;
+      }
+      lookup = new CollectionLookup(reader, collection, event.clusterTime());
+      plan.collections.put(collection, lookup);
+    }
+    if (needsDocument) {
+      RawValue value = event.id();
+      String id = CanonicalKey.of(value);
+      if (lookup.documents.add(id, value)) {
+        plan.shareBytes += shareOf(lookup);
+        plan.keyBytes += KEY_BYTES + 3L * value.length();
+      }
+      plan.wanted.add(new Wanted(place, event, lookup, id));
+      plan.through = event.clusterTime();
+    }
+    return lookup;
+  }
+
+  private boolean isFollowed(Namespace namespace) {
+    if (included.size() == MOST_REMEMBERED) {
+      included.clear();
+    }
+    return included.computeIfAbsent(namespace, options.scope()::includes)
+        && (positions.isUndecided(namespace) || !positions.storesPositions(namespace));
+  }
+
+  private long shareOf(CollectionLookup lookup) {
+    return shares.getOrDefault(lookup.collection.namespace(), (long) FIRST_SHARE_BYTES);
+  }
+
+  private void noteSizes(CollectionLookup lookup) {
+    if (shares.size() == MOST_REMEMBERED) {
+      shares.clear();
+    }
+    long average = lookup.documents.averageBytes();
+    if (average > 0) {
+      shares.put(lookup.collection.namespace(), average * 3 / 2);
+    }
+  }
+
+  /** A document that was looked up usually shows that its collection stores no positions. */
+  private void inspect(CollectionLookup lookup) {
+    Namespace namespace = lookup.collection.namespace();
+    if (positions.isUndecided(namespace)) {
+      RawValue any = lookup.documents.any();
+      lookup.storesPositions =
+          positions.storesPositions(namespace, any == null ? null : any.toDocument());
+    }
+  }
+
+  /** Reads the documents that were too large for their share, in the order of their events. */
+  private void readLarge(Plan plan, long room) {
+    Map<CollectionLookup, Map<String, Wanted>> chosen = new LinkedHashMap<>();
+    long left = room;
+    for (Wanted each : plan.wanted) {
+      CollectionLookup lookup = each.lookup();
+      if (lookup.answers(each.id())
+          || chosen.getOrDefault(lookup, Map.of()).containsKey(each.id())) {
+        continue;
+      }
+      // Without a size, the reply was full before this document.
+      long size = lookup.documents.sizeOf(each.id()).orElse(Integer.MAX_VALUE);
+      left -= size;
+      if (left < 0 && each.place() != plan.wanted.getFirst().place()) {
+        break;
+      }
+      chosen.computeIfAbsent(lookup, any -> new HashMap<>()).put(each.id(), each);
+    }
+    requests.forEach(
+        List.copyOf(chosen.entrySet()),
+        each ->
+            each.getKey()
+                .read(List.copyOf(each.getValue().keySet()), plan.through, IdQuery.ANY_SIZE));
+  }
+
+  /**
+   * Asks ahead what the delivery of a delete needs to know if its {@code _id} still exists.
+   *
+   * @return the bytes of the documents that it read
+   */
+  private long examineDeletes(List<Wanted> events, long room) {
+    Map<CollectionLookup, List<Wanted>> doubtful = new LinkedHashMap<>();
+    for (Wanted each : events) {
+      if (rules.confirmsDeletes()
+          && each.event().operation() == Operation.DELETE
+          && !each.lookup().isRefused()
+          && found(each) != null) {
+        doubtful.computeIfAbsent(each.lookup(), any -> new ArrayList<>()).add(each);
+      }
+    }
+    List<Survivor> survivors =
+        requests.map(List.copyOf(doubtful.values()), WindowReader::survivors).stream()
+            .flatMap(List::stream)
+            .toList();
+    if (!rules.needsEarlierSurvivor() || survivors.isEmpty() || room <= 0) {
+      return 0;
+    }
+    int mostBytes = Math.clamp(room / survivors.size(), 1, REPLY_BYTES / 2);
+    AtomicLong bytes = new AtomicLong();
+    requests.forEach(survivors, each -> bytes.addAndGet(each.readAsOf(mostBytes)));
+    return bytes.get();
+  }
+
+  private record Survivor(Wanted delete, RawValue current) {
+    long readAsOf(int mostBytes) {
+      try {
+        return delete.lookup().readAsOf(delete.event(), delete.id(), current, mostBytes);
+      } catch (MongoCommandException e) {
+        MongoFailures.throwIfWorthRetrying(e);
+        // The delivery of this event asks again, and reports the error.
+        return 0;
+      }
+    }
+  }
+
+  private static List<Survivor> survivors(List<Wanted> deletes) {
+    List<Survivor> survivors = new ArrayList<>();
+    for (Wanted each : deletes) {
+      RawValue current =
+          LookupRules.survivor(each.event(), found(each), each.lookup()::hasUniqueIds);
+      if (current != null) {
+        survivors.add(new Survivor(each, current));
+      }
+    }
+    return survivors;
+  }
+
+  private static @Nullable RawValue found(Wanted wanted) {
+    return wanted.lookup().documents.document(wanted.id(), wanted.event().key());
+  }
+}
