@@ -1,6 +1,7 @@
 package dev.millrace.client;
 
 import dev.millrace.config.HttpConfig;
+import dev.millrace.model.MillraceException;
 import dev.millrace.settings.Secret;
 import java.io.IOException;
 import java.net.URI;
@@ -16,7 +17,12 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** A client for the HTTP API of another Millrace process. */
+/**
+ * A client for the HTTP API of another Millrace process. Its address is {@code host:port}, with
+ * {@code https://} before it if the process uses TLS.
+ *
+ * <p>A process that cannot be verified is not absent: each call then throws {@code MR-HTTP-TLS}.
+ */
 public final class RunningInstance {
   /** How long an instance works on a request before it answers that it continues. */
   public static final Duration REQUEST_TAKES = Duration.ofSeconds(30);
@@ -28,38 +34,65 @@ public final class RunningInstance {
   /** An instance takes its port first, and answers when its HTTP server has loaded. */
   private static final Duration STARTED_WITHIN = Duration.ofSeconds(30);
 
+  private static final int BAD_REQUEST = 400;
+  private static final String HTTPS = "https://";
+
   private final String address;
+  private final InstanceTls tls;
 
   /** Short after one timeout, so that a command waits long for a frozen process only once. */
   private volatile Duration answerWithin;
+
+  /** As {@link #quick}, for a caller that has no configuration. */
+  public RunningInstance(String address) {
+    this(address, new InstanceTls(Optional.empty()), ANSWERED_WITHIN);
+  }
+
+  private RunningInstance(String address, InstanceTls tls, Duration answerWithin) {
+    this.address = address;
+    this.tls = tls;
+    this.answerWithin = answerWithin;
+  }
 
   /**
    * For overviews and repeated polls: an instance that is starting or overloaded may count as
    * absent.
    *
-   * @param address as {@code host:port}
+   * @param own the caller's configuration, which decides whom it trusts
    */
-  public RunningInstance(String address) {
-    this(address, ANSWERED_WITHIN);
-  }
-
-  private RunningInstance(String address, Duration answerWithin) {
-    this.address = address;
-    this.answerWithin = answerWithin;
+  public static RunningInstance quick(String address, HttpConfig own) {
+    return new RunningInstance(address, new InstanceTls(own.tls()), ANSWERED_WITHIN);
   }
 
   /**
    * For decisions that depend on whether it runs: waits for an instance that is starting or
    * overloaded. A closed port still shows at once.
+   *
+   * @param own the caller's configuration, which decides whom it trusts
    */
-  public static RunningInstance patient(String address) {
-    return new RunningInstance(address, STARTED_WITHIN);
+  public static RunningInstance patient(String address, HttpConfig own) {
+    return new RunningInstance(address, new InstanceTls(own.tls()), STARTED_WITHIN);
   }
 
   /** Returns a client for the instance that runs this configuration on this machine. */
   public static RunningInstance of(HttpConfig http) {
     String host = http.host().equals(HttpConfig.ALL_INTERFACES) ? HttpConfig.LOOPBACK : http.host();
-    return patient((host.contains(":") ? "[" + host + "]" : host) + ":" + http.port());
+    return patient(address(http, host, http.port()), http);
+  }
+
+  /** The address of an instance with this configuration, at this host and port. */
+  public static String address(HttpConfig http, String host, int port) {
+    String scheme = http.tls().isPresent() ? HTTPS : "";
+    return scheme + (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
+  }
+
+  /** The URL of the instance at this address, without a slash at the end. */
+  public static String url(String address) {
+    return address.startsWith(HTTPS) ? address : "http://" + address;
+  }
+
+  private RunningInstance member(String at) {
+    return new RunningInstance(at, tls, STARTED_WITHIN);
   }
 
   public String address() {
@@ -86,6 +119,7 @@ public final class RunningInstance {
   /** Returns the leader of this instance's cluster if one is known, otherwise this instance. */
   public RunningInstance leading() {
     return cluster()
+        .filter(cluster -> !cluster.path("role").asString("").equals("leader"))
         .flatMap(cluster -> {
           String leader = cluster.path("leader").asString("");
           return cluster.path("members").values().stream()
@@ -94,7 +128,7 @@ public final class RunningInstance {
               .filter(http -> !http.isEmpty() && !http.equals(address))
               .findFirst();
         })
-        .map(RunningInstance::patient)
+        .map(this::member)
         .orElse(this);
   }
 
@@ -108,7 +142,7 @@ public final class RunningInstance {
         .filter(member -> !member.path("id").asString("").equals(self))
         .map(member -> member.path("http").asString(""))
         .filter(http -> !http.isEmpty())
-        .map(RunningInstance::patient)
+        .map(this::member)
         .toList();
   }
 
@@ -153,8 +187,11 @@ public final class RunningInstance {
     if (id().isEmpty()) {
       return Optional.empty();
     }
+    if (tls.config().isPresent() && !address.startsWith(HTTPS)) {
+      throw InstanceTls.unencrypted(address);
+    }
     HttpRequest.Builder request =
-        HttpRequest.newBuilder(URI.create("http://" + address + path))
+        HttpRequest.newBuilder(URI.create(url(address) + path))
             .timeout(DONE_WITHIN)
             .header("Content-Type", "application/json")
             .POST(
@@ -183,9 +220,7 @@ public final class RunningInstance {
   private Optional<JsonNode> get(String path) {
     try {
       HttpRequest request =
-          HttpRequest.newBuilder(URI.create("http://" + address + path))
-              .timeout(answerWithin)
-              .build();
+          HttpRequest.newBuilder(URI.create(url(address) + path)).timeout(answerWithin).build();
       return send(request)
           .filter(response -> response.statusCode() == 200)
           .map(response -> JsonMapper.shared().readTree(response.body()));
@@ -194,13 +229,28 @@ public final class RunningInstance {
     }
   }
 
+  /** With TLS, connecting includes the handshake, which waits for an instance that is starting. */
+  private HttpClient client() {
+    return address.startsWith(HTTPS)
+        ? HttpClient.newBuilder().sslContext(tls.context()).connectTimeout(answerWithin).build()
+        : HttpClient.newBuilder().connectTimeout(CONNECTED_WITHIN).build();
+  }
+
   private Optional<HttpResponse<String>> send(HttpRequest request) {
-    try (HttpClient client = HttpClient.newBuilder().connectTimeout(CONNECTED_WITHIN).build()) {
-      return Optional.of(client.send(request, HttpResponse.BodyHandlers.ofString()));
+    try (HttpClient client = client()) {
+      HttpResponse<String> response = client.send(request, HttpResponse.BodyHandlers.ofString());
+      if (response.statusCode() == BAD_REQUEST && told(response).code().equals(InstanceTls.CODE)) {
+        throw InstanceTls.missing(address);
+      }
+      return Optional.of(response);
     } catch (HttpTimeoutException e) {
       answerWithin = ANSWERED_WITHIN;
       return Optional.empty();
     } catch (IOException e) {
+      Optional<MillraceException> unverified = tls.failure(address, e);
+      if (unverified.isPresent()) {
+        throw unverified.get();
+      }
       return Optional.empty();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

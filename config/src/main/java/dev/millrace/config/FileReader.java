@@ -169,7 +169,8 @@ final class FileReader {
                 .text("host", "an address of this machine, such as 127.0.0.1 or 0.0.0.0")
                 .orElse(HttpConfig.LOOPBACK),
             section.value("port", Values::port, Values.PORT).orElse(HttpConfig.DEFAULT_PORT),
-            section.secret("token", Values::token, Values.TOKEN).or(() -> tokenOutside));
+            section.secret("token", Values::token, Values.TOKEN).or(() -> tokenOutside),
+            HttpsConfig.read(section));
     section.finish();
     return http;
   }

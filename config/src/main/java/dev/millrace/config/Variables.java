@@ -59,7 +59,7 @@ public final class Variables {
   /** HTTP on all interfaces, for whoever says all by variables runs in a container. */
   public HttpConfig http() {
     int port = value("HTTP_PORT", Values::port, Values.PORT).orElse(HttpConfig.DEFAULT_PORT);
-    return new HttpConfig(HttpConfig.ALL_INTERFACES, port, token());
+    return new HttpConfig(HttpConfig.ALL_INTERFACES, port, token(), HttpsConfig.read(this));
   }
 
   private Optional<Secret> token() {

@@ -14,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.eclipse.jetty.server.ConnectionFactory;
 import org.eclipse.jetty.server.HttpConfiguration;
 import org.eclipse.jetty.server.HttpConnectionFactory;
 import org.eclipse.jetty.server.Server;
@@ -98,6 +99,9 @@ public final class ControlServer implements AutoCloseable {
     threads.setDaemon(true);
     config.jetty.threadPool = threads;
     config.jetty.addConnector(this::connector);
+    if (listener.https().isPresent()) {
+      config.routes.before(Https::refusePlain);
+    }
     config.routes.get("/health", this::health);
     config.routes.get("/health/live", context -> Json.answer(context, Map.of("status", "UP")));
     config.routes.get("/health/ready", this::ready);
@@ -113,7 +117,12 @@ public final class ControlServer implements AutoCloseable {
 
   private ServerConnector connector(Server server, HttpConfiguration http) {
     http.setSendServerVersion(false);
-    ServerConnector connector = new ServerConnector(server, 1, 1, new HttpConnectionFactory(http));
+    ConnectionFactory[] protocols =
+        listener
+            .https()
+            .map(https -> https.protocols(http))
+            .orElseGet(() -> new ConnectionFactory[] {new HttpConnectionFactory(http)});
+    ServerConnector connector = new ServerConnector(server, 1, 1, protocols);
     try {
       connector.open(listener.channel());
     } catch (IOException e) {

@@ -31,6 +31,11 @@ public final class HttpCodes implements CodeSection {
             "The HTTP port is in use, or `http.host` is not an address of this machine.",
             "Choose another `http.port`. 0 takes a free one."),
         new Code(
+            "MR-HTTP-TLS",
+            Reaction.REFUSES,
+            "A file of `http.tls` cannot be used, a command cannot verify an instance's certificate, or only one side uses HTTPS.",
+            "Follow the message. Give commands the configuration that the instance was started with."),
+        new Code(
             "MR-HTTP-READ-ONLY",
             Reaction.REFUSES,
             "The running instance has no token, so its HTTP API is read-only.",

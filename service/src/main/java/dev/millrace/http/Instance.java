@@ -9,7 +9,7 @@ import java.util.function.Supplier;
  * This process, as others see it.
  *
  * @param id unique to it; kept with the term in the checkpoint store
- * @param address where its HTTP answers, {@code host:port}
+ * @param address where its HTTP answers, as {@link Listener#address}
  * @param cluster the instances that it is one of, as they are when asked; empty where it is alone
  */
 public record Instance(

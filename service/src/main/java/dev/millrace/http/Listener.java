@@ -1,6 +1,8 @@
 package dev.millrace.http;
 
+import dev.millrace.client.RunningInstance;
 import dev.millrace.config.HttpConfig;
+import dev.millrace.config.HttpsConfig;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import java.io.IOException;
@@ -9,6 +11,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.nio.channels.ServerSocketChannel;
+import java.util.Optional;
 
 /**
  * A port that is ours. Taken before anything else begins: whether it is free shows at once, its
@@ -20,8 +23,16 @@ public final class Listener implements AutoCloseable {
 
   private final ServerSocketChannel channel;
   private final InetSocketAddress bound;
+  private final HttpConfig http;
+  private final Optional<Https> https;
 
-  private Listener(ServerSocketChannel channel, InetSocketAddress bound) {
+  private Listener(
+      ServerSocketChannel channel,
+      InetSocketAddress bound,
+      HttpConfig http,
+      Optional<Https> https) {
+    this.http = http;
+    this.https = https;
     this.channel = channel;
     this.bound = bound;
   }
@@ -29,9 +40,11 @@ public final class Listener implements AutoCloseable {
   /**
    * Takes the port.
    *
-   * @throws MillraceException {@code MR-HTTP-PORT} when it is taken or is not ours to take
+   * @throws MillraceException {@code MR-HTTP-PORT} when it is taken or is not ours to take; {@code
+   *     MR-HTTP-TLS} if a file of HTTPS cannot be used
    */
   public static Listener bind(HttpConfig http) {
+    Optional<Https> https = http.tls().map(Https::new);
     InetSocketAddress wanted = new InetSocketAddress(http.host(), http.port());
     if (wanted.isUnresolved()) {
       throw Failure.fatal(
@@ -41,7 +54,7 @@ public final class Listener implements AutoCloseable {
       ServerSocketChannel channel = ServerSocketChannel.open();
       try {
         channel.bind(wanted, BACKLOG);
-        return new Listener(channel, (InetSocketAddress) channel.getLocalAddress());
+        return new Listener(channel, (InetSocketAddress) channel.getLocalAddress(), http, https);
       } catch (IOException e) {
         channel.close();
         throw e;
@@ -61,16 +74,28 @@ public final class Listener implements AutoCloseable {
     }
   }
 
-  /** Where others reach it, {@code host:port}. */
+  /** Where others reach it: {@code host:port}, with {@code https://} before it if it uses TLS. */
   public String address() {
-    return host(bound.getAddress()) + ":" + bound.getPort();
+    return addressAt(serverName().orElseGet(() -> host(bound.getAddress())));
   }
 
   /** For a browser on this machine. */
   public String url() {
     InetAddress at = bound.getAddress();
-    String host = at.isAnyLocalAddress() ? HttpConfig.LOOPBACK : bracketed(at);
-    return "http://" + host + ":" + bound.getPort() + "/";
+    String host = at.isAnyLocalAddress() ? HttpConfig.LOOPBACK : at.getHostAddress();
+    return RunningInstance.url(addressAt(serverName().orElse(host))) + "/";
+  }
+
+  private String addressAt(String host) {
+    return RunningInstance.address(http, host, bound.getPort());
+  }
+
+  private Optional<String> serverName() {
+    return http.tls().flatMap(HttpsConfig::serverName);
+  }
+
+  Optional<Https> https() {
+    return https;
   }
 
   boolean isOnLoopback() {
@@ -83,18 +108,13 @@ public final class Listener implements AutoCloseable {
 
   private static String host(InetAddress at) {
     if (!at.isAnyLocalAddress()) {
-      return bracketed(at);
+      return at.getHostAddress();
     }
     try {
-      return bracketed(InetAddress.getLocalHost());
+      return InetAddress.getLocalHost().getHostAddress();
     } catch (UnknownHostException e) {
       return HttpConfig.LOOPBACK;
     }
-  }
-
-  private static String bracketed(InetAddress address) {
-    String text = address.getHostAddress();
-    return text.contains(":") ? "[" + text + "]" : text;
   }
 
   @Override

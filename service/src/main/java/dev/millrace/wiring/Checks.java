@@ -72,10 +72,22 @@ public final class Checks {
       Listener.bind(http).close();
       return Finding.ok("port %d of %s is free".formatted(http.port(), http.host()));
     } catch (MillraceException e) {
+      return e.failure().code().equals("MR-HTTP-PORT")
+          ? taken(http, e)
+          : Finding.fault(e.failure());
+    }
+  }
+
+  private Finding taken(HttpConfig http, MillraceException inUse) {
+    try {
       return RunningInstance.of(http).pipelines().filter(this::isMine).isPresent()
           ? Finding.ok(
               "Millrace is already running with this configuration, on port " + http.port())
-          : Finding.fault(e.failure());
+          : Finding.fault(inUse.failure());
+    } catch (MillraceException unverified) {
+      String both =
+          inUse.failure().message() + ". If it is Millrace: " + unverified.failure().message();
+      return Finding.fault(Failure.fatal(inUse.failure().code(), both).failure());
     }
   }
 

@@ -5,6 +5,7 @@ import dev.millrace.checkpoint.mongo.MongoCheckpointStore;
 import dev.millrace.checkpoint.mongo.MongoRosterStore;
 import dev.millrace.config.CheckpointConfig;
 import dev.millrace.config.ClusterConfig;
+import dev.millrace.config.HttpConfig;
 import dev.millrace.config.LimitsConfig;
 import dev.millrace.config.MillraceConfig;
 import dev.millrace.config.PipelineConfig;
@@ -53,6 +54,11 @@ public final class Wiring {
 
   public Wiring(MillraceConfig config) {
     this.config = config;
+  }
+
+  /** Decides which certificates of other instances are accepted. */
+  public HttpConfig http() {
+    return config.http();
   }
 
   public PipelinePlan plan(PipelineConfig pipeline) {

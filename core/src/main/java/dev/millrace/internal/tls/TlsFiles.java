@@ -67,7 +67,7 @@ record TlsFiles(
     };
   }
 
-  private TrustManager[] trustManagers() throws IOException, GeneralSecurityException {
+  TrustManager[] trustManagers() throws IOException, GeneralSecurityException {
     if (trust instanceof Trust.Anyone) {
       return new TrustManager[] {new InsecureTrustManager()};
     }

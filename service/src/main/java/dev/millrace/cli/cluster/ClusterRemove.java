@@ -63,7 +63,8 @@ final class ClusterRemove implements Callable<Integer> {
     Collection<Instance> all = ClusterStatus.registered(wiring, cluster);
     Instance gone =
         all.stream().filter(one -> one.id().equals(id)).findFirst().orElseThrow(() -> unknown(all));
-    if (ClusterStatus.clusterView(gone, RunningInstance.patient(gone.http())).isPresent()) {
+    if (ClusterStatus.clusterView(gone, RunningInstance.patient(gone.http(), config.http()))
+        .isPresent()) {
       throw new CommandFailure(
           ExitCode.RUNNING,
           "MR-RUNNING",

@@ -11,6 +11,7 @@ import dev.millrace.config.MillraceConfig;
 import dev.millrace.ha.Roster;
 import dev.millrace.ha.Roster.Instance;
 import dev.millrace.ha.RosterStore;
+import dev.millrace.model.MillraceException;
 import dev.millrace.wiring.Wiring;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -51,8 +52,15 @@ final class ClusterStatus implements Callable<Integer> {
     rows.add(List.of("INSTANCE", "HTTP", "ADDRESS", "ELECTION", "LOG", "ROLE"));
     boolean leads = false;
     for (Instance member : registered(new Wiring(config), config.cluster().get())) {
-      Optional<JsonNode> clusterView = clusterView(member, new RunningInstance(member.http()));
-      String role = clusterView.map(it -> it.path("role").asString("")).orElse("no answer");
+      Optional<JsonNode> clusterView = Optional.empty();
+      String role;
+      try {
+        clusterView = clusterView(member, RunningInstance.quick(member.http(), config.http()));
+        role = clusterView.map(it -> it.path("role").asString("")).orElse("no answer");
+      } catch (MillraceException e) {
+        console.err().println(e.failure().code() + ": " + e.failure().message());
+        role = "not verified";
+      }
       leads |= role.equals("leader");
       rows.add(
           List.of(

@@ -39,6 +39,7 @@ public final class ExitCode {
           "MR-CONFORMANCE-DATABASES",
           "MR-CONFORMANCE-URI",
           "MR-HTTP-PORT",
+          "MR-HTTP-TLS",
           "MR-VERIFY-LOG",
           "MR-VERIFY-NOTHING",
           "MR-VERIFY-SCOPE");

@@ -3,6 +3,7 @@ package dev.millrace.cli.common;
 import dev.millrace.checkpoint.CheckpointStore.Owner;
 import dev.millrace.checkpoint.CheckpointStore.Stored;
 import dev.millrace.client.RunningInstance;
+import dev.millrace.config.HttpConfig;
 import java.util.Optional;
 import java.util.Set;
 
@@ -10,23 +11,30 @@ import java.util.Set;
 public final class PipelineOwners {
   private static final Set<String> OVER = Set.of("stopped", "ended");
 
-  private PipelineOwners() {}
+  private final HttpConfig own;
+
+  /**
+   * @param own the caller's configuration, which decides whom it trusts
+   */
+  public PipelineOwners(HttpConfig own) {
+    this.own = own;
+  }
 
   /** Returns the owner if the same process still answers at its stored address. */
-  public static Optional<Owner> running(Stored stored) {
+  public Optional<Owner> running(Stored stored) {
     return stored
         .owner()
         .filter(owner -> !owner.address().isEmpty())
         .filter(owner ->
-            RunningInstance.patient(owner.address())
+            RunningInstance.patient(owner.address(), own)
                 .id()
                 .filter(owner.instance()::equals)
                 .isPresent());
   }
 
   /** Whether the owner reports the pipeline as stopped or ended. */
-  public static boolean isOver(Owner owner, String pipeline) {
-    return RunningInstance.patient(owner.address())
+  public boolean isOver(Owner owner, String pipeline) {
+    return RunningInstance.patient(owner.address(), own)
         .pipelines()
         .filter(all ->
             all.values().stream()
@@ -36,9 +44,9 @@ public final class PipelineOwners {
   }
 
   /** Whether the owner answers and has not stopped the pipeline. */
-  public static boolean isMoving(Stored stored, String pipeline) {
+  public boolean isMoving(Stored stored, String pipeline) {
     return running(stored)
-        .flatMap(owner -> RunningInstance.patient(owner.address()).pipelines())
+        .flatMap(owner -> RunningInstance.patient(owner.address(), own).pipelines())
         .filter(all ->
             all.values().stream()
                 .filter(one -> one.path("name").asString("").equals(pipeline))

@@ -9,6 +9,7 @@ import dev.millrace.client.RunningInstance;
 import dev.millrace.client.RunningInstance.Response;
 import dev.millrace.config.LogConfig;
 import dev.millrace.config.MillraceConfig;
+import dev.millrace.model.MillraceException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -69,7 +70,14 @@ public abstract class RequestCommand implements Callable<Integer> {
   private boolean askFollowers(MillraceConfig config, String path) {
     boolean all = true;
     for (RunningInstance one : RunningInstance.of(config.http()).leading().others()) {
-      Optional<Response> response = one.ask(path, body(), config.http().token());
+      Optional<Response> response;
+      try {
+        response = one.ask(path, body(), config.http().token());
+      } catch (MillraceException unverified) {
+        all = false;
+        console.err().println(unverified.failure().code() + ": " + unverified.failure().message());
+        continue;
+      }
       if (response.isEmpty()) {
         console.out().println("follower %s does not answer".formatted(one.address()));
       } else if (response.get().isRefusal()) {

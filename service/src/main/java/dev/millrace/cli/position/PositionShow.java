@@ -43,22 +43,20 @@ final class PositionShow implements Callable<Integer> {
             : List.of(ConfigFileOptions.one(config, which.pipeline()));
     for (PipelineConfig pipeline : shown) {
       try (CheckpointStore store = new Wiring(config).store(pipeline)) {
-        print(pipeline, store.read());
+        print(pipeline, store.read(), new PipelineOwners(config.http()));
       }
     }
     return ExitCode.OK;
   }
 
-  private void print(PipelineConfig pipeline, Optional<Stored> stored) {
+  private void print(PipelineConfig pipeline, Optional<Stored> stored, PipelineOwners owners) {
     Optional<Checkpoint> checkpoint = stored.flatMap(Stored::checkpoint);
     console.out().println(pipeline.name());
     line("position", checkpoint.map(c -> PositionText.describe(c.position())).orElse("none"));
     stored.ifPresent(s -> line("term", s.term().toString()));
     checkpoint.map(Checkpoint::deployment).ifPresent(d -> line("deployment", d));
     checkpoint.map(Checkpoint::scope).ifPresent(s -> line("follows", s));
-    line(
-        "instance",
-        stored.flatMap(PipelineOwners::running).map(Owner::address).orElse("not running"));
+    line("instance", stored.flatMap(owners::running).map(Owner::address).orElse("not running"));
   }
 
   private void line(String label, String value) {

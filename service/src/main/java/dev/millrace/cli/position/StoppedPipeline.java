@@ -44,10 +44,9 @@ public final class StoppedPipeline implements AutoCloseable {
     CheckpointStore store = wiring.store(pipeline);
     try {
       Optional<Stored> stored = store.read();
+      PipelineOwners owners = new PipelineOwners(wiring.http());
       Optional<Owner> owner =
-          stored
-              .flatMap(PipelineOwners::running)
-              .filter(it -> !PipelineOwners.isOver(it, pipeline.name()));
+          stored.flatMap(owners::running).filter(it -> !owners.isOver(it, pipeline.name()));
       if (owner.isPresent()) {
         throw new CommandFailure(
             ExitCode.RUNNING,

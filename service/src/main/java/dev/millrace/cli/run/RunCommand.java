@@ -47,6 +47,11 @@ public final class RunCommand implements Callable<Integer> {
       List.of(
           "  HTTP_PORT  Port of the web page, health checks and HTTP API on all interfaces; 0 uses a free port. Default: 3000.",
           "  HTTP_TOKEN  Bearer token for HTTP requests that change something. Also used with a file that has no http.token. Default: none, the HTTP API is read-only.",
+          "  HTTP_TLS_CERTIFICATE  PEM file with the certificate for HTTPS. Default: none, HTTP is not encrypted.",
+          "  HTTP_TLS_KEY  PEM file with its key. Default: the file of the certificate.",
+          "  HTTP_TLS_KEY_PASSWORD  Password of an encrypted key. Default: none.",
+          "  HTTP_TLS_CA  PEM file with the authority of other instances' certificates. Default: the authorities of Java.",
+          "  HTTP_TLS_SERVER_NAME  Name in the certificate by which other machines call this instance. Default: its IP address.",
           "  RAFT_CLUSTER_SIZE  Number of instances: 1, or 3 to 9. Default: 3.",
           "  RAFT_CLUSTER_NAME  Name of the cluster. Default: the name of the stream.",
           "  RAFT_LOG_PATH  Folder for the id and the votes of this instance. Default: ~/.cache/millrace/raft.",

@@ -104,7 +104,7 @@ public final class StatusCommand implements Callable<Integer> {
         rows.add(
             List.of(
                 pipeline.name(),
-                found.isEmpty() ? "never started" : state(found.get()),
+                found.isEmpty() ? "never started" : state(found.get(), config),
                 checkpoint.map(c -> ClusterTime.iso(c.position().clusterTime())).orElse("-"),
                 checkpoint.map(c -> c.position().data()).orElse("-")));
       }
@@ -112,8 +112,9 @@ public final class StatusCommand implements Callable<Integer> {
     Table.print(rows, console.out());
   }
 
-  private static String state(Stored stored) {
-    return PipelineOwners.running(stored)
+  private static String state(Stored stored, MillraceConfig config) {
+    return new PipelineOwners(config.http())
+        .running(stored)
         .map(owner -> "running at " + owner.address())
         .orElse("not running");
   }

@@ -58,7 +58,7 @@ final class Comparison implements AutoCloseable {
               limiter.ofAllReads(wiring.changes(pipeline)),
               edits -> wiring.scope(pipeline, edits),
               tables,
-              stored -> PipelineOwners.isMoving(stored, pipeline.name()));
+              stored -> new PipelineOwners(wiring.http()).isMoving(stored, pipeline.name()));
       boolean drops = pipeline.source().operations().contains(Operation.DROP);
       return new Comparison(tables, store, new Verification(parts, drops, patience, progress));
     } catch (RuntimeException e) {

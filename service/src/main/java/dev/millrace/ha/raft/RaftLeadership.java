@@ -1,5 +1,6 @@
 package dev.millrace.ha.raft;
 
+import dev.millrace.client.RunningInstance;
 import dev.millrace.config.ClusterConfig;
 import dev.millrace.ha.ClusterView;
 import dev.millrace.ha.ClusterView.Member;
@@ -252,7 +253,8 @@ public final class RaftLeadership implements Leadership {
         .map(leader ->
             leader.id().equals(home.id())
                 ? "this instance is the new leader"
-                : "instance %s is the leader, at http://%s/".formatted(leader.id(), leader.http()))
+                : "instance %s is the leader, at %s/"
+                    .formatted(leader.id(), RunningInstance.url(leader.http())))
         .orElse("an election is in progress");
   }
 

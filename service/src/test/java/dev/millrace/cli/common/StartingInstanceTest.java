@@ -48,7 +48,9 @@ class StartingInstanceTest {
       Owner owner = new Owner("me", configured.address());
       Stored stored = new Stored(new Term(1), Optional.empty(), Optional.of(owner));
       Future<Optional<String>> id = threads.submit(configured::id);
-      Future<Optional<Owner>> running = threads.submit(() -> PipelineOwners.running(stored));
+      Future<Optional<Owner>> running =
+          threads.submit(
+              () -> new PipelineOwners(new HttpConfig(HttpConfig.LOOPBACK, 0)).running(stored));
       asked.await();
 
       // The start lasts until a poll that began after both requests has given up.

@@ -1,0 +1,64 @@
+package dev.millrace.http;
+
+import dev.millrace.config.HttpsConfig;
+import dev.millrace.internal.tls.Identity;
+import dev.millrace.internal.tls.TlsContexts;
+import dev.millrace.internal.tls.TlsFileException;
+import dev.millrace.internal.tls.Trust;
+import dev.millrace.model.Failure;
+import dev.millrace.model.MillraceException;
+import io.javalin.http.Context;
+import java.util.Optional;
+import javax.net.ssl.SSLContext;
+import org.eclipse.jetty.io.EndPoint;
+import org.eclipse.jetty.server.ConnectionFactory;
+import org.eclipse.jetty.server.DetectorConnectionFactory;
+import org.eclipse.jetty.server.HttpConfiguration;
+import org.eclipse.jetty.server.HttpConnectionFactory;
+import org.eclipse.jetty.server.SecureRequestCustomizer;
+import org.eclipse.jetty.server.SslConnectionFactory;
+import org.eclipse.jetty.util.ssl.SslContextFactory;
+
+/** TLS for the page and the API. Each new connection gets what the files hold at that moment. */
+final class Https {
+  private static final String CODE = "MR-HTTP-TLS";
+  private static final int BAD = 400;
+
+  private final SSLContext context;
+
+  /**
+   * @throws MillraceException {@code MR-HTTP-TLS} if a file cannot be used
+   */
+  Https(HttpsConfig files) {
+    Identity identity = new Identity(files.certificate(), files.key(), files.keyPassword());
+    try {
+      // Only commands need the authorities, but `run` and `check` should find a wrong file.
+      TlsContexts.client(Trust.of(files.ca()), Optional.empty());
+      context = TlsContexts.server(identity);
+    } catch (TlsFileException e) {
+      throw Failure.fatal(CODE, "cannot use the files of http.tls: " + e.getMessage(), e);
+    }
+  }
+
+  /** They also take connections without TLS, so that {@link #refusePlain} can say what is wrong. */
+  ConnectionFactory[] protocols(HttpConfiguration http) {
+    // Probes and commands call by an IP address. To check the name is the client's task.
+    http.addCustomizer(new SecureRequestCustomizer(false));
+    HttpConnectionFactory requests = new HttpConnectionFactory(http);
+    SslContextFactory.Server tls = new SslContextFactory.Server();
+    tls.setSslContext(context);
+    return new ConnectionFactory[] {
+      new DetectorConnectionFactory(new SslConnectionFactory(tls, requests.getProtocol())), requests
+    };
+  }
+
+  /** No redirect: a script would follow it, and go on sending its token in clear text first. */
+  static void refusePlain(Context request) {
+    if (request.req().getAttribute(EndPoint.SslSessionData.ATTRIBUTE) == null) {
+      Json.answer(
+          request,
+          new ChangeAnswer(BAD, CODE, "this port uses HTTPS: begin the address with https://"));
+      request.skipRemainingHandlers();
+    }
+  }
+}
