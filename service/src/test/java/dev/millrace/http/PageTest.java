@@ -396,7 +396,7 @@ class PageTest {
   void findsOneOfThousandsOfCollections() {
     shop.copy = collections(5_000);
     browser.open(listener.url());
-    sees("Collections: 5,000, 1 with an incomplete snapshot");
+    sees("Collections: 5,000 (1 with an incomplete snapshot)");
     sees("1–10 of 5,000");
     assertThat(column(0)).hasSize(10).startsWith("shop.tenant_3");
     browser.click("Next");

@@ -91,10 +91,10 @@ export class Collections {
 
   #title() {
     const { collections = 0, pending, suspended } = this.#summary;
-    setText($("summary", this.node), "Collections: " + [
-      count(Math.max(collections, this.#total)),
+    const trouble = [
       pending && count(pending) + " with an incomplete snapshot",
-      suspended && count(suspended) + " whose table rejects writes"].filter(Boolean).join(", "));
+      suspended && count(suspended) + " whose table rejects writes"].filter(Boolean).join(", ");
+    setText($("summary", this.node), `Collections: ${count(Math.max(collections, this.#total))}${trouble && ` (${trouble})`}`);
   }
 
   #show({ total, matching, from, collections }) {

@@ -14,7 +14,7 @@ const problemOf = p => p.state === "running" ? "" : p.detail;
 const SHORT_OPLOG_SECONDS = 4 * 3600;
 
 const FIGURES = [
-  ["Changes", p => count(p.events), "Changes and snapshot documents written to the target"],
+  ["Delivered", p => count(p.events), "Changes and snapshot documents written to the target"],
   ["Data written", p => bytes(p.bytes_out), "Bytes written to the target"],
   ["Queue", p => bytes(p.queue_bytes), "Bytes read from MongoDB that wait for delivery to the target"],
   ["Restarts", p => count(p.restarts), "Starts of the pipeline after its first start"],
