@@ -7,12 +7,14 @@ import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.table.Cell;
 import dev.millrace.table.ColumnRules;
+import dev.millrace.table.FieldRules;
 import dev.millrace.table.Row;
 import dev.millrace.table.TableOptions;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -37,12 +39,16 @@ final class Catalog {
   /** Statements kept open: some 10 KiB each, and a deployment may have ten thousand collections. */
   private static final int MAX_OPEN = 200;
 
+  /** Across a network, opening a table costs round trips, and an open one keeps no statements. */
+  private static final int MAX_OPEN_REMOTE = 2_000;
+
   /** How many attachments a message names. */
   private static final int SHOWN = 5;
 
   private final String database;
   private final Dialect dialect;
   private final Connection connection;
+  private final StatementQueue queue;
   private final TableOptions config;
 
   /** Of warnings before rows are deleted that another pipeline or a person wrote. */
@@ -53,6 +59,9 @@ final class Catalog {
 
   /** Tables that a person made and filled, and that a collection has since this start. */
   private final Set<String> foreign = new HashSet<>();
+
+  /** Those of them whose rows the open transaction has saved and deleted. */
+  private final Map<Namespace, String> emptied = new HashMap<>();
 
   /** Collections that are copied anew, as their tables are gone. */
   private final Set<Namespace> vanished = new HashSet<>();
@@ -73,6 +82,9 @@ final class Catalog {
 
   private final LongAdder mismatches = new LongAdder();
 
+  /** Those of the open transaction, which may be repeated. */
+  private final Map<Namespace, Long> newMismatches = new HashMap<>();
+
   /** Least recently used first. */
   private final Map<Namespace, Table> open = new LinkedHashMap<>(16, 0.75f, true);
 
@@ -88,6 +100,7 @@ final class Catalog {
     this.database = database.name();
     this.dialect = database.dialect();
     this.connection = connection;
+    this.queue = StatementQueue.of(connection);
     this.config = config;
     this.names = new TableNames(dialect, connection, config.name());
     this.warnings = new ColumnWarnings(database, this::fillBySnapshot);
@@ -174,7 +187,14 @@ final class Catalog {
         privateRows.opened(
             namespace, name, related.stream().anyMatch(HistoryTable.class::isInstance));
       }
-      table = new Table(connection, dialect, shape, fields, related, mismatches);
+      table =
+          new Table(
+              connection,
+              dialect,
+              shape,
+              fields,
+              related,
+              count -> newMismatches.merge(namespace, count, Long::sum));
       open.put(namespace, table);
     }
     return table;
@@ -280,6 +300,7 @@ final class Catalog {
     incomplete.remove(namespace);
     if (!table.isVersioned()) {
       if (foreign.remove(table.shape().name())) {
+        emptied.put(namespace, table.shape().name());
         save(table.shape(), TableRows.ALL);
       }
       removeAll(table, namespace, version, oneByOne);
@@ -353,7 +374,7 @@ final class Catalog {
     if (typed.isPresent()) {
       typed.get().make(namespace, name, cells(first));
     } else {
-      Queries.execute(
+      Queries.enqueue(
           connection,
           "CREATE TABLE %s (%s%s)"
               .formatted(
@@ -377,7 +398,7 @@ final class Catalog {
       typed.get().addOwnColumns(name);
     }
     if (config.softDeletes() && !columns.marking()) {
-      Queries.execute(
+      Queries.enqueue(
           connection,
           "ALTER TABLE %s ADD COLUMN deleted_at %s"
               .formatted(dialect.quoted(name), dialect.instantType()));
@@ -441,7 +462,7 @@ final class Catalog {
     dropRelated(namespace, name.get(), version);
     List<String> attached = attachments(name.get());
     if (attached.isEmpty()) {
-      Queries.execute(connection, "DROP TABLE IF EXISTS " + dialect.quoted(name.get()));
+      Queries.enqueue(connection, "DROP TABLE IF EXISTS " + dialect.quoted(name.get()));
       if (typed.isPresent()) {
         typed.get().forget(name.get());
       }
@@ -545,11 +566,15 @@ final class Catalog {
    * @param tables of the pipeline's collections
    */
   void settingsChanged(ColumnRules before, Map<Namespace, String> tables) throws SQLException {
-    for (Map.Entry<Namespace, String> entry : tables.entrySet()) {
-      if (typed.isPresent() && !vanished.contains(entry.getKey())) {
-        typed.get().settingsChanged(entry.getKey(), entry.getValue(), before.of(entry.getKey()));
-      }
-    }
+    queue.together(
+        tables.entrySet(),
+        entry -> {
+          if (typed.isPresent() && !vanished.contains(entry.getKey())) {
+            typed
+                .get()
+                .settingsChanged(entry.getKey(), entry.getValue(), before.of(entry.getKey()));
+          }
+        });
   }
 
   /** Warns of rows from before a field became private. */
@@ -580,14 +605,32 @@ final class Catalog {
     }
 
     typed.get().noteCurrentRelated(tables);
+    Set<List<String>> named = new HashSet<>();
+    new RelatedTables(dialect, connection)
+        .all()
+        .forEach(it -> named.add(List.of(it.table(), it.path())));
+    List<Map.Entry<Namespace, String>> complete = new ArrayList<>();
     for (Map.Entry<Namespace, String> entry : tables.entrySet()) {
-      Namespace namespace = entry.getKey();
-      // One that rejects writes is suspended when the next row comes, not here.
-      if (typed.get().rules(namespace).hasRelatedTables()
-          && !vanished.contains(namespace)
-          && dialect.columns(connection, entry.getValue()).isPresent()) {
-        table(namespace);
+      FieldRules rules = typed.get().rules(entry.getKey());
+      if (!rules.hasRelatedTables() || vanished.contains(entry.getKey())) {
+        continue;
       }
+      String table = entry.getValue();
+      if (rules.childTables().stream().allMatch(path -> named.contains(List.of(table, path)))
+          && (!rules.history() || named.contains(List.of(table, RelatedTables.HISTORY)))) {
+        complete.add(entry);
+      } else {
+        // One after the other, because two new tables can ask for the same name.
+        openIfWritable(entry.getKey(), table);
+      }
+    }
+    queue.together(complete, entry -> openIfWritable(entry.getKey(), entry.getValue()));
+  }
+
+  /** A table that rejects writes is suspended when the next row comes, not here. */
+  private void openIfWritable(Namespace namespace, String name) throws SQLException {
+    if (dialect.columns(connection, name).isPresent()) {
+      table(namespace);
     }
   }
 
@@ -612,7 +655,7 @@ final class Catalog {
     }
     if (!dialect.exists(connection, next) && attachments(name).isEmpty()) {
       dropRelated(from, name, version);
-      Queries.execute(connection, dialect.renaming(name, next));
+      Queries.enqueue(connection, dialect.renaming(name, next));
       if (typed.isPresent()) {
         typed.get().rename(name, next);
       }
@@ -627,7 +670,7 @@ final class Catalog {
   }
 
   private void closeEldest() throws SQLException {
-    if (open.size() >= MAX_OPEN) {
+    if (open.size() >= (queue.canHold() ? MAX_OPEN_REMOTE : MAX_OPEN)) {
       Iterator<Table> tables = open.values().iterator();
       Table eldest = tables.next();
       tables.remove();
@@ -648,13 +691,15 @@ final class Catalog {
    */
   Set<Namespace> altered() throws SQLException {
     Set<Namespace> found = new LinkedHashSet<>();
-    for (Map.Entry<Namespace, Table> entry : open.entrySet()) {
-      TableShape shape = entry.getValue().shape();
-      Optional<OptionalColumns> now = dialect.columns(connection, shape.name());
-      if (now.isPresent() && !now.get().equals(shape.columns())) {
-        found.add(entry.getKey());
-      }
-    }
+    queue.together(
+        open.entrySet(),
+        entry -> {
+          TableShape shape = entry.getValue().shape();
+          Optional<OptionalColumns> now = dialect.columns(connection, shape.name());
+          if (now.isPresent() && !now.get().equals(shape.columns())) {
+            found.add(entry.getKey());
+          }
+        });
     return found;
   }
 
@@ -668,29 +713,35 @@ final class Catalog {
 
   /** What the transaction made is there to stay: should it vanish, it is news again. */
   void committed() {
+    newMismatches.values().forEach(mismatches::add);
+    newMismatches.clear();
+    emptied.clear();
     vanished.removeAll(madeAgain);
     madeAgain.clear();
   }
 
   /** After a part of the transaction that was undone, which was about these collections. */
   void forget(Set<Namespace> names) {
-    Map<Namespace, String> others = new LinkedHashMap<>(incomplete);
-    others.keySet().removeAll(names);
-    forget();
-    incomplete.putAll(others);
-  }
-
-  /** After a transaction that was rolled back, with all that it had made. */
-  void forget() {
-    incomplete.clear();
-    madeAgain.clear();
-    for (Table table : open.values()) {
+    incomplete.keySet().removeAll(names);
+    madeAgain.removeAll(names);
+    newMismatches.keySet().removeAll(names);
+    for (Namespace name : names) {
+      Optional.ofNullable(emptied.remove(name)).ifPresent(foreign::add);
       try {
-        table.close();
+        close(name);
       } catch (SQLException e) {
         LOG.trace("closing statements", e);
       }
     }
-    open.clear();
+  }
+
+  /** After a transaction that was rolled back, with all that it had made. */
+  void forget() {
+    Set<Namespace> all = new HashSet<>(open.keySet());
+    all.addAll(emptied.keySet());
+    forget(all);
+    incomplete.clear();
+    madeAgain.clear();
+    newMismatches.clear();
   }
 }

@@ -7,7 +7,6 @@ import dev.millrace.table.FieldRules;
 import dev.millrace.table.Item;
 import dev.millrace.table.Row;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -30,7 +29,7 @@ final class ChildTables implements RelatedRows {
   static final String POSITION = "position";
   private static final List<String> OWN = List.of(PARENT, POSITION, TableShape.MISMATCHES);
 
-  private static final int ROWS_AT_ONCE = 1_000;
+  private static final int ROWS_AT_ONCE = 5_000;
 
   private final Connection connection;
   private final Dialect dialect;
@@ -92,7 +91,7 @@ final class ChildTables implements RelatedRows {
 
   private void make(String name, List<FieldColumn> columns) throws SQLException {
     ColumnValues values = dialect.columnValues();
-    Queries.execute(
+    Queries.enqueue(
         connection,
         "CREATE TABLE %s (%s %s NOT NULL, %s INTEGER NOT NULL, %s%s %s, PRIMARY KEY (%s, %s))"
             .formatted(
@@ -112,7 +111,6 @@ final class ChildTables implements RelatedRows {
   @Override
   public void dropped(String version) throws SQLException {
     for (Child child : children) {
-      child.close();
       drop(child);
     }
   }
@@ -123,10 +121,10 @@ final class ChildTables implements RelatedRows {
         Stream.concat(OWN.stream(), catalog.of(child.name).stream().map(FieldColumn::name))
             .toList();
     if (!dialect.attachments(connection, child.name, own).isEmpty()) {
-      Queries.execute(connection, "DELETE FROM " + dialect.quoted(child.name));
+      Queries.enqueue(connection, "DELETE FROM " + dialect.quoted(child.name));
       return;
     }
-    Queries.execute(connection, "DROP TABLE " + dialect.quoted(child.name));
+    Queries.enqueue(connection, "DROP TABLE " + dialect.quoted(child.name));
     catalog.remove(child.name);
     RelatedTables related = new RelatedTables(dialect, connection);
     Optional<RelatedTables.Related> known = related.of(parent.name(), child.path);
@@ -182,17 +180,12 @@ final class ChildTables implements RelatedRows {
   @Override
   public void removing(String condition, String version) throws SQLException {
     for (Child child : children) {
-      try (PreparedStatement delete =
-          connection.prepareStatement(
-              "DELETE FROM %s WHERE %s IN (SELECT id FROM %s WHERE %s)"
-                  .formatted(
-                      dialect.quoted(child.name),
-                      PARENT,
-                      dialect.quoted(parent.name()),
-                      condition))) {
-        delete.setString(1, version);
-        delete.executeUpdate();
-      }
+      Queries.enqueue(
+          connection,
+          "DELETE FROM %s WHERE %s IN (SELECT id FROM %s WHERE %s)"
+              .formatted(
+                  dialect.quoted(child.name), PARENT, dialect.quoted(parent.name()), condition),
+          version);
     }
   }
 
@@ -236,7 +229,7 @@ final class ChildTables implements RelatedRows {
   @Override
   public void replaced(String version) throws SQLException {
     for (Child child : children) {
-      Queries.execute(
+      Queries.enqueue(
           connection,
           "DELETE FROM %s AS child WHERE NOT EXISTS (SELECT 1 FROM %s AS held WHERE held.id = child.%s%s)"
               .formatted(
@@ -248,20 +241,17 @@ final class ChildTables implements RelatedRows {
   }
 
   @Override
-  public void close() throws SQLException {
-    for (Child child : children) {
-      child.close();
-    }
+  public void close() {
+    // Has no statement open.
   }
 
-  /** One of them, with the statement that adds rows. */
+  /** One of them. */
   private final class Child {
     private final String path;
     private final String name;
     private List<FieldColumn> columns = List.of();
     private TableColumns table;
     private FieldValues values = new FieldValues(dialect.columnValues(), List.of());
-    private @Nullable PreparedStatement insert;
 
     Child(String path, String name) throws SQLException {
       this.path = path;
@@ -275,13 +265,6 @@ final class ChildTables implements RelatedRows {
       values = new FieldValues(dialect.columnValues(), columns);
     }
 
-    void close() throws SQLException {
-      if (insert != null) {
-        insert.close();
-        insert = null;
-      }
-    }
-
     void delete(Collection<String> ids) throws SQLException {
       ManyIds.update(
           connection, "DELETE FROM " + dialect.quoted(name) + " WHERE " + PARENT + " IN", ids);
@@ -289,19 +272,19 @@ final class ChildTables implements RelatedRows {
 
     void replace(Map<String, Row> rows) throws SQLException {
       delete(rows.keySet());
-      if (insert == null) {
-        insert = connection.prepareStatement(insertSql());
-      }
-      int added = 0;
+      List<ElementRow> some = new ArrayList<>();
       for (Map.Entry<String, Row> entry : rows.entrySet()) {
         for (Item item : items(entry.getValue())) {
-          add(insert, entry.getKey(), item);
-          if (++added % ROWS_AT_ONCE == 0) {
-            insert.executeBatch();
+          some.add(new ElementRow(entry.getKey(), item.position(), values.of(item.cells())));
+          if (some.size() == ROWS_AT_ONCE) {
+            dialect.insertElements(connection, name, columns, some);
+            some = new ArrayList<>();
           }
         }
       }
-      insert.executeBatch();
+      if (!some.isEmpty()) {
+        dialect.insertElements(connection, name, columns, some);
+      }
       review.written(table, values);
     }
 
@@ -320,54 +303,24 @@ final class ChildTables implements RelatedRows {
               .toList();
       ColumnPlan plan = planner.plan(table, cells, table.isEmpty());
       if (!plan.isEmpty()) {
-        close();
         review.added(table, plan, plan.fields().isEmpty() ? List.of() : extend(plan.fields()));
         look();
       }
     }
 
     private List<FieldColumn> extend(Map<String, ColumnType> fields) throws SQLException {
-      Queries.execute(connection, dialect.waitingBriefly());
+      Queries.enqueue(connection, dialect.waitingBriefly());
       List<FieldColumn> added =
           new NewColumns(dialect, rules, path + ".").columns(fields, catalog.takenNames(name));
       if (table.isEmpty()
           && !TableRows.isAny(connection, dialect.quoted(name), PARENT + " IS NOT NULL")
           && dialect.attachments(connection, name, OWN).isEmpty()) {
-        Queries.execute(connection, "DROP TABLE " + dialect.quoted(name));
+        Queries.enqueue(connection, "DROP TABLE " + dialect.quoted(name));
         make(name, added);
       } else {
         catalog.extend(name, added);
       }
       return added;
-    }
-
-    private void add(PreparedStatement statement, String id, Item item) throws SQLException {
-      FieldValues.Fitted row = values.of(item.cells());
-      int next = 1;
-      statement.setString(next++, id);
-      statement.setInt(next++, item.position());
-      for (int i = 0; i < columns.size(); i++) {
-        dialect.columnValues().set(statement, next++, columns.get(i).type(), row.stored()[i]);
-      }
-      statement.setString(next, row.mismatches());
-      statement.addBatch();
-    }
-
-    private String insertSql() {
-      ColumnValues values = dialect.columnValues();
-      StringBuilder names = new StringBuilder(PARENT + ", " + POSITION);
-      StringBuilder parameters = new StringBuilder("?, ?");
-      for (FieldColumn column : columns) {
-        names.append(", ").append(dialect.quotedColumn(column.name()));
-        parameters.append(", ").append(values.parameter(column.type()));
-      }
-      return "INSERT INTO %s (%s, %s) VALUES (%s, %s)"
-          .formatted(
-              dialect.quoted(name),
-              names,
-              TableShape.MISMATCHES,
-              parameters,
-              values.mismatchesParameter());
     }
   }
 }

@@ -2,11 +2,11 @@ package dev.millrace.sql;
 
 import dev.millrace.table.ColumnType;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -54,23 +54,18 @@ final class ColumnCatalog {
     }
   }
 
-  private PreparedStatement prepare(String sql) throws SQLException {
-    return connection.prepareStatement(sql.formatted(dialect.quoted(NAME)));
+  private String sql(String template) {
+    return template.formatted(dialect.quoted(NAME));
   }
 
   /** The table's columns, in their order. */
   List<FieldColumn> of(String table) throws SQLException {
     List<FieldColumn> columns = new ArrayList<>();
-    try (PreparedStatement select =
-        prepare(
-            "SELECT field_path, column_name, type FROM %s WHERE table_name = ? ORDER BY position")) {
-      select.setString(1, table);
-      try (ResultSet row = select.executeQuery()) {
-        while (row.next()) {
-          columns.add(column(row));
-        }
-      }
-    }
+    Queries.select(
+        connection,
+        sql("SELECT field_path, column_name, type FROM %s WHERE table_name = ? ORDER BY position"),
+        row -> columns.add(column(row)),
+        table);
     return columns;
   }
 
@@ -83,14 +78,10 @@ final class ColumnCatalog {
   Map<String, List<FieldColumn>> all() throws SQLException {
     Map<String, List<FieldColumn>> all = new TreeMap<>();
     if (dialect.exists(connection, NAME)) {
-      try (PreparedStatement select =
-              prepare(
-                  "SELECT field_path, column_name, type, table_name FROM %s ORDER BY position");
-          ResultSet row = select.executeQuery()) {
-        while (row.next()) {
-          all.computeIfAbsent(row.getString(4), any -> new ArrayList<>()).add(column(row));
-        }
-      }
+      Queries.select(
+          connection,
+          sql("SELECT field_path, column_name, type, table_name FROM %s ORDER BY position"),
+          row -> all.computeIfAbsent(row.getString(4), any -> new ArrayList<>()).add(column(row)));
     }
     return all;
   }
@@ -107,22 +98,20 @@ final class ColumnCatalog {
   /** As {@link #of}, with the notes. Only after {@link #create}. */
   List<Entry> entries(String table) throws SQLException {
     List<Entry> entries = new ArrayList<>();
-    try (PreparedStatement select =
-        prepare(
-            "SELECT field_path, column_name, type, is_map, is_missing, private_paths FROM %s WHERE table_name = ? ORDER BY position")) {
-      select.setString(1, table);
-      try (ResultSet row = select.executeQuery()) {
-        while (row.next()) {
-          String paths = row.getString(6);
-          entries.add(
-              new Entry(
-                  row.getBoolean(4) ? column(row).asMap() : column(row),
-                  row.getBoolean(5),
-                  Optional.ofNullable(paths).map(it -> dialect.original(it).lines().toList())));
-        }
-      }
-    }
+    Queries.select(
+        connection,
+        sql(
+            "SELECT field_path, column_name, type, is_map, is_missing, private_paths FROM %s WHERE table_name = ? ORDER BY position"),
+        row -> entries.add(entry(row)),
+        table);
     return entries;
+  }
+
+  private Entry entry(ResultSet row) throws SQLException {
+    return new Entry(
+        row.getBoolean(4) ? column(row).asMap() : column(row),
+        row.getBoolean(5),
+        Optional.ofNullable(row.getString(6)).map(it -> dialect.original(it).lines().toList()));
   }
 
   /**
@@ -156,33 +145,38 @@ final class ColumnCatalog {
   }
 
   private void set(String table, String field, String note, Object value) throws SQLException {
-    try (PreparedStatement update =
-        prepare("UPDATE %s SET " + note + " = ? WHERE table_name = ? AND field_path = ?")) {
-      update.setObject(1, value);
-      update.setString(2, table);
-      update.setString(3, dialect.storable(field));
-      update.executeUpdate();
-    }
+    Queries.enqueue(
+        connection,
+        sql("UPDATE %s SET " + note + " = ? WHERE table_name = ? AND field_path = ?"),
+        value,
+        table,
+        dialect.storable(field));
   }
 
   /**
    * @param position of the first of them
    */
   void add(String table, List<FieldColumn> columns, int position) throws SQLException {
-    try (PreparedStatement insert =
-        prepare(
-            "INSERT INTO %s (table_name, field_path, column_name, type, position, private_paths) VALUES (?, ?, ?, ?, ?, '')")) {
-      int next = position;
-      for (FieldColumn column : columns) {
-        insert.setString(1, table);
-        insert.setString(2, dialect.storable(column.field()));
-        insert.setString(3, column.name());
-        insert.setString(4, column.type().word());
-        insert.setInt(5, next++);
-        insert.addBatch();
-      }
-      insert.executeBatch();
+    if (columns.isEmpty()) {
+      return;
     }
+    List<Object> values = new ArrayList<>();
+    int next = position;
+    for (FieldColumn column : columns) {
+      Collections.addAll(
+          values,
+          table,
+          dialect.storable(column.field()),
+          column.name(),
+          column.type().word(),
+          next++);
+    }
+    Queries.enqueue(
+        connection,
+        sql(
+                "INSERT INTO %s (table_name, field_path, column_name, type, position, private_paths) VALUES ")
+            + String.join(", ", Collections.nCopies(columns.size(), "(?, ?, ?, ?, ?, '')")),
+        values.toArray());
   }
 
   /** The column has this type now. */
@@ -192,19 +186,13 @@ final class ColumnCatalog {
 
   void rename(String table, String name) throws SQLException {
     remove(name);
-    try (PreparedStatement update = prepare("UPDATE %s SET table_name = ? WHERE table_name = ?")) {
-      update.setString(1, name);
-      update.setString(2, table);
-      update.executeUpdate();
-    }
+    Queries.enqueue(
+        connection, sql("UPDATE %s SET table_name = ? WHERE table_name = ?"), name, table);
   }
 
   /** The table is gone, or has none of these columns. */
   void remove(String table) throws SQLException {
-    try (PreparedStatement delete = prepare("DELETE FROM %s WHERE table_name = ?")) {
-      delete.setString(1, table);
-      delete.executeUpdate();
-    }
+    Queries.enqueue(connection, sql("DELETE FROM %s WHERE table_name = ?"), table);
   }
 
   /** As {@link #of}, without those that a person dropped. */
@@ -241,24 +229,18 @@ final class ColumnCatalog {
 
   /** As {@link #extend}, in place of what is noted of these fields; older columns stay. */
   void replace(String table, List<FieldColumn> columns) throws SQLException {
-    try (PreparedStatement delete =
-        prepare("DELETE FROM %s WHERE table_name = ? AND field_path = ?")) {
-      for (FieldColumn column : columns) {
-        delete.setString(1, table);
-        delete.setString(2, dialect.storable(column.field()));
-        delete.addBatch();
-      }
-      delete.executeBatch();
-    }
+    ManyIds.update(
+        connection,
+        sql("DELETE FROM %s WHERE table_name = ? AND field_path IN"),
+        columns.stream().map(it -> dialect.storable(it.field())).toList(),
+        table);
     extend(table, columns);
   }
 
   /** Gives a table these columns too. */
   void extend(String table, List<FieldColumn> columns) throws SQLException {
-    try (Statement statement = connection.createStatement()) {
-      for (String sql : dialect.adding(table, columns.stream().map(this::definition).toList())) {
-        statement.execute(sql);
-      }
+    for (String sql : dialect.adding(table, columns.stream().map(this::definition).toList())) {
+      Queries.enqueue(connection, sql);
     }
     add(table, columns, of(table).size());
   }

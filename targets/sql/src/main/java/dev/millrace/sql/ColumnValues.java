@@ -1,10 +1,8 @@
 package dev.millrace.sql;
 
 import dev.millrace.table.ColumnType;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Types;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -33,27 +31,6 @@ public interface ColumnValues {
   default int columnsWithRoom(List<FieldColumn> columns, @Nullable Object[] stored) {
     return stored.length;
   }
-
-  /** A parameter of an INSERT for such a column, which {@link #set} sets. */
-  String parameter(ColumnType type);
-
-  /**
-   * Sets a parameter.
-   *
-   * @param stored as {@link #stored} returns it
-   */
-  default void set(PreparedStatement statement, int at, ColumnType type, @Nullable Object stored)
-      throws SQLException {
-    if (stored == null) {
-      // Always of one type, or the server prepares the statement again for each row.
-      statement.setNull(at, type.isBytes() ? Types.BINARY : Types.VARCHAR);
-    } else {
-      statement.setObject(at, stored);
-    }
-  }
-
-  /** A parameter of an INSERT for the fields whose values did not fit, as a JSON array. */
-  String mismatchesParameter();
 
   /** What a query selects for {@link #read}. */
   String selected(FieldColumn column);

@@ -5,7 +5,6 @@ import dev.millrace.model.ClusterTime;
 import dev.millrace.model.CommitPoint;
 import dev.millrace.table.RowVersion;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.Statement;
 
@@ -67,15 +66,13 @@ final class CommitTable {
       return;
     }
     mayHold = false;
-    try (PreparedStatement update =
-        connection.prepareStatement(
-            "UPDATE %s SET consistent = ?, reason = ? WHERE pipeline = ? AND consistent"
-                .formatted(table()))) {
-      update.setBoolean(1, false);
-      update.setString(2, reason);
-      update.setString(3, pipeline);
-      update.executeUpdate();
-    }
+    Queries.enqueue(
+        connection,
+        "UPDATE %s SET consistent = ?, reason = ? WHERE pipeline = ? AND consistent"
+            .formatted(table()),
+        false,
+        reason,
+        pipeline);
   }
 
   /**
@@ -83,28 +80,26 @@ final class CommitTable {
    */
   void write(Connection connection, CommitPoint point, long deadLetters) throws SQLException {
     mayHold = point.consistent();
-    try (PreparedStatement upsert =
-        connection.prepareStatement(
-            """
-            INSERT INTO %s
-              (pipeline, committed_at, cluster_time, consistent, reason, excluded, dead_letters)
-            VALUES (?, %s, ?, ?, ?, ?, ?)
-            ON CONFLICT (pipeline) DO UPDATE SET
-              committed_at = excluded.committed_at, cluster_time = excluded.cluster_time,
-              consistent = excluded.consistent, reason = excluded.reason,
-              excluded = excluded.excluded, dead_letters = excluded.dead_letters
-            """
-                .formatted(table(), dialect.instant()))) {
-      boolean any = point.time() != ClusterTime.NONE;
-      upsert.setString(1, pipeline);
-      upsert.setString(2, any ? ClusterTime.iso(point.time()) : null);
-      upsert.setString(3, any ? RowVersion.digits(point.time()) : null);
-      upsert.setBoolean(4, point.consistent());
-      upsert.setString(5, dialect.storable(point.reason()));
-      upsert.setString(6, dialect.storable(excluded(point)));
-      upsert.setLong(7, deadLetters);
-      upsert.executeUpdate();
-    }
+    boolean any = point.time() != ClusterTime.NONE;
+    Queries.enqueue(
+        connection,
+        """
+        INSERT INTO %s
+          (pipeline, committed_at, cluster_time, consistent, reason, excluded, dead_letters)
+        VALUES (?, %s, ?, ?, ?, ?, ?)
+        ON CONFLICT (pipeline) DO UPDATE SET
+          committed_at = excluded.committed_at, cluster_time = excluded.cluster_time,
+          consistent = excluded.consistent, reason = excluded.reason,
+          excluded = excluded.excluded, dead_letters = excluded.dead_letters
+        """
+            .formatted(table(), dialect.instant()),
+        pipeline,
+        any ? ClusterTime.iso(point.time()) : null,
+        any ? RowVersion.digits(point.time()) : null,
+        point.consistent(),
+        dialect.storable(point.reason()),
+        dialect.storable(excluded(point)),
+        deadLetters);
   }
 
   private static String excluded(CommitPoint point) {

@@ -8,13 +8,14 @@ import dev.millrace.model.Namespace;
 import dev.millrace.table.Row;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Stores a pipeline's dead letters in {@code millrace_dead_letters}. */
 final class DeadLetters extends DeadLetterRules<Connection, SQLException> {
@@ -88,94 +89,92 @@ final class DeadLetters extends DeadLetterRules<Connection, SQLException> {
         WHERE excluded.version >= held.version
         """
             .formatted(table(), dialect.instant());
-    try (PreparedStatement upsert = connection.prepareStatement(sql)) {
-      for (DeadLetter letter : letters) {
-        bindReasonAndKey(upsert, letter);
-        upsert.setString(8, letter.version());
-        upsert.setString(9, letter.at());
-        upsert.addBatch();
-      }
-      upsert.executeBatch();
-    }
+    StatementQueue.of(connection)
+        .addAll(sql, letters.stream().map(it -> reasonAndKey(it, it.version(), it.at())).toList());
   }
 
   @Override
   protected void updateReasons(Connection connection, List<DeadLetter> letters)
       throws SQLException {
-    try (PreparedStatement update =
-        prepare(
-            connection, "UPDATE %s SET code = ?, reason = ?, document = ? WHERE %s AND id = ?")) {
-      for (DeadLetter letter : letters) {
-        bindReasonAndKey(update, letter);
-        update.addBatch();
-      }
-      update.executeBatch();
-    }
+    StatementQueue.of(connection)
+        .addAll(
+            sql("UPDATE %s SET code = ?, reason = ?, document = ? WHERE %s AND id = ?"),
+            letters.stream().map(it -> reasonAndKey(it)).toList());
   }
 
   @Override
   protected boolean delete(Connection connection, Namespace collection, Collection<String> ids)
       throws SQLException {
-    try (PreparedStatement delete = prepare(connection, "DELETE FROM %s WHERE %s AND id = ?")) {
-      for (String id : ids) {
-        bindCollection(delete, 1, collection);
-        delete.setString(4, id);
-        delete.addBatch();
-      }
-      delete.executeBatch();
-      // The recount also notices dead letters that the user has deleted from the table.
-      return true;
-    }
+    ManyIds.update(
+        connection,
+        sql("DELETE FROM %s WHERE %s AND id IN"),
+        ids,
+        pipeline,
+        database(collection),
+        name(collection));
+    // The recount also notices dead letters that the user has deleted from the table.
+    return true;
   }
 
   @Override
   protected void deleteAll(Connection connection, Namespace collection) throws SQLException {
-    try (PreparedStatement delete = prepare(connection, "DELETE FROM %s WHERE %s")) {
-      bindCollection(delete, 1, collection);
-      delete.executeUpdate();
-    }
+    Queries.enqueue(
+        connection,
+        sql("DELETE FROM %s WHERE %s"),
+        pipeline,
+        database(collection),
+        name(collection));
   }
 
   @Override
   protected void deleteOlder(Connection connection, Namespace collection, String version)
       throws SQLException {
-    try (PreparedStatement delete =
-        prepare(connection, "DELETE FROM %s WHERE %s AND version < ?")) {
-      bindCollection(delete, 1, collection);
-      delete.setString(4, version);
-      delete.executeUpdate();
-    }
+    Queries.enqueue(
+        connection,
+        sql("DELETE FROM %s WHERE %s AND version < ?"),
+        pipeline,
+        database(collection),
+        name(collection),
+        version);
   }
 
   @Override
   protected void move(Connection connection, Namespace from, Namespace to) throws SQLException {
-    try (PreparedStatement update =
-        prepare(connection, "UPDATE %s SET database_name = ?, collection_name = ? WHERE %s")) {
-      update.setString(1, dialect.storable(to.database()));
-      update.setString(2, dialect.storable(to.collection()));
-      bindCollection(update, 3, from);
-      update.executeUpdate();
-    }
+    Queries.enqueue(
+        connection,
+        sql("UPDATE %s SET database_name = ?, collection_name = ? WHERE %s"),
+        database(to),
+        name(to),
+        pipeline,
+        database(from),
+        name(from));
   }
 
   /** Fills in the table, and the condition for one collection. */
-  private PreparedStatement prepare(Connection connection, String sql) throws SQLException {
-    return connection.prepareStatement(sql.formatted(table(), DeadLetterTable.OF_COLLECTION));
+  private String sql(String template) {
+    return template.formatted(table(), DeadLetterTable.OF_COLLECTION);
   }
 
-  private void bindReasonAndKey(PreparedStatement statement, DeadLetter letter)
-      throws SQLException {
-    statement.setString(1, letter.code());
-    statement.setString(2, letter.reason());
-    statement.setString(3, letter.document());
-    bindCollection(statement, 4, letter.namespace());
-    statement.setString(7, letter.id());
+  private @Nullable Object[] reasonAndKey(DeadLetter letter, @Nullable String... more) {
+    Namespace collection = letter.namespace();
+    return Stream.concat(
+            Stream.of(
+                letter.code(),
+                letter.reason(),
+                letter.document(),
+                pipeline,
+                database(collection),
+                name(collection),
+                letter.id()),
+            Stream.of(more))
+        .toArray();
   }
 
-  private void bindCollection(PreparedStatement statement, int first, Namespace name)
-      throws SQLException {
-    statement.setString(first, pipeline);
-    statement.setString(first + 1, dialect.storable(name.database()));
-    statement.setString(first + 2, dialect.storable(name.collection()));
+  private String database(Namespace collection) {
+    return dialect.storable(collection.database());
+  }
+
+  private String name(Namespace collection) {
+    return dialect.storable(collection.collection());
   }
 }

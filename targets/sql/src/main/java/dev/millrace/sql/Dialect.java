@@ -147,6 +147,11 @@ public interface Dialect {
   /** What writes rows to a table. */
   RowWriter rows(Connection connection, TableShape shape) throws SQLException;
 
+  /** Adds rows to a child table that has these columns for fields. */
+  void insertElements(
+      Connection connection, String table, List<FieldColumn> columns, List<ElementRow> rows)
+      throws SQLException;
+
   /** The statement after which a transaction waits for locks for a second at most; or empty. */
   String waitingBriefly();
 

@@ -41,7 +41,7 @@ final class FormerTables {
    */
   void add(Namespace namespace, String configured, String name) throws SQLException {
     remove(name);
-    Queries.update(
+    Queries.enqueue(
         connection,
         "INSERT INTO %s VALUES (?, ?, ?, ?)".formatted(table),
         dialect.storable(namespace.database()),
@@ -51,7 +51,7 @@ final class FormerTables {
   }
 
   void remove(String name) throws SQLException {
-    Queries.update(connection, "DELETE FROM %s WHERE table_name = ?".formatted(table), name);
+    Queries.enqueue(connection, "DELETE FROM %s WHERE table_name = ?".formatted(table), name);
   }
 
   /** Empty too if {@code sink.table} has changed since. */

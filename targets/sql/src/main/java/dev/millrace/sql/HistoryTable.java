@@ -3,7 +3,6 @@ package dev.millrace.sql;
 import dev.millrace.table.Row;
 import dev.millrace.table.RowVersion;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -72,7 +71,7 @@ final class HistoryTable implements RelatedRows {
   }
 
   private void make() throws SQLException {
-    Queries.execute(
+    Queries.enqueue(
         connection,
         "CREATE TABLE %s (id %s NOT NULL, document %s, %s %s, %s %s, %s %s)"
             .formatted(
@@ -85,7 +84,7 @@ final class HistoryTable implements RelatedRows {
                 dialect.instantType(),
                 TO,
                 dialect.instantType()));
-    Queries.execute(connection, dialect.indexing(connection, name, List.of("id", TO)));
+    Queries.enqueue(connection, dialect.indexing(connection, name, List.of("id", TO)));
     catalog.remove(name);
     new PrivateNotes(dialect, connection).copy(held.name(), name);
   }
@@ -207,9 +206,9 @@ final class HistoryTable implements RelatedRows {
     if (!isBehind) {
       return;
     }
-    Queries.execute(connection, endingGone("(SELECT max(changed_at) FROM %s)".formatted(table())));
-    Queries.execute(connection, ending(CHANGED));
-    Queries.execute(connection, beginning(CHANGED));
+    Queries.enqueue(connection, endingGone("(SELECT max(changed_at) FROM %s)".formatted(table())));
+    Queries.enqueue(connection, ending(CHANGED));
+    Queries.enqueue(connection, beginning(CHANGED));
   }
 
   @Override
@@ -217,17 +216,20 @@ final class HistoryTable implements RelatedRows {
     ManyIds.update(connection, ending(CHANGED) + " AND past.id IN", rows.keySet());
     ManyIds.update(connection, refreshing() + " AND past.id IN", rows.keySet());
     ManyIds.update(connection, beginning(CHANGED) + " AND held.id IN", rows.keySet());
-    try (PreparedStatement update =
-        connection.prepareStatement(
-            endingGone(dialect.columnValues().time()) + " AND past.id = ?")) {
-      for (Map.Entry<String, Row> entry : rows.entrySet()) {
-        if (entry.getValue() instanceof Row.Gone gone) {
-          update.setString(1, RowVersion.instant(gone.version()));
-          update.setString(2, entry.getKey());
-          update.addBatch();
-        }
+    Map<String, List<String>> goneByTime = new HashMap<>();
+    rows.forEach((id, row) -> {
+      if (row instanceof Row.Gone) {
+        goneByTime
+            .computeIfAbsent(RowVersion.instant(row.version()), any -> new ArrayList<>())
+            .add(id);
       }
-      update.executeBatch();
+    });
+    for (Map.Entry<String, List<String>> gone : goneByTime.entrySet()) {
+      ManyIds.update(
+          connection,
+          endingGone(dialect.columnValues().time()) + " AND past.id IN",
+          gone.getValue(),
+          gone.getKey());
     }
   }
 
@@ -255,10 +257,7 @@ final class HistoryTable implements RelatedRows {
   }
 
   private void atTime(String sql, String version) throws SQLException {
-    try (PreparedStatement update = connection.prepareStatement(sql)) {
-      update.setString(1, RowVersion.instant(version));
-      update.executeUpdate();
-    }
+    Queries.enqueue(connection, sql, RowVersion.instant(version));
   }
 
   @Override

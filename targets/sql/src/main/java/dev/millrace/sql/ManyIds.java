@@ -1,9 +1,9 @@
 package dev.millrace.sql;
 
+import dev.millrace.sql.StatementQueue.RowReader;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -15,24 +15,19 @@ final class ManyIds {
 
   private ManyIds() {}
 
-  /** Takes one row of an answer. */
-  @FunctionalInterface
-  interface Taker {
-    void take(ResultSet row) throws SQLException;
-  }
-
   /** Takes a statement with all of its parameters. */
   @FunctionalInterface
   private interface Use {
-    void of(PreparedStatement statement) throws SQLException;
+    void of(String sql, Object[] parameters) throws SQLException;
   }
 
   /**
    * @param sql ends with {@code IN}
+   * @param first the parameters before the ids
    */
-  static void update(Connection connection, String sql, Collection<String> ids)
+  static void update(Connection connection, String sql, Collection<String> ids, String... first)
       throws SQLException {
-    each(connection, sql, ids, "", PreparedStatement::executeUpdate);
+    each(sql, first, ids, StatementQueue.of(connection)::add);
   }
 
   /**
@@ -40,42 +35,25 @@ final class ManyIds {
    * @param order comes after the ids: {@code ORDER BY …}, or empty
    */
   static void select(
-      Connection connection, String sql, Collection<String> ids, String order, Taker taker)
+      Connection connection, String sql, Collection<String> ids, String order, RowReader reader)
       throws SQLException {
-    each(
-        connection,
-        sql,
-        ids,
-        order,
-        statement -> {
-          try (ResultSet row = statement.executeQuery()) {
-            while (row.next()) {
-              taker.take(row);
-            }
-          }
-        });
+    StatementQueue queue = StatementQueue.of(connection);
+    each(sql, new String[0], ids, (text, some) -> queue.addQuery(text + " " + order, reader, some));
+    queue.await();
   }
 
-  private static void each(
-      Connection connection, String sql, Collection<String> ids, String order, Use use)
+  private static void each(String sql, String[] first, Collection<String> ids, Use use)
       throws SQLException {
     List<String> all = List.copyOf(ids);
     for (int at = 0; at < all.size(); at += AT_ONCE) {
       List<String> some = all.subList(at, Math.min(all.size(), at + AT_ONCE));
       // Few different statements: the server prepares each of them once.
-      int parameters = some.size() == 1 ? 1 : Integer.highestOneBit(some.size() - 1) << 1;
-      try (PreparedStatement statement =
-          connection.prepareStatement(
-              sql
-                  + " ("
-                  + String.join(", ", Collections.nCopies(parameters, "?"))
-                  + ") "
-                  + order)) {
-        for (int i = 0; i < parameters; i++) {
-          statement.setString(i + 1, some.get(Math.min(i, some.size() - 1)));
-        }
-        use.of(statement);
+      int places = some.size() == 1 ? 1 : Integer.highestOneBit(some.size() - 1) << 1;
+      Object[] parameters = Arrays.copyOf(first, first.length + places, Object[].class);
+      for (int i = 0; i < places; i++) {
+        parameters[first.length + i] = some.get(Math.min(i, some.size() - 1));
       }
+      use.of(sql + " (" + String.join(", ", Collections.nCopies(places, "?")) + ")", parameters);
     }
   }
 }

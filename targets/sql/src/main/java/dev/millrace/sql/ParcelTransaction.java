@@ -10,11 +10,16 @@ import dev.millrace.table.RowVersion;
 import dev.millrace.table.TableStep;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,6 +28,10 @@ import org.slf4j.LoggerFactory;
  * is faster. After an error of one table, the sink repeats the transaction with {@link
  * Care#EACH_TABLE}: each collection then has a savepoint, and is suspended if its table rejects
  * writes.
+ *
+ * <p>If the {@link StatementQueue} can hold statements back, the work on several collections shares
+ * its round trips. An error then names no collection. So the repeated transaction halves the work
+ * under savepoints, in its order, until the work that fails is alone.
  */
 final class ParcelTransaction {
   private static final Logger LOG = LoggerFactory.getLogger(ParcelTransaction.class);
@@ -30,6 +39,7 @@ final class ParcelTransaction {
 
   private final Parts parts;
   private final Connection connection;
+  private final StatementQueue queue;
   private final Checkpoint through;
   private final Care care;
 
@@ -38,6 +48,15 @@ final class ParcelTransaction {
 
   /** Collections that are being written; empty in between. */
   private Set<Namespace> writing = Set.of();
+
+  /** Work that waits to be done together. */
+  private final List<Job> jobs = new ArrayList<>();
+
+  /** The collections that have rows in {@link #jobs}. */
+  private final Set<Namespace> withRows = new HashSet<>();
+
+  /** Work on one collection, which does not depend on the tables of others. */
+  private record Job(Namespace name, Part part) {}
 
   /** The sink's components that a transaction uses. */
   record Parts(
@@ -87,6 +106,7 @@ final class ParcelTransaction {
       Map<Namespace, String> unsafe) {
     this.parts = parts;
     this.connection = connection;
+    this.queue = StatementQueue.of(connection);
     this.through = through;
     this.care = care;
     this.unsafe = unsafe;
@@ -97,7 +117,8 @@ final class ParcelTransaction {
     return writing.isEmpty() ? TableError.DATABASE : ofPart(failure);
   }
 
-  private TableError ofPart(Exception failure) {
+  /** Classifies an error that may have come from the statements of a collection. */
+  TableError ofPart(Exception failure) {
     return switch (failure) {
       case SQLException e -> dialect().trouble(e);
       // Another object has the table's name.
@@ -122,6 +143,7 @@ final class ParcelTransaction {
     for (TableStep step : steps) {
       apply(step);
     }
+    runJobs();
     parts.suspended().addIncomplete(connection, parts.tables(), through);
     parts.suspended().saveIn(connection);
     parts.letters().prepareCommit(connection);
@@ -144,16 +166,21 @@ final class ParcelTransaction {
           Namespace name = entry.getKey();
           Set<String> renewed = rows.renewed().getOrDefault(name, Set.of());
           Set<String> retried = rows.retried().getOrDefault(name, Set.of());
-          unlessSuspended(name, () -> write(name, entry.getValue(), renewed, retried));
+          if (withRows.contains(name)) {
+            // Its next rows must not overtake the rows of other tables, which may refer to them.
+            runJobs();
+          }
+          withRows.add(name);
+          add(name, () -> write(name, entry.getValue(), renewed, retried));
         }
       }
       case TableStep.Create create ->
-          unlessSuspended(create.namespace(), () -> tables.table(create.namespace()));
+          add(create.namespace(), () -> tables.table(create.namespace()));
       case TableStep.Drop drop -> drop(drop.namespace(), drop.version());
       case TableStep.Rename rename -> {
         Namespace from = rename.from();
         Namespace to = rename.to();
-        write(
+        writeAlone(
             Set.of(from, to),
             () -> {
               letters.renamed(connection, from, to);
@@ -162,6 +189,7 @@ final class ParcelTransaction {
             });
       }
       case TableStep.DropDatabase drop -> {
+        runJobs();
         for (Namespace name : tables.known().keySet()) {
           if (name.database().equals(drop.database())) {
             drop(name, drop.version());
@@ -170,12 +198,17 @@ final class ParcelTransaction {
       }
       case TableStep.Reset reset -> {
         Namespace name = reset.namespace();
-        suspended.snapshotBegins(name, RowVersion.time(reset.version()));
-        unlessSuspended(name, () -> tables.reset(name, reset.version(), parts.rows()::oneByOne));
+        Part begin =
+            () -> {
+              suspended.snapshotBegins(name, RowVersion.time(reset.version()));
+              unlessSuspended(
+                  name, () -> tables.reset(name, reset.version(), parts.rows()::oneByOne));
+            };
+        jobs.add(new Job(name, begin));
       }
       case TableStep.Sweep sweep -> {
         Namespace name = sweep.namespace();
-        unlessSuspended(
+        add(
             name,
             () -> {
               letters.swept(connection, name, sweep.version());
@@ -189,11 +222,20 @@ final class ParcelTransaction {
   private void write(
       Namespace name, Map<String, Row> rows, Set<String> renewed, Set<String> retried)
       throws SQLException {
-    parts.rows().write(connection, parts.tables(), name, rows, renewed, retried, care);
+    parts
+        .rows()
+        .write(
+            connection,
+            parts.tables(),
+            name,
+            rows,
+            renewed,
+            retried,
+            queue.isHolding() ? Care.NOTHING : care);
   }
 
   private void drop(Namespace name, String version) throws SQLException {
-    write(
+    writeAlone(
         Set.of(name),
         () -> {
           parts.letters().dropped(connection, name);
@@ -203,10 +245,77 @@ final class ParcelTransaction {
   }
 
   private void commit(CommitPoint point) throws SQLException {
+    runJobs();
     long deadLetters = parts.letters().recount(connection);
     if (!point.consistent() || !isAnySuspended()) {
       parts.commits().write(connection, point, deadLetters);
     }
+  }
+
+  private void add(Namespace name, Part part) {
+    jobs.add(new Job(name, () -> unlessSuspended(name, part)));
+  }
+
+  private void runJobs() throws SQLException {
+    run(List.copyOf(jobs));
+    jobs.clear();
+    withRows.clear();
+  }
+
+  private void run(List<Job> some) throws SQLException {
+    if (queue.isHolding()) {
+      together(some);
+    } else if (care == Care.NOTHING || !queue.canHold() || some.size() < 2) {
+      inOrder(some);
+    } else if (!succeedsTogether(some)) {
+      run(some.subList(0, some.size() / 2));
+      run(some.subList(some.size() / 2, some.size()));
+    }
+  }
+
+  private static void inOrder(List<Job> some) throws SQLException {
+    for (Job job : some) {
+      job.part().write();
+    }
+  }
+
+  private void together(List<Job> some) throws SQLException {
+    queue.together(byCollection(some).values(), ParcelTransaction::inOrder);
+  }
+
+  private static Map<Namespace, List<Job>> byCollection(List<Job> some) {
+    return some.stream()
+        .collect(Collectors.groupingBy(Job::name, LinkedHashMap::new, Collectors.toList()));
+  }
+
+  /** Returns false, and undoes the work, if one of the tables rejects it. */
+  private boolean succeedsTogether(List<Job> some) throws SQLException {
+    Set<Namespace> names = byCollection(some).keySet();
+    if (!Collections.disjoint(names, unsafe.keySet())) {
+      return false;
+    }
+    Queries.execute(connection, "SAVEPOINT " + SAVEPOINT);
+    try {
+      queue.hold(() -> {
+        together(some);
+        queue.add("RELEASE SAVEPOINT " + SAVEPOINT);
+      });
+      return true;
+    } catch (SQLException | MillraceException e) {
+      if (ofPart(e) == TableError.DATABASE) {
+        throw e;
+      }
+      Queries.execute(
+          connection, "ROLLBACK TO SAVEPOINT %1$s; RELEASE SAVEPOINT %1$s".formatted(SAVEPOINT));
+      parts.tables().forget(names);
+      return false;
+    }
+  }
+
+  /** For work that frees or takes the names of tables, and so must follow all earlier work. */
+  private void writeAlone(Set<Namespace> names, Part part) throws SQLException {
+    runJobs();
+    queue.alone(() -> write(names, part));
   }
 
   private void unlessSuspended(Namespace name, Part part) throws SQLException {
@@ -216,6 +325,11 @@ final class ParcelTransaction {
   }
 
   private void write(Set<Namespace> names, Part part) throws SQLException {
+    if (queue.isHolding()) {
+      // The caller that holds the statements back handles their errors.
+      part.write();
+      return;
+    }
     writing = names;
     if (care == Care.EACH_TABLE) {
       carefully(names, part);

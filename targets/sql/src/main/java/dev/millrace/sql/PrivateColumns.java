@@ -99,7 +99,7 @@ final class PrivateColumns {
       }
     }
     if (!clear.isEmpty()) {
-      Queries.execute(connection, emptying(table, clear, oldRows.orElseThrow()));
+      Queries.enqueue(connection, emptying(table, clear, oldRows.orElseThrow()));
     }
     if (!unknown.isEmpty()) {
       warnings.privateValuesUnknown(

@@ -51,7 +51,7 @@ final class PrivateNotes {
 
   void set(String table, Note note) throws SQLException {
     remove(table);
-    Queries.update(
+    Queries.enqueue(
         connection,
         "INSERT INTO %s VALUES (?, ?, ?)".formatted(notes),
         table,
@@ -60,7 +60,7 @@ final class PrivateNotes {
   }
 
   void remove(String table) throws SQLException {
-    Queries.update(connection, "DELETE FROM %s WHERE table_name = ?".formatted(notes), table);
+    Queries.enqueue(connection, "DELETE FROM %s WHERE table_name = ?".formatted(notes), table);
   }
 
   /** A new table begins with the rows of another one. */

@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Names the tables with rows from before a field became private, at each start until the rows are
@@ -166,6 +167,12 @@ final class PrivateRows {
 
   /** A table that cannot be read must not stop the start. The rollback also frees its locks. */
   private boolean mayHaveRows(String table, String condition) throws SQLException {
+    AtomicBoolean found = new AtomicBoolean();
+    StatementQueue.of(connection).alone(() -> found.set(hasRowsOrFails(table, condition)));
+    return found.get();
+  }
+
+  private boolean hasRowsOrFails(String table, String condition) throws SQLException {
     Queries.execute(connection, "SAVEPOINT millrace_private");
     boolean found = true;
     try {

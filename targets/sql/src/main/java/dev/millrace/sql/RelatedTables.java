@@ -1,8 +1,6 @@
 package dev.millrace.sql;
 
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
@@ -53,21 +51,14 @@ final class RelatedTables {
     }
   }
 
-  private PreparedStatement prepare(String sql) throws SQLException {
-    return connection.prepareStatement(sql.formatted(dialect.quoted(NAME)));
+  private String sql(String template) {
+    return template.formatted(dialect.quoted(NAME));
   }
 
   /** Whether one of them has this name. */
   boolean has(String name) throws SQLException {
-    if (!dialect.exists(connection, NAME)) {
-      return false;
-    }
-    try (PreparedStatement select = prepare("SELECT 1 FROM %s WHERE related_name = ?")) {
-      select.setString(1, name);
-      try (ResultSet row = select.executeQuery()) {
-        return row.next();
-      }
-    }
+    return dialect.exists(connection, NAME)
+        && Queries.any(connection, sql("SELECT 1 FROM %s WHERE related_name = ?"), name);
   }
 
   /** Whether one of them belongs to a table of this name. */
@@ -81,71 +72,61 @@ final class RelatedTables {
 
   /** Those of all tables. */
   List<Related> all() throws SQLException {
-    try (PreparedStatement select = prepare("SELECT * FROM %s ORDER BY 1, 2")) {
-      return read(select);
-    }
+    return read("SELECT * FROM %s ORDER BY 1, 2");
   }
 
   /** The child tables of one table. */
   List<Related> children(String table) throws SQLException {
-    try (PreparedStatement select =
-        prepare("SELECT * FROM %s WHERE table_name = ? AND field_path <> ? ORDER BY 2")) {
-      select.setString(1, table);
-      select.setString(2, HISTORY);
-      return read(select);
-    }
+    return read(
+        "SELECT * FROM %s WHERE table_name = ? AND field_path <> ? ORDER BY 2", table, HISTORY);
   }
 
   /** One of a table's. */
   Optional<Related> of(String table, String path) throws SQLException {
-    try (PreparedStatement select =
-        prepare("SELECT * FROM %s WHERE table_name = ? AND field_path = ?")) {
-      select.setString(1, table);
-      select.setString(2, dialect.storable(path));
-      return read(select).stream().findFirst();
-    }
+    return read(
+            "SELECT * FROM %s WHERE table_name = ? AND field_path = ?",
+            table, dialect.storable(path))
+        .stream()
+        .findFirst();
   }
 
-  private List<Related> read(PreparedStatement select) throws SQLException {
+  private List<Related> read(String query, Object... parameters) throws SQLException {
     List<Related> found = new ArrayList<>();
-    try (ResultSet row = select.executeQuery()) {
-      while (row.next()) {
-        found.add(
-            new Related(
-                row.getString(1),
-                dialect.original(row.getString(2)),
-                row.getString(3),
-                row.getBoolean(4)));
-      }
-    }
+    Queries.select(
+        connection,
+        sql(query),
+        row ->
+            found.add(
+                new Related(
+                    row.getString(1),
+                    dialect.original(row.getString(2)),
+                    row.getString(3),
+                    row.getBoolean(4))),
+        parameters);
     return found;
   }
 
   void add(String table, String path, String name) throws SQLException {
-    try (PreparedStatement insert = prepare("INSERT INTO %s VALUES (?, ?, ?, ?)")) {
-      insert.setString(1, table);
-      insert.setString(2, dialect.storable(path));
-      insert.setString(3, name);
-      insert.setBoolean(4, true);
-      insert.executeUpdate();
-    }
+    Queries.enqueue(
+        connection,
+        sql("INSERT INTO %s VALUES (?, ?, ?, ?)"),
+        table,
+        dialect.storable(path),
+        name,
+        true);
   }
 
   /** Notes whether it follows its table. */
   void setCurrent(Related related, boolean isCurrent) throws SQLException {
-    try (PreparedStatement update =
-        prepare("UPDATE %s SET is_current = ? WHERE related_name = ?")) {
-      update.setBoolean(1, isCurrent);
-      update.setString(2, related.name());
-      update.executeUpdate();
-    }
+    Queries.enqueue(
+        connection,
+        sql("UPDATE %s SET is_current = ? WHERE related_name = ?"),
+        isCurrent,
+        related.name());
   }
 
   void remove(Related related) throws SQLException {
-    try (PreparedStatement delete = prepare("DELETE FROM %s WHERE related_name = ?")) {
-      delete.setString(1, related.name());
-      delete.executeUpdate();
-    }
+    Queries.enqueue(connection, sql("DELETE FROM %s WHERE related_name = ?"), related.name());
   }
 
   /** Empty if it is no related table. */

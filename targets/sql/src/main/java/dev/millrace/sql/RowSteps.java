@@ -29,12 +29,18 @@ final class RowSteps {
   private static final Logger LOG = LoggerFactory.getLogger(RowSteps.class);
   private static final int SHOWN_ID = 100;
 
+  /** For how many writes a table gets savepoints from the start, after it has rejected a row. */
+  private static final int WARY_WRITES = 20;
+
   private final Database database;
   private final DeadLetters letters;
   private final MisfitPolicy policy;
 
   /** Limits the rows per statement, for each table on which a statement has timed out. */
   private final Map<Namespace, StatementSize> paces = new HashMap<>();
+
+  /** The remaining ones of {@link #WARY_WRITES}. They spare the other tables a repeated batch. */
+  private final Map<Namespace, Integer> wary = new HashMap<>();
 
   RowSteps(Database database, DeadLetters letters, MisfitPolicy policy) {
     this.database = database;
@@ -80,8 +86,16 @@ final class RowSteps {
     Map<String, Row> fitting = without(misfits, rows);
     Table table = tables.table(namespace, fitting.values());
     Writing writing = new Writing(connection, table, namespace, renewed);
-    if (care == Care.EACH_TABLE) {
-      misfits.putAll(writing.carefully(fitting));
+    StatementQueue queue = StatementQueue.of(connection);
+    if (care == Care.EACH_TABLE || (queue.isHolding() && wary.containsKey(namespace))) {
+      queue.alone(() -> misfits.putAll(writing.carefully(fitting)));
+      if (writing.hasFailed) {
+        wary.put(namespace, WARY_WRITES);
+      } else {
+        wary.computeIfPresent(namespace, (name, left) -> left > 1 ? left - 1 : null);
+      }
+    } else if (paces.containsKey(namespace)) {
+      queue.alone(() -> writing.atOnce(fitting));
     } else {
       writing.atOnce(fitting);
     }
@@ -151,6 +165,9 @@ final class RowSteps {
 
     /** Rows that the table rejected, each with the reason. */
     private final Map<String, SQLException> rejected = new LinkedHashMap<>();
+
+    /** Whether a statement has failed, even if its rows were accepted later. */
+    private boolean hasFailed;
 
     Writing(Connection connection, Table table, Namespace namespace, Set<String> renewed) {
       this.connection = connection;
@@ -304,6 +321,7 @@ final class RowSteps {
           throw e;
         }
         failure = e;
+        hasFailed = true;
         try {
           Queries.execute(connection, "ROLLBACK TO SAVEPOINT millrace_rows");
         } catch (SQLException ended) {

@@ -58,7 +58,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A batch is one transaction. Its first statement checks the term and writes the checkpoint to
  * {@code millrace_state}. So rows and resume position always agree, and an old leader writes
- * nothing. A separate thread writes, so that the next batch is converted meanwhile.
+ * nothing. A separate thread writes, so that the next batch is converted meanwhile. The first
+ * attempt holds its statements back ({@link StatementQueue}), and usually costs one round trip.
  */
 public final class SqlSink implements TableSink, DeadLetterSink, SuspendingSink {
   private static final Logger LOG = LoggerFactory.getLogger(SqlSink.class);
@@ -366,8 +367,8 @@ public final class SqlSink implements TableSink, DeadLetterSink, SuspendingSink 
     Map<Namespace, String> unsafe = new HashMap<>();
     Care care = suspended.isAnyTriedBy(steps) ? Care.EACH_TABLE : Care.NOTHING;
     long began = System.nanoTime();
-    while (true) {
-      Attempt attempt = new Attempt(steps, through, tables, care, unsafe);
+    for (boolean isFirst = true; ; isFirst = false) {
+      Attempt attempt = new Attempt(steps, through, tables, care, unsafe, isFirst);
       try {
         return attempt.write();
       } catch (ParcelTransaction.Ended e) {
@@ -403,6 +404,7 @@ public final class SqlSink implements TableSink, DeadLetterSink, SuspendingSink 
     private final Catalog tables;
     private final Care care;
     private final Map<Namespace, String> unsafe;
+    private final boolean isFirst;
     private TableError trouble = TableError.DATABASE;
 
     Attempt(
@@ -410,7 +412,9 @@ public final class SqlSink implements TableSink, DeadLetterSink, SuspendingSink 
         Checkpoint through,
         Catalog tables,
         Care care,
-        Map<Namespace, String> unsafe) {
+        Map<Namespace, String> unsafe,
+        boolean isFirst) {
+      this.isFirst = isFirst;
       this.steps = steps;
       this.through = through;
       this.tables = tables;
@@ -430,7 +434,6 @@ public final class SqlSink implements TableSink, DeadLetterSink, SuspendingSink 
     }
 
     private boolean apply(Connection connection, Checkpoint marked) throws SQLException {
-      state.save(connection, marked);
       ParcelTransaction transaction =
           new ParcelTransaction(
               new Parts(database, tables, rowSteps, letters, commits, suspended),
@@ -438,11 +441,28 @@ public final class SqlSink implements TableSink, DeadLetterSink, SuspendingSink 
               marked,
               care,
               unsafe);
+      StatementQueue queue = StatementQueue.of(connection);
+      boolean isHeld =
+          care == Care.NOTHING && queue.canHold() && !(database instanceof TrialDatabase);
+      // A repeated attempt saves the state by itself, to tell its errors from those of the tables.
+      boolean holdsState = isHeld && isFirst;
+      if (!holdsState) {
+        state.save(connection, marked);
+      }
       try {
-        transaction.apply(steps);
+        if (isHeld) {
+          queue.holdAndCommit(() -> {
+            if (holdsState) {
+              state.save(connection, marked);
+            }
+            transaction.apply(steps);
+          });
+        } else {
+          transaction.apply(steps);
+        }
         return true;
       } catch (SQLException | MillraceException e) {
-        trouble = transaction.trouble(e);
+        trouble = isHeld ? transaction.ofPart(e) : transaction.trouble(e);
         throw e;
       }
     }

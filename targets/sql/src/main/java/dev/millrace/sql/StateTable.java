@@ -186,14 +186,11 @@ final class StateTable {
    * @throws MillraceException {@code Fenced} where it is not
    */
   void save(Connection connection, Checkpoint checkpoint) throws SQLException {
-    try (PreparedStatement update =
-        prepare(connection, "UPDATE %s SET checkpoint = ? WHERE pipeline = ? AND term = ?")) {
-      update.setString(1, dialect.storable(checkpoint.toJson()));
-      update.setString(2, pipeline);
-      update.setLong(3, checkpoint.term().number());
-      if (update.executeUpdate() == 0) {
-        throw lost(checkpoint.term());
-      }
+    String sql = "UPDATE %s SET checkpoint = ? WHERE pipeline = ? AND term = ?".formatted(table());
+    String json = dialect.storable(checkpoint.toJson());
+    if (!StatementQueue.of(connection)
+        .addUpdateOfRow(sql, json, pipeline, checkpoint.term().number())) {
+      throw lost(checkpoint.term());
     }
   }
 

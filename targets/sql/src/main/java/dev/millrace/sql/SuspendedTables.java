@@ -104,9 +104,9 @@ final class SuspendedTables extends Suspensions {
       String delete =
           "DELETE FROM %s WHERE pipeline = ? AND database_name = ? AND collection_name = ?"
               .formatted(table());
-      Queries.update(connection, delete, pipeline, name.database(), name.collection());
+      Queries.enqueue(connection, delete, pipeline, name.database(), name.collection());
       if (it != null) {
-        Queries.update(
+        Queries.enqueue(
             connection,
             "INSERT INTO %s VALUES (?, ?, ?, ?, %s, ?)".formatted(table(), dialect.instant()),
             pipeline,

@@ -3,13 +3,13 @@ package dev.millrace.sql;
 import dev.millrace.table.Row;
 import dev.millrace.table.RowVersion;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongConsumer;
 
 /** One collection's table: its rows, and what is done to all of them. */
 final class Table implements AutoCloseable {
@@ -19,7 +19,7 @@ final class Table implements AutoCloseable {
   private final RowWriter rows;
   private final Optional<Typed> typed;
   private final List<RelatedRows> related;
-  private final LongAdder mismatches;
+  private final LongConsumer mismatches;
 
   /** What a table with columns for fields has in addition. */
   record Typed(TableColumns columns, ColumnReview review) {}
@@ -34,7 +34,7 @@ final class Table implements AutoCloseable {
       TableShape shape,
       Optional<Typed> typed,
       List<RelatedRows> related,
-      LongAdder mismatches)
+      LongConsumer mismatches)
       throws SQLException {
     this.related = related;
     this.mismatches = mismatches;
@@ -72,7 +72,7 @@ final class Table implements AutoCloseable {
     }
     long before = rows.values().mismatches();
     rows.write(written);
-    mismatches.add(rows.values().mismatches() - before);
+    mismatches.accept(rows.values().mismatches() - before);
     if (typed.isPresent()) {
       typed.get().review().written(columns(), rows.values());
       typed.get().review().idsWritten(columns(), written.keySet());
@@ -102,26 +102,18 @@ final class Table implements AutoCloseable {
    */
   void outdate(Collection<String> ids) throws SQLException {
     if (isVersioned()) {
-      forEach(ids, "UPDATE %s SET version = '' WHERE id = ?");
+      forEach(ids, "UPDATE %s SET version = '' WHERE id IN");
     }
   }
 
   /** Removes these rows, of any version. */
   void remove(Collection<String> ids) throws SQLException {
-    forEach(ids, "DELETE FROM %s WHERE id = ?");
+    forEach(ids, "DELETE FROM %s WHERE id IN");
   }
 
   private void forEach(Collection<String> ids, String sql) throws SQLException {
-    if (ids.isEmpty()) {
-      return;
-    }
-    try (PreparedStatement statement =
-        connection.prepareStatement(sql.formatted(dialect.quoted(shape.name())))) {
-      for (String id : ids) {
-        statement.setString(1, id);
-        statement.addBatch();
-      }
-      statement.executeBatch();
+    if (!ids.isEmpty()) {
+      ManyIds.update(connection, sql.formatted(dialect.quoted(shape.name())), ids);
     }
   }
 
@@ -165,20 +157,18 @@ final class Table implements AutoCloseable {
                     isVersioned() ? ", version = ?" : "",
                     condition)
             : "DELETE FROM %s WHERE %s".formatted(table, condition);
-    try (PreparedStatement statement = connection.prepareStatement(sql)) {
-      int next = 1;
-      if (shape.softDeletes()) {
-        statement.setString(next++, RowVersion.instant(version));
-        if (isTyped) {
-          statement.setString(next++, RowVersion.instant(version));
-        }
-        if (isVersioned()) {
-          statement.setString(next++, version);
-        }
+    List<String> parameters = new ArrayList<>();
+    if (shape.softDeletes()) {
+      parameters.add(RowVersion.instant(version));
+      if (isTyped) {
+        parameters.add(RowVersion.instant(version));
       }
-      statement.setString(next, version);
-      statement.executeUpdate();
+      if (isVersioned()) {
+        parameters.add(version);
+      }
     }
+    parameters.add(version);
+    Queries.enqueue(connection, sql, parameters.toArray());
     removed(version);
   }
 

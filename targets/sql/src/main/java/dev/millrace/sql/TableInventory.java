@@ -69,11 +69,14 @@ final class TableInventory {
   Set<Namespace> unversioned(Set<Namespace> collections) throws SQLException {
     Set<Namespace> found = new HashSet<>();
     if (!versioned().containsAll(dialect.tables(connection))) {
-      for (Namespace each : collections) {
-        if (isUnversioned(each)) {
-          found.add(each);
-        }
-      }
+      StatementQueue.of(connection)
+          .together(
+              collections,
+              each -> {
+                if (isUnversioned(each)) {
+                  found.add(each);
+                }
+              });
     }
     return found;
   }
@@ -88,12 +91,15 @@ final class TableInventory {
 
   /** Those of these tables that {@link #hasRows} holds for. */
   Set<String> filled(Collection<String> tables) throws SQLException {
-    Set<String> filled = new LinkedHashSet<>();
-    for (String table : tables) {
-      if (hasRows(table)) {
-        filled.add(table);
-      }
-    }
+    Set<String> filled = new LinkedHashSet<>(tables);
+    StatementQueue.of(connection)
+        .together(
+            tables,
+            table -> {
+              if (!hasRows(table)) {
+                filled.remove(table);
+              }
+            });
     return filled;
   }
 

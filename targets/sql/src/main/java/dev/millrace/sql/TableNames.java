@@ -3,8 +3,6 @@ package dev.millrace.sql;
 import dev.millrace.model.Namespace;
 import dev.millrace.table.TableName;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.LinkedHashMap;
@@ -58,21 +56,21 @@ final class TableNames {
     return dialect.exists(connection, NAME);
   }
 
-  private PreparedStatement prepare(String sql) throws SQLException {
-    return connection.prepareStatement(sql.formatted(dialect.quoted(NAME)));
+  private String sql(String template) {
+    return template.formatted(dialect.quoted(NAME));
   }
 
   /** All collections with their tables' names. */
   Map<Namespace, String> known() throws SQLException {
     Map<Namespace, String> known = new LinkedHashMap<>();
-    try (PreparedStatement select = prepare("SELECT * FROM %s ORDER BY 1, 2");
-        ResultSet row = select.executeQuery()) {
-      while (row.next()) {
-        known.put(
-            new Namespace(dialect.original(row.getString(1)), dialect.original(row.getString(2))),
-            row.getString(3));
-      }
-    }
+    Queries.select(
+        connection,
+        sql("SELECT * FROM %s ORDER BY 1, 2"),
+        row ->
+            known.put(
+                new Namespace(
+                    dialect.original(row.getString(1)), dialect.original(row.getString(2))),
+                row.getString(3)));
     return known;
   }
 
@@ -82,30 +80,31 @@ final class TableNames {
   }
 
   Optional<String> of(Namespace namespace) throws SQLException {
-    try (PreparedStatement select =
-        prepare("SELECT table_name FROM %s WHERE database_name = ? AND collection_name = ?")) {
-      set(select, namespace);
-      try (ResultSet row = select.executeQuery()) {
-        return row.next() ? Optional.of(row.getString(1)) : Optional.empty();
-      }
-    }
+    return Queries.texts(
+            connection,
+            sql("SELECT table_name FROM %s WHERE database_name = ? AND collection_name = ?"),
+            dialect.storable(namespace.database()),
+            dialect.storable(namespace.collection()))
+        .stream()
+        .findFirst();
   }
 
   void add(Namespace namespace, String table) throws SQLException {
     former.remove(table);
-    try (PreparedStatement insert = prepare("INSERT INTO %s VALUES (?, ?, ?)")) {
-      set(insert, namespace);
-      insert.setString(3, table);
-      insert.executeUpdate();
-    }
+    Queries.enqueue(
+        connection,
+        sql("INSERT INTO %s VALUES (?, ?, ?)"),
+        dialect.storable(namespace.database()),
+        dialect.storable(namespace.collection()),
+        table);
   }
 
   void remove(Namespace namespace) throws SQLException {
-    try (PreparedStatement delete =
-        prepare("DELETE FROM %s WHERE database_name = ? AND collection_name = ?")) {
-      set(delete, namespace);
-      delete.executeUpdate();
-    }
+    Queries.enqueue(
+        connection,
+        sql("DELETE FROM %s WHERE database_name = ? AND collection_name = ?"),
+        dialect.storable(namespace.database()),
+        dialect.storable(namespace.collection()));
   }
 
   /** Keeps the name of a table that no longer exists for its collection. */
@@ -146,11 +145,6 @@ final class TableNames {
     return history.isPresent() && dialect.exists(connection, history.get())
         ? history
         : Optional.empty();
-  }
-
-  private void set(PreparedStatement statement, Namespace namespace) throws SQLException {
-    statement.setString(1, dialect.storable(namespace.database()));
-    statement.setString(2, dialect.storable(namespace.collection()));
   }
 
   /** Of a name. */
@@ -201,14 +195,9 @@ final class TableNames {
   }
 
   private boolean isTaken(String name) throws SQLException {
-    if (dialect.isReserved(name) || dialect.isBlocked(connection, name) || related.has(name)) {
-      return true;
-    }
-    try (PreparedStatement select = prepare("SELECT 1 FROM %s WHERE table_name = ?")) {
-      select.setString(1, name);
-      try (ResultSet row = select.executeQuery()) {
-        return row.next();
-      }
-    }
+    return dialect.isReserved(name)
+        || dialect.isBlocked(connection, name)
+        || related.has(name)
+        || Queries.any(connection, sql("SELECT 1 FROM %s WHERE table_name = ?"), name);
   }
 }

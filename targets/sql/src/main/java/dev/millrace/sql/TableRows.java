@@ -8,7 +8,6 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -108,11 +107,7 @@ final class TableRows {
 
   /** Whether a table has a row for which a condition holds. */
   static boolean isAny(Connection connection, String table, String condition) throws SQLException {
-    try (Statement select = connection.createStatement();
-        ResultSet row =
-            select.executeQuery("SELECT 1 FROM %s WHERE %s LIMIT 1".formatted(table, condition))) {
-      return row.next();
-    }
+    return Queries.any(connection, "SELECT 1 FROM %s WHERE %s LIMIT 1".formatted(table, condition));
   }
 
   /**
@@ -215,8 +210,15 @@ final class TableRows {
         : "CAST(CAST(document AS TEXT) AS %s)".formatted(type);
   }
 
-  /** Whether the database accepts it; what it did is undone if not. */
+  /**
+   * Whether the database accepts it; what it did is undone if not. Statements that are held back
+   * fail later, and the sink then repeats them without holding them.
+   */
   private boolean succeeds(Statements statements) throws SQLException {
+    if (StatementQueue.of(connection).isHolding()) {
+      statements.run();
+      return true;
+    }
     Queries.execute(connection, "SAVEPOINT millrace_table");
     boolean accepted = true;
     try {

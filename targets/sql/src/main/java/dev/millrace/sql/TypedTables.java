@@ -117,10 +117,10 @@ final class TypedTables {
     }
     definitions.add(mismatchesColumn());
     definitions.add(dialect.versionColumn());
-    Queries.execute(
+    Queries.enqueue(
         connection,
         "CREATE TABLE %s (%s)".formatted(dialect.quoted(table), String.join(", ", definitions)));
-    Queries.execute(
+    Queries.enqueue(
         connection, dialect.indexing(connection, table, List.of(TableShape.CHANGED_AT)));
     catalog.remove(table);
     catalog.add(table, columns, 0);
@@ -142,7 +142,7 @@ final class TypedTables {
         catalog.remove(table);
       }
       executeAll(dialect.adding(table, List.of(changeTimeColumn())));
-      Queries.execute(
+      Queries.enqueue(
           connection, dialect.indexing(connection, table, List.of(TableShape.CHANGED_AT)));
     }
     if (!dialect.hasColumn(connection, table, TableShape.MISMATCHES)) {
@@ -210,11 +210,11 @@ final class TypedTables {
       Namespace namespace, String table, Map<String, ColumnType> fields, boolean isUnused)
       throws SQLException {
     // A reader who waits for this lock lets nobody else read meanwhile.
-    Queries.execute(connection, dialect.waitingBriefly());
+    Queries.enqueue(connection, dialect.waitingBriefly());
     List<FieldColumn> columns;
     if (isUnused && catalog.of(table).isEmpty()) {
       columns = columns(namespace, fields, List.of());
-      Queries.execute(connection, "DROP TABLE " + dialect.quoted(table));
+      Queries.enqueue(connection, "DROP TABLE " + dialect.quoted(table));
       make(table, columns);
     } else {
       columns = columns(namespace, fields, catalog.takenNames(table));
@@ -234,7 +234,7 @@ final class TypedTables {
     Map<String, String> byPath = new LinkedHashMap<>();
     columns(table).forEach(column -> byPath.put(column.field(), column.name()));
     if (byPath.keySet().containsAll(paths)) {
-      Queries.execute(
+      Queries.enqueue(
           connection,
           dialect.indexing(connection, table, paths.stream().map(byPath::get).toList()));
     }
@@ -335,7 +335,7 @@ final class TypedTables {
 
   private void executeAll(List<String> statements) throws SQLException {
     for (String statement : statements) {
-      Queries.execute(connection, statement);
+      Queries.enqueue(connection, statement);
     }
   }
 }

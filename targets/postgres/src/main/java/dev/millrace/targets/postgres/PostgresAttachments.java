@@ -1,9 +1,8 @@
 package dev.millrace.targets.postgres;
 
+import dev.millrace.sql.Queries;
 import java.sql.Array;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -92,18 +91,9 @@ final class PostgresAttachments {
   static List<String> of(Connection connection, String schema, String table, Collection<String> own)
       throws SQLException {
     List<String> found = new ArrayList<>();
-    try (PreparedStatement select = connection.prepareStatement(SQL)) {
-      select.setString(1, schema);
-      select.setString(2, table);
-      Array columns = connection.createArrayOf("text", own.toArray());
-      select.setArray(3, columns);
-      select.setArray(4, columns);
-      try (ResultSet row = select.executeQuery()) {
-        while (row.next()) {
-          found.add(row.getString(1));
-        }
-      }
-    }
+    Array columns = connection.createArrayOf("text", own.toArray());
+    Queries.select(
+        connection, SQL, row -> found.add(row.getString(1)), schema, table, columns, columns);
     return found;
   }
 }

@@ -37,16 +37,20 @@ final class PostgresDatabase implements Database {
 
   private final String name;
   private final PostgresDialect dialect;
+  private final Connection driver;
+  private final PipelinedStatements statements;
   private final Connection connection;
   private final boolean pooled;
   private final LockBudget locks;
   private volatile boolean closed;
 
-  private PostgresDatabase(
-      String name, PostgresDialect dialect, Connection connection, boolean pooled) {
+  private PostgresDatabase(String name, PostgresDialect dialect, Connection driver, boolean pooled)
+      throws SQLException {
     this.name = name;
     this.dialect = dialect;
-    this.connection = connection;
+    this.driver = driver;
+    this.statements = new PipelinedStatements(driver);
+    this.connection = statements.connection();
     this.pooled = pooled;
     this.locks = new LockBudget(name);
   }
@@ -197,7 +201,7 @@ final class PostgresDatabase implements Database {
 
   /**
    * Those of the same user, which is all that an ordinary user may end. A session whose client
-   * stopped in the middle of {@code COPY} counts as active, and no timeout ends it.
+   * stopped in the middle of {@code COPY} or of a batch counts as active, and no timeout ends it.
    */
   private void endStalledSessions() {
     try (Statement statement = connection.createStatement();
@@ -207,7 +211,7 @@ final class PostgresDatabase implements Database {
                 SELECT pid, pg_terminate_backend(pid) FROM pg_stat_activity
                 WHERE application_name LIKE 'millrace %' AND usename = current_user
                   AND pid <> pg_backend_pid() AND (state = 'idle in transaction'
-                    OR state = 'active' AND wait_event = 'ClientRead' AND query LIKE 'COPY %'
+                    OR state = 'active' AND wait_event = 'ClientRead' AND xact_start IS NOT NULL
                       -- PgBouncer can add the address of the client.
                       AND split_part(application_name, ' - ', 1)
                         = split_part(current_setting('application_name'), ' - ', 1))
@@ -229,7 +233,8 @@ final class PostgresDatabase implements Database {
   /** The session's limits, where the transaction may have any session of a pooler. */
   private void limit() throws SQLException {
     if (pooled) {
-      execute("SET LOCAL %s; SET LOCAL %s".formatted(IDLE_LIMIT, LOCK_LIMIT));
+      statements.prepend("SET LOCAL " + IDLE_LIMIT);
+      statements.prepend("SET LOCAL " + LOCK_LIMIT);
     }
   }
 
@@ -276,7 +281,7 @@ final class PostgresDatabase implements Database {
   @Override
   public void close() {
     closed = true;
-    abort(connection, name);
+    abort(driver, name);
   }
 
   private static void abort(Connection connection, String name) {

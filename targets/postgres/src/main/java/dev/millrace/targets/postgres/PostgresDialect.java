@@ -2,6 +2,7 @@ package dev.millrace.targets.postgres;
 
 import dev.millrace.sql.ColumnValues;
 import dev.millrace.sql.Dialect;
+import dev.millrace.sql.ElementRow;
 import dev.millrace.sql.FieldColumn;
 import dev.millrace.sql.OptionalColumns;
 import dev.millrace.sql.Queries;
@@ -19,6 +20,7 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -132,7 +134,7 @@ record PostgresDialect(String schema, ServerEncoding encoding) implements Dialec
         """,
         quoted(table),
         Boolean.toString(isNew))) {
-      Queries.execute(connection, "ALTER TABLE %s REPLICA IDENTITY FULL".formatted(quoted(table)));
+      Queries.enqueue(connection, "ALTER TABLE %s REPLICA IDENTITY FULL".formatted(quoted(table)));
     }
   }
 
@@ -243,22 +245,18 @@ record PostgresDialect(String schema, ServerEncoding encoding) implements Dialec
 
   @Override
   public String typeOf(Connection connection, String table, String column) throws SQLException {
-    try (PreparedStatement select =
-        connection.prepareStatement(
+    return Queries.texts(
+            connection,
             """
             SELECT format_type(a.atttypid, a.atttypmod)
               || coalesce(' COLLATE ' || quote_ident(n.nspname) || '.' || quote_ident(c.collname), '')
             FROM pg_attribute a LEFT JOIN pg_collation c ON c.oid = a.attcollation
             LEFT JOIN pg_namespace n ON n.oid = c.collnamespace
             WHERE a.attrelid = ?::regclass AND a.attname = ?
-            """)) {
-      select.setString(1, quoted(table));
-      select.setString(2, column);
-      try (ResultSet row = select.executeQuery()) {
-        row.next();
-        return row.getString(1);
-      }
-    }
+            """,
+            quoted(table),
+            column)
+        .getFirst();
   }
 
   /**
@@ -370,30 +368,29 @@ record PostgresDialect(String schema, ServerEncoding encoding) implements Dialec
   public Optional<OptionalColumns> columns(Connection connection, String table)
       throws SQLException {
     Map<String, String> types = new HashMap<>();
-    boolean keyed = false;
-    try (PreparedStatement select =
-        connection.prepareStatement(
-            """
-            SELECT a.attname, (SELECT typname FROM pg_type WHERE oid = a.atttypid),
-              EXISTS (SELECT 1 FROM pg_index i WHERE i.indrelid = a.attrelid AND i.indisunique
-                AND i.indisvalid AND i.indpred IS NULL AND i.indnkeyatts = 1
-                AND i.indkey[0] = a.attnum)
-            FROM pg_attribute a
-            WHERE a.attnum > 0 AND NOT a.attisdropped AND a.attrelid = (
-              SELECT oid FROM pg_class WHERE relnamespace = %s AND relname = ? AND relkind IN ('r', 'p'))
-            """
-                .formatted(SCHEMA))) {
-      select.setString(1, schema);
-      select.setString(2, table);
-      try (ResultSet row = select.executeQuery()) {
-        while (row.next()) {
+    Set<String> unique = new HashSet<>();
+    Queries.select(
+        connection,
+        """
+        SELECT a.attname, (SELECT typname FROM pg_type WHERE oid = a.atttypid),
+          EXISTS (SELECT 1 FROM pg_index i WHERE i.indrelid = a.attrelid AND i.indisunique
+            AND i.indisvalid AND i.indpred IS NULL AND i.indnkeyatts = 1
+            AND i.indkey[0] = a.attnum)
+        FROM pg_attribute a
+        WHERE a.attnum > 0 AND NOT a.attisdropped AND a.attrelid = (
+          SELECT oid FROM pg_class WHERE relnamespace = %s AND relname = ? AND relkind IN ('r', 'p'))
+        """
+            .formatted(SCHEMA),
+        row -> {
           types.put(row.getString(1), row.getString(2));
-          keyed |= row.getString(1).equals("id") && row.getBoolean(3);
-        }
-      }
-    }
+          if (row.getBoolean(3)) {
+            unique.add(row.getString(1));
+          }
+        },
+        schema,
+        table);
     String document = types.get("document");
-    return keyed && document != null
+    return unique.contains("id") && document != null
         ? Optional.of(
             new OptionalColumns(
                 types.containsKey("version"), types.containsKey("deleted_at"), document))
@@ -431,6 +428,13 @@ record PostgresDialect(String schema, ServerEncoding encoding) implements Dialec
   @Override
   public RowWriter rows(Connection connection, TableShape shape) throws SQLException {
     return new PostgresRows(connection, this, shape);
+  }
+
+  @Override
+  public void insertElements(
+      Connection connection, String table, List<FieldColumn> columns, List<ElementRow> rows)
+      throws SQLException {
+    PostgresElements.insert(connection, quoted(table), columns, rows);
   }
 
   @Override

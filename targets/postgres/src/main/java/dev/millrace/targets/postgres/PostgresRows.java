@@ -3,17 +3,16 @@ package dev.millrace.targets.postgres;
 import dev.millrace.sql.FieldColumn;
 import dev.millrace.sql.FieldValues;
 import dev.millrace.sql.OptionalColumns;
+import dev.millrace.sql.Queries;
 import dev.millrace.sql.RowWriter;
 import dev.millrace.sql.TableShape;
 import dev.millrace.table.Row;
 import dev.millrace.table.RowVersion;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /**
  * All rows in two statements, as arrays: documents as the bytes they are, so that neither text nor
@@ -21,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * rows of a snapshot go by {@link SnapshotCopy}.
  */
 final class PostgresRows implements RowWriter {
-  private static final String MISMATCHES =
+  static final String MISMATCHES =
       "CASE WHEN u.mismatches IS NOT NULL"
           + " THEN ARRAY(SELECT jsonb_array_elements_text(u.mismatches::jsonb)) END";
 
@@ -34,11 +33,10 @@ final class PostgresRows implements RowWriter {
 
   private final FieldValues values;
   private final SnapshotCopy copy;
-  private final PreparedStatement upsert;
-  private final PreparedStatement delete;
+  private final String upsert;
+  private final String delete;
 
-  PostgresRows(Connection connection, PostgresDialect dialect, TableShape shape)
-      throws SQLException {
+  PostgresRows(Connection connection, PostgresDialect dialect, TableShape shape) {
     this.connection = connection;
     this.columns = shape.columns();
     this.softDeletes = shape.softDeletes();
@@ -46,15 +44,8 @@ final class PostgresRows implements RowWriter {
     this.values = new FieldValues(dialect.columnValues(), fields.orElse(List.of()));
     String table = dialect.quoted(shape.name());
     this.copy = new SnapshotCopy(connection, dialect, shape);
-    this.upsert = connection.prepareStatement(upsertSql(table));
-    PreparedStatement second;
-    try {
-      second = connection.prepareStatement(deleteSql(table));
-    } catch (SQLException e) {
-      upsert.close();
-      throw e;
-    }
-    this.delete = second;
+    this.upsert = upsertSql(table);
+    this.delete = deleteSql(table);
   }
 
   private String upsertSql(String table) {
@@ -147,53 +138,33 @@ final class PostgresRows implements RowWriter {
       }
     });
     if (!puts.ids.isEmpty() && !copy.wrote(puts)) {
-      texts(upsert, 1, puts.ids);
-      upsert.setArray(2, connection.createArrayOf("bytea", puts.documents.toArray(byte[][]::new)));
-      int next = 3;
-      if (columns.versioned()) {
-        texts(upsert, next++, puts.versions);
-      }
-      if (columns.marking()) {
-        texts(upsert, next++, puts.marks);
-      }
-      if (fields.isPresent()) {
-        setFields(fields.get(), puts, next);
-      }
-      upsert.executeUpdate();
+      upsert(puts);
     }
     if (!gone.ids.isEmpty()) {
-      texts(delete, 1, gone.ids);
-      texts(delete, 2, gone.versions);
-      texts(delete, 3, gone.marks);
-      delete.executeUpdate();
+      ArrayParameters parameters = new ArrayParameters(connection);
+      parameters.addTexts(gone.ids);
+      parameters.addTexts(gone.versions);
+      parameters.addTexts(gone.marks);
+      Queries.enqueue(connection, delete, parameters.all());
     }
   }
 
-  private void setFields(List<FieldColumn> columns, RowColumns rows, int first)
-      throws SQLException {
-    int next = first;
-    for (int column = 0; column < columns.size(); column++) {
-      if (columns.get(column).type().isBytes()) {
-        byte[][] values = new byte[rows.fields.size()][];
-        for (int row = 0; row < values.length; row++) {
-          values[row] = (byte[]) rows.fields.get(row).stored()[column];
-        }
-        upsert.setArray(next++, connection.createArrayOf("bytea", values));
-      } else {
-        @Nullable String[] values = new String[rows.fields.size()];
-        for (int row = 0; row < values.length; row++) {
-          values[row] = (String) rows.fields.get(row).stored()[column];
-        }
-        upsert.setArray(next++, connection.createArrayOf("text", values));
-      }
+  private void upsert(RowColumns rows) throws SQLException {
+    ArrayParameters parameters = new ArrayParameters(connection);
+    parameters.addTexts(rows.ids);
+    parameters.addBytes(rows.documents);
+    if (columns.versioned()) {
+      parameters.addTexts(rows.versions);
     }
-    texts(upsert, next++, rows.instants());
-    texts(upsert, next, rows.fields.stream().map(FieldValues.Fitted::mismatches).toList());
-  }
-
-  private void texts(PreparedStatement statement, int at, List<? extends @Nullable String> texts)
-      throws SQLException {
-    statement.setArray(at, connection.createArrayOf("text", texts.toArray(String[]::new)));
+    if (columns.marking()) {
+      parameters.addTexts(rows.marks);
+    }
+    if (fields.isPresent()) {
+      parameters.addFields(fields.get(), rows.fields);
+      parameters.addTexts(rows.instants());
+      parameters.addMismatches(rows.fields);
+    }
+    Queries.enqueue(connection, upsert, parameters.all());
   }
 
   @Override
@@ -202,8 +173,7 @@ final class PostgresRows implements RowWriter {
   }
 
   @Override
-  public void close() throws SQLException {
-    upsert.close();
-    delete.close();
+  public void close() {
+    // The driver caches the statements.
   }
 }

@@ -59,16 +59,6 @@ record PostgresValues(ServerEncoding encoding) implements ColumnValues {
   }
 
   @Override
-  public String parameter(ColumnType type) {
-    return cast(type, "?");
-  }
-
-  @Override
-  public String mismatchesParameter() {
-    return "(SELECT array_agg(field) FROM jsonb_array_elements_text(?::jsonb) AS field)";
-  }
-
-  @Override
   public String selected(FieldColumn column) {
     String name = PostgresDialect.quote(column.name());
     return switch (column.type()) {

@@ -3,6 +3,7 @@ package dev.millrace.targets.postgres;
 import dev.millrace.sql.FieldColumn;
 import dev.millrace.sql.FieldValues;
 import dev.millrace.sql.Queries;
+import dev.millrace.sql.StatementQueue;
 import dev.millrace.sql.TableShape;
 import dev.millrace.table.ColumnType;
 import dev.millrace.table.RowVersion;
@@ -29,6 +30,9 @@ final class SnapshotCopy {
 
   /** For fewer rows, the additional round trips cost more than is saved. */
   private static final int FEWEST_ROWS = 500;
+
+  /** The same if the upserts could travel with those of other tables, which COPY cannot. */
+  private static final int FEWEST_ROWS_AMONG_TABLES = 2_000;
 
   private final Connection connection;
   private final String table;
@@ -71,7 +75,8 @@ final class SnapshotCopy {
   /** Returns false if nothing was written. */
   boolean wrote(RowColumns rows) throws SQLException {
     if (!isPossible
-        || rows.ids.size() < FEWEST_ROWS
+        || rows.ids.size()
+            < (StatementQueue.of(connection).isShared() ? FEWEST_ROWS_AMONG_TABLES : FEWEST_ROWS)
         || !rows.versions.stream().allMatch(RowVersion::isOfSnapshot)) {
       return false;
     }
@@ -115,7 +120,7 @@ final class SnapshotCopy {
       }
       return false;
     }
-    Queries.execute(connection, "RELEASE millrace_copy");
+    Queries.enqueue(connection, "RELEASE millrace_copy");
     return true;
   }
 

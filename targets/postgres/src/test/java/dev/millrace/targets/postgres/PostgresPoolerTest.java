@@ -37,6 +37,7 @@ import org.junit.jupiter.api.Test;
 class PostgresPoolerTest {
   private static final Path PROGRAM = Path.of("/usr/sbin/pgbouncer");
   private static final Namespace ORDERS = new Namespace("shop", "orders");
+  private static final Namespace ITEMS = new Namespace("shop", "items");
   private static final Term TERM = new Term(1);
 
   private final Changes source = new Changes();
@@ -92,11 +93,12 @@ class PostgresPoolerTest {
         for (Sink sink : List.of(one, two)) {
           Parcel parcel = sink.newParcel();
           parcel.add(source.insert(ORDERS, new BsonDocument("_id", new BsonInt32(i))));
+          parcel.add(source.insert(ITEMS, new BsonDocument("_id", new BsonInt32(i))));
           Checkpoint through = source.checkpoint(TERM).with(CopyState.NEW);
           parcel.send(through).await();
         }
       }
-      assertThat(one.collections()).containsExactly(ORDERS);
+      assertThat(one.collections()).containsExactlyInAnyOrder(ORDERS, ITEMS);
     }
   }
 

@@ -2,6 +2,7 @@ package dev.millrace.targets.sqlite;
 
 import dev.millrace.sql.ColumnValues;
 import dev.millrace.sql.Dialect;
+import dev.millrace.sql.ElementRow;
 import dev.millrace.sql.FieldColumn;
 import dev.millrace.sql.OptionalColumns;
 import dev.millrace.sql.Queries;
@@ -270,6 +271,35 @@ enum SqliteDialect implements Dialect {
   @Override
   public RowWriter rows(Connection connection, TableShape shape) throws SQLException {
     return new SqliteRows(connection, shape);
+  }
+
+  @Override
+  public void insertElements(
+      Connection connection, String table, List<FieldColumn> columns, List<ElementRow> rows)
+      throws SQLException {
+    StringBuilder names = new StringBuilder(ElementRow.KEY_COLUMNS);
+    StringBuilder parameters = new StringBuilder("?, ?");
+    for (FieldColumn column : columns) {
+      names.append(", ").append(quotedColumn(column.name()));
+      parameters.append(", ").append(SqliteValues.INSTANCE.parameter(column.type()));
+    }
+    String sql =
+        "INSERT INTO %s (%s, %s) VALUES (%s, ?)"
+            .formatted(quoted(table), names, TableShape.MISMATCHES, parameters);
+    try (PreparedStatement insert = connection.prepareStatement(sql)) {
+      for (ElementRow row : rows) {
+        int next = 1;
+        insert.setString(next++, row.parent());
+        insert.setInt(next++, row.position());
+        for (int i = 0; i < columns.size(); i++) {
+          SqliteValues.INSTANCE.set(
+              insert, next++, columns.get(i).type(), row.values().stored()[i]);
+        }
+        insert.setString(next, row.values().mismatches());
+        insert.addBatch();
+      }
+      insert.executeBatch();
+    }
   }
 
   @Override

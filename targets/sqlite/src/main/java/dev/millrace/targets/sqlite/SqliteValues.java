@@ -85,8 +85,8 @@ enum SqliteValues implements ColumnValues {
     return number;
   }
 
-  @Override
-  public String parameter(ColumnType type) {
+  /** A parameter of an INSERT for such a column, which {@link #set} sets. */
+  String parameter(ColumnType type) {
     return switch (type) {
       // Makes text of UTF-8 bytes without a detour over a String.
       case TEXT, OBJECT_ID, JSON -> "CAST(? AS TEXT)";
@@ -94,19 +94,14 @@ enum SqliteValues implements ColumnValues {
     };
   }
 
-  @Override
-  public void set(PreparedStatement statement, int at, ColumnType type, @Nullable Object stored)
+  /** Sets a parameter to a value as {@link #stored} returns it. */
+  void set(PreparedStatement statement, int at, ColumnType type, @Nullable Object stored)
       throws SQLException {
     if (stored instanceof Utf8Text text) {
       statement.setBytes(at, text.bytes());
     } else {
       statement.setObject(at, stored);
     }
-  }
-
-  @Override
-  public String mismatchesParameter() {
-    return "?";
   }
 
   @Override

@@ -1,0 +1,11 @@
+package dev.millrace.sql;
+
+/**
+ * An element of an array, as a row of a child table.
+ *
+ * @param parent the {@code id} of its document's row
+ */
+public record ElementRow(String parent, int position, FieldValues.Fitted values) {
+  /** The columns that come before those of the fields. */
+  public static final String KEY_COLUMNS = ChildTables.PARENT + ", " + ChildTables.POSITION;
+}
