@@ -16,7 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Applies the steps of a batch in order, and suspends a collection whose table rejects writes.
+ * Applies the steps of a batch in order, and suspends a collection whose table rejects writes. The
+ * tables of one step are written at the same time.
  *
  * <p>A failed drop or rename suspends nothing. The catalog has recorded it and completes it at the
  * next start, so no row may be written to that table before.
@@ -62,11 +63,7 @@ final class BatchWriter {
 
   private void apply(TableStep step, Checkpoint through) {
     switch (step) {
-      case TableStep.Rows rows -> {
-        for (Namespace name : rows.byNamespace().keySet()) {
-          writeOrSuspend(name, through, () -> writeRows(name, rows));
-        }
-      }
+      case TableStep.Rows rows -> writeTables(rows, through);
       case TableStep.Create(Namespace name) ->
           writeOrSuspend(name, through, () -> tables.rows(name));
       case TableStep.Drop(Namespace name, String version) -> {
@@ -106,6 +103,25 @@ final class BatchWriter {
     }
   }
 
+  private void writeTables(TableStep.Rows step, Checkpoint through) {
+    for (Namespace name : step.byNamespace().keySet()) {
+      if (!tables.hasName(name)) {
+        writeOrSuspend(name, through, () -> tables.rows(name));
+      }
+    }
+    List<Namespace> names =
+        step.byNamespace().keySet().stream().filter(name -> !suspended.isLeftOut(name)).toList();
+    // After an error of one table the others continue, so none is left out without an exception.
+    client
+        .turns()
+        .run(names, name -> writeRows(name, step), e -> !isOfTable(e))
+        .forEach((name, e) -> suspendOrThrow(name, through, e));
+  }
+
+  private static boolean isOfTable(RuntimeException e) {
+    return e instanceof MillraceException known && TABLE_ERRORS.contains(known.failure().code());
+  }
+
   private void writeRows(Namespace name, TableStep.Rows step) {
     Map<String, Row> rows = step.byNamespace().getOrDefault(name, Map.of());
     Set<String> refreshed = step.renewed().getOrDefault(name, Set.of());
@@ -117,7 +133,7 @@ final class BatchWriter {
       replacing.keySet().retainAll(refreshed);
       writer.makeWay(replacing);
     }
-    letters.beginRows(step.retried().getOrDefault(name, Set.of()));
+    letters.beginRows(name, step.retried().getOrDefault(name, Set.of()));
     writer.write(rows);
     letters.endRows(name, rows, refreshed);
   }
@@ -135,21 +151,26 @@ final class BatchWriter {
     try {
       write.run();
     } catch (MillraceException e) {
-      // If no other collection would continue, waiting costs less than a new snapshot.
-      boolean helps = suspended.contains(name) || suspended.othersContinue(Set.of(name), through);
-      if (!helps || !TABLE_ERRORS.contains(e.failure().code())) {
-        throw e;
-      }
-      String reason = e.failure().code() + ": " + e.failure().message();
-      commits.withdraw("a collection is suspended");
-      tables.close(name);
-      suspended.abortRefill(name);
-      suspended.suspend(name, reason, through);
-      suspended.flush();
-      LOG.warn(
-          "MR-CRATE-SUSPENDED: the table of collection {} rejects writes: {}. The other collections continue. Millrace tries again by itself and then takes a new snapshot of it",
-          name,
-          reason);
+      suspendOrThrow(name, through, e);
     }
+  }
+
+  private void suspendOrThrow(Namespace name, Checkpoint through, RuntimeException error) {
+    // If no other collection would continue, waiting costs less than a new snapshot.
+    boolean helps = suspended.contains(name) || suspended.othersContinue(Set.of(name), through);
+    if (!helps || !isOfTable(error)) {
+      throw error;
+    }
+    Failure failure = ((MillraceException) error).failure();
+    String reason = failure.code() + ": " + failure.message();
+    commits.withdraw("a collection is suspended");
+    tables.close(name);
+    suspended.abortRefill(name);
+    suspended.suspend(name, reason, through);
+    suspended.flush();
+    LOG.warn(
+        "MR-CRATE-SUSPENDED: the table of collection {} rejects writes: {}. The other collections continue. Millrace tries again by itself and then takes a new snapshot of it",
+        name,
+        reason);
   }
 }

@@ -79,7 +79,19 @@ final class CrateCatalog {
 
   /** The writer of the collection's rows; creates its table if it is missing. */
   RowWriter rows(Namespace namespace) {
-    return open.computeIfAbsent(namespace, this::openTable);
+    RowWriter rows = open.get(namespace);
+    if (rows == null) {
+      // Not computeIfAbsent: other tables are opened while this one waits for an answer.
+      rows = openTable(namespace);
+      open.put(namespace, rows);
+    }
+    return rows;
+  }
+
+  /** Whether {@link #rows} chooses no name, which another collection could choose meanwhile. */
+  boolean hasName(Namespace namespace) {
+    return open.containsKey(namespace)
+        || (entries.of(namespace).isPresent() && config.tables().name().isOfEachCollection());
   }
 
   /** As {@link #rows}, and includes the table in the next {@link #refresh}. */

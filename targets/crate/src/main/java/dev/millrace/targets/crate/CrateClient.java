@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  * from then on; when none is left that is a failure, and whoever starts again begins with all of
  * them.
  *
- * <p>Threads: one to send; any for {@link #close}, which ends what is under way.
+ * <p>Threads: one at a time to send (see {@link Turns}); any for {@link #close}, which ends what is
+ * under way.
  */
 final class CrateClient implements AutoCloseable {
   private static final Duration CONNECTING = Duration.ofSeconds(5);
@@ -44,6 +45,7 @@ final class CrateClient implements AutoCloseable {
   /** The next one first. */
   private final Deque<URI> nodes;
 
+  private final Turns turns = new Turns();
   private final String name;
   private volatile boolean closed;
 
@@ -81,6 +83,10 @@ final class CrateClient implements AutoCloseable {
   /** The schema and a node, for messages; no secret is in it. */
   String name() {
     return name;
+  }
+
+  Turns turns() {
+    return turns;
   }
 
   /** A request that was sent, to a node. */
@@ -162,7 +168,7 @@ final class CrateClient implements AutoCloseable {
   private Reply await(Pending pending) {
     HttpResponse<byte[]> response;
     try {
-      response = pending.answer().get();
+      response = turns.await(pending.answer());
     } catch (ExecutionException e) {
       Throwable cause = e.getCause() == null ? e : e.getCause();
       if (isRefusedConnection(cause) && isAnyLeftWithout(pending.node())) {

@@ -36,11 +36,13 @@ final class DeadLetters extends DeadLetterRules<CrateClient, RuntimeException> {
   private final String pipeline;
   private final Map<Namespace, Map<String, String>> versionsById = new HashMap<>();
 
-  /** The ids that were rejected since {@link #beginRows}. */
-  private final Set<String> rejectedIds = new HashSet<>();
+  /** Of each collection whose rows are being written. */
+  private final Map<Namespace, Writing> writing = new HashMap<>();
 
-  private Set<String> retriedIds = Set.of();
   private boolean isCreated;
+
+  /** The ids that are automatic retries, and those that were rejected since {@link #beginRows}. */
+  private record Writing(Set<String> retriedIds, Set<String> rejectedIds) {}
 
   DeadLetters(CrateClient client, String schema, String pipeline) {
     this.client = client;
@@ -73,21 +75,26 @@ final class DeadLetters extends DeadLetterRules<CrateClient, RuntimeException> {
   }
 
   /** Call before writing rows of one collection, with the ids that are automatic retries. */
-  void beginRows(Set<String> retried) {
-    rejectedIds.clear();
-    retriedIds = retried;
+  void beginRows(Namespace collection, Set<String> retried) {
+    writing.put(collection, new Writing(retried, new HashSet<>()));
+  }
+
+  private Writing writing(Namespace collection) {
+    return writing.getOrDefault(collection, new Writing(Set.of(), new HashSet<>()));
   }
 
   void reject(
       DeadLetterId address, String version, String code, String reason, @Nullable String json) {
     DeadLetter letter = DeadLetter.ofRow(address, Optional.empty(), version, code, reason, json);
-    rejected(client, List.of(letter), it -> retriedIds.contains(it.id()));
-    rejectedIds.add(address.id());
+    Writing rows = writing(letter.namespace());
+    rejected(client, List.of(letter), it -> rows.retriedIds().contains(it.id()));
+    rows.rejectedIds().add(address.id());
   }
 
   /** Returns the version of the dead letter if this row is a rejected retry, which is no change. */
   Optional<String> originalVersion(Namespace collection, String id) {
-    return retriedIds.contains(id) && rejectedIds.contains(id)
+    Writing rows = writing(collection);
+    return rows.retriedIds().contains(id) && rows.rejectedIds().contains(id)
         ? Optional.ofNullable(versions(collection).get(id))
         : Optional.empty();
   }
@@ -99,6 +106,8 @@ final class DeadLetters extends DeadLetterRules<CrateClient, RuntimeException> {
    * @param refreshed the ids of rows that replace any version
    */
   void endRows(Namespace collection, Map<String, Row> rows, Set<String> refreshed) {
+    Set<String> rejectedIds = writing(collection).rejectedIds();
+    writing.remove(collection);
     if (!mayHaveAny(collection)) {
       return;
     }

@@ -1,0 +1,80 @@
+package dev.millrace.targets.crate;
+
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Lets the requests of several tables be under way at once. Only one task runs at a time, until it
+ * waits for an answer. So what tasks share needs no locks, but can change during a request.
+ */
+final class Turns {
+  /** Each request becomes a job for each of the table's shards, and a node's queue is limited. */
+  private static final int AT_ONCE = 32;
+
+  private final ReentrantLock turn = new ReentrantLock();
+
+  /**
+   * Runs the task for each item, and returns when no request is under way.
+   *
+   * @param endsAll whether an error is one after which no further task should begin
+   * @return the errors, in the order in which they occurred
+   */
+  <T> Map<T, RuntimeException> run(
+      Collection<T> items, Consumer<T> task, Predicate<RuntimeException> endsAll) {
+    Queue<T> left = new ArrayDeque<>(items);
+    Map<T, RuntimeException> errors = new LinkedHashMap<>();
+    Runnable worker =
+        () -> {
+          turn.lock();
+          try {
+            for (T item = left.poll(); item != null; item = left.poll()) {
+              try {
+                task.accept(item);
+              } catch (RuntimeException e) {
+                errors.put(item, e);
+                if (endsAll.test(e)) {
+                  left.clear();
+                }
+              }
+            }
+          } finally {
+            turn.unlock();
+          }
+        };
+    if (items.size() < 2) {
+      worker.run();
+      return errors;
+    }
+    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      Stream.generate(() -> CompletableFuture.runAsync(worker, threads))
+          .limit(Math.min(items.size(), AT_ONCE))
+          .toList()
+          .forEach(CompletableFuture::join);
+    }
+    return errors;
+  }
+
+  /** Waits for an answer, and lets other tasks run meanwhile. */
+  <T> T await(CompletableFuture<T> answer) throws ExecutionException, InterruptedException {
+    if (!turn.isHeldByCurrentThread()) {
+      return answer.get();
+    }
+    turn.unlock();
+    try {
+      return answer.get();
+    } finally {
+      turn.lock();
+    }
+  }
+}
