@@ -116,7 +116,7 @@ final class CollectionWriter {
     return new BsonDocument("q", byId).append("u", update).append("upsert", BsonBoolean.TRUE);
   }
 
-  private static BsonArray literally(DocumentEdit edit) {
+  static BsonArray literally(DocumentEdit edit) {
     return new BsonArray(
         List.of(new BsonDocument("$replaceWith", new BsonDocument("$literal", edit.document()))));
   }

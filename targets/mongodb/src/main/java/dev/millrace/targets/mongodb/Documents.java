@@ -10,6 +10,7 @@ import dev.millrace.model.Namespace;
 import dev.millrace.targets.mongodb.PartTransaction.Again;
 import dev.millrace.targets.mongodb.PartTransaction.Parts;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.bson.BsonValue;
 import org.slf4j.Logger;
@@ -27,6 +29,9 @@ import org.slf4j.LoggerFactory;
 final class Documents {
   private static final Logger LOG = LoggerFactory.getLogger(Documents.class);
   private static final int SHOWN_ID = 100;
+
+  /** After this many collections have failed a combined write, each is written by itself. */
+  private static final int MOST_SEPARATE = 3;
 
   /** After this many rejections, small trial transactions search for further ones. */
   private static final int MANY = 3;
@@ -38,6 +43,9 @@ final class Documents {
   private final Predicate<Namespace> leftOut;
   private final BiConsumer<Namespace, RuntimeException> troubles;
   private final List<CollectionEdits> all = new ArrayList<>();
+
+  /** The collections that no {@link CombinedWrite} includes, because one has failed with them. */
+  private final Set<Namespace> separate = new HashSet<>();
 
   /**
    * @param leftOut the collections that are suspended, of which nothing is written
@@ -63,7 +71,31 @@ final class Documents {
    * @throws Again if a document aborted the transaction; the next call leaves it out
    */
   void write(ClientSession in) {
-    written().forEach(each -> each.write(in));
+    List<CollectionEdits> left = written().collect(Collectors.toCollection(ArrayList::new));
+    if (left.size() > 1 && separate.size() < MOST_SEPARATE) {
+      left.removeAll(writeCombined(in, left));
+    }
+    left.forEach(each -> each.write(in));
+  }
+
+  /** Returns the collections that it has written. */
+  private List<CollectionEdits> writeCombined(ClientSession in, List<CollectionEdits> candidates) {
+    CombinedWrite combined = new CombinedWrite(target);
+    List<CollectionEdits> included = new ArrayList<>();
+    for (CollectionEdits each : candidates) {
+      if (each.isOrdinary()
+          && combined.add(each.source, collections.of(each.source), each.edits.values())) {
+        included.add(each);
+      }
+    }
+    try {
+      combined.write(in);
+    } catch (CombinedWrite.Failed e) {
+      separate.addAll(e.suspects());
+      throw new Again(e);
+    }
+    included.forEach(each -> letters.accepted(in, each.source, each.edits.keySet()));
+    return included;
   }
 
   private Stream<CollectionEdits> written() {
@@ -100,6 +132,15 @@ final class Documents {
     CollectionEdits(Namespace source, Map<String, DocumentEdit> edits) {
       this.source = source;
       this.edits = edits;
+    }
+
+    /** Whether nothing has failed, and no partial update can meet a dead letter. */
+    boolean isOrdinary() {
+      return !separate.contains(source)
+          && !moving
+          && rejected.isEmpty()
+          && !(letters.mayHaveAny(source)
+              && edits.values().stream().anyMatch(it -> it.base() == DocumentEdit.Base.FOUND));
     }
 
     private DocumentEdit edit(String key) {

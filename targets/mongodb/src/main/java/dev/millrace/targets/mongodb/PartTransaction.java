@@ -105,6 +105,9 @@ final class PartTransaction {
    */
   private void plan() {
     plan = new CollectionSteps.Plan();
+    parts
+        .collections()
+        .findAhead(part.edits().keySet().stream().filter(parts.written()::has).toList());
     for (Namespace name : part.edits().keySet()) {
       if (!isLeftOut(name)) {
         unlessTroubled(Set.of(name), () -> plan.then().put(name, Optional.of(uuidOf(name))));

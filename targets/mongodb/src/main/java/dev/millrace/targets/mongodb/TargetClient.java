@@ -13,6 +13,7 @@ import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoCollection;
 import com.mongodb.client.MongoDatabase;
+import com.mongodb.connection.ServerType;
 import dev.millrace.json.CanonicalKey;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
@@ -47,6 +48,12 @@ final class TargetClient implements AutoCloseable {
 
   static final int UNAUTHORIZED = 13;
 
+  /** That of MongoDB 8.0. */
+  private static final int BULK_WRITE_WIRE_VERSION = 25;
+
+  /** CommandNotFound and CommandNotSupported, as before the upgrade to 8.0 is complete. */
+  private static final Set<Integer> NO_SUCH_COMMAND = Set.of(59, 115);
+
   private static final int OUT_OF_DISK_SPACE = 14031;
 
   /** Keeps a command within MongoDB's document size limit. A larger statement is sent alone. */
@@ -63,6 +70,7 @@ final class TargetClient implements AutoCloseable {
   private final ClientSession session;
   private final String name;
   private volatile boolean closed;
+  private boolean refusesBulkWrite;
 
   /** Connects when first used. */
   TargetClient(MongoTarget config) {
@@ -196,6 +204,25 @@ final class TargetClient implements AutoCloseable {
           : error;
     }
     return reply.getNumber("n").intValue();
+  }
+
+  /** Whether the target is a replica set that takes {@link #bulkWrite}. Costs no request. */
+  boolean hasBulkWrite() {
+    return !refusesBulkWrite
+        && client.getClusterDescription().getServerDescriptions().stream()
+            .anyMatch(it ->
+                it.getType() == ServerType.REPLICA_SET_PRIMARY
+                    && it.getMaxWireVersion() >= BULK_WRITE_WIRE_VERSION);
+  }
+
+  BsonDocument bulkWrite(ClientSession in, BsonDocument command) {
+    try {
+      return client.getDatabase("admin").runCommand(in, command, BsonDocument.class);
+    } catch (MongoCommandException e) {
+      refusesBulkWrite |=
+          NO_SUCH_COMMAND.contains(e.getErrorCode()) || MongoFailures.isRefusedByAtlas(e);
+      throw e;
+    }
   }
 
   /** Runs the work, and converts the driver's exceptions to {@link MillraceException}s. */

@@ -18,12 +18,15 @@ import org.bson.BsonBinary;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
 import org.bson.BsonValue;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The target's collections, found when a start first needs each, and made where they are missing.
  * Each is known by its UUID from then on: one that somebody dropped and made again is another.
  */
 final class TargetCollections {
+  private static final Logger LOG = LoggerFactory.getLogger(TargetCollections.class);
   private static final int NAMESPACE_NOT_FOUND = 26;
   private static final int NAMESPACE_EXISTS = 48;
   private static final int UUID_MISMATCH = 361;
@@ -84,6 +87,24 @@ final class TargetCollections {
       held.put(source, known);
     }
     return known;
+  }
+
+  /**
+   * Finds many collections with a few round trips, so that {@link #of} needs none for them. Leaves
+   * to that method those that need work, and all errors.
+   */
+  void findAhead(List<Namespace> sources) {
+    List<Namespace> unknown = sources.stream().filter(it -> !held.containsKey(it)).toList();
+    if (unknown.size() < 2) {
+      return;
+    }
+    try {
+      held.putAll(
+          new CollectionFinder(target, forms.isPresent())
+              .find(unknown, this::nameOf, this::touchedOf));
+    } catch (MongoException | MillraceException e) {
+      LOG.debug("looking for several collections at once", e);
+    }
   }
 
   /** As {@link #of}, but nothing is made, and it is looked at once more. */

@@ -1,0 +1,107 @@
+package dev.millrace.targets.mongodb;
+
+import com.mongodb.client.model.Filters;
+import dev.millrace.model.Namespace;
+import dev.millrace.targets.mongodb.TargetCollections.Held;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import org.bson.BsonBinary;
+import org.bson.BsonDocument;
+
+/** Finds many ordinary target collections with one listing for each database. Changes nothing. */
+final class CollectionFinder {
+  /** Each needs a connection. */
+  private static final int READS_AT_ONCE = 16;
+
+  private final TargetClient target;
+  private final boolean omitsEmpty;
+
+  /**
+   * @param omitsEmpty whether to leave out empty collections, which may still need their indexes
+   */
+  CollectionFinder(TargetClient target, boolean omitsEmpty) {
+    this.target = target;
+    this.omitsEmpty = omitsEmpty;
+  }
+
+  /**
+   * Returns those that exist and are not capped, by the source's names.
+   *
+   * @param touchedOf names the collection with the ids of a repeated snapshot, by the UUID
+   */
+  Map<Namespace, Held> find(
+      List<Namespace> sources,
+      UnaryOperator<Namespace> nameOf,
+      Function<BsonBinary, Namespace> touchedOf) {
+    Map<Namespace, BsonBinary> uuids = uuids(sources.stream().map(nameOf).toList());
+    if (omitsEmpty) {
+      removeEmpty(uuids);
+    }
+    Map<Namespace, BsonBinary> touched = uuids(uuids.values().stream().map(touchedOf).toList());
+    Map<Namespace, Held> found = new HashMap<>();
+    for (Namespace source : sources) {
+      Namespace at = nameOf.apply(source);
+      BsonBinary uuid = uuids.get(at);
+      if (uuid != null) {
+        Namespace ids = touchedOf.apply(uuid);
+        Optional<Held> itsIds =
+            Optional.ofNullable(touched.get(ids)).map(it -> new Held(ids, it, Optional.empty()));
+        found.put(source, new Held(at, uuid, itsIds));
+      }
+    }
+    return found;
+  }
+
+  private Map<Namespace, BsonBinary> uuids(Collection<Namespace> names) {
+    Map<String, List<String>> byDatabase =
+        names.stream()
+            .collect(
+                Collectors.groupingBy(
+                    Namespace::database,
+                    Collectors.mapping(Namespace::collection, Collectors.toList())));
+    Map<Namespace, BsonBinary> uuids = new HashMap<>();
+    byDatabase.forEach((database, collections) ->
+        target
+            .database(database)
+            .listCollections(BsonDocument.class)
+            .filter(
+                Filters.and(
+                    Filters.in("name", collections),
+                    Filters.eq("type", "collection"),
+                    Filters.ne("options.capped", true)))
+            .forEach(it ->
+                uuids.put(
+                    new Namespace(database, it.getString("name").getValue()),
+                    it.getDocument("info").getBinary("uuid"))));
+    return uuids;
+  }
+
+  private void removeEmpty(Map<Namespace, BsonBinary> collections) {
+    Map<Namespace, CompletableFuture<Boolean>> answers = new HashMap<>();
+    try (ExecutorService readers =
+        Executors.newFixedThreadPool(READS_AT_ONCE, Thread.ofVirtual().factory())) {
+      for (Namespace at : collections.keySet()) {
+        answers.put(at, CompletableFuture.supplyAsync(() -> hasDocuments(at), readers));
+      }
+    }
+    // A collection whose read has failed, or was interrupted, is left out too.
+    answers.forEach((at, answer) -> {
+      if (!answer.exceptionally(error -> false).getNow(false)) {
+        collections.remove(at);
+      }
+    });
+  }
+
+  private boolean hasDocuments(Namespace at) {
+    return target.collection(at).find().projection(TargetClient.BY_ID).limit(1).first() != null;
+  }
+}

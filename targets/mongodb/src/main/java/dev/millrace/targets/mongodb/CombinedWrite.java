@@ -1,0 +1,216 @@
+package dev.millrace.targets.mongodb;
+
+import com.mongodb.MongoException;
+import com.mongodb.client.ClientSession;
+import dev.millrace.model.Namespace;
+import dev.millrace.targets.mongodb.TargetClient.Statement;
+import dev.millrace.targets.mongodb.TargetCollections.Held;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.bson.BsonArray;
+import org.bson.BsonBoolean;
+import org.bson.BsonDocument;
+import org.bson.BsonInt32;
+import org.bson.BsonString;
+import org.bson.BsonValue;
+import org.bson.RawBsonDocument;
+import org.bson.codecs.BsonDocumentCodec;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes a few documents each to many collections, with few round trips. It upserts, so it need not
+ * ask which documents exist. MongoDB 8.0 takes all collections in one {@code bulkWrite}. Older
+ * versions need a command for each, and a transaction runs its commands one after the other.
+ *
+ * <p>This is an attempt. After any error, {@link CollectionWriter} finds out what is wrong.
+ */
+final class CombinedWrite {
+  /** For more documents, inserts save more time than the additional round trips cost. */
+  private static final int MOST_DOCUMENTS = 500;
+
+  /** Keeps the command within MongoDB's document size limit. */
+  private static final long MOST_BYTES = 12L << 20;
+
+  /** For the names and options of one operation. */
+  private static final int OPERATION_BYTES = 100;
+
+  private final TargetClient target;
+  private final List<Writes> all = new ArrayList<>();
+  private long bytes;
+
+  /** The attempt has failed, and the transaction must be repeated. */
+  static final class Failed extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    private final transient Set<Namespace> suspects;
+
+    private Failed(Set<Namespace> suspects, @Nullable Exception cause) {
+      super("the combined write failed", cause, false, false);
+      this.suspects = suspects;
+    }
+
+    /** The source collections of which at least one has caused it. */
+    Set<Namespace> suspects() {
+      return suspects;
+    }
+  }
+
+  private record Update(BsonDocument filter, BsonValue change, boolean isUpsert) {}
+
+  /** The operations on one target collection. Deletes come first: they can free unique values. */
+  private record Writes(
+      Namespace source, Held at, List<BsonDocument> deletes, List<Update> updates) {}
+
+  CombinedWrite(TargetClient target) {
+    this.target = target;
+  }
+
+  /** Returns false, and adds nothing, if the edits are too many or too large. */
+  boolean add(Namespace source, Held at, Collection<DocumentEdit> edits) {
+    if (edits.size() > MOST_DOCUMENTS) {
+      return false;
+    }
+    long size = edits.stream().mapToLong(CombinedWrite::bytes).sum();
+    if (bytes + size > MOST_BYTES) {
+      return false;
+    }
+    bytes += size;
+    Writes writes = new Writes(source, at, new ArrayList<>(), new ArrayList<>());
+    List<Update> alive = new ArrayList<>();
+    for (DocumentEdit edit : edits) {
+      BsonDocument byId = new BsonDocument("_id", edit.id());
+      switch (edit.base()) {
+        case FOUND -> {}
+        case GONE -> writes.deletes().add(byId);
+        case LITERAL ->
+            writes.updates().add(new Update(byId, CollectionWriter.literally(edit), true));
+        case WHOLE ->
+            writes.updates().add(new Update(byId, Objects.requireNonNull(edit.document()), true));
+      }
+      edit.updates().forEach(update -> writes.updates().add(new Update(byId, update, false)));
+      if (edit.base() != DocumentEdit.Base.GONE) {
+        alive.add(new Update(byId, byId, true));
+      }
+    }
+    all.add(writes);
+    at.touched().ifPresent(it -> all.add(new Writes(source, it, List.of(), alive)));
+    return true;
+  }
+
+  /** Each update repeats the id, and so does the note for a sweep. */
+  private static long bytes(DocumentEdit edit) {
+    long operations = 3L + edit.updates().size();
+    return edit.bytes() + operations * (OPERATION_BYTES + idBytes(edit.id()));
+  }
+
+  private static int idBytes(BsonValue id) {
+    return id.isObjectId() || id.isNumber()
+        ? 0
+        : new RawBsonDocument(new BsonDocument("_id", id), new BsonDocumentCodec())
+            .getByteBuffer()
+            .remaining();
+  }
+
+  /**
+   * Writes in the open transaction.
+   *
+   * @throws Failed if the target rejects an operation, or an update finds no document
+   */
+  void write(ClientSession in) {
+    if (target.hasBulkWrite()) {
+      writeAtOnce(in);
+    } else {
+      all.forEach(writes -> attempt(Set.of(writes.source()), () -> writeCollection(in, writes)));
+    }
+  }
+
+  private boolean writeCollection(ClientSession in, Writes writes) {
+    List<Statement> deletes = new ArrayList<>();
+    for (BsonDocument filter : writes.deletes()) {
+      deletes.add(statement(new BsonDocument("q", filter).append("limit", new BsonInt32(1))));
+    }
+    List<Statement> updates = new ArrayList<>();
+    for (Update update : writes.updates()) {
+      updates.add(
+          statement(
+              new BsonDocument("q", update.filter())
+                  .append("u", update.change())
+                  .append("upsert", BsonBoolean.valueOf(update.isUpsert()))));
+    }
+    target.write(in, writes.at(), "delete", "deletes", deletes);
+    return target.write(in, writes.at(), "update", "updates", updates) == updates.size();
+  }
+
+  /** Without a size, because all together fit into one command. */
+  private static Statement statement(BsonDocument document) {
+    return new Statement(null, document, 0);
+  }
+
+  /** As a raw command, because the driver's method cannot name the collections' UUIDs. */
+  private void writeAtOnce(ClientSession in) {
+    BsonArray collections = new BsonArray();
+    BsonArray operations = new BsonArray();
+    List<Namespace> sources = new ArrayList<>();
+    for (Writes writes : all) {
+      BsonInt32 index = new BsonInt32(collections.size());
+      collections.add(
+          new BsonDocument("ns", new BsonString(writes.at().at().toString()))
+              .append("collectionUUID", writes.at().uuid()));
+      for (BsonDocument filter : writes.deletes()) {
+        operations.add(new BsonDocument("delete", index).append("filter", filter));
+        sources.add(writes.source());
+      }
+      for (Update update : writes.updates()) {
+        operations.add(
+            new BsonDocument("update", index)
+                .append("filter", update.filter())
+                .append("updateMods", update.change())
+                .append("upsert", BsonBoolean.valueOf(update.isUpsert())));
+        sources.add(writes.source());
+      }
+    }
+    if (!operations.isEmpty()) {
+      BsonDocument command =
+          new BsonDocument("bulkWrite", new BsonInt32(1))
+              .append("ops", operations)
+              .append("nsInfo", collections)
+              .append("errorsOnly", BsonBoolean.TRUE);
+      attempt(
+          all.stream().map(Writes::source).collect(Collectors.toSet()),
+          () -> isComplete(target.bulkWrite(in, command), sources));
+    }
+  }
+
+  /**
+   * @param sources the collection of each operation
+   */
+  private boolean isComplete(BsonDocument reply, List<Namespace> sources) {
+    BsonArray errors = reply.getDocument("cursor").getArray("firstBatch");
+    if (!errors.isEmpty()) {
+      int index = errors.get(0).asDocument().getNumber("idx").intValue();
+      throw new Failed(Set.of(sources.get(index)), null);
+    }
+    int updates = all.stream().mapToInt(writes -> writes.updates().size()).sum();
+    return reply.getNumber("nErrors").intValue() == 0
+        && reply.getNumber("nMatched").intValue() + reply.getNumber("nUpserted").intValue()
+            == updates;
+  }
+
+  private static void attempt(Set<Namespace> collections, Supplier<Boolean> isComplete) {
+    try {
+      if (!isComplete.get()) {
+        throw new Failed(collections, null);
+      }
+    } catch (MongoException e) {
+      // The driver repeats the transaction after these.
+      throw e.hasErrorLabel(MongoException.TRANSIENT_TRANSACTION_ERROR_LABEL)
+          ? e
+          : new Failed(collections, e);
+    }
+  }
+}
