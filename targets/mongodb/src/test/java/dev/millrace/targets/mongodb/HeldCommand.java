@@ -9,12 +9,16 @@ import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * A proxy for MongoDB that holds one command until the test releases it. The server's fail point
- * can only hold it for a fixed time.
+ * can only hold it for a fixed time. It also records the commands.
  */
 final class HeldCommand implements AutoCloseable {
   /** In an OP_MSG, after its length: header, flags, section kind, document length, field type. */
@@ -23,6 +27,7 @@ final class HeldCommand implements AutoCloseable {
   private final ServerSocket listener = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
   private final CompletableFuture<Void> released = new CompletableFuture<>();
   private final AtomicInteger toPass = new AtomicInteger(Integer.MAX_VALUE);
+  private final Queue<String> passed = new ConcurrentLinkedQueue<>();
   private final String command;
 
   HeldCommand(int serverPort, String command) throws IOException {
@@ -52,6 +57,15 @@ final class HeldCommand implements AutoCloseable {
     return toPass.get() < 0;
   }
 
+  /** Returns the names of the commands since the last call, without those of the monitors. */
+  List<String> takeNames() {
+    List<String> names = new ArrayList<>();
+    for (String name = passed.poll(); name != null; name = passed.poll()) {
+      names.add(name);
+    }
+    return names;
+  }
+
   void release() {
     released.complete(null);
   }
@@ -61,8 +75,15 @@ final class HeldCommand implements AutoCloseable {
     for (byte[] length = client.readNBytes(4); length.length == 4; length = client.readNBytes(4)) {
       byte[] rest =
           client.readNBytes(ByteBuffer.wrap(length).order(ByteOrder.LITTLE_ENDIAN).getInt() - 4);
-      if (new String(rest, StandardCharsets.ISO_8859_1).startsWith(command + '\0', NAME_AT)
-          && toPass.getAndDecrement() == 0) {
+      String message = new String(rest, StandardCharsets.ISO_8859_1);
+      String name = message.substring(NAME_AT, message.indexOf('\0', NAME_AT));
+      // A handshake is no OP_MSG, and its database's name begins earlier.
+      if (!message.startsWith("admin.$cmd", 16)
+          && !name.equalsIgnoreCase("isMaster")
+          && !name.equals("hello")) {
+        passed.add(name);
+      }
+      if (name.equals(command) && toPass.getAndDecrement() == 0) {
         released.join();
       }
       server.getOutputStream().write(length);
