@@ -65,6 +65,11 @@ public interface CopySource extends AutoCloseable {
   /** Reads the next rows of a range, in the order of their {@code _id}. */
   Outcome read(Chunk chunk);
 
+  /** Reads chunks of small collections, at once if it can, and returns an outcome for each. */
+  default List<Outcome> readAll(List<Chunk> chunks) {
+    return chunks.stream().map(this::read).toList();
+  }
+
   /**
    * Reads documents by their {@code _id}s. With a collation, other documents may match too.
    *

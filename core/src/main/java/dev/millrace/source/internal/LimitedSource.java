@@ -82,6 +82,11 @@ final class LimitedSource implements CopySource {
     return outcome;
   }
 
+  @Override
+  public List<Outcome> readAll(List<Chunk> chunks) {
+    return budget.limit().isNone() ? source.readAll(chunks) : CopySource.super.readAll(chunks);
+  }
+
   /** Reads in parts, each at the wanted time or later. Every id counts as a document. */
   @Override
   public Outcome find(Wanted wanted) {

@@ -7,12 +7,14 @@ import dev.millrace.model.Operation;
 import dev.millrace.model.RawValue;
 import dev.millrace.source.FullDocument;
 import dev.millrace.source.PrivateFields;
+import dev.millrace.source.mongo.internal.connection.ConcurrentRequests;
 import dev.millrace.source.mongo.internal.connection.MongoClients;
 import dev.millrace.source.mongo.internal.lookup.PositionCollections;
-import dev.millrace.source.mongo.internal.snapshot.DocumentSample;
+import dev.millrace.source.mongo.internal.snapshot.SamplesAhead;
 import dev.millrace.table.ColumnType;
 import dev.millrace.table.DeclaredTypes;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -40,6 +42,8 @@ public final class SchemaTypes implements DeclaredTypes {
    */
   private static final int SINGLE_REQUESTS = 20;
 
+  private static final int DISTANT_SINGLE_REQUESTS = 3;
+
   /** The period after which cached types and request counts are discarded. */
   private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(5);
 
@@ -53,11 +57,14 @@ public final class SchemaTypes implements DeclaredTypes {
   /** The number of listings in this period, by database. */
   private final Map<String, Integer> requests = new HashMap<>();
 
+  private final Set<String> listedWhole = new HashSet<>();
+
   /** The field types that were listed in this period, and not requested yet. */
   private final Map<Namespace, Map<String, ColumnType>> listed = new HashMap<>();
 
   private long periodStart;
   private @Nullable MongoClient client;
+  private @Nullable SamplesAhead samples;
 
   public SchemaTypes(MongoSourceOptions source) {
     this(source, System::nanoTime);
@@ -104,7 +111,10 @@ public final class SchemaTypes implements DeclaredTypes {
   @Override
   public synchronized List<RawValue> sample(Namespace namespace) {
     try {
-      return DocumentSample.read(client(), source, namespace);
+      if (samples == null) {
+        samples = new SamplesAhead(client(), source);
+      }
+      return samples.of(namespace);
     } catch (RuntimeException e) {
       // Without the message: the error of a filter can quote a private value.
       LOG.info(
@@ -163,6 +173,7 @@ public final class SchemaTypes implements DeclaredTypes {
     if (now - periodStart > PERIOD_NANOS) {
       periodStart = now;
       requests.clear();
+      listedWhole.clear();
       listed.clear();
     }
   }
@@ -171,8 +182,10 @@ public final class SchemaTypes implements DeclaredTypes {
   private void list(Namespace namespace) {
 
     String database = namespace.database();
+    int singles =
+        ConcurrentRequests.isDistant(client()) ? DISTANT_SINGLE_REQUESTS : SINGLE_REQUESTS;
     BsonDocument filter =
-        requests.merge(database, 1, Integer::sum) == SINGLE_REQUESTS + 1
+        (requests.merge(database, 1, Integer::sum) > singles && listedWhole.add(database))
             ? new BsonDocument()
             : new BsonDocument("name", new BsonString(namespace.collection()));
     client()
@@ -237,6 +250,7 @@ public final class SchemaTypes implements DeclaredTypes {
     if (client != null) {
       client.close();
       client = null;
+      samples = null;
     }
   }
 }

@@ -13,6 +13,8 @@ import dev.millrace.lab.TcpProxy;
 import dev.millrace.model.Batch;
 import dev.millrace.model.Change;
 import dev.millrace.model.CopyState;
+import dev.millrace.model.RawValue;
+import dev.millrace.source.CopySource;
 import dev.millrace.source.Source;
 import dev.millrace.source.StartFrom;
 import dev.millrace.testing.NeedsServers;
@@ -29,7 +31,7 @@ import org.bson.BsonInt32;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** The documents of many collections are looked up at once, and ahead of their delivery. */
+/** Requests for many collections share their round trips, and run ahead of the delivery. */
 @NeedsServers
 class ConcurrentLookupTest {
   private static final int COLLECTIONS = 24;
@@ -44,10 +46,13 @@ class ConcurrentLookupTest {
   }
 
   /** The distance makes Millrace run many requests at once. */
-  private Source distant() {
+  private MongoSourceOptions distantOptions() {
     proxy.delay(Duration.ofMillis(20));
-    String uri = "mongodb://%s/?directConnection=true".formatted(proxy.address());
-    return new MongoSourceOpener(r.options(uri))
+    return r.options("mongodb://%s/?directConnection=true".formatted(proxy.address()));
+  }
+
+  private Source distant() {
+    return new MongoSourceOpener(distantOptions())
         .open(Optional.empty(), new StartFrom.Now(), CopyState.Edits.NONE);
   }
 
@@ -101,6 +106,53 @@ class ConcurrentLookupTest {
     try (Source source = distant()) {
       inEach(it -> it.deleteMany(doc("{}")));
       assertThat(decodeWithin(1, readAll(source))).hasSize(3 * COLLECTIONS);
+    }
+  }
+
+  @Test
+  void smallCollectionsAreMeasuredInOneRoundTripAndReadInOne() {
+    inEach(it -> it.insertOne(doc("{_id: 1}")));
+    try (CopySource source =
+        new MongoSourceOpener(distantOptions()).copying(CopyState.Edits.NONE)) {
+      long now = source.now();
+      List<CopySource.Chunk> chunks = new ArrayList<>();
+      try (Lockstep lockstep = proxy.inSteps("dataSize", COLLECTIONS)) {
+        source
+            .list(now)
+            .collections()
+            .forEach((name, entry) ->
+                chunks.add(
+                    new CopySource.Chunk(
+                        name,
+                        ((CopySource.Entry.Copyable) entry).uuid(),
+                        Copying.ALL,
+                        now,
+                        false,
+                        10)));
+        assertThat(lockstep.steps()).isEqualTo(1);
+      }
+      try (Lockstep lockstep = proxy.inSteps(r.database, COLLECTIONS)) {
+        assertThat(source.readAll(chunks))
+            .hasSize(COLLECTIONS)
+            .allMatch(it ->
+                it instanceof CopySource.Outcome.Rows rows && rows.count() == 1 && rows.complete());
+        assertThat(lockstep.steps()).isEqualTo(1);
+      }
+    }
+  }
+
+  @Test
+  void samplesTheNextSmallCollectionsAhead() {
+    inEach(it -> it.insertOne(doc("{_id: '%s'}".formatted(it.getNamespace().getCollectionName()))));
+    try (SchemaTypes types = new SchemaTypes(distantOptions())) {
+      for (int i = 0; i < COLLECTIONS; i++) {
+        if (i == 4) {
+          proxy.cut();
+        }
+        assertThat(types.sample(r.named("c" + i)))
+            .map(RawValue::toDocument)
+            .containsExactly(doc("{_id: 'c%d'}".formatted(i)));
+      }
     }
   }
 

@@ -37,6 +37,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
+import org.bson.BsonBinary;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.Document;
@@ -149,6 +150,25 @@ class ShardedSourceTest {
       assertThat(replica.catchUp())
           .extracting(change -> change.event().operation())
           .endsWith(Operation.INSERT, Operation.DELETE, Operation.INSERT);
+    }
+  }
+
+  @Test
+  void findsLargeAndMovedDocumentsOfSeveralCollectionsThatAreLookedUpTogether() {
+    MongoCollection<BsonDocument> orders = database.getCollection("orders", BsonDocument.class);
+    try (Replica replica = replica(Mode.LOOKUP)) {
+      users.insertMany(
+          List.of(
+              user(1, "Berlin"),
+              user(2, "Paris").append("data", new BsonBinary(new byte[7_000_000]))));
+      orders.insertMany(List.of(user(1, "Berlin"), user(2, "Berlin")));
+      orders.updateMany(doc("{}"), Updates.set("n", 1));
+      users.updateOne(user(2, "Paris"), Updates.set("n", 1));
+      users.updateOne(user(1, "Berlin"), Updates.set("city", "Rome"));
+      orders.renameCollection(new MongoNamespace(name, "old_orders"));
+      assertThat(replica.catchUp()).noneMatch(Change.Delete.class::isInstance);
+      replica.assertEqualToSource("users", 2);
+      replica.assertEqualToSource("old_orders", 2);
     }
   }
 

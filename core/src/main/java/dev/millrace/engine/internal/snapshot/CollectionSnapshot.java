@@ -8,6 +8,7 @@ import dev.millrace.source.CopySource.Entry;
 import dev.millrace.source.CopySource.Outcome.Rows;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +21,10 @@ final class CollectionSnapshot {
   static final int CHUNK_BYTES = (4 << 20) - (96 << 10);
 
   /** A smaller collection is read in one chunk, in parallel with many others. */
-  private static final int SMALL_BYTES = 32 << 10;
+  private static final int SMALL_BYTES = 256 << 10;
+
+  /** The least estimate for a chunk, because a collection may have grown since the listing. */
+  private static final int LEAST_CHUNK_BYTES = 64 << 10;
 
   private static final int FIRST_ROWS = 1_000;
   private static final int FEWEST_ROWS = 20;
@@ -155,9 +159,17 @@ final class CollectionSnapshot {
         && copy.copied() == 0;
   }
 
+  boolean isSmall() {
+    return isSmall(facts());
+  }
+
+  private int smallChunkBytes() {
+    return (int) Math.max(LEAST_CHUNK_BYTES, 2 * Objects.requireNonNull(facts()).bytes());
+  }
+
   /** The estimated size of the next chunk. */
   int chunkBytes() {
-    return isSmall(facts()) ? 2 * SMALL_BYTES : CHUNK_BYTES;
+    return isSmall(facts()) ? smallChunkBytes() : CHUNK_BYTES;
   }
 
   int chunkRows() {

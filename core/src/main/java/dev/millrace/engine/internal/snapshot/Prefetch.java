@@ -47,6 +47,9 @@ final class Prefetch {
   /** The chunks that were read but not emitted, in order of arrival. */
   private final List<ChunkWindow> arrived = new ArrayList<>();
 
+  /** Chunks of small collections that one reader will get, so that they share a round trip. */
+  private final List<Read> small = new ArrayList<>();
+
   private int reading;
 
   /** The estimated size of the chunks that are being read. */
@@ -54,6 +57,8 @@ final class Prefetch {
 
   private int failures;
   private Namespace openedLast = Namespace.NONE;
+
+  private record Read(ChunkWindow window, CopySource.Chunk chunk) {}
 
   Prefetch(SnapshotContext context, ReadRequests reads) {
     this.context = context;
@@ -147,12 +152,15 @@ final class Prefetch {
   }
 
   /** Retries with a smaller chunk. Several errors in a row restart the pipeline. */
-  private void failed(ChunkWindow window, MillraceException failure) {
-    read(window);
-    if (isWanted(window)) {
-      window.range.rewind();
-      window.collection.readLess();
-      delay(window.collection, SHORT_DELAY);
+  private void failed(List<Read> some, MillraceException failure) {
+    for (Read each : some) {
+      ChunkWindow window = each.window();
+      read(window);
+      if (isWanted(window)) {
+        window.range.rewind();
+        window.collection.readLess();
+        delay(window.collection, SHORT_DELAY);
+      }
     }
     if (++failures >= MOST_FAILURES) {
       throw failure;
@@ -173,6 +181,7 @@ final class Prefetch {
     while (reading < SMALL_IN_ONE * most
         && readingBytes < (long) most * CollectionSnapshot.CHUNK_BYTES
         && openNext(now)) {}
+    submitSmall();
   }
 
   /** Takes the collections in turn, so that a large one does not delay the small ones. */
@@ -293,11 +302,36 @@ final class Prefetch {
     openedLast = collection.namespace;
     reading++;
     readingBytes += bytes;
+    Read read = new Read(window, chunk);
+    if (!collection.isSmall()) {
+      submit(List.of(read));
+      return true;
+    }
+    int together = small.stream().mapToInt(it -> it.window().expectedBytes).sum();
+    if (small.size() == SMALL_IN_ONE || together + bytes > CollectionSnapshot.CHUNK_BYTES) {
+      submitSmall();
+    }
+    small.add(read);
+    return true;
+  }
+
+  private void submitSmall() {
+    if (!small.isEmpty()) {
+      submit(List.copyOf(small));
+      small.clear();
+    }
+  }
+
+  private void submit(List<Read> some) {
+    List<CopySource.Chunk> chunks = some.stream().map(Read::chunk).toList();
     reads.submitChunk(
         new Request<>(
-            source -> source.read(chunk),
-            outcome -> wasRead(window, outcome),
-            failure -> failed(window, failure)));
-    return true;
+            source -> source.readAll(chunks),
+            outcomes -> {
+              for (int i = 0; i < some.size(); i++) {
+                wasRead(some.get(i).window(), outcomes.get(i));
+              }
+            },
+            failure -> failed(some, failure)));
   }
 }

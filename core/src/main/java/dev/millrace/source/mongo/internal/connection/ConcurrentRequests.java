@@ -29,6 +29,8 @@ public final class ConcurrentRequests {
   /** About what a short request costs the server. */
   private static final long REQUEST_NANOS = 250_000;
 
+  private static final long DISTANT_NANOS = 3_000_000;
+
   /** The two cursors of a change stream must not wait for a connection. */
   private static final int SPARE_CONNECTIONS = 2;
 
@@ -112,17 +114,24 @@ public final class ConcurrentRequests {
   }
 
   private int width() {
+    return Math.clamp(roundTripNanos(client) / REQUEST_NANOS, Math.min(FEWEST, most), most);
+  }
+
+  /** Whether a round trip costs so much that it pays to ask for more than is needed yet. */
+  public static boolean isDistant(MongoClient client) {
+    return roundTripNanos(client) >= DISTANT_NANOS;
+  }
+
+  private static long roundTripNanos(MongoClient client) {
     ClusterDescription cluster = client.getClusterDescription();
     if (cluster.getType() == ClusterType.LOAD_BALANCED) {
       // The driver does not measure the distance of a load balancer.
-      return most;
+      return MOST * REQUEST_NANOS;
     }
-    long roundTripNanos =
-        cluster.getServerDescriptions().stream()
-            .mapToLong(ServerDescription::getRoundTripTimeNanos)
-            .max()
-            .orElse(0);
-    return Math.clamp(roundTripNanos / REQUEST_NANOS, Math.min(FEWEST, most), most);
+    return cluster.getServerDescriptions().stream()
+        .mapToLong(ServerDescription::getRoundTripTimeNanos)
+        .max()
+        .orElse(0);
   }
 
   /** The error with which the driver reports an interrupt. */

@@ -10,6 +10,7 @@ import dev.millrace.model.Namespace;
 import dev.millrace.model.Position;
 import dev.millrace.source.mongo.MongoSourceOptions;
 import dev.millrace.source.mongo.Scope;
+import dev.millrace.source.mongo.internal.connection.ConcurrentRequests;
 import dev.millrace.source.mongo.internal.connection.MongoFailures;
 import dev.millrace.source.mongo.internal.protocol.DocumentReads;
 import java.util.ArrayList;
@@ -17,8 +18,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
@@ -49,6 +52,7 @@ public final class PositionCollections {
   private static final int LOOKED_AT = 20;
   private static final long MAX_MILLIS = 5_000;
   private static final int FEWEST_ASKED_TOGETHER = 10;
+  private static final int MOST_ASKED_TOGETHER = 100;
 
   /** Finds each document that {@link #isPosition} is true for, and some others. */
   private static final BsonDocument MAY_BE_POSITION =
@@ -76,6 +80,23 @@ public final class PositionCollections {
   /** False for an empty collection. */
   public boolean storesPositions(Namespace name) {
     return inspect(name).orElse(false);
+  }
+
+  /** Finds with concurrent requests which of these collections store positions. */
+  public Set<Namespace> among(List<Namespace> names, ConcurrentRequests requests) {
+    List<List<Namespace>> groups = new ArrayList<>();
+    for (List<Namespace> all :
+        names.stream().collect(Collectors.groupingBy(Namespace::database)).values()) {
+      for (int from = 0; from < all.size(); from += MOST_ASKED_TOGETHER) {
+        groups.add(all.subList(from, Math.min(from + MOST_ASKED_TOGETHER, all.size())));
+      }
+    }
+    List<Namespace> candidates =
+        requests.map(groups, this::candidates).stream().flatMap(Set::stream).toList();
+    requests.forEach(candidates, this::storesPositions);
+    return candidates.stream()
+        .filter(name -> known.getOrDefault(name, false))
+        .collect(Collectors.toSet());
   }
 
   /**
@@ -165,21 +186,33 @@ public final class PositionCollections {
           scope.database() == null
               ? client.listDatabaseNames().into(new ArrayList<>())
               : List.of(scope.database());
-      for (String database : databases) {
-        for (BsonDocument info : client.getDatabase(database).listCollections(BsonDocument.class)) {
-          Namespace name = new Namespace(database, info.getString("name").getValue());
-          if (scope.includes(name)
-              && info.getString("type").getValue().equals("collection")
-              && !storesImages(info)) {
-            positions.storesPositions(name);
-          }
-        }
-      }
+      ConcurrentRequests requests = new ConcurrentRequests(client, options.uri());
+      Queue<Namespace> names = new ConcurrentLinkedQueue<>();
+      requests.forEach(databases, database -> names.addAll(lackingImages(client, database)));
+      positions.among(names.stream().filter(scope::includes).toList(), requests);
     } catch (MongoCommandException e) {
       MongoFailures.throwIfWorthRetrying(e);
       LOG.debug("looking for collections with positions", e);
     }
     return positions.all();
+  }
+
+  private static List<Namespace> lackingImages(MongoClient client, String database) {
+    try {
+      return client
+          .getDatabase(database)
+          .listCollections(BsonDocument.class)
+          .into(new ArrayList<>())
+          .stream()
+          .filter(
+              info -> info.getString("type").getValue().equals("collection") && !storesImages(info))
+          .map(info -> new Namespace(database, info.getString("name").getValue()))
+          .toList();
+    } catch (MongoCommandException e) {
+      MongoFailures.throwIfWorthRetrying(e);
+      LOG.debug("listing the collections of database {}", database, e);
+      return List.of();
+    }
   }
 
   /** The collections of positions that were found so far. */

@@ -4,29 +4,27 @@ import com.mongodb.MongoCommandException;
 import com.mongodb.ReadPreference;
 import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoClient;
-import com.mongodb.connection.ClusterType;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Namespace;
 import dev.millrace.source.CopySource.Entry;
 import dev.millrace.source.CopySource.Listing;
 import dev.millrace.source.mongo.Scope;
+import dev.millrace.source.mongo.internal.connection.ConcurrentRequests;
 import dev.millrace.source.mongo.internal.connection.MongoFailures;
 import dev.millrace.source.mongo.internal.lookup.PositionCollections;
 import dev.millrace.source.mongo.internal.protocol.ReadCommands;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
-import org.bson.BsonInt64;
 import org.bson.BsonString;
 import org.bson.BsonTimestamp;
 
@@ -40,8 +38,8 @@ final class CollectionList {
   private final PositionCollections positions;
   private final long after;
   private final Map<Namespace, Entry> found = new ConcurrentHashMap<>();
-  private volatile boolean hasDataSize;
-  private long time;
+  private final ConcurrentRequests requests;
+  private final AtomicLong time;
 
   /**
    * @param positions identifies collections of resume positions, which are omitted
@@ -50,6 +48,7 @@ final class CollectionList {
    */
   CollectionList(
       MongoClient client,
+      ConcurrentRequests requests,
       ClientSession session,
       Scope scope,
       PositionCollections positions,
@@ -59,8 +58,8 @@ final class CollectionList {
     this.session = session;
     this.scope = scope;
     this.after = after;
-    this.time = after;
-    this.hasDataSize = client.getClusterDescription().getType() == ClusterType.REPLICA_SET;
+    this.time = new AtomicLong(after);
+    this.requests = requests;
   }
 
   Listing look() {
@@ -72,22 +71,21 @@ final class CollectionList {
    */
   Listing look(Map<Namespace, UUID> copied) {
     List<Listed> unknown = new ArrayList<>();
-    for (String database : databases()) {
-      for (BsonDocument info : collections(database)) {
-        Namespace name = new Namespace(database, info.getString("name").getValue());
-        if (!scope.includes(name)) {
-          continue;
-        }
-        if (!isCollection(info)) {
-          found.put(name, notCopyable(info));
-        } else if (uuid(info).equals(copied.get(name))) {
-          found.put(name, copyable(info, -1, -1));
-        } else {
-          unknown.add(new Listed(name, info));
-        }
+    for (Listed each : all()) {
+      Namespace name = each.name();
+      BsonDocument info = each.info();
+      if (!scope.includes(name)) {
+        continue;
+      }
+      if (!isCollection(info)) {
+        found.put(name, notCopyable(info));
+      } else if (uuid(info).equals(copied.get(name))) {
+        found.put(name, copyable(info, -1, -1));
+      } else {
+        unknown.add(each);
       }
     }
-    ParallelRequests.run(unknown, this::examine);
+    examine(unknown);
     for (Namespace name : scope.named()) {
       if (scope.includes(name)) {
         found.putIfAbsent(
@@ -96,36 +94,46 @@ final class CollectionList {
                 "does not exist yet: Millrace replicates it from its first document"));
       }
     }
-    return new Listing(Map.copyOf(found), time);
+    return new Listing(Map.copyOf(found), time.get());
   }
 
   /** The names of all collections in the scope's databases, followed or not. */
   Set<Namespace> names() {
-    Set<Namespace> names = new TreeSet<>();
-    for (String database : databases()) {
-      for (BsonDocument info : collections(database)) {
-        names.add(new Namespace(database, info.getString("name").getValue()));
-      }
+    return all().stream().map(Listed::name).collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  private List<Listed> all() {
+    List<String> databases = databases();
+    if (databases.size() == 1) {
+      return collections(session, databases.getFirst());
     }
-    return names;
+    return requests
+        .map(
+            databases,
+            database -> {
+              try (ClientSession own = client.startSession(session.getOptions())) {
+                return collections(own, database);
+              }
+            })
+        .stream()
+        .flatMap(List::stream)
+        .toList();
   }
 
   /** A collection with its entry from {@code listCollections}. */
   private record Listed(Namespace name, BsonDocument info) {}
 
-  /** Runs on several threads, so it must not use the session. */
+  /** The later times of these replies must not become the time of the listing. */
   private void examine(List<Listed> collections) {
-    Set<Namespace> candidates = new HashSet<>();
-    collections.stream()
-        .map(Listed::name)
-        .collect(Collectors.groupingBy(Namespace::database))
-        .values()
-        .forEach(ofDatabase -> candidates.addAll(positions.candidates(ofDatabase)));
-    for (Listed each : collections) {
-      if (!candidates.contains(each.name()) || !positions.storesPositions(each.name())) {
-        found.put(each.name(), measured(each.name(), each.info()));
-      }
-    }
+    Set<Namespace> withPositions =
+        positions.among(collections.stream().map(Listed::name).toList(), requests);
+    CollectionSizes sizes = new CollectionSizes(client, MAX_MILLIS);
+    requests.forEach(
+        collections.stream().filter(each -> !withPositions.contains(each.name())).toList(),
+        each -> {
+          CollectionSizes.Size size = sizes.of(each.name());
+          found.put(each.name(), copyable(each.info(), size.rows(), size.bytes()));
+        });
   }
 
   private static boolean isCollection(BsonDocument info) {
@@ -144,29 +152,31 @@ final class CollectionList {
     BsonDocument command =
         ReadCommands.listed("listDatabases", after, MAX_MILLIS)
             .append("nameOnly", BsonBoolean.TRUE);
-    return run("admin", command).getArray("databases").stream()
+    return run(session, "admin", command).getArray("databases").stream()
         .map(listed -> listed.asDocument().getString("name").getValue())
         .filter(scope::includesDatabase)
         .toList();
   }
 
-  private List<BsonDocument> collections(String database) {
+  private List<Listed> collections(ClientSession in, String database) {
     List<BsonDocument> infos = new ArrayList<>();
     BsonDocument command =
         ReadCommands.listed("listCollections", after, MAX_MILLIS)
             .append("cursor", new BsonDocument());
-    BsonDocument cursor = listing(database, command);
+    BsonDocument cursor = listing(in, database, command);
     cursor.getArray("firstBatch").forEach(info -> infos.add(info.asDocument()));
     for (long id = id(cursor); id != 0; id = id(cursor)) {
-      cursor = run(database, ReadCommands.listedNext(id)).getDocument("cursor");
+      cursor = run(in, database, ReadCommands.listedNext(id)).getDocument("cursor");
       cursor.getArray("nextBatch").forEach(info -> infos.add(info.asDocument()));
     }
-    return infos;
+    return infos.stream()
+        .map(info -> new Listed(new Namespace(database, info.getString("name").getValue()), info))
+        .toList();
   }
 
-  private BsonDocument listing(String database, BsonDocument command) {
+  private BsonDocument listing(ClientSession in, String database, BsonDocument command) {
     try {
-      return run(database, command).getDocument("cursor");
+      return run(in, database, command).getDocument("cursor");
     } catch (MongoCommandException e) {
       if (e.getErrorCode() != MongoFailures.UNAUTHORIZED) {
         throw e;
@@ -185,13 +195,13 @@ final class CollectionList {
     return cursor.getInt64("id").getValue();
   }
 
-  private BsonDocument run(String database, BsonDocument command) {
+  private BsonDocument run(ClientSession in, String database, BsonDocument command) {
     BsonDocument reply =
         client
             .getDatabase(database)
-            .runCommand(session, command, ReadPreference.primary(), BsonDocument.class);
+            .runCommand(in, command, ReadPreference.primary(), BsonDocument.class);
     long replyTime = reply.getTimestamp("operationTime", new BsonTimestamp(0)).getValue();
-    time = ClusterTime.later(time, replyTime);
+    time.accumulateAndGet(replyTime, ClusterTime::later);
     return reply;
   }
 
@@ -214,59 +224,9 @@ final class CollectionList {
     };
   }
 
-  private Entry measured(Namespace name, BsonDocument info) {
-    long rows = 0;
-    long bytes = 0;
-    try {
-      for (BsonDocument shard : sizes(name)) {
-        rows += shard.getNumber("count", new BsonInt64(0)).longValue();
-        bytes += shard.getNumber("size", new BsonInt64(0)).longValue();
-      }
-    } catch (MongoCommandException e) {
-      // A snapshot does not need the size. If the collection was dropped, the stream reports it.
-      if (MongoFailures.isTransient(e)) {
-        throw e;
-      }
-      rows = -1;
-      bytes = -1;
-    }
-    return copyable(info, rows, bytes);
-  }
-
   private static Entry copyable(BsonDocument info, long rows, long bytes) {
     BsonDocument options = info.getDocument("options", new BsonDocument());
     boolean capped = options.getBoolean("capped", BsonBoolean.FALSE).getValue();
     return new Entry.Copyable(uuid(info), !capped, rows, bytes, options.containsKey("collation"));
-  }
-
-  /** Prefers {@code dataSize}: it is eight times as fast, but not available everywhere. */
-  private List<BsonDocument> sizes(Namespace name) {
-    if (hasDataSize) {
-      try {
-        // Not through run(): this reply's later time must not become the time of the listing.
-        BsonDocument size =
-            client
-                .getDatabase(name.database())
-                .runCommand(
-                    ReadCommands.dataSize(name, MAX_MILLIS),
-                    ReadPreference.primary(),
-                    BsonDocument.class);
-        return List.of(size.append("count", size.getNumber("numObjects")));
-      } catch (MongoCommandException e) {
-        MongoFailures.throwIfWorthRetrying(e);
-        hasDataSize = e.getErrorCode() == MongoFailures.UNAUTHORIZED;
-      }
-    }
-    return statistics(name);
-  }
-
-  private List<BsonDocument> statistics(Namespace name) {
-    return client
-        .getDatabase(name.database())
-        .getCollection(name.collection(), BsonDocument.class)
-        .withReadPreference(ReadPreference.primary())
-        .aggregate(ReadCommands.size())
-        .maxTime(MAX_MILLIS, TimeUnit.MILLISECONDS)
-        .into(new ArrayList<>());
   }
 }

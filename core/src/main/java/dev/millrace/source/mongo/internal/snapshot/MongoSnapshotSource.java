@@ -16,6 +16,7 @@ import dev.millrace.source.Subset;
 import dev.millrace.source.mongo.EventRules;
 import dev.millrace.source.mongo.MongoSourceOptions;
 import dev.millrace.source.mongo.Scope;
+import dev.millrace.source.mongo.internal.connection.ConcurrentRequests;
 import dev.millrace.source.mongo.internal.connection.MongoClients;
 import dev.millrace.source.mongo.internal.connection.MongoFailures;
 import dev.millrace.source.mongo.internal.connection.ServerFacts;
@@ -74,6 +75,7 @@ public final class MongoSnapshotSource implements CopySource {
 
   private final MongoClient client;
   private final DocumentReads reads;
+  private final ConcurrentRequests requests;
   private final Scope scope;
   private final MongoSourceOptions options;
 
@@ -101,6 +103,7 @@ public final class MongoSnapshotSource implements CopySource {
         options.subset().isFiltering() || options.rules().filtersSnapshots() ? SEARCH : READ;
     this.client = MongoClients.connect(options.uri(), readTimeout.plusSeconds(15));
     this.reads = DocumentReads.ofSnapshots(client, options);
+    this.requests = new ConcurrentRequests(client, options.uri());
     this.scope = options.scope();
   }
 
@@ -178,6 +181,7 @@ public final class MongoSnapshotSource implements CopySource {
         session ->
             new CollectionList(
                     client,
+                    requests,
                     session,
                     scope,
                     new PositionCollections(reads, scope, true),
@@ -188,7 +192,8 @@ public final class MongoSnapshotSource implements CopySource {
   private Listing listing(ClientSession session, long after, Map<Namespace, UUID> copied) {
     try {
       PositionCollections found = new PositionCollections(reads, scope, true);
-      Listing listing = new CollectionList(client, session, scope, found, after).look(copied);
+      Listing listing =
+          new CollectionList(client, requests, session, scope, found, after).look(copied);
       positions = found.all();
       if (isSharded()) {
         noteComplete(listing);
@@ -259,6 +264,15 @@ public final class MongoSnapshotSource implements CopySource {
             return List.of();
           }
         });
+  }
+
+  @Override
+  public List<Outcome> readAll(List<Chunk> chunks) {
+    try {
+      return requests.map(chunks, this::read);
+    } catch (MongoException e) {
+      throw MongoFailures.of(e, "reading documents");
+    }
   }
 
   @Override
