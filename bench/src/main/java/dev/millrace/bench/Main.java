@@ -3,6 +3,7 @@ package dev.millrace.bench;
 import dev.millrace.bench.benchmarks.AllBench;
 import dev.millrace.bench.benchmarks.CollectionsBench;
 import dev.millrace.bench.benchmarks.CopyBench;
+import dev.millrace.bench.benchmarks.DistanceBench;
 import dev.millrace.bench.benchmarks.FailoverBench;
 import dev.millrace.bench.benchmarks.GrowthBench;
 import dev.millrace.bench.benchmarks.KafkaBench;
@@ -41,6 +42,7 @@ public final class Main {
         case "copy-while-writing" -> print(CopyBench.main(rest(args), true));
         case "growth" -> print(GrowthBench.main(rest(args)));
         case "collections" -> print(CollectionsBench.main(rest(args)));
+        case "distance" -> print(DistanceBench.main(rest(args)));
         case "sql" -> print(SqlBench.main(rest(args)));
         // Called by repro/session-timeout.
         case "session-timeout" -> SessionTimeout.main(rest(args));
@@ -57,6 +59,7 @@ public final class Main {
                   CopyBench.usage(),
                   GrowthBench.USAGE,
                   CollectionsBench.USAGE,
+                  DistanceBench.usage(),
                   SqlBench.usage(),
                   KafkaBench.USAGE,
                   TapBench.USAGE,

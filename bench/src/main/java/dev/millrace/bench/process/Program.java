@@ -50,7 +50,7 @@ public final class Program {
   }
 
   /** As {@link #file}, started by the launcher. */
-  static Program launched(Path file) throws IOException {
+  public static Program launched(Path file) throws IOException {
     List<String> command = new ArrayList<>(launcher());
     command.add(file.toString());
     return new Program(command, Map.of(), log());
