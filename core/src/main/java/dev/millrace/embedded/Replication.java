@@ -1,6 +1,5 @@
 package dev.millrace.embedded;
 
-import com.mongodb.ConnectionString;
 import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.checkpoint.CheckpointStore.Owner;
 import dev.millrace.checkpoint.mongo.MongoCheckpointStore;
@@ -22,6 +21,7 @@ import dev.millrace.source.Subset;
 import dev.millrace.source.mongo.MongoSourceOpener;
 import dev.millrace.source.mongo.MongoSourceOptions;
 import dev.millrace.source.mongo.Scope;
+import dev.millrace.source.mongo.internal.connection.ConnectionStrings;
 import dev.millrace.source.mongo.internal.connection.MongoFailures;
 import java.time.Duration;
 import java.util.EnumSet;
@@ -173,6 +173,10 @@ public final class Replication implements AutoCloseable {
       this.name = name;
       this.uri = uri;
       this.database = databaseIn(uri);
+      var problems = ConnectionStrings.problems(uri);
+      if (!problems.isEmpty()) {
+        throw new IllegalArgumentException("the MongoDB URI has " + problems.getFirst().sentence());
+      }
     }
 
     /** Returns the URI's database. Hides the driver's error, which may quote the password. */
@@ -180,9 +184,9 @@ public final class Replication implements AutoCloseable {
       try {
         // Parse an SRV URI as a plain one, because the driver would query DNS.
         return uri.startsWith("mongodb+srv://")
-            ? new ConnectionString(uri.replaceFirst("\\+srv", "").replaceFirst("\\?.*", ""))
+            ? ConnectionStrings.parse(uri.replaceFirst("\\+srv", "").replaceFirst("\\?.*", ""))
                 .getDatabase()
-            : new ConnectionString(uri).getDatabase();
+            : ConnectionStrings.parse(uri).getDatabase();
       } catch (IllegalArgumentException e) {
         throw new IllegalArgumentException(
             "the MongoDB URI is not valid; expected: mongodb://host:27017/database, with special"

@@ -25,12 +25,16 @@ import org.bouncycastle.cert.X509CertificateHolder;
 import org.bouncycastle.cert.X509v2CRLBuilder;
 import org.bouncycastle.cert.X509v3CertificateBuilder;
 import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
+import org.bouncycastle.jce.provider.BouncyCastleProvider;
+import org.bouncycastle.openssl.jcajce.JcaMiscPEMGenerator;
 import org.bouncycastle.openssl.jcajce.JcaPEMWriter;
+import org.bouncycastle.openssl.jcajce.JcePEMEncryptorBuilder;
 import org.bouncycastle.operator.ContentSigner;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.bouncycastle.util.IPAddress;
 import org.bouncycastle.util.io.pem.PemObject;
+import org.bouncycastle.util.io.pem.PemObjectGenerator;
 
 /** A certificate authority for tests. It needs no other program, and takes milliseconds. */
 public final class Authority {
@@ -49,6 +53,20 @@ public final class Authority {
     /** In PKCS#8. */
     public String key() {
       return pem(new PemObject("PRIVATE KEY", keys.getPrivate().getEncoded()));
+    }
+
+    /** In OpenSSL's traditional format, encrypted. */
+    public String key(String password) {
+      try {
+        return pem(
+            new JcaMiscPEMGenerator(
+                keys.getPrivate(),
+                new JcePEMEncryptorBuilder("AES-256-CBC")
+                    .setProvider(new BouncyCastleProvider())
+                    .build(password.toCharArray())));
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
     }
 
     /** As MongoDB takes them. */
@@ -162,7 +180,8 @@ public final class Authority {
   private static String pem(Object object) {
     StringWriter text = new StringWriter();
     try (JcaPEMWriter writer = new JcaPEMWriter(text)) {
-      writer.writeObject(object);
+      writer.writeObject(
+          object instanceof PemObjectGenerator ready ? ready : new JcaMiscPEMGenerator(object));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -1,8 +1,10 @@
 package dev.millrace.examples;
 
+import static dev.millrace.testing.Authority.write;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoCollection;
 import com.mongodb.client.model.Filters;
 import com.mongodb.client.model.Updates;
@@ -21,7 +23,11 @@ import dev.millrace.targets.TargetTypes;
 import dev.millrace.targets.crate.LiveCrate;
 import dev.millrace.targets.crate.NeedsCrate;
 import dev.millrace.targets.kafka.CommittedRecords;
+import dev.millrace.testing.Authority;
+import dev.millrace.testing.Authority.Issued;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.TlsMongo;
+import dev.millrace.testing.TlsPostgres;
 import io.nats.client.Connection;
 import io.nats.client.NKey;
 import io.nats.client.Nats;
@@ -89,7 +95,7 @@ class ShippedProgramTest {
         () -> CommittedRecords.image(Lab.kafka().address(), database + ".orders"));
   }
 
-  /** This login needs Bouncy Castle, whose own jar is signed and has native code. */
+  /** This login needs Bouncy Castle, whose own jar is signed. */
   @Test
   void writesToNatsWithAnNkey() throws Exception {
     NKey key = NKey.createUser(null);
@@ -167,6 +173,64 @@ class ShippedProgramTest {
   }
 
   @Test
+  void keepsReplicatingWithMutualTlsWhileAllCertificatesAndTheAuthorityAreRenewed()
+      throws Exception {
+    Authority old = new Authority("old");
+    Path authorities = folder.resolve("ca.pem");
+    Path both = folder.resolve("client.pem");
+    Path certificate = folder.resolve("client.crt");
+    Path key = folder.resolve("client.key");
+    Issued first = old.issue(TlsMongo.USER);
+    write(authorities, old.certificate());
+    write(both, first.both());
+    write(certificate, first.certificate());
+    write(key, first.key());
+    try (TlsMongo mongo = new TlsMongo(folder, old);
+        TlsPostgres postgres = new TlsPostgres(folder, old)) {
+      MongoClient client = mongo.servers().client();
+      MongoCollection<Document> secured = client.getDatabase(database).getCollection("orders");
+      secured.insertOne(new Document("_id", 1));
+      configure(
+          mongo.uri(database)
+              + "&tls=true&tlsCAFile=ca.pem&tlsCertificateKeyFile=client.pem&authMechanism=MONGODB-X509",
+          "{type: postgres, url: '%s'}"
+              .formatted(
+                  postgres.url()
+                      + "?sslmode=verify-full&sslrootcert=ca.pem&sslcert=client.crt&sslkey=client.key"),
+          "");
+      ThrowingRunnable targetIsEqual =
+          () -> {
+            SinkImage rows = PostgresImage.read(postgres.server().url(), "public");
+            Comparison found =
+                Comparison.compare(client, database, List.of("orders"), List.of(), rows);
+            assertThat(found.exactlyOnceInOrder()).as("%s", found).isTrue();
+          };
+      try (Program millrace = run("")) {
+        awaitUntil(targetIsEqual, millrace);
+        awaitUntil(() -> get(millrace, "health"), millrace);
+
+        // The keys are late, and the servers restart in between: every connection is a new one.
+        Authority next = new Authority("next");
+        Issued second = next.issue(TlsMongo.USER);
+        write(authorities, next.certificate());
+        write(both, second.certificate() + first.key());
+        write(certificate, second.certificate());
+        postgres.restartWith(next);
+        mongo.restartWith(next);
+        secured.insertOne(new Document("_id", 2));
+        awaitUntil(() -> assertThat(millrace.output()).contains("MR-TLS-KEY-MISMATCH"), millrace);
+        write(both, second.both());
+        write(key, second.key());
+        secured.updateOne(Filters.eq(1), Updates.set("city", "東京"));
+
+        awaitUntil(targetIsEqual, millrace);
+        awaitUntil(() -> get(millrace, "health"), millrace);
+        assertThat(millrace.output()).doesNotContain("\tat ", "PRIVATE KEY");
+      }
+    }
+  }
+
+  @Test
   void messagesOfDriversAreEnglishOnAGermanSystem() throws IOException {
     configure(
         Lab.mongo().uri(database),
@@ -218,7 +282,8 @@ class ShippedProgramTest {
     orders.updateOne(Filters.eq(1), Updates.set("city", "東京"));
     orders.deleteOne(Filters.eq(2));
     awaitUntil(() -> assertEqualToSource(target.call()), millrace);
-    awaitUntil(() -> assertThat(metrics(millrace)).contains("millrace_", "jvm_memory_"), millrace);
+    awaitUntil(
+        () -> assertThat(get(millrace, "metrics")).contains("millrace_", "jvm_memory_"), millrace);
     assertThat(millrace.output())
         .doesNotContain("NoClassDefFoundError", "ClassNotFoundException", "UnsatisfiedLinkError");
   }
@@ -230,10 +295,11 @@ class ShippedProgramTest {
     assertThat(found.documents()).isEqualTo(2);
   }
 
-  private static String metrics(Program millrace) throws IOException {
+  /** Fails unless the status is one of success. */
+  private static String get(Program millrace, String path) throws IOException {
     Matcher page = Pattern.compile("page at (http://\\S+/)").matcher(millrace.output());
     assertThat(page.find()).isTrue();
-    try (InputStream in = URI.create(page.group(1) + "metrics").toURL().openStream()) {
+    try (InputStream in = URI.create(page.group(1) + path).toURL().openStream()) {
       return new String(in.readAllBytes(), StandardCharsets.UTF_8);
     }
   }

@@ -1,8 +1,8 @@
 package dev.millrace.tap;
 
-import com.mongodb.ConnectionString;
 import dev.millrace.config.ConfigProblem;
 import dev.millrace.settings.Secret;
+import dev.millrace.source.mongo.internal.connection.ConnectionStrings;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -172,8 +172,10 @@ public final class TapConfigReader {
   private String validated(String key, String uri) {
     try {
       if (!uri.startsWith("mongodb+srv://")) {
-        new ConnectionString(uri);
+        ConnectionStrings.parse(uri);
       }
+      ConnectionStrings.problems(uri)
+          .forEach(it -> problems.add(new ConfigProblem(key, it.found(), it.expected())));
     } catch (IllegalArgumentException e) {
       // The driver's message may quote a part of the password.
       problems.add(

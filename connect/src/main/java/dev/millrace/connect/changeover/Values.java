@@ -2,6 +2,7 @@ package dev.millrace.connect.changeover;
 
 import com.mongodb.ConnectionString;
 import dev.millrace.source.mongo.MongoUri;
+import dev.millrace.source.mongo.internal.connection.ConnectionStrings;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
@@ -37,7 +38,7 @@ public record Values(Map<String, Object> all) {
   /** As {@link #uri}, read by the driver, whose own message can quote the password. */
   public ConnectionString connection(String name) {
     try {
-      return new ConnectionString(uri(name));
+      return ConnectionStrings.parse(uri(name));
     } catch (IllegalArgumentException e) {
       throw invalidUri(name, "an invalid connection string");
     }

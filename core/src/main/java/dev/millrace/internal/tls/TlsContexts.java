@@ -20,15 +20,6 @@ public final class TlsContexts {
     return new DelegatingContext(new Renewal(trust, identity)::current, UnaryOperator.identity());
   }
 
-  /** A client without a certificate that checks nothing. */
-  public static SSLContext trustingAnyone() {
-    try {
-      return client(new Trust.Anyone(), Optional.empty());
-    } catch (TlsFileException e) {
-      throw new IllegalStateException("this context has no files", e);
-    }
-  }
-
   /** For a server that makes an {@code SSLEngine} for each connection, as Jetty does. */
   public static SSLContext server(Identity identity) throws TlsFileException {
     return client(new Trust.OfJava(), Optional.of(identity));
@@ -44,6 +35,11 @@ public final class TlsContexts {
           socket.setSSLParameters(parameters);
           return socket;
         });
+  }
+
+  /** Has the context's sockets report a silent rejection of the client as a {@link TlsProblem}. */
+  public static SSLContext reportingRejections(SSLContext context) {
+    return withSockets(context, RejectionReportingSocket::new);
   }
 
   /**

@@ -30,6 +30,13 @@ public final class TlsFileException extends IOException {
         null);
   }
 
+  /** Java's default context cannot be made. */
+  public static TlsFileException ofJavasStores(Exception cause) {
+    return new TlsFileException(
+        "Java cannot open a store that the properties javax.net.ssl.* name: check its path and password",
+        cause);
+  }
+
   /** Whether key and certificate are each in order, but no pair, as in the middle of a renewal. */
   public boolean isMismatch() {
     return mismatch;

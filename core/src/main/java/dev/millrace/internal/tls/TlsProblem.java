@@ -17,13 +17,15 @@ public enum TlsProblem {
   // but also for much else.
   CLIENT_CERTIFICATE_MISSING("fatal alert: certificate_required"),
   CLIENT_CERTIFICATE_EXPIRED("fatal alert: certificate_expired"),
+  CLOSED_WITHOUT_CERTIFICATE("closed after a handshake without a client certificate"),
+  CLOSED_AFTER_CERTIFICATE("closed after a handshake with a client certificate"),
   CLIENT_CERTIFICATE_REJECTED(
       "fatal alert: (bad_certificate|unknown_ca|certificate_|unsupported_certificate|decrypt_error|access_denied)"),
   EXPIRED("NotAfter: "),
   NOT_YET_VALID("NotBefore: "),
   REVOKED("Certificate has been revoked"),
   REVOCATION_UNKNOWN("Could not determine revocation status"),
-  WRONG_NAME("No subject alternative|No name matching"),
+  WRONG_NAME("No subject alternative|No name matching|verified by hostnameverifier"),
   // The signature is wrong if a new authority has the name of the old one.
   UNKNOWN_AUTHORITY(
       "unable to find valid certification path|does not chain with any of the trust anchors|signature check failed"),
@@ -50,12 +52,21 @@ public enum TlsProblem {
 
   /** The problem that the exception or one of its causes shows. */
   public static Optional<TlsProblem> of(@Nullable Throwable failure) {
-    String texts =
+    return in(
         Stream.iterate(failure, each -> each != null, Throwable::getCause)
             .limit(MOST_CAUSES)
             .map(Throwable::toString)
-            .collect(Collectors.joining("\n"));
-    return Stream.of(values()).filter(problem -> problem.text.matcher(texts).find()).findFirst();
+            .collect(Collectors.joining("\n")));
+  }
+
+  /** The problem that a text with the messages of exceptions shows. */
+  public static Optional<TlsProblem> in(String messages) {
+    return Stream.of(values()).filter(problem -> problem.text.matcher(messages).find()).findFirst();
+  }
+
+  /** A message that shows this problem, for those that have only one. */
+  String sign() {
+    return text.pattern();
   }
 
   /**
@@ -76,6 +87,12 @@ public enum TlsProblem {
               + names.certificate();
       case CLIENT_CERTIFICATE_REJECTED ->
           "the server rejected the client certificate. Check that %s has a certificate that has not expired, of an authority that the server trusts"
+              .formatted(names.certificate());
+      case CLOSED_WITHOUT_CERTIFICATE ->
+          "the server closed the connection after the handshake, probably because it requires a client certificate. Set "
+              + names.certificate();
+      case CLOSED_AFTER_CERTIFICATE ->
+          "the server rejected the client certificate, or ended the connection for another reason right after it got it. Check that %s has a certificate of an authority that the server trusts; the server's log has the reason"
               .formatted(names.certificate());
       case EXPIRED -> "the server's certificate has expired. Renew it on the server";
       case NOT_YET_VALID ->

@@ -1,7 +1,5 @@
 package dev.millrace.source.mongo;
 
-import com.mongodb.ConnectionString;
-import com.mongodb.MongoClientSettings;
 import com.mongodb.MongoCommandException;
 import com.mongodb.MongoException;
 import com.mongodb.ReadPreference;
@@ -10,6 +8,7 @@ import com.mongodb.client.MongoClient;
 import com.mongodb.connection.ClusterConnectionMode;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
+import dev.millrace.source.mongo.internal.connection.ConnectionStrings;
 import dev.millrace.source.mongo.internal.connection.MongoClients;
 import dev.millrace.source.mongo.internal.connection.MongoFailures;
 import java.util.ArrayList;
@@ -91,7 +90,7 @@ public final class Members {
   /** Asks every server in the URI. */
   public static List<Member> ask(String uri) {
     List<Member> members = new ArrayList<>();
-    for (String host : new ConnectionString(uri).getHosts()) {
+    for (String host : ConnectionStrings.parse(uri).getHosts()) {
       members.add(ask(uri, new ServerAddress(host)));
     }
     return members;
@@ -101,8 +100,9 @@ public final class Members {
    * Replaces a connection error by a more specific one, if a direct connection reveals the cause.
    */
   public static Failure explain(String uri, Failure failure) {
-    if (!(failure instanceof Failure.Transient)
-        && !failure.code().equals("MR-SOURCE-UNINITIATED")) {
+    if (isAboutTls(failure)
+        || (!(failure instanceof Failure.Transient)
+            && !failure.code().equals("MR-SOURCE-UNINITIATED"))) {
       return failure;
     }
     return ask(uri).stream()
@@ -122,7 +122,7 @@ public final class Members {
   public static MillraceException withWhatToType(String uri, MillraceException e) {
     Failure failure = e.failure();
     boolean passes = failure instanceof Failure.Transient;
-    if (!passes && !EXPLAINABLE.contains(failure.code())) {
+    if (isAboutTls(failure) || (!passes && !EXPLAINABLE.contains(failure.code()))) {
       return e;
     }
     try {
@@ -141,16 +141,21 @@ public final class Members {
     }
   }
 
+  /** A direct connection would fail in the same way. */
+  private static boolean isAboutTls(Failure failure) {
+    return failure.code().startsWith("MR-TLS-");
+  }
+
   /** Describes the server of a URI that is already known to be a standalone. */
   static Member standalone(String uri) {
-    ServerAddress address = new ServerAddress(new ConnectionString(uri).getHosts().getFirst());
+    ServerAddress address = new ServerAddress(ConnectionStrings.parse(uri).getHosts().getFirst());
     return new Member(uri, address.toString(), Condition.STANDALONE, DEFAULT_SET);
   }
 
   private static Member ask(String uri, ServerAddress address) {
     try (MongoClient client = direct(uri, address)) {
       BsonDocument hello = admin(client, new BsonDocument("hello", new BsonInt32(1)));
-      String wanted = new ConnectionString(uri).getRequiredReplicaSetName();
+      String wanted = ConnectionStrings.parse(uri).getRequiredReplicaSetName();
       if (wanted != null && hello.containsKey("setName")) {
         String found = hello.getString("setName").getValue();
         if (!found.equals(wanted)) {
@@ -165,7 +170,7 @@ public final class Members {
             uri, address.toString(), Condition.STANDALONE, wanted == null ? DEFAULT_SET : wanted);
       }
       return new Member(uri, address.toString(), unconfigured(client), setName(client));
-    } catch (MongoException e) {
+    } catch (MongoException | MillraceException e) {
       return new Member(uri, address.toString(), Condition.SILENT, "");
     }
   }
@@ -255,8 +260,7 @@ public final class Members {
 
   private static MongoClient direct(String uri, ServerAddress address) {
     return com.mongodb.client.MongoClients.create(
-        MongoClientSettings.builder()
-            .applyConnectionString(new ConnectionString(MongoClients.withoutTimeout(uri)))
+        ConnectionStrings.settings(MongoClients.withoutTimeout(uri))
             .compressorList(List.of())
             .applyToClusterSettings(c ->
                 c.hosts(List.of(address))

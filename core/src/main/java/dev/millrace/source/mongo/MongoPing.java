@@ -1,12 +1,11 @@
 package dev.millrace.source.mongo;
 
-import com.mongodb.ConnectionString;
-import com.mongodb.MongoClientSettings;
 import com.mongodb.ReadPreference;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
 import dev.millrace.model.Probe;
 import dev.millrace.settings.Secret;
+import dev.millrace.source.mongo.internal.connection.ConnectionStrings;
 import java.util.concurrent.TimeUnit;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
@@ -27,8 +26,7 @@ public final class MongoPing implements Probe {
       if (client == null) {
         client =
             MongoClients.create(
-                MongoClientSettings.builder()
-                    .applyConnectionString(new ConnectionString(uri.reveal()))
+                ConnectionStrings.settings(uri.reveal())
                     .applicationName("millrace-health")
                     .applyToConnectionPoolSettings(p -> p.minSize(0).maxSize(1))
                     .applyToServerSettings(s -> s.heartbeatFrequency(1, TimeUnit.SECONDS))

@@ -1,7 +1,7 @@
 package dev.millrace.source.mongo;
 
-import com.mongodb.ConnectionString;
 import dev.millrace.settings.Addresses;
+import dev.millrace.source.mongo.internal.connection.ConnectionStrings;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
@@ -35,13 +35,25 @@ public final class MongoUri {
    */
   public static boolean check(String uri, String expected, BiConsumer<String, String> fault) {
     MongoUriOptions.check(uri, fault);
-    Optional<String> wrong = fault(uri);
-    wrong.ifPresent(found -> fault.accept(found, expected));
+    Optional<String> wrong = syntaxFault(uri);
+    wrong.ifPresentOrElse(
+        found -> fault.accept(found, expected),
+        () ->
+            ConnectionStrings.problems(uri)
+                .forEach(problem -> fault.accept(problem.found(), problem.expected())));
     return wrong.isEmpty();
   }
 
   /** Describes the problem without quoting the URI; empty if the URI is valid. */
   public static Optional<String> fault(String uri) {
+    return syntaxFault(uri)
+        .or(() ->
+            ConnectionStrings.problems(uri).stream()
+                .findFirst()
+                .map(problem -> "a connection string with " + problem.sentence()));
+  }
+
+  private static Optional<String> syntaxFault(String uri) {
     // For the driver, # is a character like any other.
     if ((uri.startsWith(SRV) || uri.startsWith(PLAIN))
         && Addresses.hasUnencodedPasswordBeforeDatabase(uri.replace('#', '_'))) {
@@ -60,7 +72,7 @@ public final class MongoUri {
       return Optional.of("a value that does not start with mongodb:// or mongodb+srv://");
     }
     try {
-      new ConnectionString(uri);
+      ConnectionStrings.parse(uri);
       return Optional.empty();
     } catch (RuntimeException e) {
       return Optional.of(INVALID);

@@ -1,10 +1,10 @@
 package dev.millrace.source.mongo;
 
 import dev.millrace.model.Nearest;
+import dev.millrace.source.mongo.internal.connection.ConnectionStrings;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
@@ -68,35 +68,6 @@ final class MongoUriOptions {
           "wtimeoutMS",
           "zlibCompressionLevel");
 
-  private static final String AUTHORITY =
-      "a trust store instead, because Java reads no PEM files: run `keytool -importcert -noprompt"
-          + " -alias mongodb -file ca.pem -keystore trust.p12 -storepass changeit`, then start"
-          + " Millrace with JAVA_OPTS='-Djavax.net.ssl.trustStore=trust.p12"
-          + " -Djavax.net.ssl.trustStorePassword=changeit'";
-  private static final String CLIENT =
-      "a key store instead, because Java reads no PEM files: run `openssl pkcs12 -export -in"
-          + " client.pem -out client.p12 -passout pass:changeit`, then start Millrace with"
-          + " JAVA_OPTS='-Djavax.net.ssl.keyStore=client.p12"
-          + " -Djavax.net.ssl.keyStorePassword=changeit'";
-  private static final String REVOCATION =
-      "no such option: Java does not check whether certificates are revoked, unless told to";
-
-  /** Options of other drivers, in lower case, and what serves here. */
-  private static final Map<String, String> OF_OTHERS =
-      Map.ofEntries(
-          Map.entry("tlscafile", AUTHORITY),
-          Map.entry("ssl_ca_certs", AUTHORITY),
-          Map.entry("sslcertificateauthorityfile", AUTHORITY),
-          Map.entry("tlscertificatekeyfile", CLIENT),
-          Map.entry("tlscertificatekeyfilepassword", CLIENT),
-          Map.entry("sslclientcertificatekeyfile", CLIENT),
-          Map.entry("ssl_certfile", CLIENT),
-          Map.entry("tlsallowinvalidcertificates", "tlsInsecure=true"),
-          Map.entry("ssl_cert_reqs", "tlsInsecure=true"),
-          Map.entry("tlscrlfile", REVOCATION),
-          Map.entry("tlsdisableocspendpointcheck", REVOCATION),
-          Map.entry("tlsdisablecertificaterevocationcheck", REVOCATION));
-
   /** Old names of {@code wtimeoutMS} and {@code journal}, which the driver honors. */
   private static final Set<String> OLD_NAMES = Set.of("wtimeout", "j");
 
@@ -112,7 +83,7 @@ final class MongoUriOptions {
   private MongoUriOptions() {}
 
   /**
-   * Reports every option that the driver ignores.
+   * Reports every option that the driver ignores, except those of TLS, which it never gets.
    *
    * @param ignored gets what was found and what was expected
    */
@@ -127,13 +98,13 @@ final class MongoUriOptions {
       if (equals > 0) {
         String name = option.substring(0, equals);
         String lower = name.toLowerCase(Locale.ROOT);
-        if (!BY_LOWER_CASE.containsKey(lower) && !OLD_NAMES.contains(lower)) {
+        if (!BY_LOWER_CASE.containsKey(lower)
+            && !OLD_NAMES.contains(lower)
+            && !ConnectionStrings.isAboutTls(name)) {
           ignored.accept(
               "the option `%s`, which MongoDB's Java driver does not know".formatted(name),
-              Optional.ofNullable(OF_OTHERS.get(lower))
-                  .or(() ->
-                      Nearest.to(lower, BY_LOWER_CASE.keySet())
-                          .map(known -> "`" + BY_LOWER_CASE.get(known) + "`"))
+              Nearest.to(lower, BY_LOWER_CASE.keySet())
+                  .map(known -> "`" + BY_LOWER_CASE.get(known) + "`")
                   .orElse("no such option: remove it"));
         }
       }

@@ -1,6 +1,5 @@
 package dev.millrace.source.mongo;
 
-import com.mongodb.ConnectionString;
 import com.mongodb.MongoClientSettings;
 import com.mongodb.MongoCommandException;
 import com.mongodb.MongoException;
@@ -18,6 +17,7 @@ import dev.millrace.source.FullDocument;
 import dev.millrace.source.PreImage;
 import dev.millrace.source.Source;
 import dev.millrace.source.StartFrom;
+import dev.millrace.source.mongo.internal.connection.ConnectionStrings;
 import dev.millrace.source.mongo.internal.connection.MongoClients;
 import dev.millrace.source.mongo.internal.connection.MongoFailures;
 import dev.millrace.source.mongo.internal.connection.RemovedShards;
@@ -117,7 +117,7 @@ public final class Preflight {
   private void connection(ServerFacts facts) {
     ClusterConnectionMode mode =
         MongoClientSettings.builder()
-            .applyConnectionString(new ConnectionString(options.uri()))
+            .applyConnectionString(ConnectionStrings.parse(options.uri()))
             .build()
             .getClusterSettings()
             .getMode();

@@ -10,6 +10,7 @@ import dev.millrace.settings.Secret;
 import dev.millrace.testing.Authority;
 import dev.millrace.testing.Authority.Issued;
 import java.io.IOException;
+import java.lang.reflect.Modifier;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -152,6 +153,15 @@ class TlsContextsTest {
     assertThatThrownBy(() -> clientSeenBy(authorities, sockets))
         .isInstanceOf(SSLHandshakeException.class)
         .hasMessageContaining("revoked");
+  }
+
+  /** A method that it inherits would act on a socket that is never connected. */
+  @Test
+  void aForwardingSocketForwardsEveryMethodOfThisJava() {
+    assertThat(ForwardingSocket.class.getMethods())
+        .filteredOn(method -> !Modifier.isStatic(method.getModifiers()))
+        .allMatch(method ->
+            List.of(ForwardingSocket.class, Object.class).contains(method.getDeclaringClass()));
   }
 
   private static Identity ofOpenSsl(String key, String password) {

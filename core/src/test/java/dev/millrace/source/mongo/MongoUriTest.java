@@ -1,18 +1,24 @@
 package dev.millrace.source.mongo;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.mongodb.ConnectionString;
+import dev.millrace.embedded.Replication;
+import dev.millrace.source.mongo.internal.connection.ConnectionStrings;
 import java.lang.reflect.Field;
 import java.util.Locale;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class MongoUriTest {
   private static String optionFaults(String options) {
     StringBuilder told = new StringBuilder();
-    MongoUriOptions.check(
+    MongoUri.check(
         "mongodb://u:hunter2@h/shop?" + options,
+        "a URI",
         (found, expected) -> told.append(found).append("; ").append(expected).append('\n'));
     return told.toString();
   }
@@ -22,13 +28,35 @@ class MongoUriTest {
     assertThat(optionFaults("replicaSet=rs0&w=majority&TLS=true&timeoutMS=5")).isEmpty();
     assertThat(optionFaults("readPreferance=secondary"))
         .contains("`readPreferance`", "`readPreference`");
-    assertThat(optionFaults("tlsCAFile=/etc/ca.pem&zzzzzz=1"))
-        .contains("`tlsCAFile`", "keytool -importcert", "trustStore", "`zzzzzz`", "remove it")
+    assertThat(optionFaults("ssl_ca_certs=/etc/ca.pem&zzzzzz=1"))
+        .contains("`ssl_ca_certs`", "`tlsCAFile`", "`zzzzzz`", "remove it")
         .doesNotContain("/etc", "hunter2");
     // A password that is not encoded as it should be.
     StringBuilder told = new StringBuilder();
     MongoUriOptions.check("mongodb://u:hun?ter=2@h", (found, expected) -> told.append(found));
     assertThat(told).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "tls=ture, neither true nor false",
+    "tls=true&ssl=false, different values",
+    "tls=false&tlsCAFile=ca.pem, TLS is turned off",
+    "tlsCAFile=, without the name of a file",
+    "tlsCaFiel=ca.pem, `tlsCAFile`",
+    "tlsCertificateKeyFilePassword=hunter2, without `tlsCertificateKeyFile`",
+    "tlsCertificateKeyFile=a&tlsCertificateKeyFilePassword=hunter2%, %25",
+    "tlsCertificateKeyFile=a@b&tlsCRLFile=c, without `tlsCAFile`",
+    "tlsDisableOCSPEndpointCheck=false, asks no authority"
+  })
+  void noReaderOfAUriIgnoresATlsOptionThatCannotBeHonored(String options, String reason) {
+    String uri = "mongodb://h/shop?" + options;
+
+    assertThat(optionFaults(options)).hasLineCount(1).contains(reason).doesNotContain("hunter2");
+    assertThat(MongoUri.fault(uri).orElseThrow()).contains(reason);
+    assertThat(MongoUri.fault(uri.replace("://", "+srv://")).orElseThrow()).contains(reason);
+    assertThatThrownBy(() -> Replication.builder("copy", uri)).hasMessageContaining(reason);
+    assertThatThrownBy(() -> ConnectionStrings.settings(uri)).hasMessageContaining(reason);
   }
 
   /** Of the driver that is in use: another version may know others. */

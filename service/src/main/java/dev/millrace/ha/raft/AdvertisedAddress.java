@@ -1,9 +1,9 @@
 package dev.millrace.ha.raft;
 
-import com.mongodb.ConnectionString;
 import com.mongodb.ServerAddress;
 import dev.millrace.config.ClusterConfig;
 import dev.millrace.ha.Roster;
+import dev.millrace.source.mongo.internal.connection.ConnectionStrings;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
@@ -39,7 +39,7 @@ record AdvertisedAddress(String host, int port) {
 
   private static String towards(String uri) {
     try (DatagramSocket socket = new DatagramSocket()) {
-      ServerAddress server = new ServerAddress(new ConnectionString(uri).getHosts().getFirst());
+      ServerAddress server = new ServerAddress(ConnectionStrings.parse(uri).getHosts().getFirst());
       // Sends nothing: it only chooses the way.
       socket.connect(new InetSocketAddress(InetAddress.getByName(server.getHost()), ANY_PORT));
       return bracketed(socket.getLocalAddress());

@@ -98,7 +98,7 @@ public final class CrateCodes implements CodeSection {
             "If it stays, run `GRANT DQL, DML, DDL ON SCHEMA … TO …`."),
         new Code(
             "MR-CRATE-TLS",
-            Reaction.STOPS,
+            Reaction.STOPS_AT_FIRST_START,
             "The TLS connection to CrateDB failed.",
             "Correct the node's certificate or the URL."),
         new Code(

@@ -6,6 +6,7 @@ import com.mongodb.MongoException;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
+import dev.millrace.source.mongo.internal.connection.ConnectionStrings;
 import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,7 +34,7 @@ final class CollectionErrors {
   CollectionErrors(TargetClient target, TargetCollections collections, String uri) {
     this.target = target;
     this.collections = collections;
-    this.uri = new ConnectionString(uri);
+    this.uri = ConnectionStrings.parse(uri);
   }
 
   /**

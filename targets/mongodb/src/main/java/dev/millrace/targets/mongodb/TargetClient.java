@@ -1,7 +1,6 @@
 package dev.millrace.targets.mongodb;
 
 import com.mongodb.ClientSessionOptions;
-import com.mongodb.ConnectionString;
 import com.mongodb.MongoCommandException;
 import com.mongodb.MongoException;
 import com.mongodb.ReadConcern;
@@ -18,6 +17,8 @@ import dev.millrace.json.CanonicalKey;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
+import dev.millrace.source.mongo.internal.connection.ConnectionStrings;
+import dev.millrace.source.mongo.internal.connection.HandshakeFailures;
 import dev.millrace.source.mongo.internal.connection.MongoClients;
 import dev.millrace.source.mongo.internal.connection.MongoFailures;
 import dev.millrace.source.mongo.internal.connection.ServerFacts;
@@ -75,7 +76,7 @@ final class TargetClient implements AutoCloseable {
   /** Connects when first used. */
   TargetClient(MongoTarget config) {
     String uri = config.uri().reveal();
-    this.name = "MongoDB at " + String.join(",", new ConnectionString(uri).getHosts());
+    this.name = "MongoDB at " + String.join(",", ConnectionStrings.parse(uri).getHosts());
     this.client = MongoClients.connect(uri);
     this.session =
         client.startSession(
@@ -273,7 +274,7 @@ final class TargetClient implements AutoCloseable {
     return code.equals("MR-MONGODB-CREDENTIALS")
         ? Failure.fatal(
             code,
-            "%s failed: the target rejected the user name or the password".formatted(doing),
+            "%s failed: the target rejected %s".formatted(doing, HandshakeFailures.login(e)),
             e)
         : Failure.transientFailure(
             "MR-MONGODB-REFUSED",

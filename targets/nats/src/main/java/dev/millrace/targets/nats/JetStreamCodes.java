@@ -102,9 +102,9 @@ public final class JetStreamCodes implements CodeSection {
             "Set `sink.replicas: 1`."),
         new Code(
             "MR-NATS-TLS",
-            Reaction.STOPS,
-            "A PEM file cannot be used.",
-            "Convert the key to PKCS#8: `openssl pkcs8 -topk8 -nocrypt -in KEY -out " + "NEW`."),
+            Reaction.STOPS_AT_FIRST_START,
+            "A PEM file is missing, unreadable or damaged, or its key is encrypted.",
+            "Correct the file that the message names."),
         new Code(
             "MR-NATS-URL",
             Reaction.STOPS,

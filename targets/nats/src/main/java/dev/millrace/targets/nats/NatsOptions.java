@@ -1,6 +1,11 @@
 package dev.millrace.targets.nats;
 
+import dev.millrace.internal.tls.Identity;
+import dev.millrace.internal.tls.TlsContexts;
+import dev.millrace.internal.tls.TlsFileException;
+import dev.millrace.internal.tls.Trust;
 import dev.millrace.model.Failure;
+import dev.millrace.model.MillraceException;
 import dev.millrace.settings.Secret;
 import io.nats.client.AuthHandler;
 import io.nats.client.ErrorListener;
@@ -18,6 +23,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
 
 /** How to connect, in the library's terms: logins, TLS, and no reconnecting of its own. */
 final class NatsOptions {
@@ -58,16 +64,25 @@ final class NatsOptions {
     }
   }
 
+  /** The library does not ask for a check of the server's name. */
   private static SSLContext context(NatsTarget config) {
-    try {
-      return PemContext.of(config.tls());
-    } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
-      throw Failure.fatal(
-          "MR-NATS-TLS",
-          "cannot use the TLS files for NATS: %s. Millrace requires PEM files, and the key in PKCS#8 format: `openssl pkcs8 -topk8 -nocrypt` converts it"
-              .formatted(e.getMessage()),
-          e);
+    Optional<Path> certificate = config.tls().flatMap(NatsTls::certificate);
+    Optional<Path> key = config.tls().flatMap(NatsTls::key);
+    if (certificate.isPresent() != key.isPresent()) {
+      throw unusable("the certificate and its key must both be set", null);
     }
+    try {
+      return TlsContexts.checkingNames(
+          TlsContexts.client(
+              Trust.of(config.tls().flatMap(NatsTls::ca)),
+              certificate.map(file -> new Identity(file, key.orElseThrow()))));
+    } catch (TlsFileException e) {
+      throw e.isMismatch() ? e.failure("NATS") : unusable(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  private static MillraceException unusable(String reason, @Nullable Throwable cause) {
+    return Failure.fatal("MR-NATS-TLS", "cannot use the TLS files for NATS: " + reason, cause);
   }
 
   /** The servers as they may be shown: without user and password. */

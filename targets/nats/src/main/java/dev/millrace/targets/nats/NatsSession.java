@@ -1,5 +1,6 @@
 package dev.millrace.targets.nats;
 
+import dev.millrace.internal.tls.TlsProblem;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import io.nats.client.AuthenticationException;
@@ -414,6 +415,9 @@ final class NatsSession implements AutoCloseable {
 
   /** Remembers what the library only tells a listener, to put it into a sentence later. */
   private static final class Troubles implements ErrorListener {
+    private static final TlsProblem.Names TLS_SETTINGS =
+        new TlsProblem.Names("`sink.tls.ca`", "`sink.tls.certificate`");
+
     private volatile String last = "";
 
     String last() {
@@ -429,7 +433,11 @@ final class NatsSession implements AutoCloseable {
     public void exceptionOccurred(Connection connection, Exception e) {
       // Some come without a word, and say no more than that it failed.
       if (e.getMessage() != null) {
-        last = " (" + NatsOptions.redact(e.getMessage()) + ")";
+        last =
+            " (%s)%s"
+                .formatted(
+                    NatsOptions.redact(e.getMessage()),
+                    TlsProblem.of(e).map(it -> ": " + it.explain(TLS_SETTINGS)).orElse(""));
       }
     }
   }

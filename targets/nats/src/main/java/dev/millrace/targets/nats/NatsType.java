@@ -68,7 +68,7 @@ public final class NatsType implements TargetType {
   private static final Setting<NatsTls> TLS =
       Setting.section(
           "tls",
-          "`ca` (the JDK's authorities), `certificate` and `key` (none): PEM files, the key in PKCS#8. Any of them, or a `tls://` URL, enables TLS.",
+          "`ca` (the JDK's authorities), `certificate` and `key` (none): PEM files, the key without a password. Any of them, or a `tls://` URL, enables TLS.",
           NatsType::tls);
   private static final Setting<Path> TLS_CA = file("ca", "");
   private static final Setting<Path> TLS_CERTIFICATE = file("certificate", "");

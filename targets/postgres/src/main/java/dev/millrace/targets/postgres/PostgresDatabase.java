@@ -109,7 +109,7 @@ final class PostgresDatabase implements Database {
   }
 
   private static MillraceException failed(SQLException e, PostgresUrl url) {
-    return PostgresFailures.of(e, "connecting to", url.shown());
+    return PostgresFailures.ofConnecting(e, url.shown());
   }
 
   @Override

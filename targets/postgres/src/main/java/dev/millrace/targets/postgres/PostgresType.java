@@ -57,8 +57,12 @@ public final class PostgresType implements TargetType {
 
   @Override
   public Target configure(Settings settings, TargetContext pipeline) {
+    Secret url = settings.get(URL);
+    new UrlOptions(url.reveal())
+        .problems()
+        .forEach(problem -> settings.fault(URL, problem.found(), problem.expected()));
     return new PostgresTarget(
-        settings.get(URL),
+        url,
         DatabaseLogin.in(settings),
         settings.get(SCHEMA),
         TableOptions.in(settings).with(ColumnOptions.in(settings)));

@@ -1,8 +1,11 @@
 package dev.millrace.targets.postgres;
 
-import java.net.URLDecoder;
-import java.nio.charset.StandardCharsets;
+import dev.millrace.model.Failure;
 import java.util.Properties;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A URL as people write it, for libpq, and as the driver wants it: without user and password.
@@ -11,6 +14,9 @@ import java.util.Properties;
  * @param shown for messages: no secret is in it, nor what stands behind the {@code ?}
  */
 record PostgresUrl(String jdbc, String shown, Properties properties) {
+  private static final Logger LOG = LoggerFactory.getLogger(PostgresUrl.class);
+  private static final Set<String> REPORTED = ConcurrentHashMap.newKeySet();
+
   static PostgresUrl of(PostgresTarget config, String pipeline) {
     String url = config.url().reveal();
     String rest = url.substring(url.indexOf("://") + 3);
@@ -38,22 +44,42 @@ record PostgresUrl(String jdbc, String shown, Properties properties) {
       properties.setProperty("targetServerType", "primary");
     }
     int query = tail.indexOf('?');
-    return new PostgresUrl(
-        "jdbc:postgresql://" + hosts + tail,
-        "postgresql://" + hosts + (query < 0 ? tail : tail.substring(0, query)),
-        properties);
+    String shown = "postgresql://" + hosts + (query < 0 ? tail : tail.substring(0, query));
+    UrlOptions options = new UrlOptions(tail);
+    report(options, shown);
+    properties.putAll(options.tls());
+    // Only the driver's own factory reads PKCS#12, and asks a program for the password.
+    if (!properties.getProperty("sslkey", "").matches("(?i).*\\.(p12|pfx)")
+        && !options.forDriver().contains("sslpasswordcallback=")) {
+      properties.setProperty("sslfactory", PostgresSslFactory.class.getName());
+    } else if (PostgresSslFactory.OWN_OPTIONS.stream().anyMatch(properties::containsKey)) {
+      throw Failure.fatal(
+          "MR-CONFIG",
+          "the URL of %s has a key in PKCS#12 or sslpasswordcallback, which do not work with %s: use PEM files and sslpassword"
+              .formatted(shown, String.join(", ", PostgresSslFactory.OWN_OPTIONS)));
+    }
+    return new PostgresUrl("jdbc:" + shown + options.forDriver(), shown, properties);
+  }
+
+  private static void report(UrlOptions options, String shown) {
+    if (!options.problems().isEmpty()) {
+      UrlOptions.Problem first = options.problems().getFirst();
+      throw Failure.fatal(
+          "MR-CONFIG",
+          "the URL of %s has %s (expected: %s)".formatted(shown, first.found(), first.expected()));
+    }
+    for (String option : options.withoutEffect()) {
+      if (REPORTED.add(shown + option)) {
+        LOG.warn("{}: this option of the URL has no effect: {}", shown, option);
+      }
+    }
   }
 
   private static void login(String text, Properties properties) {
     int colon = text.indexOf(':');
-    properties.setProperty("user", decoded(colon < 0 ? text : text.substring(0, colon)));
+    properties.setProperty("user", UrlOptions.decoded(colon < 0 ? text : text.substring(0, colon)));
     if (colon >= 0) {
-      properties.setProperty("password", decoded(text.substring(colon + 1)));
+      properties.setProperty("password", UrlOptions.decoded(text.substring(colon + 1)));
     }
-  }
-
-  private static String decoded(String text) {
-    // A plus is a plus here.
-    return URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.UTF_8);
   }
 }

@@ -8,7 +8,6 @@ import com.mongodb.client.MongoClient;
 import com.mongodb.connection.ConnectionPoolSettings;
 import com.mongodb.selector.CompositeServerSelector;
 import com.mongodb.selector.ServerSelector;
-import dev.millrace.internal.tls.TlsContexts;
 import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -43,7 +42,7 @@ public final class MongoClients {
    * limit, which the server rejects (40413).
    */
   private static @Nullable Integer timeoutMillis(String uri) {
-    Long millis = new ConnectionString(uri).getTimeout();
+    Long millis = ConnectionStrings.parse(uri).getTimeout();
     return millis == null || millis == 0 ? null : (int) Math.min(millis, Integer.MAX_VALUE);
   }
 
@@ -127,18 +126,14 @@ public final class MongoClients {
 
   private static MongoClientSettings.Builder settings(String uri, Duration silence) {
     Integer limit = timeoutMillis(uri);
-    ConnectionString connection = new ConnectionString(withoutTimeout(uri));
+    ConnectionString connection = ConnectionStrings.parse(withoutTimeout(uri));
     reportWithoutEffect(connection);
     MongoClientSettings.Builder settings =
-        MongoClientSettings.builder()
-            .applyConnectionString(connection)
+        ConnectionStrings.settings(uri, connection)
             .applyToClusterSettings(cluster -> cluster.serverSelector(sticky()))
             .readPreference(ReadPreference.primary());
     if (connection.getApplicationName() == null) {
       settings.applicationName("millrace");
-    }
-    if (!connection.getCompressorList().isEmpty()) {
-      settings.compressorList(Compressors.available(connection.getCompressorList()));
     }
     if (connection.getServerSelectionTimeout() == null) {
       settings.applyToClusterSettings(c ->
@@ -161,10 +156,6 @@ public final class MongoClients {
         s.readTimeout(limit == null ? silence.toMillis() : limit, TimeUnit.MILLISECONDS);
       }
     });
-    if (uri.matches("(?i).*[?&]tlsInsecure=true.*")) {
-      // For this option, the driver skips only the check of the host name.
-      settings.applyToSslSettings(tls -> tls.context(TlsContexts.trustingAnyone()));
-    }
     return settings;
   }
 }

@@ -336,11 +336,15 @@ public final class MongoFailures {
 
   private static MillraceException wrongCredentials(MongoException e) {
     return Failure.fatal(
-        "MR-SOURCE-CREDENTIALS", "MongoDB rejected the user name or the password", e);
+        "MR-SOURCE-CREDENTIALS", "MongoDB rejected " + HandshakeFailures.login(e), e);
   }
 
   /** Replaces the driver's message, which is full of class names and cluster state. */
   private static MillraceException unreachable(MongoException e, String doing) {
+    return HandshakeFailures.ofTls(e).orElseGet(() -> unavailable(e, doing));
+  }
+
+  private static MillraceException unavailable(MongoException e, String doing) {
     String how =
         switch (e) {
           case MongoSocketOpenException open -> "it accepts no connections";
@@ -348,7 +352,8 @@ public final class MongoFailures {
           case MongoSocketException broken when causedBy(broken, UnknownHostException.class) ->
               "its host name cannot be resolved";
           case MongoSocketException broken -> "the connection was lost";
-          case MongoTimeoutException none -> "no server that accepts writes responded in time";
+          case MongoTimeoutException none ->
+              "no server that accepts writes responded in time" + HandshakeFailures.hint(none);
           default -> "the driver closed its connections after another error";
         };
     String where = e instanceof MongoSocketException at ? " at " + at.getServerAddress() : "";

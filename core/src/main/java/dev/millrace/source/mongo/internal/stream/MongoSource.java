@@ -1,6 +1,5 @@
 package dev.millrace.source.mongo.internal.stream;
 
-import com.mongodb.ConnectionString;
 import com.mongodb.MongoCommandException;
 import com.mongodb.MongoException;
 import com.mongodb.client.ClientSession;
@@ -17,6 +16,7 @@ import dev.millrace.source.Source;
 import dev.millrace.source.mongo.MongoSourceOptions;
 import dev.millrace.source.mongo.Scope;
 import dev.millrace.source.mongo.internal.connection.ConcurrentRequests;
+import dev.millrace.source.mongo.internal.connection.ConnectionStrings;
 import dev.millrace.source.mongo.internal.connection.MongoFailures;
 import dev.millrace.source.mongo.internal.connection.RemovedShards;
 import dev.millrace.source.mongo.internal.connection.ServerFacts;
@@ -207,7 +207,7 @@ public final class MongoSource implements Source {
    * no third connection. With the server's lookup, it could give a later event an older document.
    */
   private static boolean allowsSecondCursor(MongoSourceOptions options, ServerFacts facts) {
-    Integer connections = new ConnectionString(options.uri()).getMaxConnectionPoolSize();
+    Integer connections = ConnectionStrings.parse(options.uri()).getMaxConnectionPoolSize();
     return !facts.isSharded()
         && options.fullDocument() != FullDocument.LOOKUP
         && (connections == null || connections == 0 || connections > 2)

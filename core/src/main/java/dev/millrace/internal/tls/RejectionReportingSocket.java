@@ -1,0 +1,118 @@
+package dev.millrace.internal.tls;
+
+import java.io.FilterInputStream;
+import java.io.FilterOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InterruptedIOException;
+import java.io.OutputStream;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLSession;
+import javax.net.ssl.SSLSocket;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reports a connection that the server closes between the handshake and its first response as a
+ * {@link TlsProblem}. MongoDB rejects a client certificate in this way, without an alert. The alert
+ * of other servers can be lost, because with TLS 1.3 the client is already writing.
+ */
+final class RejectionReportingSocket extends ForwardingSocket {
+  /** Null until the handshake is complete. */
+  private volatile @Nullable SSLSession session;
+
+  /** Whether an end of the connection has other reasons: the server responded, or we closed it. */
+  private volatile boolean settled;
+
+  RejectionReportingSocket(SSLSocket socket) {
+    super(socket);
+  }
+
+  @Override
+  public void startHandshake() throws IOException {
+    super.startHandshake();
+    session = getSession();
+  }
+
+  @Override
+  public void close() throws IOException {
+    settled = true;
+    super.close();
+  }
+
+  @Override
+  public InputStream getInputStream() throws IOException {
+    return new FilterInputStream(super.getInputStream()) {
+      @Override
+      public int read() throws IOException {
+        return settled ? in.read() : firstRead(in::read);
+      }
+
+      @Override
+      public int read(byte[] bytes, int from, int length) throws IOException {
+        return settled
+            ? in.read(bytes, from, length)
+            : firstRead(() -> in.read(bytes, from, length));
+      }
+    };
+  }
+
+  @Override
+  public OutputStream getOutputStream() throws IOException {
+    return new FilterOutputStream(super.getOutputStream()) {
+      @Override
+      public void write(byte[] bytes, int from, int length) throws IOException {
+        beforeResponse(() -> {
+          out.write(bytes, from, length);
+          return length;
+        });
+      }
+    };
+  }
+
+  private interface Transfer {
+    int run() throws IOException;
+  }
+
+  private int firstRead(Transfer read) throws IOException {
+    int result = beforeResponse(read);
+    if (result < 0 && !settled) {
+      throw rejection(null);
+    }
+    settled = true;
+    return result;
+  }
+
+  private int beforeResponse(Transfer transfer) throws IOException {
+    if (session == null) {
+      // Apart from the transfer, so that a failure of the handshake itself stays what it is.
+      startHandshake();
+    }
+    try {
+      return transfer.run();
+    } catch (IOException e) {
+      boolean hasOtherReason =
+          settled
+              || e instanceof InterruptedIOException
+              || Thread.currentThread().isInterrupted()
+              || TlsProblem.of(e).isPresent();
+      throw hasOtherReason ? e : rejection(e);
+    }
+  }
+
+  private SSLException rejection(@Nullable IOException cause) {
+    SSLSession established = session;
+    Certificate[] sent = established == null ? null : established.getLocalCertificates();
+    if (sent == null) {
+      return new SSLException(TlsProblem.CLOSED_WITHOUT_CERTIFICATE.sign(), cause);
+    }
+    try {
+      ((X509Certificate) sent[0]).checkValidity();
+      return new SSLException(TlsProblem.CLOSED_AFTER_CERTIFICATE.sign(), cause);
+    } catch (CertificateException e) {
+      return new SSLException(TlsProblem.CLIENT_CERTIFICATE_EXPIRED.sign(), cause);
+    }
+  }
+}

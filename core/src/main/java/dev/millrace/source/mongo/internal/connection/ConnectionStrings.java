@@ -1,0 +1,82 @@
+package dev.millrace.source.mongo.internal.connection;
+
+import com.mongodb.ConnectionString;
+import com.mongodb.MongoClientSettings;
+import dev.millrace.model.Failure;
+import dev.millrace.source.mongo.internal.connection.UriOptions.Option;
+import java.util.List;
+import java.util.Locale;
+import java.util.StringJoiner;
+
+/**
+ * Turns a URI as mongosh takes it into what the Java driver takes. Every client starts from {@link
+ * #settings}, so that all of them connect in the same way.
+ */
+public final class ConnectionStrings {
+  /** A TLS option that Millrace cannot honor. Neither text has a value of the URI. */
+  public record Problem(String found, String expected) {
+    /** To follow "the URI has" or "a connection string with". */
+    public String sentence() {
+      return "%s (expected: %s)".formatted(found, expected);
+    }
+  }
+
+  private ConnectionStrings() {}
+
+  /** Reads no file, and asks no name server. */
+  public static List<Problem> problems(String uri) {
+    return new TlsOptions(UriOptions.of(uri)).problems();
+  }
+
+  /** Whether {@link #problems} is responsible for an option of this name. */
+  public static boolean isAboutTls(String option) {
+    return TlsOptions.covers(option);
+  }
+
+  /**
+   * For hosts, database, login and limits. Of the TLS options it has only whether TLS is on.
+   *
+   * @throws IllegalArgumentException if the URI is invalid; the message may quote a password
+   */
+  public static ConnectionString parse(String uri) {
+    UriOptions options = UriOptions.of(uri);
+    StringJoiner rest = new StringJoiner("&", "?", "").setEmptyValue("");
+    for (Option option : options.all()) {
+      if (option.key().equals("authmechanism")) {
+        rest.add("authMechanism=" + option.encodedValue().toUpperCase(Locale.ROOT));
+      } else if (!TlsOptions.covers(option.name())) {
+        rest.add(option.text());
+      }
+    }
+    new TlsOptions(options).enabled().ifPresent(on -> rest.add("tls=" + on));
+    return new ConnectionString(options.start() + rest);
+  }
+
+  /**
+   * All that the URI says, with its TLS files. The client reads them again for each connection.
+   *
+   * @throws IllegalArgumentException as {@link #parse}
+   * @throws dev.millrace.model.MillraceException if a TLS option or file cannot be used
+   */
+  public static MongoClientSettings.Builder settings(String uri) {
+    return settings(uri, parse(uri));
+  }
+
+  /** For a caller that has parsed the URI already, which can take a query to a name server. */
+  static MongoClientSettings.Builder settings(String uri, ConnectionString parsed) {
+    TlsOptions tls = new TlsOptions(UriOptions.of(uri));
+    if (!tls.problems().isEmpty()) {
+      throw Failure.fatal(
+          "MR-CONFIG", "the MongoDB URI has " + tls.problems().getFirst().sentence());
+    }
+    MongoClientSettings.Builder settings =
+        MongoClientSettings.builder().applyConnectionString(parsed);
+    if (Boolean.TRUE.equals(parsed.getSslEnabled())) {
+      settings.applyToSslSettings(tls::applyTo);
+    }
+    if (!parsed.getCompressorList().isEmpty()) {
+      settings.compressorList(Compressors.available(parsed.getCompressorList()));
+    }
+    return settings;
+  }
+}
