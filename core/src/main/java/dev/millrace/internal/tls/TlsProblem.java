@@ -103,7 +103,7 @@ public enum TlsProblem {
       case WRONG_NAME ->
           "the server's certificate is for another host name. Connect by a name that the certificate has, or issue one that has this name";
       case UNKNOWN_AUTHORITY ->
-          "the server's certificate is signed by an unknown authority. Set %s to a PEM file with the certificate of that authority"
+          "the server's certificate is signed by an unknown authority. Set %s to a file with the certificate of that authority"
               .formatted(names.authority());
       case OTHER_CERTIFICATE_PROBLEM ->
           "the server's certificate is not valid for a TLS server, or uses an algorithm that Java considers too weak. `openssl s_client -showcerts -connect HOST:PORT` shows it";

@@ -1,5 +1,6 @@
 package dev.millrace.targets.crate;
 
+import dev.millrace.internal.tls.TlsProblem;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import java.net.ConnectException;
@@ -10,6 +11,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Maps CrateDB's error codes and HTTP statuses to failures. Unknown error codes are retried. */
 final class CrateFailures {
+  private static final TlsProblem.Names JAVA_STORES =
+      new TlsProblem.Names(
+          "-Djavax.net.ssl.trustStore in JAVA_OPTS", "-Djavax.net.ssl.keyStore in JAVA_OPTS");
+
   private CrateFailures() {}
 
   /** Whether the error concerns only the values of one row. */
@@ -117,7 +122,9 @@ final class CrateFailures {
     return Failure.fatal(
         "MR-CRATE-TLS",
         "cannot establish a TLS connection to CrateDB at %s (%s)"
-            .formatted(node, cause.getMessage()),
+            .formatted(
+                node,
+                TlsProblem.of(cause).map(it -> it.explain(JAVA_STORES)).orElse(cause.getMessage())),
         cause);
   }
 

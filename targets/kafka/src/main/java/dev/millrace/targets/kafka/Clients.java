@@ -23,6 +23,7 @@ import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.config.SslConfigs;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
@@ -170,6 +171,7 @@ final class Clients {
     all.put(ProducerConfig.CLIENT_ID_CONFIG, name);
     // Most of these clients live for a moment. They push metrics only if the user asks for it.
     all.put(ProducerConfig.ENABLE_METRICS_PUSH_CONFIG, false);
+    all.put(SslConfigs.SSL_ENGINE_FACTORY_CLASS_CONFIG, RenewingEngineFactory.class);
     all.putAll(own);
     config
         .properties()

@@ -1,5 +1,6 @@
 package dev.millrace.targets.kafka;
 
+import dev.millrace.internal.tls.TlsProblem;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import java.util.Arrays;
@@ -15,6 +16,7 @@ import org.apache.kafka.common.errors.InvalidTxnTimeoutException;
 import org.apache.kafka.common.errors.ProducerFencedException;
 import org.apache.kafka.common.errors.RecordBatchTooLargeException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
+import org.apache.kafka.common.errors.SslAuthenticationException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.TransactionalIdAuthorizationException;
@@ -25,6 +27,9 @@ import org.jspecify.annotations.Nullable;
 final class KafkaErrors {
   private static final String INVALID_LOGIN =
       "`sasl.jaas.config` must have the form `MODULE required username=\"…\" password=\"…\";`, with a backslash before each \" and \\ in a value";
+
+  private static final TlsProblem.Names TLS_PROPERTIES =
+      new TlsProblem.Names("`ssl.truststore.location`", "`ssl.keystore.location`");
 
   private KafkaErrors() {}
 
@@ -66,6 +71,13 @@ final class KafkaErrors {
       Thread.currentThread().interrupt();
       return Failure.transientFailure(
           "MR-INTERRUPTED", "interrupted while %s %s".formatted(action, where), e);
+    }
+    Optional<TlsProblem> tls = cause(e, SslAuthenticationException.class).flatMap(TlsProblem::of);
+    if (tls.isPresent()) {
+      return Failure.fatal(
+          "MR-KAFKA-CREDENTIALS",
+          "TLS with %s failed: %s".formatted(where, tls.get().explain(TLS_PROPERTIES)),
+          e);
     }
     if (cause(e, AuthenticationException.class).isPresent()) {
       return Failure.fatal(

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
+import dev.millrace.testing.Patience;
+import dev.millrace.testing.Authority;
 import dev.millrace.deadletters.MisfitPolicy;
 import dev.millrace.json.JsonMode;
 import dev.millrace.lab.KafkaServer;
@@ -98,6 +100,10 @@ class KafkaLoginTest {
   }
 
   private KafkaTarget config(String user, String password, ValueForm value) {
+    return config(user, password, value, pem.certificate());
+  }
+
+  private KafkaTarget config(String user, String password, ValueForm value, Path authorities) {
     return new KafkaTarget(
         List.of(server.address()),
         new TopicNames("{database}.{collection}", false),
@@ -116,7 +122,7 @@ class KafkaLoginTest {
             "ssl.truststore.type",
             new Secret("PEM"),
             "ssl.truststore.location",
-            new Secret(pem.certificate().toString()),
+            new Secret(authorities.toString()),
             "sasl.mechanism",
             new Secret("PLAIN"),
             "sasl.jaas.config",
@@ -297,6 +303,20 @@ class KafkaLoginTest {
     deny(AclOperation.READ, ResourceType.TOPIC, orders.toString());
     assertThat(deliver(config, copy, source.rename(orders, items))).containsOnlyKeys(orders);
     assertThat(new Topics(config).records(items.toString()).getLast().value()).isNull();
+  }
+
+  @Test
+  void aClientNamesAnUnknownAuthorityAndThenReadsTheRenewedFile() throws Exception {
+    Path authorities = Authority.write(folder.resolve("ca.pem"), new Authority("old").certificate());
+    Clients clients = new Clients(config("admin", "of-admin", ValueForm.EVENT, authorities), "test");
+    try (Admin admin = clients.admin()) {
+      Runnable ask = () -> clients.answering("asking", () -> admin.listTopics().names().get());
+      assertThat(PipelineFixture.failure(ask::run).message()).contains("unknown authority");
+
+      Authority.write(authorities, Files.readString(pem.certificate()));
+
+      await().atMost(Patience.LIMIT).ignoreExceptions().untilAsserted(ask::run);
+    }
   }
 
   @Test

@@ -153,6 +153,12 @@ class JetStreamLoginTest {
       NatsTls swapped =
           new NatsTls(Optional.empty(), Optional.of(client.key()), Optional.of(client.key()));
       fails(config(url, new NatsLogin.None(), swapped), Failure.Fatal.class, "MR-NATS-TLS");
+      NatsTls halfRenewed =
+          new NatsTls(good.ca(), Optional.of(client.certificate()), Optional.of(ours.key()));
+      fails(
+          config(url, new NatsLogin.None(), halfRenewed),
+          Failure.Transient.class,
+          "MR-TLS-KEY-MISMATCH");
       NatsTls half =
           new NatsTls(Optional.empty(), Optional.of(client.certificate()), Optional.empty());
       fails(config(url, new NatsLogin.None(), half), Failure.Fatal.class, "MR-NATS-TLS");
@@ -171,7 +177,7 @@ class JetStreamLoginTest {
           .satisfies(finding -> {
             assertThat(finding.level()).isEqualTo(Finding.Level.FAULT);
             assertThat(finding.code()).isEqualTo("MR-NATS-UNREACHABLE");
-            assertThat(finding.message()).contains("127.0.0.1 found");
+            assertThat(finding.message()).contains("127.0.0.1 found", "another host name");
           });
     }
   }
