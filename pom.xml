@@ -47,6 +47,7 @@
     <project.build.outputTimestamp>2026-11-21T00:00:00Z</project.build.outputTimestamp>
     <mongodb.version>5.14.0</mongodb.version>
     <slf4j.version>2.0.20</slf4j.version>
+    <aws.version>2.59.7</aws.version>
     <kafka.version>4.4.0</kafka.version>
     <!-- -Dservers=skip leaves out the tests that need a real server. -->
     <servers>require</servers>

@@ -96,6 +96,30 @@
       <artifactId>millrace-target-stdout</artifactId>
       <version>${project.version}</version>
     </dependency>
+    <!-- For `authMechanism=MONGODB-AWS`. Without them, MongoDB's driver finds no role of a pod and no profile. -->
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>sts</artifactId>
+      <version>${aws.version}</version>
+      <scope>runtime</scope>
+      <!-- Java's own HTTP client is enough for one request an hour. -->
+      <exclusions>
+        <exclusion>
+          <groupId>software.amazon.awssdk</groupId>
+          <artifactId>apache5-client</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>software.amazon.awssdk</groupId>
+          <artifactId>netty-nio-client</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>url-connection-client</artifactId>
+      <version>${aws.version}</version>
+      <scope>runtime</scope>
+    </dependency>
     <!-- For `compressors=zstd,snappy` in a MongoDB URI. -->
     <dependency>
       <groupId>com.github.luben</groupId>

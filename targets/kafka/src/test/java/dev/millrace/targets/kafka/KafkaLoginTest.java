@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
-import dev.millrace.testing.Patience;
-import dev.millrace.testing.Authority;
 import dev.millrace.deadletters.MisfitPolicy;
 import dev.millrace.json.JsonMode;
 import dev.millrace.lab.KafkaServer;
@@ -24,9 +22,11 @@ import dev.millrace.settings.Secret;
 import dev.millrace.sink.Parcel;
 import dev.millrace.sink.Sink;
 import dev.millrace.targets.Trial;
+import dev.millrace.testing.Authority;
 import dev.millrace.testing.Changes;
 import dev.millrace.testing.CopyStates;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.Patience;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -307,8 +307,10 @@ class KafkaLoginTest {
 
   @Test
   void aClientNamesAnUnknownAuthorityAndThenReadsTheRenewedFile() throws Exception {
-    Path authorities = Authority.write(folder.resolve("ca.pem"), new Authority("old").certificate());
-    Clients clients = new Clients(config("admin", "of-admin", ValueForm.EVENT, authorities), "test");
+    Path authorities =
+        Authority.write(folder.resolve("ca.pem"), new Authority("old").certificate());
+    Clients clients =
+        new Clients(config("admin", "of-admin", ValueForm.EVENT, authorities), "test");
     try (Admin admin = clients.admin()) {
       Runnable ask = () -> clients.answering("asking", () -> admin.listTopics().names().get());
       assertThat(PipelineFixture.failure(ask::run).message()).contains("unknown authority");

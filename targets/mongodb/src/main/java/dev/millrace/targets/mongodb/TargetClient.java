@@ -273,9 +273,7 @@ final class TargetClient implements AutoCloseable {
     }
     return code.equals("MR-MONGODB-CREDENTIALS")
         ? Failure.fatal(
-            code,
-            "%s failed: the target rejected %s".formatted(doing, HandshakeFailures.login(e)),
-            e)
+            code, "%s failed: %s".formatted(doing, HandshakeFailures.login(e, "the target")), e)
         : Failure.transientFailure(
             "MR-MONGODB-REFUSED",
             "%s failed: MongoDB returned error code %d (%s)"

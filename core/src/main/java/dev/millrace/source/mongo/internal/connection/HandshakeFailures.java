@@ -1,6 +1,7 @@
 package dev.millrace.source.mongo.internal.connection;
 
 import com.mongodb.AuthenticationMechanism;
+import com.mongodb.MongoClientException;
 import com.mongodb.MongoException;
 import com.mongodb.MongoSecurityException;
 import com.mongodb.MongoSocketException;
@@ -45,8 +46,32 @@ public final class HandshakeFailures {
         : "";
   }
 
-  /** What the server rejected, to follow "rejected". */
-  public static String login(MongoException e) {
+  /**
+   * Why a login failed.
+   *
+   * @param server the subject of the sentence, such as "the target"
+   */
+  public static String login(MongoException e, String server) {
+    if (!lacksCloudIdentity(e)) {
+      return server + " rejected " + identity(e);
+    }
+    return mechanism(e) == AuthenticationMechanism.MONGODB_AWS
+        ? "Millrace found no AWS credentials: give its machine or pod a role, or set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY"
+        : "Millrace got no OIDC token from its environment: check ENVIRONMENT and TOKEN_RESOURCE in authMechanismProperties";
+  }
+
+  /**
+   * Whether a login failed before the server could judge it, for lack of credentials or a token.
+   */
+  static boolean lacksCloudIdentity(MongoException e) {
+    Throwable cause = e.getCause();
+    return (mechanism(e) == AuthenticationMechanism.MONGODB_AWS
+            || mechanism(e) == AuthenticationMechanism.MONGODB_OIDC)
+        && cause != null
+        && (!(cause instanceof MongoException) || cause.getClass() == MongoClientException.class);
+  }
+
+  private static String identity(MongoException e) {
     return switch (mechanism(e)) {
       case MONGODB_X509 ->
           "the client certificate as a login. The database $external needs a user whose name is the certificate's subject: `openssl x509 -in FILE -noout -subject -nameopt RFC2253` shows it";

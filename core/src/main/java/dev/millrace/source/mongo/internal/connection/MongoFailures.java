@@ -242,7 +242,7 @@ public final class MongoFailures {
           when refused.getErrorCode() != AUTHENTICATION_FAILED && isTransient(refused) ->
           ofCode(refused.getErrorCode(), refused, doing);
       case MongoCommandException refused -> wrongCredentials(e);
-      case MongoException broken -> of(broken, doing);
+      case MongoException broken when !HandshakeFailures.lacksCloudIdentity(e) -> of(broken, doing);
       case null, default -> wrongCredentials(e);
     };
   }
@@ -335,8 +335,7 @@ public final class MongoFailures {
   }
 
   private static MillraceException wrongCredentials(MongoException e) {
-    return Failure.fatal(
-        "MR-SOURCE-CREDENTIALS", "MongoDB rejected " + HandshakeFailures.login(e), e);
+    return Failure.fatal("MR-SOURCE-CREDENTIALS", HandshakeFailures.login(e, "MongoDB"), e);
   }
 
   /** Replaces the driver's message, which is full of class names and cluster state. */
