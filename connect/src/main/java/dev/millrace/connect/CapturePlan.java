@@ -5,6 +5,7 @@ import dev.millrace.connect.heartbeat.WorkerSettings;
 import dev.millrace.connect.record.RecordFormat;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Position;
+import dev.millrace.source.ScanLimit;
 import dev.millrace.source.StartFrom;
 import dev.millrace.source.mongo.MongoSourceOptions;
 import dev.millrace.source.mongo.Scope;
@@ -25,6 +26,7 @@ import java.util.function.UnaryOperator;
  * @param divideFrom the bytes of a collection from which on several tasks may share it
  * @param predecessor where the replaced connector stored its offset
  * @param storedScope which collections a scope in the offsets stands for
+ * @param scanLimit how fast the snapshots of one task read
  */
 public record CapturePlan(
     MongoSourceOptions source,
@@ -34,7 +36,30 @@ public record CapturePlan(
     Heartbeat heartbeat,
     long divideFrom,
     Optional<Predecessor> predecessor,
-    UnaryOperator<Scope> storedScope) {
+    UnaryOperator<Scope> storedScope,
+    ScanLimit scanLimit) {
+
+  /** Without a scan limit. */
+  public CapturePlan(
+      MongoSourceOptions source,
+      boolean snapshot,
+      StartFrom first,
+      RecordFormat format,
+      Heartbeat heartbeat,
+      long divideFrom,
+      Optional<Predecessor> predecessor,
+      UnaryOperator<Scope> storedScope) {
+    this(
+        source,
+        snapshot,
+        first,
+        format,
+        heartbeat,
+        divideFrom,
+        predecessor,
+        storedScope,
+        ScanLimit.NONE);
+  }
 
   /** Each collection belongs to one task. */
   public CapturePlan(
@@ -63,6 +88,21 @@ public record CapturePlan(
     public Heartbeat(String topic, long everyMillis, Map<String, String> connector) {
       this(topic, everyMillis, new WorkerSettings(connector));
     }
+  }
+
+  /** Applies the {@link SourceLoadKeys} of a connector's configuration. */
+  public CapturePlan withLoadOf(Map<String, String> config) {
+    SourceLoadKeys keys = new SourceLoadKeys(config);
+    return new CapturePlan(
+        source.with(keys.secondaries()),
+        snapshot,
+        first,
+        format,
+        heartbeat,
+        divideFrom,
+        predecessor,
+        storedScope,
+        keys.scanLimit());
   }
 
   /** Tries the transforms, and throws what {@link Heartbeats#Heartbeats} throws. */

@@ -55,7 +55,7 @@ final class MillraceConfig {
   private static final String RECORDS = "Records";
   private static final String HEARTBEATS = "Heartbeats";
 
-  static final ConfigDef DEFINITION =
+  private static final ConfigDef OWN_KEYS =
       new ConfigDef()
           .define(
               URI,
@@ -217,6 +217,8 @@ final class MillraceConfig {
               Width.SHORT,
               "Interval of heartbeats");
 
+  static final ConfigDef DEFINITION = SourceLoadKeys.addedTo(new ConfigDef(OWN_KEYS));
+
   private MillraceConfig() {}
 
   static CapturePlan plan(Map<String, String> values) {
@@ -237,23 +239,24 @@ final class MillraceConfig {
             TextForm.ofValues(values));
     boolean isJson = config.getString(FORMAT).equals("json");
     return new CapturePlan(
-        new MongoSourceOptions(
-            uri,
-            new Scope(database, config.getList(COLLECTIONS), Set.of()),
-            Subset.ALL,
-            EnumSet.allOf(Operation.class),
-            choice(config, FULL_DOCUMENT, FullDocument.class),
-            PreImage.OFF,
-            0),
-        config.getString(SNAPSHOT).equals("initial"),
-        new StartFrom.Now(),
-        isJson ? json : new StructFormat(json, value),
-        new CapturePlan.Heartbeat(
-            config.getString(HEARTBEAT_TOPIC), config.getLong(HEARTBEAT_INTERVAL), values),
-        // A schema must grow in one place.
-        isJson ? config.getLong(DIVIDE_FROM) : Long.MAX_VALUE,
-        Optional.empty(),
-        UnaryOperator.identity());
+            new MongoSourceOptions(
+                uri,
+                new Scope(database, config.getList(COLLECTIONS), Set.of()),
+                Subset.ALL,
+                EnumSet.allOf(Operation.class),
+                choice(config, FULL_DOCUMENT, FullDocument.class),
+                PreImage.OFF,
+                0),
+            config.getString(SNAPSHOT).equals("initial"),
+            new StartFrom.Now(),
+            isJson ? json : new StructFormat(json, value),
+            new CapturePlan.Heartbeat(
+                config.getString(HEARTBEAT_TOPIC), config.getLong(HEARTBEAT_INTERVAL), values),
+            // A schema must grow in one place.
+            isJson ? config.getLong(DIVIDE_FROM) : Long.MAX_VALUE,
+            Optional.empty(),
+            UnaryOperator.identity())
+        .withLoadOf(values);
   }
 
   /** Those about collections concern their key. */

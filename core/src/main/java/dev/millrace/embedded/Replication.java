@@ -16,8 +16,11 @@ import dev.millrace.model.Namespace;
 import dev.millrace.model.Operation;
 import dev.millrace.source.FullDocument;
 import dev.millrace.source.PreImage;
+import dev.millrace.source.ScanLimit;
+import dev.millrace.source.Secondaries;
 import dev.millrace.source.StartFrom;
 import dev.millrace.source.Subset;
+import dev.millrace.source.internal.ScanLimiter;
 import dev.millrace.source.mongo.MongoSourceOpener;
 import dev.millrace.source.mongo.MongoSourceOptions;
 import dev.millrace.source.mongo.Scope;
@@ -165,6 +168,8 @@ public final class Replication implements AutoCloseable {
     private Snapshot snapshot = Snapshot.INITIAL;
     private @Nullable Callable<@Nullable String> lastPosition;
     private Duration closeWithin = Duration.ofSeconds(10);
+    private Secondaries secondaries = Secondaries.NONE;
+    private ScanLimit scanLimit = ScanLimit.NONE;
 
     private Builder(String name, String uri) {
       if (name.isBlank()) {
@@ -241,6 +246,21 @@ public final class Replication implements AutoCloseable {
       return this;
     }
 
+    /**
+     * Reads from secondaries instead of the primary. While no matching one is available, {@link
+     * Replication#state} shows {@code MR-SOURCE-NO-SECONDARY}.
+     */
+    public Builder secondaries(Secondaries members) {
+      secondaries = members;
+      return this;
+    }
+
+    /** Limits how fast existing documents are read. Changes are not limited. */
+    public Builder scanLimit(ScanLimit limit) {
+      scanLimit = limit;
+      return this;
+    }
+
     /** How long {@link Replication#close} may take; 10 s by default. */
     public Builder closeWithin(Duration limit) {
       closeWithin = limit;
@@ -272,7 +292,7 @@ public final class Replication implements AutoCloseable {
               0);
       return new PipelinePlan(
           name,
-          new MongoSourceOpener(options),
+          new ScanLimiter(scanLimit).ofSnapshots(new MongoSourceOpener(options.with(secondaries))),
           () -> new HandlerSink(handler, this::follows),
           () -> store(handler, positions),
           new StartFrom.Now(),

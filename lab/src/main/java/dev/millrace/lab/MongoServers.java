@@ -2,6 +2,7 @@ package dev.millrace.lab;
 
 import com.mongodb.ConnectionString;
 import com.mongodb.MongoClientSettings;
+import com.mongodb.MongoCommandException;
 import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
@@ -260,6 +261,57 @@ public final class MongoServers implements MongoDeployment {
    */
   public void restart(int node) {
     nodes.get(node).startAgain();
+  }
+
+  /** Lets a secondary lag: it answers reads, but receives no further writes. */
+  public void holdReplication(int node) {
+    run(node, BsonDocument.parse("{configureFailPoint: 'stopReplProducer', mode: 'alwaysOn'}"));
+  }
+
+  public void resumeReplication(int node) {
+    run(node, BsonDocument.parse("{configureFailPoint: 'stopReplProducer', mode: 'off'}"));
+  }
+
+  /**
+   * Makes a node the primary. A node that is still catching up loses, and tries again.
+   *
+   * @throws ServerUnavailable if it is not elected within a minute
+   */
+  public void elect(int node) {
+    Poll.until(
+        PRIMARY_DEADLINE,
+        () -> stepsUp(node),
+        () -> new ServerUnavailable(ServerUnavailable.NOT_STARTED, "The node was not elected."));
+    awaitHealthy();
+  }
+
+  private boolean stepsUp(int node) {
+    try {
+      run(node, new BsonDocument("replSetStepUp", new BsonInt32(1)));
+    } catch (MongoCommandException lost) {
+      return false;
+    }
+    return primaryIndex() == node;
+  }
+
+  /** Gives each member the tag {@code node}, with its number. */
+  public void tagNodes() {
+    BsonDocument config =
+        runOnPrimary(BsonDocument.parse("{replSetGetConfig: 1}")).getDocument("config");
+    for (BsonValue each : config.getArray("members")) {
+      BsonDocument member = each.asDocument();
+      String number = Integer.toString(member.getNumber("_id").intValue());
+      member.put("tags", new BsonDocument("node", new BsonString(number)));
+    }
+    config.put("version", new BsonInt32(config.getNumber("version").intValue() + 1));
+    runOnPrimary(new BsonDocument("replSetReconfig", config));
+    Poll.until(
+        PRIMARY_DEADLINE,
+        () ->
+            nodes.stream()
+                .map(MongoNode::hello)
+                .allMatch(it -> it != null && it.containsKey("tags")),
+        () -> new ServerUnavailable(ServerUnavailable.NOT_STARTED, "Not every node has its tag."));
   }
 
   /** Whether the process of that node exists; a paused one does. */

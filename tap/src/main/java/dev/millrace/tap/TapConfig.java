@@ -1,6 +1,7 @@
 package dev.millrace.tap;
 
 import dev.millrace.settings.Secret;
+import dev.millrace.source.Secondaries;
 import java.util.Optional;
 
 /**
@@ -9,6 +10,17 @@ import java.util.Optional;
  * @param login the database that the user authenticates against
  * @param databaseInNames whether streams are named {@code database_collection} at the target
  * @param everyField whether schemas describe all fields, also those with plain JSON types
+ * @param secondaries the reads that go to secondaries
  */
 public record TapConfig(
-    Secret uri, Optional<String> login, boolean databaseInNames, boolean everyField) {}
+    Secret uri,
+    Optional<String> login,
+    boolean databaseInNames,
+    boolean everyField,
+    Secondaries secondaries) {
+  /** Reads from the primary. */
+  public TapConfig(
+      Secret uri, Optional<String> login, boolean databaseInNames, boolean everyField) {
+    this(uri, login, databaseInNames, everyField, Secondaries.NONE);
+  }
+}

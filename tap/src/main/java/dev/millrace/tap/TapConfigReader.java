@@ -2,15 +2,19 @@ package dev.millrace.tap;
 
 import dev.millrace.config.ConfigProblem;
 import dev.millrace.settings.Secret;
+import dev.millrace.settings.Words;
+import dev.millrace.source.Secondaries;
 import dev.millrace.source.mongo.internal.connection.ConnectionStrings;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -39,7 +43,9 @@ public final class TapConfigReader {
           "ssl",
           "verify_mode",
           "include_schemas_in_destination_stream_name",
-          "describe_all_fields");
+          "describe_all_fields",
+          "secondary_reads",
+          "secondary_tags");
 
   private static final String HOST =
       "the host name of a MongoDB server (or several, as host:port), or the key connection_string instead";
@@ -80,14 +86,19 @@ public final class TapConfigReader {
       Optional<String> uri = text(key);
       if (uri.isPresent()) {
         return new TapConfig(
-            new Secret(validated(key, uri.get())), text("database"), inNames, everyField);
+            new Secret(validated(key, uri.get())),
+            text("database"),
+            inNames,
+            everyField,
+            secondaries());
       }
     }
     return new TapConfig(
         new Secret(ofParts()),
         text("auth_database").or(() -> text("database")),
         inNames,
-        everyField);
+        everyField,
+        secondaries());
   }
 
   /**
@@ -207,6 +218,29 @@ public final class TapConfigReader {
       problems.add(new ConfigProblem("port", "\"" + port + "\"", "a number from 1 to 65535"));
     }
     return valid ? Integer.parseInt(port) : 27_017;
+  }
+
+  private Secondaries secondaries() {
+    Words<Secondaries.Reads> words = Words.of(Secondaries.Reads.class);
+    Optional<Secondaries.Reads> reads = parsed("secondary_reads", words::named, words.expected());
+    List<Map<String, String>> tags =
+        parsed("secondary_tags", Secondaries::tagSets, Secondaries.TAGS).orElse(List.of());
+    if (!tags.isEmpty() && !settings.hasNonNull("secondary_reads")) {
+      problems.add(
+          new ConfigProblem(
+              "secondary_reads", "nothing, although secondary_tags is set", "snapshots or all"));
+    }
+    return new Secondaries(reads.orElse(Secondaries.Reads.NONE), tags);
+  }
+
+  private <T> Optional<T> parsed(
+      String key, Function<String, Optional<T>> parser, String expected) {
+    Optional<String> text = text(key);
+    Optional<T> value = text.flatMap(parser);
+    if (text.isPresent() && value.isEmpty()) {
+      problems.add(new ConfigProblem(key, quoted(text.get()), expected));
+    }
+    return value;
   }
 
   private boolean booleanOr(String key, boolean usual) {

@@ -24,7 +24,8 @@ public final class TapFactory {
 
   /** Connects to the source. The caller closes the result after the run. */
   public static Tables tables(TapConfig config) {
-    return MongoFailures.opened("the source", () -> new MongoTables(config.uri().reveal()));
+    return MongoFailures.opened(
+        "the source", () -> new MongoTables(config.uri().reveal(), config.secondaries()));
   }
 
   /** Creates the tap without starting it. */
@@ -39,13 +40,14 @@ public final class TapFactory {
         (database, names, subset) ->
             new MongoSourceOpener(
                 new MongoSourceOptions(
-                    config.uri().reveal(),
-                    new Scope(database, names, Set.of()),
-                    subset,
-                    EnumSet.allOf(Operation.class),
-                    FullDocument.LOOKUP,
-                    PreImage.OFF,
-                    EVENTS));
+                        config.uri().reveal(),
+                        new Scope(database, names, Set.of()),
+                        subset,
+                        EnumSet.allOf(Operation.class),
+                        FullDocument.LOOKUP,
+                        PreImage.OFF,
+                        EVENTS)
+                    .with(config.secondaries()));
     return new Tap(tables, sources, state, streams, out, sessionPolicy, InstantSource.system());
   }
 }

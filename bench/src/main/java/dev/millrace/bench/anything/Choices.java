@@ -7,12 +7,14 @@ import org.jspecify.annotations.Nullable;
  * What a person has fixed; the seed draws whatever is null.
  *
  * @param mongodb a version such as {@code 7.0}
- * @param topology {@code replica-set} or {@code shards}
+ * @param topology {@code replica-set} or {@code shards}; or {@code secondaries} or {@code
+ *     shard-secondaries}, where Millrace reads from secondaries
  * @param sink the type of the target
  */
 public record Choices(@Nullable String mongodb, @Nullable String topology, @Nullable String sink) {
   static final List<String> VERSIONS = List.of("6.0", "7.0", "8.0", "8.3");
-  static final List<String> TOPOLOGIES = List.of("replica-set", "shards");
+  static final List<String> TOPOLOGIES =
+      List.of("replica-set", "shards", "secondaries", "shard-secondaries");
   static final List<String> SINKS = List.of("postgres", "sqlite", "nats", "mongodb", "kafka");
 
   /**

@@ -74,12 +74,16 @@ final class ClusterSteps {
     turn.run("{cloneCollectionAsCapped: 'NAME', toCollection: 'OTHER', size: 1000000}");
   }
 
+  /** The replica set, or one of the shards. */
+  static MongoServers anyReplicaSet(Turn turn) {
+    return turn.walk().mongo() instanceof ShardedCluster cluster
+        ? cluster.shard(turn.random().nextInt(LASTING_SHARDS))
+        : (MongoServers) turn.walk().mongo();
+  }
+
   /** A set of one member elects that member again. */
   private static void elect(Turn turn) {
-    MongoServers set =
-        turn.walk().mongo() instanceof ShardedCluster cluster
-            ? cluster.shard(turn.random().nextInt(LASTING_SHARDS))
-            : (MongoServers) turn.walk().mongo();
+    MongoServers set = anyReplicaSet(turn);
     if (set.size() > 1) {
       set.run((set.awaitPrimary() + 1) % set.size(), BsonDocument.parse("{replSetStepUp: 1}"));
     } else {

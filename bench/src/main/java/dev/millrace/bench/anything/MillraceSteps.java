@@ -22,7 +22,7 @@ final class MillraceSteps {
 
   private MillraceSteps() {}
 
-  private static Kind reload(Setup.Feature feature) {
+  static Kind reload(Setup.Feature feature) {
     return new Kind(
         "reload, to switch " + feature.name().toLowerCase(Locale.ROOT),
         1,

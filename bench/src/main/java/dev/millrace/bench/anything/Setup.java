@@ -18,7 +18,10 @@ import org.bson.Document;
 record Setup(String mongodb, String topology, String sink, Set<Setup.Feature> features) {
   private static final List<String> NAMED = List.of("a", "b", Oracle.MARKS);
 
-  /** A setting that differs from the default. The last four are for SQL targets. */
+  /**
+   * A setting that differs from the default. {@code NO_COLUMNS} to {@code HISTORY} are for SQL
+   * targets.
+   */
   enum Feature {
     FILTER,
     PROJECTION,
@@ -30,7 +33,9 @@ record Setup(String mongodb, String topology, String sink, Set<Setup.Feature> fe
     NO_COLUMNS,
     FLATTEN,
     CHILD_TABLES,
-    HISTORY
+    HISTORY,
+    STREAM_ON_SECONDARY,
+    SCAN_LIMIT
   }
 
   static Setup draw(RandomGenerator random, Choices fixed) {
@@ -40,18 +45,25 @@ record Setup(String mongodb, String topology, String sink, Set<Setup.Feature> fe
     String topology =
         Objects.requireNonNullElse(fixed.topology(), Step.any(Choices.TOPOLOGIES, random));
     String sink = Objects.requireNonNullElse(fixed.sink(), Step.any(Choices.SINKS, random));
-    Set<Feature> features = EnumSet.allOf(Feature.class);
+    Set<Feature> features = EnumSet.range(Feature.FILTER, Feature.HISTORY);
     features.removeIf(feature -> random.nextInt(3) > (feature == Feature.PRIVATE_FIELDS ? 1 : 0));
     if (!sink.equals("postgres") && !sink.equals("sqlite")) {
       features.removeAll(EnumSet.range(Feature.NO_COLUMNS, Feature.HISTORY));
     } else if (!Collections.disjoint(features, EnumSet.range(Feature.FLATTEN, Feature.HISTORY))) {
       features.remove(Feature.NO_COLUMNS);
     }
-    return new Setup(mongodb, topology, sink, features);
+    Setup setup = new Setup(mongodb, topology, sink, features);
+    return setup.readsSecondaries() && random.nextInt(3) > 0
+        ? setup.toggled(Feature.STREAM_ON_SECONDARY)
+        : setup;
+  }
+
+  boolean readsSecondaries() {
+    return topology.endsWith("secondaries");
   }
 
   boolean isSharded() {
-    return topology.equals("shards");
+    return topology.startsWith("shard");
   }
 
   boolean has(Feature feature) {
@@ -68,6 +80,12 @@ record Setup(String mongodb, String topology, String sink, Set<Setup.Feature> fe
   Document source(String uri, String database) {
     String prefix = has(Feature.FULL_NAMES) ? database + "." : "";
     Document source = new Document("uri", uri);
+    if (readsSecondaries()) {
+      source.append("secondary_reads", has(Feature.STREAM_ON_SECONDARY) ? "all" : "snapshots");
+    }
+    if (has(Feature.SCAN_LIMIT)) {
+      source.append("scan_limit", new Document("documents_per_second", 200));
+    }
     if (has(Feature.FILTER)) {
       source.append("filter", Document.parse("{$expr: {$ne: ['$hidden', true]}}"));
     }

@@ -42,6 +42,7 @@ record Step(Step.Kind kind, String collection, String other, long seed) {
                     CollectionSteps.ALL,
                     MillraceSteps.ALL,
                     TargetSteps.of(setup.sink()),
+                    setup.readsSecondaries() ? SecondarySteps.ALL : List.<Kind>of(),
                     setup.isSharded() ? ClusterSteps.ON_SHARDS : ClusterSteps.ON_REPLICA_SET)
                 .flatMap(List::stream));
     List<Step> steps = new ArrayList<>();
@@ -55,6 +56,9 @@ record Step(Step.Kind kind, String collection, String other, long seed) {
       }
       if (setup.isSharded() && random.nextInt(3) > 0) {
         round.addFirst(ClusterSteps.SHARD);
+      }
+      if (setup.readsSecondaries() && random.nextBoolean()) {
+        round.addFirst(SecondarySteps.LAG);
       }
       round.add(MillraceSteps.COMPARE);
       List<String> names = new ArrayList<>(COLLECTIONS);

@@ -1,5 +1,6 @@
 package dev.millrace.connect.changeover;
 
+import dev.millrace.connect.SourceLoadKeys;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -45,7 +46,7 @@ public final class KnownKeys {
           "millrace.");
 
   private final String connector;
-  private final ConfigDef definition = new ConfigDef();
+  private final ConfigDef definition = SourceLoadKeys.addedTo(new ConfigDef());
   private final Map<String, String> ignored = new HashMap<>();
   private final Set<String> prefixes = new TreeSet<>();
 

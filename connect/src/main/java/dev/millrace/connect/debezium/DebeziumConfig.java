@@ -103,14 +103,15 @@ public final class DebeziumConfig {
       rules = rules.withLaterSnapshots(laterSnapshots(match));
     }
     return new CapturePlan(
-        source(values, inTarget(values, narrowed.orElse(listed)), rules),
-        snapshot,
-        start < 0 ? new StartFrom.Now() : new StartFrom.At(new BsonTimestamp(start)),
-        new DebeziumFormat(format(values, match), InstantSource.system()),
-        new CapturePlan.Heartbeat(heartbeatTopic(values), values.number(HEARTBEAT), config),
-        Long.MAX_VALUE,
-        Optional.of(new DebeziumOffset(server)),
-        stored -> snapshot ? widened(stored, matched, listed) : stored);
+            source(values, inTarget(values, narrowed.orElse(listed)), rules),
+            snapshot,
+            start < 0 ? new StartFrom.Now() : new StartFrom.At(new BsonTimestamp(start)),
+            new DebeziumFormat(format(values, match), InstantSource.system()),
+            new CapturePlan.Heartbeat(heartbeatTopic(values), values.number(HEARTBEAT), config),
+            Long.MAX_VALUE,
+            Optional.of(new DebeziumOffset(server)),
+            stored -> snapshot ? widened(stored, matched, listed) : stored)
+        .withLoadOf(config);
   }
 
   /** Debezium takes none after a rename, so they must not publish what the pipeline withholds. */

@@ -100,13 +100,16 @@ public final class MongoKafkaConfig {
     boolean snapshot = startMode(values).equals("copy_existing");
     EventMatch match = values.parsed(PIPELINE, EventMatch::of);
     return new CapturePlan(
-        source(values, match, snapshot),
-        snapshot,
-        first(values),
-        format(values, match),
-        new CapturePlan.Heartbeat(
-            values.text(HEARTBEAT_TOPIC), values.number(HEARTBEAT), withConverters(values, config)),
-        Optional.of(new MongoKafkaOffset(partition(values))));
+            source(values, match, snapshot),
+            snapshot,
+            first(values),
+            format(values, match),
+            new CapturePlan.Heartbeat(
+                values.text(HEARTBEAT_TOPIC),
+                values.number(HEARTBEAT),
+                withConverters(values, config)),
+            Optional.of(new MongoKafkaOffset(partition(values))))
+        .withLoadOf(config);
   }
 
   /** A connector cannot see the worker's own converters. One that gets BSON must accept bytes. */

@@ -10,6 +10,7 @@ import dev.millrace.engine.PipelinePlan;
 import dev.millrace.engine.PipelineState;
 import dev.millrace.engine.Supervisor;
 import dev.millrace.ha.SoloLeadership;
+import dev.millrace.source.internal.ScanLimiter;
 import dev.millrace.source.mongo.MongoSourceOptions;
 import java.time.Duration;
 import java.util.List;
@@ -39,6 +40,7 @@ final class TaskPipeline implements AutoCloseable {
    * @param connector for logs
    * @param task its number
    * @param pipelines how many share the task's memory
+   * @param limiter of all the task's snapshots
    * @param arrived called when there may be something to {@link #poll}
    */
   TaskPipeline(
@@ -48,6 +50,7 @@ final class TaskPipeline implements AutoCloseable {
       PipelineScope scope,
       OffsetStorageReader offsets,
       int pipelines,
+      ScanLimiter limiter,
       Runnable arrived) {
     long bufferBytes = BUFFER_BYTES / pipelines;
     long everyMillis = plan.heartbeat().everyMillis();
@@ -69,7 +72,7 @@ final class TaskPipeline implements AutoCloseable {
                 scope instanceof PipelineScope.OfRange it
                     ? "%s-%d (%s)".formatted(connector, task, it.range())
                     : connector + "-" + task,
-                new ResumedOpener(source, positions::resumption),
+                limiter.ofSnapshots(new ResumedOpener(source, positions::resumption)),
                 () -> new RecordSink(plan.format(), queue, positions::resumption),
                 () -> positions,
                 plan.first(),

@@ -1,6 +1,7 @@
 package dev.millrace.connect.task;
 
 import dev.millrace.connect.CapturePlan;
+import dev.millrace.source.internal.ScanLimiter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Semaphore;
@@ -29,6 +30,7 @@ public final class TaskPipelines implements AutoCloseable {
   public TaskPipelines(
       String connector, TaskShare share, Supplier<CapturePlan> plan, OffsetStorageReader offsets) {
     List<PipelineScope> scopes = share.pipelines(plan.get().source().scope(), offsets);
+    ScanLimiter limiter = new ScanLimiter(plan.get().scanLimit());
     try {
       for (PipelineScope each : scopes) {
         pipelines.add(
@@ -39,6 +41,7 @@ public final class TaskPipelines implements AutoCloseable {
                 each,
                 offsets,
                 scopes.size(),
+                limiter,
                 arrived::release));
       }
     } catch (RuntimeException e) {

@@ -3,7 +3,6 @@ package dev.millrace.source.mongo;
 import com.mongodb.MongoCommandException;
 import com.mongodb.MongoException;
 import com.mongodb.ReadConcern;
-import com.mongodb.ReadPreference;
 import com.mongodb.client.ClientSession;
 import com.mongodb.client.ListDatabasesIterable;
 import com.mongodb.client.MongoClient;
@@ -11,12 +10,14 @@ import com.mongodb.client.MongoCollection;
 import com.mongodb.client.MongoDatabase;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Namespace;
+import dev.millrace.source.Secondaries;
 import dev.millrace.source.Subset;
 import dev.millrace.source.Tables;
 import dev.millrace.source.mongo.internal.connection.KeepAlive;
 import dev.millrace.source.mongo.internal.connection.MongoClients;
 import dev.millrace.source.mongo.internal.connection.MongoFailures;
 import dev.millrace.source.mongo.internal.connection.ServerFacts;
+import dev.millrace.source.mongo.internal.protocol.DocumentReads;
 import dev.millrace.source.mongo.internal.protocol.ReadCommands;
 import dev.millrace.source.mongo.internal.snapshot.OrderedRead;
 import java.util.ArrayList;
@@ -52,10 +53,18 @@ public final class MongoTables implements Tables {
   private final String uri;
   private final MongoClient client;
 
-  /** Connects on first use. */
+  private final DocumentReads reads;
+
+  /** Reads from the primary. Connects on first use. */
   public MongoTables(String uri) {
+    this(uri, Secondaries.NONE);
+  }
+
+  /** Reads documents from these secondaries, if they serve snapshots. */
+  public MongoTables(String uri, Secondaries secondaries) {
     this.uri = uri;
     this.client = MongoClients.withOneConnection(uri);
+    this.reads = DocumentReads.ofSnapshots(client, secondaries, uri);
   }
 
   @Override
@@ -154,8 +163,8 @@ public final class MongoTables implements Tables {
     return asking(
         "reading the field names of " + namespace,
         () ->
-            client
-                .getDatabase(namespace.database())
+            reads
+                .database(namespace.database())
                 .getCollection(namespace.collection(), BsonDocument.class)
                 .aggregate(FIELDS)
                 .map(found -> found.getString("_id").getValue())
@@ -171,15 +180,16 @@ public final class MongoTables implements Tables {
         "reading the greatest _id of " + namespace,
         () -> {
           BsonDocument last =
-              client
-                  .getDatabase(namespace.database())
-                  .getCollection(namespace.collection(), BsonDocument.class)
-                  .withReadPreference(ReadPreference.primary())
-                  .withReadConcern(ReadConcern.MAJORITY)
-                  .find()
-                  .projection(ID_ALONE)
-                  .sort(BY_ID_DOWN)
-                  .first();
+              reads.<@Nullable BsonDocument>current(
+                  namespace,
+                  (database, session) ->
+                      database
+                          .getCollection(namespace.collection(), BsonDocument.class)
+                          .withReadConcern(ReadConcern.MAJORITY)
+                          .find(session)
+                          .projection(ID_ALONE)
+                          .sort(BY_ID_DOWN)
+                          .first());
           return Optional.ofNullable(last).map(document -> document.get("_id"));
         });
   }
@@ -195,12 +205,16 @@ public final class MongoTables implements Tables {
         "reading " + namespace,
         () -> {
           ServerFacts facts = facts();
+          BsonDocument find =
+              reads.ofPresent(
+                  namespace, ReadCommands.inOrder(namespace, field, from, allTypes, subset));
+          MongoDatabase database = reads.database(namespace.database());
           ClientSession session = client.startSession(MongoClients.PLAIN_SESSION);
           return new OrderedRead(
-              client.getDatabase(namespace.database()),
+              database,
               session,
               new KeepAlive(client, session, facts.sessionTimeout()),
-              ReadCommands.inOrder(namespace, field, from, allTypes, subset),
+              find,
               namespace);
         });
   }

@@ -60,6 +60,12 @@ public sealed interface DocumentReads permits PrimaryReads, SecondaryReads {
   <T extends @Nullable Object> T current(
       Namespace namespace, BiFunction<MongoDatabase, ClientSession, T> read);
 
+  /**
+   * Prepares a majority read whose cursor the caller runs on {@link #database}, so that it sees all
+   * that the primary has committed.
+   */
+  BsonDocument ofPresent(Namespace namespace, BsonDocument command);
+
   /** Makes later calls of {@link #run} see all that the primary had at this time. */
   void notBefore(long time);
 

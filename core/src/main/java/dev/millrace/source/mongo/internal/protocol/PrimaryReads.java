@@ -37,6 +37,11 @@ record PrimaryReads(MongoClient client) implements DocumentReads {
   }
 
   @Override
+  public BsonDocument ofPresent(Namespace namespace, BsonDocument command) {
+    return command;
+  }
+
+  @Override
   public void notBefore(long time) {}
 
   @Override

@@ -213,6 +213,7 @@ final class SecondaryReads implements DocumentReads {
   @Override
   public <T extends @Nullable Object> T current(
       Namespace namespace, BiFunction<MongoDatabase, ClientSession, T> read) {
+    members.require(client);
     BsonTimestamp present = ServerFacts.newest(client);
     await(namespace, null, present.getValue());
     try (ClientSession session = client.startSession(CAUSAL)) {
@@ -221,6 +222,14 @@ final class SecondaryReads implements DocumentReads {
     } catch (MongoCommandException e) {
       throw members.explained(e);
     }
+  }
+
+  @Override
+  public BsonDocument ofPresent(Namespace namespace, BsonDocument command) {
+    members.require(client);
+    long present = ServerFacts.newest(client).getValue();
+    await(namespace, null, present);
+    return with(command, ReadCommands.after("majority", present));
   }
 
   @Override

@@ -1,0 +1,62 @@
+package dev.millrace.bench.anything;
+
+import com.mongodb.MongoException;
+import dev.millrace.bench.anything.Step.Kind;
+import dev.millrace.lab.MongoServers;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/** What happens to the secondaries that Millrace reads from. Each replica set has two of them. */
+final class SecondarySteps {
+  private static final int LONGEST_LAG_MILLIS = 8_000;
+
+  static final Kind LAG = new Kind("let a secondary lag", 6, SecondarySteps::lag);
+
+  static final List<Kind> ALL =
+      List.of(
+          LAG,
+          new Kind("kill a secondary and start it again", 4, SecondarySteps::restart),
+          new Kind("elect a secondary", 4, SecondarySteps::elect),
+          MillraceSteps.reload(Setup.Feature.STREAM_ON_SECONDARY),
+          MillraceSteps.reload(Setup.Feature.SCAN_LIMIT));
+
+  private SecondarySteps() {}
+
+  private static int anySecondary(MongoServers set, Turn turn) {
+    return (set.awaitPrimary() + turn.random().nextInt(1, set.size())) % set.size();
+  }
+
+  /**
+   * The following steps run meanwhile. The lag ends by itself, since an index build waits for it.
+   */
+  private static void lag(Turn turn) {
+    MongoServers set = ClusterSteps.anyReplicaSet(turn);
+    int member = anySecondary(set, turn);
+    set.holdReplication(member);
+    CompletableFuture.delayedExecutor(
+            turn.random().nextInt(LONGEST_LAG_MILLIS), TimeUnit.MILLISECONDS)
+        .execute(() -> release(set, member));
+  }
+
+  private static void release(MongoServers set, int member) {
+    try {
+      set.resumeReplication(member);
+    } catch (MongoException | IllegalStateException killed) {
+      // A member that was killed replicates again when it starts.
+    }
+  }
+
+  private static void restart(Turn turn) {
+    MongoServers set = ClusterSteps.anyReplicaSet(turn);
+    int member = anySecondary(set, turn);
+    set.kill(member);
+    set.restart(member);
+    set.awaitHealthy();
+  }
+
+  private static void elect(Turn turn) {
+    MongoServers set = ClusterSteps.anyReplicaSet(turn);
+    set.elect(anySecondary(set, turn));
+  }
+}
