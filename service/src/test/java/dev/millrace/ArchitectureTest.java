@@ -84,6 +84,7 @@ class ArchitectureTest {
               "dev.millrace.ha",
               "dev.millrace.engine..",
               "dev.millrace.codes",
+              "dev.millrace.internal..",
               "dev.millrace.json",
               "java..",
               "org.bson..",

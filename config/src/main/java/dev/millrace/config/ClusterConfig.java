@@ -2,8 +2,10 @@ package dev.millrace.config;
 
 import dev.millrace.model.Namespace;
 import dev.millrace.settings.Secret;
+import dev.millrace.source.mongo.internal.connection.MongoLogins;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -36,5 +38,20 @@ public record ClusterConfig(
   public record Tls(Path certificate, Path key, Path authority) {}
 
   /** Where instances register. */
-  public record Registry(Secret uri, Namespace namespace) {}
+  public record Registry(Secret uri, Namespace namespace) {
+    /** The connection string with the login that these pipelines have for the registry. */
+    public Secret uriIn(List<PipelineConfig> pipelines) {
+      Secret now = pipelines.isEmpty() ? uri : ClusterReader.registry(pipelines).uri();
+      boolean isSameAddress =
+          MongoLogins.without(uri.reveal()).equals(MongoLogins.without(now.reveal()));
+      return isSameAddress ? now : uri;
+    }
+  }
+
+  /** The settings that only a restart can change: all but the login. */
+  public ClusterConfig fixedAtStart() {
+    Secret uri = new Secret(MongoLogins.without(registry.uri().reveal()));
+    return new ClusterConfig(
+        size, name, log, address, port, replaceAfter, tls, new Registry(uri, registry.namespace()));
+  }
 }

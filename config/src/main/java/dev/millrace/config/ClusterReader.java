@@ -171,7 +171,7 @@ final class ClusterReader {
   }
 
   /** Beside the first position that is kept in MongoDB, or where it would be by default. */
-  private static Registry registry(List<PipelineConfig> pipelines) {
+  static Registry registry(List<PipelineConfig> pipelines) {
     for (PipelineConfig pipeline : pipelines) {
       if (pipeline.checkpoint() instanceof CheckpointConfig.Source source) {
         return new Registry(pipeline.source().uri(), source.namespace());

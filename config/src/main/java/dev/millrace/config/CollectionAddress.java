@@ -25,7 +25,7 @@ public record CollectionAddress(Secret url, Namespace namespace) {
    */
   public static List<ConfigProblem> faults(Map<String, String> variables) {
     Problems problems = new Problems();
-    Optional<String> url = text(variables, URL);
+    Optional<String> url = new Variables(variables, problems).secret(URL);
     if (url.isEmpty()) {
       problems.add(URL, "nothing", EXAMPLE);
     } else {
@@ -46,7 +46,7 @@ public record CollectionAddress(Secret url, Namespace namespace) {
   /** Of variables without a fault. */
   public static CollectionAddress of(Map<String, String> variables) {
     return new CollectionAddress(
-        new Secret(text(variables, URL).orElseThrow()), namespace(variables));
+        new Secret(new Variables(variables).secret(URL).orElseThrow()), namespace(variables));
   }
 
   /** Also where they have faults. */

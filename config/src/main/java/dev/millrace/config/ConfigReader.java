@@ -41,6 +41,17 @@ public final class ConfigReader {
 
   /** From a YAML file, whose {@code ${NAME}} stand for environment variables. */
   public ConfigResult file(Path file) {
-    return new FileReader(environment).read(file);
+    try {
+      return new FileReader(environment).read(file);
+    } catch (StackOverflowError e) {
+      // The parsers of drivers and plugins recurse, for example into a filter that is given as
+      // text.
+      return new ConfigResult.Faulty(
+          List.of(
+              new ConfigProblem(
+                  file.toString(),
+                  "a value that is too long or too deeply nested for its key",
+                  "a shorter value")));
+    }
   }
 }

@@ -19,7 +19,6 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
-import tools.jackson.core.StreamReadFeature;
 import tools.jackson.core.TokenStreamLocation;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.dataformat.yaml.YAMLMapper;
@@ -29,13 +28,14 @@ final class FileReader {
   private final Problems problems = new Problems();
   private final VariableReferences references;
   private final Variables variables;
+
+  /** The variable counts beside a file too: a token has little business in a file. */
   private final Optional<Secret> tokenOutside;
 
   FileReader(Map<String, String> environment) {
     this.references = new VariableReferences(environment);
     this.variables = new Variables(environment, problems);
-    this.tokenOutside =
-        Optional.ofNullable(environment.get(HttpConfig.TOKEN_VARIABLE)).flatMap(this::token);
+    this.tokenOutside = variables.token();
   }
 
   ConfigResult read(Path file) {
@@ -66,7 +66,13 @@ final class FileReader {
   private Optional<String> text(Path file) {
     byte[] bytes;
     try {
-      bytes = Files.readAllBytes(file);
+      bytes = SavedText.bytesOf(file, SavedText.MOST_CONFIG_MIB);
+    } catch (SavedText.TooLargeException e) {
+      problems.add(
+          file.toString(),
+          "a file larger than " + SavedText.MOST_CONFIG_MIB + " MiB",
+          "a configuration file of at most this size");
+      return Optional.empty();
     } catch (IOException e) {
       problems.add(
           file.toString(),
@@ -118,11 +124,13 @@ final class FileReader {
 
   private @Nullable JsonNode tree(Path file, String text) {
     try {
-      JsonNode tree =
-          YAMLMapper.builder()
-              .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-              .build()
-              .readTree(text);
+      YAMLMapper mapper = YamlLimits.mapper();
+      ConfigProblem exceeded = YamlLimits.exceeded(mapper, file.toString(), text).orElse(null);
+      if (exceeded != null) {
+        problems.add(exceeded.key(), exceeded.found(), exceeded.expected());
+        return null;
+      }
+      JsonNode tree = mapper.readTree(text);
       if (tree.isObject()) {
         return tree;
       }
@@ -150,18 +158,6 @@ final class FileReader {
         List.of());
   }
 
-  /** The variable counts beside a file too: a token has little business in a file. */
-  private Optional<Secret> token(String variable) {
-    if (variable.isBlank()) {
-      return Optional.empty();
-    }
-    Optional<Secret> token = Values.token(variable.strip());
-    if (token.isEmpty()) {
-      problems.add(HttpConfig.TOKEN_VARIABLE, Problems.NOT_SHOWN, Values.TOKEN);
-    }
-    return token;
-  }
-
   private HttpConfig http(Section section) {
     HttpConfig http =
         new HttpConfig(
@@ -170,7 +166,10 @@ final class FileReader {
                 .orElse(HttpConfig.LOOPBACK),
             section.value("port", Values::port, Values.PORT).orElse(HttpConfig.DEFAULT_PORT),
             section.secret("token", Values::token, Values.TOKEN).or(() -> tokenOutside),
-            HttpsConfig.read(section));
+            HttpsConfig.read(section),
+            section.has("token")
+                ? section.fileOf("token")
+                : variables.fileOf(HttpConfig.TOKEN_VARIABLE));
     section.finish();
     return http;
   }

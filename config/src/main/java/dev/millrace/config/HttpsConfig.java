@@ -50,7 +50,7 @@ public record HttpsConfig(
   static Optional<HttpsConfig> read(Variables variables) {
     Optional<Path> certificate = path(variables, "HTTP_TLS_CERTIFICATE");
     Optional<Path> key = path(variables, "HTTP_TLS_KEY");
-    Optional<Secret> password = variables.text("HTTP_TLS_KEY_PASSWORD").map(Secret::new);
+    Optional<Secret> password = variables.secret("HTTP_TLS_KEY_PASSWORD").map(Secret::new);
     Optional<Path> ca = path(variables, "HTTP_TLS_CA");
     Optional<String> name = variables.value("HTTP_TLS_SERVER_NAME", HttpsConfig::host, NAME);
     if (variables.text("HTTP_TLS_CERTIFICATE").isEmpty()

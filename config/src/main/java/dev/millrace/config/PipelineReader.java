@@ -4,6 +4,7 @@ import dev.millrace.engine.CopyPlan;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Operation;
 import dev.millrace.model.Position;
+import dev.millrace.settings.DatabaseLogin;
 import dev.millrace.settings.Secret;
 import dev.millrace.settings.Values;
 import dev.millrace.settings.Words;
@@ -12,6 +13,7 @@ import dev.millrace.source.PreImage;
 import dev.millrace.source.StartFrom;
 import dev.millrace.source.Subset;
 import dev.millrace.source.mongo.MongoUri;
+import dev.millrace.source.mongo.internal.connection.MongoLogins;
 import dev.millrace.targets.Target;
 import dev.millrace.targets.TargetContext;
 import dev.millrace.targets.TargetTypes;
@@ -105,14 +107,14 @@ final class PipelineReader {
     return read;
   }
 
-  /** Empty if it is missing. */
+  /** With {@code user} and {@code password} in it. Empty if it is missing. */
   private static String uri(Section source) {
     String uri = source.required("uri", Optional::of, MongoUri.EXPECTED).orElse("");
     if (!uri.isEmpty()) {
       MongoUri.check(
           uri, MongoUri.EXPECTED, (found, expected) -> source.fault("uri", found, expected));
     }
-    return uri;
+    return DatabaseLogin.in(source).map(login -> MongoLogins.with(uri, login)).orElse(uri);
   }
 
   private static SourceConfig stub() {
@@ -268,14 +270,16 @@ final class PipelineReader {
             collection.orElse(Variables.DEFAULT_POSITIONS)));
   }
 
-  private static LimitsConfig limits(Section at) {
+  private LimitsConfig limits(Section at) {
     LimitsConfig usual = LimitsConfig.DEFAULT;
     LimitsConfig limits =
         new LimitsConfig(
             at.value("read_ahead", Values::bytes, Values.BYTES).orElse(usual.readAheadBytes()),
             at.value("transaction", Values::bytes, Values.BYTES).orElse(usual.transactionBytes()),
             at.value("save_every", Values::duration, Values.DURATION).orElse(usual.saveEvery()),
-            at.value("stop_within", Values::duration, Values.DURATION).orElse(usual.stopWithin()));
+            at.value("stop_within", Values::duration, Values.DURATION).orElse(usual.stopWithin()),
+            at.has("read_ahead"),
+            section.isMapping("copy") && section.section("copy").has("prefetch"));
     at.finish();
     return limits;
   }

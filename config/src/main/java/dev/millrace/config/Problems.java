@@ -9,14 +9,26 @@ public final class Problems {
   public static final String NOT_SHOWN =
       "an invalid value (hidden, because it can contain a secret)";
 
+  /** A file with more errors is hardly a configuration. */
+  private static final int MOST = 100;
+
   private final List<ConfigProblem> found = new ArrayList<>();
 
   void add(String key, String what, String expected) {
     ConfigProblem problem = new ConfigProblem(key, what, expected);
     // Some settings are read twice.
-    if (!found.contains(problem)) {
-      found.add(problem);
+    if (!isFull() && !found.contains(problem)) {
+      found.add(
+          found.size() < MOST
+              ? problem
+              : new ConfigProblem(
+                  key, "further errors from here on", "the first " + MOST + " to be fixed first"));
     }
+  }
+
+  /** Whether further errors are left out. */
+  boolean isFull() {
+    return found.size() > MOST;
   }
 
   List<ConfigProblem> found() {

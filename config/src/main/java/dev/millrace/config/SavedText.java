@@ -1,5 +1,7 @@
 package dev.millrace.config;
 
+import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -7,6 +9,8 @@ import java.nio.charset.Charset;
 import java.nio.charset.CharsetDecoder;
 import java.nio.charset.CoderResult;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -18,6 +22,9 @@ import java.util.regex.Pattern;
  * mark.
  */
 public final class SavedText {
+  /** The limit for a configuration file. */
+  public static final int MOST_CONFIG_MIB = 3;
+
   private static final char MARK = '\uFEFF';
 
   /** More of the same teach nothing. */
@@ -25,7 +32,7 @@ public final class SavedText {
 
   /** What YAML itself reads as quoted, and comments: there every character is as it should be. */
   private static final Pattern QUOTED_OR_COMMENT =
-      Pattern.compile("(?<![^\\s\\[{,:])(?:\"(?:\\\\.|[^\"\\\\])*\"|'[^']*')|(?<!\\S)#.*");
+      Pattern.compile("(?<![^\\s\\[{,:])(?:\"(?:\\\\.|[^\"\\\\]++)*+\"|'[^']*+')|(?<!\\S)#.*");
 
   private static final Pattern INDENTED_BY_TAB = Pattern.compile("^ *\t");
   private static final Pattern STRANGE_SPACE =
@@ -38,6 +45,33 @@ public final class SavedText {
           Pattern.DOTALL);
 
   private SavedText() {}
+
+  /** The file is larger than its limit. */
+  public static final class TooLargeException extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    TooLargeException(int mostMib) {
+      super("the file is larger than " + mostMib + " MiB");
+    }
+  }
+
+  /**
+   * Reads a file, which may be a pipe without an end.
+   *
+   * @throws TooLargeException as soon as it exceeds the limit
+   */
+  public static byte[] bytesOf(Path file, int mostMib) throws IOException {
+    int most = mostMib << 20;
+    if (Files.size(file) <= most) {
+      try (InputStream in = Files.newInputStream(file)) {
+        byte[] bytes = in.readNBytes(most + 1);
+        if (bytes.length <= most) {
+          return bytes;
+        }
+      }
+    }
+    throw new TooLargeException(mostMib);
+  }
 
   /**
    * Decodes it.

@@ -3,6 +3,7 @@ package dev.millrace.config;
 import dev.millrace.model.Nearest;
 import dev.millrace.settings.Settings;
 import dev.millrace.settings.Values;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -19,6 +20,8 @@ import tools.jackson.databind.JsonNode;
  * asked for is unknown, and a fault.
  */
 final class Section implements Settings {
+  private static final String FILE = "file";
+
   private final String path;
   private final @Nullable JsonNode node;
   private final Problems problems;
@@ -125,7 +128,11 @@ final class Section implements Settings {
             Optional<T> value = parser.apply(part);
             value.ifPresentOrElse(
                 values::add,
-                () -> fault(key, secret ? Problems.NOT_SHOWN : quoted(part), expected));
+                () ->
+                    fault(
+                        key,
+                        secret || namesFile(child) ? Problems.NOT_SHOWN : quoted(part),
+                        expected));
           }
         });
     return values;
@@ -186,7 +193,7 @@ final class Section implements Settings {
       return;
     }
     for (String key : node.propertyNames()) {
-      if (known.contains(key)) {
+      if (known.contains(key) || problems.isFull()) {
         continue;
       }
       String all = "one of " + known.stream().sorted().collect(Collectors.joining(", "));
@@ -212,6 +219,9 @@ final class Section implements Settings {
       boolean secret,
       Function<String, Optional<T>> parser,
       String expected) {
+    if (namesFile(child)) {
+      return file(at, child).flatMap(file -> fromFile(at, file, parser, expected));
+    }
     if (!child.isValueNode() || child.isNull()) {
       problems.add(at, shown(child), expected);
       return Optional.empty();
@@ -239,6 +249,32 @@ final class Section implements Settings {
         yield value;
       }
     };
+  }
+
+  /** The file that has the value of this key; empty if the configuration itself has it. */
+  Optional<Path> fileOf(String key) {
+    return has(key) && namesFile(child(key)) ? file(path(key), child(key)) : Optional.empty();
+  }
+
+  /** {@code {file: PATH}} can stand for any single value. */
+  private static boolean namesFile(JsonNode value) {
+    return value.isObject() && value.size() == 1 && value.path(FILE).isValueNode();
+  }
+
+  private Optional<Path> file(String at, JsonNode reference) {
+    return scalar(at + "." + FILE, reference.get(FILE), true, Values::path, Values.PATH);
+  }
+
+  private <T> Optional<T> fromFile(
+      String at, Path file, Function<String, Optional<T>> parser, String expected) {
+    Optional<String> text = SecretFile.read(file, (found, fix) -> problems.add(at, found, fix));
+    // Only a password can begin or end with a space.
+    Optional<T> value =
+        text.map(it -> at.endsWith("password") ? it : Values.stripped(it)).flatMap(parser);
+    if (text.isPresent() && value.isEmpty()) {
+      problems.add(at, Problems.NOT_SHOWN + " in " + file, expected);
+    }
+    return value;
   }
 
   private JsonNode child(String key) {

@@ -29,7 +29,8 @@ final class VariableReferences {
   /** A doubled dollar stands for itself: {@code $${NAME}} is the text {@code ${NAME}}. */
   Resolved resolve(String text) {
     StringBuilder resolved = new StringBuilder();
-    Matcher matcher = REFERENCE.matcher(text);
+    // Each reference that is never closed would be searched to the end of the text.
+    Matcher matcher = REFERENCE.matcher(text).region(0, text.lastIndexOf('}') + 1);
     int from = 0;
     while (matcher.find()) {
       resolved.append(text, from, matcher.start());

@@ -4,6 +4,7 @@ import dev.millrace.engine.CopyPlan;
 import dev.millrace.engine.CopyPlan.Snapshot;
 import dev.millrace.settings.Secret;
 import dev.millrace.settings.Values;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -16,6 +17,7 @@ import java.util.function.Function;
 public final class Variables {
   public static final String POSITIONS = "MONGO_RESUME_TOKENS_COLLECTION";
   static final String DEFAULT_POSITIONS = "cs_resume_tokens";
+  private static final String OF_FILE = "_FILE";
 
   private final Map<String, String> environment;
   private final Problems problems;
@@ -33,6 +35,27 @@ public final class Variables {
     return Optional.ofNullable(environment.get(key))
         .map(Values::stripped)
         .filter(t -> !t.isEmpty());
+  }
+
+  /** As {@link #text}; if the variable is unset, the content of the file that KEY_FILE names. */
+  public Optional<String> secret(String key) {
+    return text(key)
+        .or(() ->
+            fileOf(key)
+                .flatMap(file ->
+                    SecretFile.read(file, (found, fix) -> problems.add(key + OF_FILE, found, fix)))
+                .map(Values::stripped)
+                .filter(text -> !text.isEmpty()));
+  }
+
+  /** Whether the variable or KEY_FILE is set. */
+  public boolean hasSecret(String key) {
+    return text(key).isPresent() || fileOf(key).isPresent();
+  }
+
+  /** The file that {@link #secret} reads. */
+  Optional<Path> fileOf(String key) {
+    return text(key).isPresent() ? Optional.empty() : text(key + OF_FILE).flatMap(Values::path);
   }
 
   public <T> Optional<T> value(String key, Function<String, Optional<T>> parser, String expected) {
@@ -59,11 +82,16 @@ public final class Variables {
   /** HTTP on all interfaces, for whoever says all by variables runs in a container. */
   public HttpConfig http() {
     int port = value("HTTP_PORT", Values::port, Values.PORT).orElse(HttpConfig.DEFAULT_PORT);
-    return new HttpConfig(HttpConfig.ALL_INTERFACES, port, token(), HttpsConfig.read(this));
+    return new HttpConfig(
+        HttpConfig.ALL_INTERFACES,
+        port,
+        token(),
+        HttpsConfig.read(this),
+        fileOf(HttpConfig.TOKEN_VARIABLE));
   }
 
-  private Optional<Secret> token() {
-    Optional<String> text = text(HttpConfig.TOKEN_VARIABLE);
+  Optional<Secret> token() {
+    Optional<String> text = secret(HttpConfig.TOKEN_VARIABLE);
     Optional<Secret> token = text.flatMap(Values::token);
     if (text.isPresent() && token.isEmpty()) {
       problems.add(HttpConfig.TOKEN_VARIABLE, Problems.NOT_SHOWN, Values.TOKEN);

@@ -179,8 +179,18 @@ public final class EngineCodes implements CodeSection {
         new Code(
             "MR-OUT-OF-MEMORY",
             Reaction.STOPS,
-            "The Java heap is too small.",
+            "The Java heap is too small, or the system allows no more threads or direct memory. The process ends; in the connector and the library, only the pipeline stops.",
             "Restart with more, for example `JAVA_OPTS=-Xmx1g millrace run`."),
+        new Code(
+            "MR-HEAP-SMALL",
+            Reaction.CONTINUES,
+            "The Java heap is too small for the pipelines and their limits, so Millrace may run out of memory.",
+            "Give Millrace the heap that the message names, or run fewer pipelines in one process."),
+        new Code(
+            "MR-STOP-TIMEOUT",
+            Reaction.STOPS,
+            "Millrace did not finish its stop in time, and ended without it. The next start resumes from the stored position.",
+            "Nothing. If it happens again, report it with the log."),
         new Code(
             "MR-INTERNAL",
             Reaction.STOPS,

@@ -1,6 +1,8 @@
 package dev.millrace.engine;
 
 import dev.millrace.checkpoint.CheckpointStore;
+import dev.millrace.internal.Internal;
+import dev.millrace.internal.memory.MemoryShare;
 import dev.millrace.model.Operation;
 import dev.millrace.sink.Sink;
 import dev.millrace.source.SourceOpener;
@@ -18,6 +20,7 @@ import java.util.function.Supplier;
  * @param transactionBytes transactions of the source up to this size stay in one batch
  * @param saveEvery the shortest interval between two saves of the position
  * @param stopWithin the time limit for a stop
+ * @param memory can lower the limits, if the pipeline shares the heap; not part of the public API
  */
 public record PipelinePlan(
     String name,
@@ -30,4 +33,52 @@ public record PipelinePlan(
     long transactionBytes,
     Duration saveEvery,
     Duration stopWithin,
-    CopyPlan copy) {}
+    CopyPlan copy,
+    MemoryShare memory) {
+
+  /** A pipeline whose buffers always have their full size. */
+  public PipelinePlan(
+      String name,
+      SourceOpener source,
+      Supplier<Sink> sink,
+      Supplier<CheckpointStore> store,
+      StartFrom startFrom,
+      Set<Operation> operations,
+      long readAheadBytes,
+      long transactionBytes,
+      Duration saveEvery,
+      Duration stopWithin,
+      CopyPlan copy) {
+    this(
+        name,
+        source,
+        sink,
+        store,
+        startFrom,
+        operations,
+        readAheadBytes,
+        transactionBytes,
+        saveEvery,
+        stopWithin,
+        copy,
+        MemoryShare.unlimited());
+  }
+
+  /** The same pipeline within a memory budget. */
+  @Internal
+  public PipelinePlan within(MemoryShare share) {
+    return new PipelinePlan(
+        name,
+        source,
+        sink,
+        store,
+        startFrom,
+        operations,
+        readAheadBytes,
+        transactionBytes,
+        saveEvery,
+        stopWithin,
+        copy,
+        share);
+  }
+}

@@ -9,6 +9,7 @@ import dev.millrace.engine.internal.pipeline.RestartPolicy;
 import dev.millrace.engine.internal.snapshot.OperatorRequests;
 import dev.millrace.ha.Leadership;
 import dev.millrace.ha.Leadership.Lead;
+import dev.millrace.internal.memory.OutOfMemory;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import java.time.Duration;
@@ -237,8 +238,9 @@ public final class Supervisor implements AutoCloseable {
         if (!stopping) {
           LOG.error("pipeline {}: internal error in Millrace", now.name(), e);
         }
-        failure = Failure.fault(e);
+        failure = e instanceof OutOfMemoryError lack ? Failure.outOfMemory(lack) : Failure.fault(e);
       }
+      OutOfMemory.reportIfCauseOf(failure);
       if (stopping || !lead.held()) {
         break;
       }

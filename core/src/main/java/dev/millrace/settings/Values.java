@@ -44,8 +44,12 @@ public final class Values {
 
   private static final Pattern NUMBER_UNIT =
       Pattern.compile("(\\d{1,15})[\\s\\u00A0\\u202F]*([A-Za-z]*)");
+
+  /** The look-behind keeps the time linear for long runs of spaces inside a text. */
   private static final Pattern AROUND =
-      Pattern.compile("^[\\s\\u00A0\\u202F\\u200B\\uFEFF]+|[\\s\\u00A0\\u202F\\u200B\\uFEFF]+$");
+      Pattern.compile(
+          "^[\\s\\u00A0\\u202F\\u200B\\uFEFF]+|(?<![\\s\\u00A0\\u202F\\u200B\\uFEFF])[\\s\\u00A0\\u202F\\u200B\\uFEFF]++$");
+
   private static final Pattern NAME_PATTERN = Pattern.compile("[a-z0-9_-]+");
   private static final Pattern SIMPLE_NAME = Pattern.compile("[^\\s.*>/\\\\\\p{Cntrl}]+");
   private static final Map<String, Long> BYTE_UNITS =

@@ -3,6 +3,7 @@ package dev.millrace.source;
 import dev.millrace.model.Batch;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Position;
+import java.util.function.DoubleSupplier;
 
 /**
  * An open change stream. One thread uses it, but any thread may call {@link #close}, which makes a
@@ -38,6 +39,14 @@ public interface Source extends AutoCloseable {
    * @throws MillraceException as {@link #poll}
    */
   void keepAlive();
+
+  /**
+   * Asks the source to keep its replies and other buffers smaller while memory is short. Called
+   * once, before the first {@link #poll}.
+   *
+   * @param fraction the part of their full size that buffers may have now: above 0, at most 1
+   */
+  default void limitMemory(DoubleSupplier fraction) {}
 
   @Override
   void close();

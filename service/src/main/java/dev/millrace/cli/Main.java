@@ -3,8 +3,10 @@ package dev.millrace.cli;
 import dev.millrace.cli.common.CommandFailure;
 import dev.millrace.cli.common.Console;
 import dev.millrace.cli.common.ExitCode;
+import dev.millrace.cli.common.OutOfMemoryExit;
 import dev.millrace.cli.common.Version;
 import dev.millrace.codes.Codes;
+import dev.millrace.internal.memory.OutOfMemory;
 import dev.millrace.model.MillraceException;
 import dev.millrace.targets.TargetTypes;
 import java.io.PrintStream;
@@ -42,6 +44,7 @@ public final class Main implements Runnable {
   public static void main(String[] args) {
     // PostgreSQL's driver translates its messages, which become parts of English sentences.
     Locale.setDefault(Locale.ENGLISH);
+    OutOfMemoryExit.install();
     int code = execute(Console.system(), args);
     System.out.flush();
     System.exit(code);
@@ -103,6 +106,7 @@ public final class Main implements Runnable {
   }
 
   private static int failed(Exception e, CommandLine line) {
+    OutOfMemory.reportIfCauseOf(e);
     boolean verbose =
         Optional.ofNullable(line.getParseResult())
             .map(r -> r.matchedOptionValue("--verbose", false))

@@ -26,7 +26,6 @@ import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.CharacterCodingException;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -42,6 +41,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import tools.jackson.core.JacksonException;
+import tools.jackson.core.exc.StreamConstraintsException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -77,6 +77,9 @@ import tools.jackson.databind.json.JsonMapper;
       "  ./millrace tap --config config.json --catalog catalog.json | target-jsonl"
     })
 final class TapCommand implements Callable<Integer> {
+  /** The limit for a catalog or a state. */
+  private static final int MOST_MIB = 64;
+
   private static final Logger LOG = LoggerFactory.getLogger(TapCommand.class);
 
   /** Selects the {@link Tap.SessionPolicy}, for {@code repro/session-timeout}. */
@@ -166,13 +169,14 @@ final class TapCommand implements Callable<Integer> {
   /** Reads config, catalog and state, and reports the errors of all three together. */
   private Input input(Path configFile) {
     List<String> errors = new ArrayList<>();
-    TapConfigReader reader = new TapConfigReader(json(configFile, errors));
+    TapConfigReader reader =
+        new TapConfigReader(json(configFile, SavedText.MOST_CONFIG_MIB, errors));
     add(configFile, errors.isEmpty() ? reader.problems() : List.of(), errors);
     TapConfig read = reader.read();
     List<TapStream> streams = List.of();
     if (catalog != null) {
       int before = errors.size();
-      TapCatalog selection = new TapCatalog(json(catalog, errors), read);
+      TapCatalog selection = new TapCatalog(json(catalog, MOST_MIB, errors), read);
       add(catalog, errors.size() == before ? selection.problems() : List.of(), errors);
       streams = selection.selected();
     }
@@ -198,25 +202,32 @@ final class TapCommand implements Callable<Integer> {
   private static JsonNode lastOf(Path file, List<String> errors) {
     try {
       List<String> lines =
-          SavedText.of(Files.readAllBytes(file)).lines().filter(it -> !it.isBlank()).toList();
+          SavedText.of(SavedText.bytesOf(file, MOST_MIB))
+              .lines()
+              .filter(it -> !it.isBlank())
+              .toList();
       return lines.size() > 1 && lines.getFirst().strip().endsWith("}")
           ? JsonMapper.shared().readTree(lines.getLast())
-          : json(file, errors);
+          : json(file, MOST_MIB, errors);
     } catch (IOException | JacksonException e) {
-      return json(file, errors);
+      return json(file, MOST_MIB, errors);
     }
   }
 
   /** Parses a file. If that fails, adds an error and returns an empty object. */
-  private static JsonNode json(Path file, List<String> errors) {
+  private static JsonNode json(Path file, int mostMib, List<String> errors) {
     try {
-      String text = SavedText.of(Files.readAllBytes(file));
+      String text = SavedText.of(SavedText.bytesOf(file, mostMib));
       // A first run may get an empty state file.
       return text.isBlank()
           ? JsonMapper.shared().createObjectNode()
           : JsonMapper.shared().readTree(text);
     } catch (NoSuchFileException e) {
       errors.add(file + ": the file does not exist");
+    } catch (SavedText.TooLargeException e) {
+      errors.add(file + ": " + e.getMessage() + ", which is the limit");
+    } catch (StreamConstraintsException e) {
+      errors.add(file + ": the JSON is nested too deeply, or has too long a key, text or number");
     } catch (CharacterCodingException e) {
       errors.add(file + ": the text is neither UTF-8 nor UTF-16");
     } catch (IOException e) {

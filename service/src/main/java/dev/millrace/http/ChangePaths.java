@@ -31,6 +31,7 @@ final class ChangePaths {
     routes.before(context ->
         guard
             .refusal(context)
+            .or(() -> BodyLimit.read(context))
             .ifPresent(refusal -> {
               Json.answer(context, refusal);
               context.skipRemainingHandlers();
@@ -88,7 +89,7 @@ final class ChangePaths {
 
   private static RequestBody body(Context context, PipelineHandle pipeline, Set<String> keys) {
     boolean deployment = pipeline.config().source().database().isEmpty();
-    return new RequestBody(context.body(), keys, deployment);
+    return new RequestBody(BodyLimit.text(context), keys, deployment);
   }
 
   private void ask(Context context, BiFunction<Context, PipelineHandle, CopyRequest> request) {

@@ -5,6 +5,7 @@ import dev.millrace.settings.Secret;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * What may be changed over HTTP.
@@ -16,13 +17,23 @@ import java.util.Optional;
  * @param state the folder in which figures survive a restart; empty without one
  */
 public record ControlOptions(
-    Optional<Secret> token,
+    Supplier<Optional<Secret>> token,
     Reload reload,
     Duration patience,
     Verifications verifications,
     Optional<Path> state) {
   /** As long as a person waits before a command that says nothing. */
   public static final Duration PATIENCE = RunningInstance.REQUEST_TAKES;
+
+  /** With a token that never changes. */
+  public ControlOptions(
+      Optional<Secret> token,
+      Reload reload,
+      Duration patience,
+      Verifications verifications,
+      Optional<Path> state) {
+    this(() -> token, reload, patience, verifications, state);
+  }
 
   public ControlOptions(Optional<Secret> token, Reload reload, Duration patience) {
     this(token, reload, patience, Verifications.NONE, Optional.empty());

@@ -123,7 +123,7 @@ final class DeadLetterPaths implements AutoCloseable {
 
   private static DeadLetterRequest request(Context context, PipelineHandle pipeline) {
     boolean deployment = pipeline.config().source().database().isEmpty();
-    RequestBody body = new RequestBody(context.body(), KEYS, deployment);
+    RequestBody body = new RequestBody(BodyLimit.text(context), KEYS, deployment);
     return DeadLetterRequest.ofBody(body, pipeline.config(), DeadLetterStore.PAGE);
   }
 

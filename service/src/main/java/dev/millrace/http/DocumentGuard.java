@@ -3,6 +3,7 @@ package dev.millrace.http;
 import dev.millrace.settings.Secret;
 import io.javalin.http.Context;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /**
@@ -10,13 +11,14 @@ import java.util.regex.Pattern;
  *
  * @param onLoopback whether only this machine can reach the port
  */
-record DocumentGuard(Optional<Secret> token, boolean onLoopback) {
+record DocumentGuard(Supplier<Optional<Secret>> currentToken, boolean onLoopback) {
   private static final int FORBIDDEN = 403;
   private static final Pattern THIS_MACHINE =
       Pattern.compile("(?i)(localhost|127(\\.\\d+){3}|\\[[0:]+1])(:\\d+)?");
 
   /** Why not; empty if it may. */
   Optional<ChangeAnswer> refusal(Context context) {
+    Optional<Secret> token = currentToken.get();
     if (token.isPresent()) {
       return WriteGuard.withoutToken(context, token.get());
     }

@@ -48,7 +48,7 @@ public final class HttpCodes implements CodeSection {
         new Code(
             "MR-REQUEST",
             Reaction.REFUSES,
-            "The request is not valid JSON, or contains wrong names.",
+            "The request is not valid JSON, is larger than 1 MiB, or contains wrong names.",
             "Follow the message."),
         new Code(
             "MR-PIPELINE",

@@ -6,6 +6,7 @@ import dev.millrace.model.MillraceException;
 import dev.millrace.model.NamePattern;
 import dev.millrace.model.Namespace;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -13,12 +14,18 @@ import org.bson.BsonDocument;
 import org.bson.BsonValue;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.StreamReadFeature;
+import tools.jackson.core.exc.StreamConstraintsException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** The JSON of a request, judged as strictly as a configuration: what is not known is a fault. */
 final class RequestBody {
   static final String FAULT = "MR-REQUEST";
+  private static final int MOST_MESSAGE_CHARACTERS = 400;
+
+  /** MongoDB stores no deeper document. */
+  private static final int MOST_LEVELS = 200;
+
   private static final JsonMapper MAPPER =
       JsonMapper.builder().enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION).build();
 
@@ -46,6 +53,8 @@ final class RequestBody {
       if (body.isObject()) {
         return body;
       }
+    } catch (StreamConstraintsException e) {
+      throw fault("the request body is nested too deeply, or has too long a key or number");
     } catch (JacksonException e) {
       throw fault("the request body is not valid JSON");
     }
@@ -136,18 +145,32 @@ final class RequestBody {
     try {
       BsonDocument document = BsonDocument.parse(element.asString(""));
       BsonValue id = document.get("_id");
-      if (element.isString() && id != null && document.size() == 1) {
+      if (element.isString() && id != null && document.size() == 1 && fits(id, MOST_LEVELS)) {
         return id;
       }
-    } catch (RuntimeException e) {
-      // The driver has an exception for each way in which it is none.
+    } catch (RuntimeException | StackOverflowError e) {
+      // The driver has an exception for each way in which it is none, and no limit for nesting.
     }
     throw fault(
         "%s: found %s; expected a string in Extended JSON, such as {\"_id\": 7}"
             .formatted(key, element));
   }
 
+  private static boolean fits(BsonValue value, int levels) {
+    Collection<BsonValue> inner =
+        value.isDocument()
+            ? value.asDocument().values()
+            : value.isArray() ? value.asArray() : List.of();
+    return levels > 0 && inner.stream().allMatch(each -> fits(each, levels - 1));
+  }
+
+  /** Shortens the middle of a long sentence, which is where it quotes the request. */
   static MillraceException fault(String sentence) {
-    return Failure.fatal(FAULT, sentence);
+    int half = MOST_MESSAGE_CHARACTERS / 2;
+    return Failure.fatal(
+        FAULT,
+        sentence.length() <= MOST_MESSAGE_CHARACTERS
+            ? sentence
+            : sentence.substring(0, half) + "…" + sentence.substring(sentence.length() - half));
   }
 }

@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /** Lets nobody change anything who does not show the token. */
 final class WriteGuard {
@@ -16,10 +17,10 @@ final class WriteGuard {
   private static final Set<HandlerType> READING =
       Set.of(HandlerType.GET, HandlerType.HEAD, HandlerType.OPTIONS);
 
-  private final Optional<Secret> token;
+  private final Supplier<Optional<Secret>> currentToken;
 
-  WriteGuard(Optional<Secret> token) {
-    this.token = token;
+  WriteGuard(Supplier<Optional<Secret>> currentToken) {
+    this.currentToken = currentToken;
   }
 
   /** Why not; empty where it may go on. */
@@ -27,6 +28,7 @@ final class WriteGuard {
     if (READING.contains(context.method())) {
       return Optional.empty();
     }
+    Optional<Secret> token = currentToken.get();
     if (token.isEmpty()) {
       return Optional.of(
           new ChangeAnswer(

@@ -44,6 +44,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /**
  * From configuration to the parts that do it. This package alone names implementations of the
@@ -88,23 +89,32 @@ public final class Wiring {
    * Who decides whether this process runs the pipelines.
    *
    * @param http where this instance's HTTP answers, {@code host:port}
+   * @param pipelines those that run at the moment; the registry uses their current login
    */
-  public Leadership leadership(String http) {
+  public Leadership leadership(String http, Supplier<List<PipelineConfig>> pipelines) {
     return config
         .cluster()
         .<Leadership>map(cluster ->
             MongoFailures.opened(
-                "the cluster", () -> RaftLeadership.join(cluster, roster(cluster), http)))
+                "the cluster",
+                () -> RaftLeadership.join(cluster, rotatingRoster(cluster, pipelines), http)))
         .orElseGet(SoloLeadership::new);
   }
 
   /** Where the instances of the configured cluster register. */
   public RosterStore roster(ClusterConfig cluster) {
+    return roster(cluster, cluster.registry().uri());
+  }
+
+  private RosterStore rotatingRoster(ClusterConfig cluster, Supplier<List<PipelineConfig>> now) {
+    Supplier<Secret> uri = () -> cluster.registry().uriIn(now.get());
+    return new RotatingRosterStore(uri, it -> roster(cluster, it));
+  }
+
+  private static RosterStore roster(ClusterConfig cluster, Secret uri) {
     return MongoFailures.opened(
         "the cluster's registry",
-        () ->
-            new MongoRosterStore(
-                cluster.registry().uri().reveal(), cluster.registry().namespace(), cluster.name()));
+        () -> new MongoRosterStore(uri.reveal(), cluster.registry().namespace(), cluster.name()));
   }
 
   /** How the pipeline's source is followed, in the source's own words. */

@@ -234,7 +234,7 @@ components:
     done: {description: done and stored}
     accepted: {description: accepted, but not complete within 30 seconds}
     refused:
-      description: not done; the message says why
+      description: not done; the message says why (413 if the body is larger than 1 MiB)
       content:
         application/json:
           schema: {type: object, properties: {code: {type: string}, message: {type: string}}}

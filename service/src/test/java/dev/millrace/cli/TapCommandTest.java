@@ -8,6 +8,7 @@ import dev.millrace.lab.Lab;
 import dev.millrace.lab.Ports;
 import dev.millrace.testing.NeedsServers;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,6 +35,26 @@ class TapCommandTest {
     List<String> line = new ArrayList<>(List.of("tap"));
     line.addAll(List.of(arguments));
     return Ran.of(line);
+  }
+
+  @Test
+  void refusesOversizedFilesInWords() throws IOException {
+    Path state = folder.resolve("state.json");
+    try (RandomAccessFile sparse = new RandomAccessFile(state.toFile(), "rw")) {
+      sparse.setLength(65L << 20);
+    }
+    Ran ran =
+        tap(
+            "--config", file("config.json", " ".repeat((3 << 20) + 1)),
+            "--catalog", file("catalog.json", "[".repeat(10_000)),
+            "--state", state.toString());
+
+    assertThat(ran.code()).isEqualTo(2);
+    assertThat(ran.err())
+        .contains(
+            "config.json: the file is larger than 3 MiB",
+            "catalog.json: the JSON is nested too deeply",
+            "state.json: the file is larger than 64 MiB");
   }
 
   private String config() throws IOException {

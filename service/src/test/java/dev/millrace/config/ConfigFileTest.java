@@ -131,7 +131,8 @@ class ConfigFileTest extends ConfigFixture {
     assertThat(a.checkpoint()).isEqualTo(new CheckpointConfig.Source(new Namespace("x", "y")));
     assertThat(a.limits())
         .isEqualTo(
-            new LimitsConfig(1 << 20, 16L << 20, Duration.ofSeconds(2), Duration.ofMinutes(1)));
+            new LimitsConfig(
+                1 << 20, 16L << 20, Duration.ofSeconds(2), Duration.ofMinutes(1), true, false));
     NatsTarget nats = (NatsTarget) a.target();
     assertThat(nats.login()).isEqualTo(new NatsLogin.UserPassword("u", new Secret("hunter2")));
     assertThat(nats.tls().orElseThrow().ca()).contains(ca);

@@ -9,15 +9,19 @@ import dev.millrace.model.Namespace;
 import dev.millrace.settings.Secret;
 import dev.millrace.testing.Patience;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Scanner;
 import java.util.concurrent.CompletableFuture;
 import org.bson.BsonInt64;
 import org.bson.BsonString;
@@ -256,6 +260,45 @@ class ChangePathsTest {
 
   private HttpResponse<String> ask(String what, String body) throws Exception {
     return post("api/pipelines/p/" + what, body, "Bearer " + TOKEN);
+  }
+
+  /** Sends no more than the server reads, so that it cannot reset the connection. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void refusesALargeBodyInWordsWithOrWithoutItsLength(boolean chunked) throws Exception {
+    int bytes = BodyLimit.MOST_BYTES + 1;
+    String rest =
+        chunked
+            ? "Transfer-Encoding: chunked\r\n\r\n%x\r\n%s\r\n0\r\n\r\n"
+                .formatted(bytes, " ".repeat(bytes))
+            : "Content-Length: " + bytes + "\r\nExpect: 100-continue\r\n\r\n";
+    String head =
+        "POST /api/pipelines/p/pause HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\nAuthorization: Bearer "
+            + TOKEN
+            + "\r\n";
+    try (Socket socket =
+        new Socket(InetAddress.getLoopbackAddress(), URI.create(listener.url()).getPort())) {
+      socket.getOutputStream().write((head + rest).getBytes(StandardCharsets.UTF_8));
+      Scanner answer =
+          new Scanner(socket.getInputStream(), StandardCharsets.UTF_8).useDelimiter("}");
+
+      assertThat(answer.next()).contains("HTTP/1.1 413", "MR-REQUEST", "larger than 1 MiB");
+    }
+  }
+
+  @Test
+  void refusesDeepAndLongValuesInAShortMessage() throws Exception {
+    String ids = "{\"collection\": \"d.orders\", \"ids\": [\"{_id: %s1%s}\"]}";
+    for (String body :
+        List.of(
+            "[".repeat(100_000),
+            ids.formatted("{a:".repeat(300), "}".repeat(300)),
+            ids.formatted("{a:".repeat(100_000), "}".repeat(100_000)))) {
+      HttpResponse<String> answer = post("api/pipelines/p/renew", body, "Bearer " + TOKEN);
+
+      assertThat(answer.statusCode()).isEqualTo(400);
+      assertThat(answer.body()).contains("MR-REQUEST").hasSizeLessThan(600);
+    }
   }
 
   private HttpResponse<String> post(String path, String body, String authorization)

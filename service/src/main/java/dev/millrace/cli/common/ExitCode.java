@@ -16,6 +16,9 @@ public final class ExitCode {
   /** Refused because the pipeline is running. */
   public static final int RUNNING = 3;
 
+  /** Only of commands that run pipelines. The JVM's {@code ExitOnOutOfMemoryError} uses it. */
+  public static final int OUT_OF_MEMORY = 3;
+
   /** A server that was needed cannot be reached. */
   public static final int UNREACHABLE = 4;
 
@@ -23,6 +26,7 @@ public final class ExitCode {
   public static final String L1 = "1:failed";
   public static final String L2 = "2:wrong arguments or configuration";
   public static final String L3 = "3:refused because the pipeline is running";
+  public static final String L3_MEMORY = "3:out of memory";
   public static final String L4 = "4:cannot connect to a server";
   public static final String L1_ASKED =
       "1:the running instance refused; the error message has the reason";

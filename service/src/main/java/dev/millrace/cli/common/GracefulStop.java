@@ -1,5 +1,6 @@
 package dev.millrace.cli.common;
 
+import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
@@ -26,6 +27,7 @@ public final class GracefulStop implements AutoCloseable {
 
   private void end(Runnable stop) {
     asked = true;
+    StopDeadline.start(Duration.ofSeconds(2 * PATIENCE_SECONDS));
     stop.run();
     int code = ExitCode.FAILED;
     try {

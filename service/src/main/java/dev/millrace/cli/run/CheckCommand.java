@@ -44,6 +44,7 @@ public final class CheckCommand implements Callable<Integer> {
     MillraceConfig config = options.load(console, LogConfig.Level.ERROR);
     Checks checks = new Checks(config);
     boolean fault = print("http", List.of(checks.http()));
+    HeapSize.problem(config.pipelines()).ifPresent(it -> print("memory", List.of(it)));
     for (PipelineConfig pipeline : config.pipelines()) {
       console.out().println("pipeline " + pipeline.name());
       if (initiate) {

@@ -11,12 +11,17 @@ import dev.millrace.engine.Supervisor;
 import dev.millrace.ha.ClusterView;
 import dev.millrace.ha.Leadership;
 import dev.millrace.http.PipelineHandle;
+import dev.millrace.internal.memory.MemoryBudget;
+import dev.millrace.internal.memory.MemoryShare;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.Failure;
 import dev.millrace.source.internal.ScanLimiter;
 import dev.millrace.wiring.Wiring;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -41,6 +46,8 @@ final class Pipelines implements Reloader.PipelineControl {
 
   private final Leadership leadership;
   private final Owner owner;
+  private final MemoryBudget budget;
+  private final Map<String, MemoryShare> shares = new HashMap<>();
   private final Consumer<List<PipelineConfig>> whenChanged;
   private final List<Supervisor> supervisors = new CopyOnWriteArrayList<>();
   private final List<PipelineHandle> watched = new CopyOnWriteArrayList<>();
@@ -59,9 +66,14 @@ final class Pipelines implements Reloader.PipelineControl {
   /**
    * @param whenChanged receives all configurations after pipelines were added, removed or restarted
    */
-  Pipelines(Leadership leadership, Owner owner, Consumer<List<PipelineConfig>> whenChanged) {
+  Pipelines(
+      Leadership leadership,
+      Owner owner,
+      MemoryBudget budget,
+      Consumer<List<PipelineConfig>> whenChanged) {
     this.leadership = leadership;
     this.owner = owner;
+    this.budget = budget;
     this.whenChanged = whenChanged;
   }
 
@@ -115,7 +127,10 @@ final class Pipelines implements Reloader.PipelineControl {
     }
     String name = config.name();
     limit(config);
-    PipelinePlan plan = wiring.plan(config, limiter(config));
+    leaveBudget(name);
+    MemoryShare share = budget.join(HeapSize.demandOf(config));
+    shares.put(name, share);
+    PipelinePlan plan = wiring.plan(config, limiter(config)).within(share);
     Optional<Supervisor> before = find(name);
     Supervisor next =
         before
@@ -187,6 +202,14 @@ final class Pipelines implements Reloader.PipelineControl {
     limiters.remove(name);
     supervisors.removeIf(one -> one.name().equals(name));
     watched.removeIf(one -> one.name().equals(name));
+    leaveBudget(name);
+  }
+
+  private void leaveBudget(String name) {
+    MemoryShare share = shares.remove(name);
+    if (share != null) {
+      share.close();
+    }
   }
 
   @Override
@@ -194,7 +217,17 @@ final class Pipelines implements Reloader.PipelineControl {
     changing = false;
     change.complete(null);
     change = new CompletableFuture<>();
-    whenChanged.accept(watched.stream().map(PipelineHandle::config).toList());
+    List<PipelineConfig> now = watched.stream().map(PipelineHandle::config).toList();
+    HeapSize.warnIfTooSmall(now);
+    whenChanged.accept(now);
+  }
+
+  /** The longest time limit that a pipeline has for its stop. */
+  Duration stopWithin() {
+    return watched.stream()
+        .map(one -> one.config().limits().stopWithin())
+        .max(Comparator.naturalOrder())
+        .orElse(Duration.ZERO);
   }
 
   @Override

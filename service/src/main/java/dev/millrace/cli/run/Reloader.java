@@ -1,5 +1,6 @@
 package dev.millrace.cli.run;
 
+import dev.millrace.config.ClusterConfig;
 import dev.millrace.config.ConfigResult;
 import dev.millrace.config.MillraceConfig;
 import dev.millrace.config.PipelineConfig;
@@ -111,10 +112,13 @@ final class Reloader implements Reload {
 
   private void refuseWhatNeedsARestart(MillraceConfig next) {
     List<String> needs = new ArrayList<>();
-    if (!initial.cluster().equals(next.cluster())) {
+    if (!initial
+        .cluster()
+        .map(ClusterConfig::fixedAtStart)
+        .equals(next.cluster().map(ClusterConfig::fixedAtStart))) {
       needs.add("cluster");
     }
-    if (!initial.http().equals(next.http())) {
+    if (!initial.http().fixedAtStart().equals(next.http().fixedAtStart())) {
       needs.add("http");
     }
     if (!initial.log().equals(next.log())) {

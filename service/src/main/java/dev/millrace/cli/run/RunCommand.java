@@ -3,11 +3,14 @@ package dev.millrace.cli.run;
 import dev.millrace.cli.common.ConfigOptions;
 import dev.millrace.cli.common.Console;
 import dev.millrace.cli.common.ExitCode;
+import dev.millrace.cli.common.OutOfMemoryExit;
+import dev.millrace.cli.common.StopDeadline;
 import dev.millrace.config.ConfigReader;
 import dev.millrace.config.ConfigResult;
 import dev.millrace.config.LogConfig;
 import dev.millrace.config.MillraceConfig;
 import dev.millrace.config.VariablesProfile;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -27,6 +30,7 @@ import picocli.CommandLine.Mixin;
       "0:every pipeline has `snapshot: only`, and all snapshots are complete",
       "1:a pipeline failed, and every pipeline has `snapshot: only` or writes to stdout",
       ExitCode.L2,
+      ExitCode.L3_MEMORY,
       ExitCode.L130
     })
 public final class RunCommand implements Callable<Integer> {
@@ -59,10 +63,14 @@ public final class RunCommand implements Callable<Integer> {
           "  RAFT_PORT  Port for the other instances. Default: the port of the last start, or a free one.",
           "  RAFT_REPLACE_AFTER  Time after which a new instance can replace one that does not answer. Default: 30s.",
           "  RAFT_TLS  Folder with tls.crt, tls.key and ca.crt, for TLS between instances. Default: none, no TLS.",
+          "For a secret, add _FILE to the name to read it from a file: MONGO_URI_FILE, HTTP_TOKEN_FILE.",
           "",
           "Example:",
           "  ./millrace run millrace.yaml",
           "");
+
+  /** What a stop may take beyond {@code limits.stop_within}, for the cluster and HTTP. */
+  private static final Duration STOP_MARGIN = Duration.ofSeconds(15);
 
   private final Console console;
   @Mixin private ConfigOptions options = new ConfigOptions();
@@ -100,8 +108,14 @@ public final class RunCommand implements Callable<Integer> {
    * @return the exit code
    */
   static int run(MillraceConfig config, Supplier<ConfigResult> configReader, Console console) {
+    OutOfMemoryExit.useExitCode(ExitCode.OUT_OF_MEMORY);
     RunningProgram running = RunningProgram.start(config, configReader);
-    Runtime.getRuntime().addShutdownHook(new Thread(running::close, "millrace-stop"));
+    Runnable stop =
+        () -> {
+          StopDeadline.start(running.stopWithin().plus(STOP_MARGIN));
+          running.close();
+        };
+    Runtime.getRuntime().addShutdownHook(new Thread(stop, "millrace-stop"));
     SnapshotWatch watch = SnapshotWatch.start(running.supervisors(), console);
     try {
       return running.await() ? ExitCode.OK : ExitCode.FAILED;

@@ -14,15 +14,19 @@ import dev.millrace.http.ControlOptions;
 import dev.millrace.http.ControlServer;
 import dev.millrace.http.Instance;
 import dev.millrace.http.Listener;
+import dev.millrace.internal.memory.MemoryBudget;
 import dev.millrace.model.MillraceException;
 import dev.millrace.wiring.Wiring;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -71,7 +75,9 @@ public final class RunningProgram implements AutoCloseable {
   public static RunningProgram start(MillraceConfig config, Supplier<ConfigResult> configReader) {
     Listener listener = Listener.bind(config.http());
     Wiring wiring = new Wiring(config);
-    Leadership leadership = leadership(wiring, listener);
+    AtomicReference<List<PipelineConfig>> applied = new AtomicReference<>(config.pipelines());
+    Leadership leadership =
+        leadership(wiring, listener, () -> Objects.requireNonNull(applied.get()));
     Instance instance =
         new Instance(
             UUID.randomUUID().toString(),
@@ -87,20 +93,26 @@ public final class RunningProgram implements AutoCloseable {
     config.notes().forEach(LOG::info);
     Owner owner = new Owner(instance.id(), instance.address());
     CompletableFuture<ControlServer> server = new CompletableFuture<>();
+    HeapSize.warnIfTooSmall(config.pipelines());
+    MemoryBudget budget = MemoryBudget.ofHeap();
     Pipelines pipelines =
         new Pipelines(
             leadership,
             owner,
-            now -> server.thenAccept(it -> it.probe(new Wiring(config.with(now)).probes())));
+            budget,
+            now -> {
+              applied.set(now);
+              server.thenAccept(it -> it.probe(new Wiring(config.with(now)).probes()));
+            });
     for (PipelineConfig pipeline : config.pipelines()) {
       pipelines.start(pipeline, wiring);
     }
     ControlOptions control =
         new ControlOptions(
-            config.http().token(),
+            config.http().currentToken(),
             new Reloader(config, configReader, pipelines),
             ControlOptions.PATIENCE,
-            new BackgroundVerifications(config, pipelines::limiter),
+            new BackgroundVerifications(config, pipelines::limiter, budget),
             // The launcher sets the folder. The port separates instances on one machine.
             Optional.ofNullable(System.getProperty("millrace.state"))
                 .map(folder -> Path.of(folder, "http-" + config.http().port())));
@@ -122,9 +134,10 @@ public final class RunningProgram implements AutoCloseable {
     return new RunningProgram(listener, leadership, pipelines, relief, server);
   }
 
-  private static Leadership leadership(Wiring wiring, Listener listener) {
+  private static Leadership leadership(
+      Wiring wiring, Listener listener, Supplier<List<PipelineConfig>> pipelines) {
     try {
-      return wiring.leadership(listener.address());
+      return wiring.leadership(listener.address(), pipelines);
     } catch (MillraceException e) {
       listener.close();
       throw e;
@@ -134,6 +147,11 @@ public final class RunningProgram implements AutoCloseable {
   /** One for each pipeline; a reload changes the list. */
   public List<Supervisor> supervisors() {
     return pipelines.supervisors();
+  }
+
+  /** The longest time limit that a pipeline has for its stop. */
+  Duration stopWithin() {
+    return pipelines.stopWithin();
   }
 
   /** The address of the web page, for a browser on this machine. */

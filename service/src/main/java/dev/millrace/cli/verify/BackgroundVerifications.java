@@ -3,6 +3,8 @@ package dev.millrace.cli.verify;
 import dev.millrace.config.MillraceConfig;
 import dev.millrace.config.PipelineConfig;
 import dev.millrace.http.Verifications;
+import dev.millrace.internal.memory.MemoryBudget;
+import dev.millrace.internal.memory.OutOfMemory;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
@@ -25,8 +27,12 @@ public final class BackgroundVerifications implements Verifications {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final String RUNNING = "running";
 
+  /** A page of the source, one of the target, a reply of the stream, and suspected rows. */
+  private static final long MEMORY_BYTES = 64L << 20;
+
   private final MillraceConfig config;
   private final Function<PipelineConfig, ScanLimiter> limiters;
+  private final MemoryBudget budget;
   private final Map<String, Status> last = new ConcurrentHashMap<>();
 
   /** The pipelines that are being compared. */
@@ -36,7 +42,8 @@ public final class BackgroundVerifications implements Verifications {
    * @param limiters gives a pipeline's limiter, which its snapshots use too
    */
   public BackgroundVerifications(
-      MillraceConfig config, Function<PipelineConfig, ScanLimiter> limiters) {
+      MillraceConfig config, Function<PipelineConfig, ScanLimiter> limiters, MemoryBudget budget) {
+    this.budget = budget;
     this.limiters = limiters;
     this.config = config;
   }
@@ -73,13 +80,22 @@ public final class BackgroundVerifications implements Verifications {
             last.put(pipeline.name(), new Status(RUNNING, line, 0));
           }
         };
-    try (Comparison comparison =
-        Comparison.open(
-            new Wiring(config), pipeline, PATIENCE, limiters.apply(pipeline), progress)) {
-      return done(comparison.verification().run());
+    try {
+      MemoryBudget.Reservation memory = budget.reserve(MEMORY_BYTES);
+      try (memory;
+          Comparison comparison =
+              Comparison.open(
+                  new Wiring(config), pipeline, PATIENCE, limiters.apply(pipeline), progress)) {
+        return done(comparison.verification().run());
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return new Status("failed", "Comparison was interrupted.", 0);
     } catch (MillraceException e) {
+      OutOfMemory.reportIfCauseOf(e);
       return new Status("failed", "Comparison failed: " + e.failure().message(), 0);
     } catch (RuntimeException | Error e) {
+      OutOfMemory.reportIfCauseOf(e);
       return new Status("failed", "Comparison failed: " + e, 0);
     }
   }

@@ -2,6 +2,7 @@ package dev.millrace.sql;
 
 import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
+import java.lang.ref.SoftReference;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
@@ -18,7 +19,8 @@ final class RecentSamples {
   private static final int MOST_COLLECTIONS = 1_000;
   private static final long MAX_AGE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-  private record Sample(List<RawValue> documents, long bytes, long readAtNanos) {}
+  /** The documents give way if the heap runs short, because many pipelines may share it. */
+  private record Sample(SoftReference<List<RawValue>> documents, long bytes, long readAtNanos) {}
 
   private final Function<Namespace, List<RawValue>> source;
   private final LongSupplier nanoClock;
@@ -32,12 +34,15 @@ final class RecentSamples {
 
   List<RawValue> of(Namespace namespace) {
     Sample sample = oldestFirst.get(namespace);
-    if (sample == null || nanoClock.getAsLong() - sample.readAtNanos() > MAX_AGE_NANOS) {
+    List<RawValue> documents = sample == null ? null : sample.documents().get();
+    if (sample == null
+        || documents == null
+        || nanoClock.getAsLong() - sample.readAtNanos() > MAX_AGE_NANOS) {
       forget(namespace);
-      List<RawValue> documents = source.apply(namespace);
+      documents = source.apply(namespace);
       sample =
           new Sample(
-              documents,
+              new SoftReference<>(documents),
               documents.stream().mapToLong(RawValue::length).sum(),
               nanoClock.getAsLong());
       bytes += sample.bytes();
@@ -47,7 +52,7 @@ final class RecentSamples {
       }
       oldestFirst.put(namespace, sample);
     }
-    return sample.documents();
+    return documents;
   }
 
   void forget(Namespace namespace) {

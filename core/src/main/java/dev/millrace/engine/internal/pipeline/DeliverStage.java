@@ -1,13 +1,16 @@
 package dev.millrace.engine.internal.pipeline;
 
+import dev.millrace.engine.PipelinePlan;
 import dev.millrace.engine.internal.snapshot.Sequencer;
 import dev.millrace.engine.internal.snapshot.SnapshotCoordinator;
 import dev.millrace.ha.Leadership.Lead;
+import dev.millrace.internal.memory.MemoryShare;
 import dev.millrace.model.Change;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Position;
+import dev.millrace.model.RawValue;
 import dev.millrace.sink.Delivery;
 import dev.millrace.sink.Parcel;
 import dev.millrace.sink.Sink;
@@ -33,6 +36,9 @@ public final class DeliverStage implements Stage {
    */
   private static final int FIRST_CHANGES = 10;
 
+  /** The size of the largest batches that targets prefer. A reduced share of memory lowers it. */
+  private static final long FULL_BYTES = 8L << 20;
+
   private final Lead lead;
   private final Sink sink;
   private final EventQueue queue;
@@ -41,6 +47,7 @@ public final class DeliverStage implements Stage {
   private final SaveStage saver;
   private final MetricsRecorder metrics;
   private final long transactionBytes;
+  private final MemoryShare memory;
 
   /** The newest checkpoint whose changes the target has stored. */
   private volatile Checkpoint acknowledged;
@@ -58,6 +65,9 @@ public final class DeliverStage implements Stage {
 
   private ChangeCounts.Tally tally = new ChangeCounts.Tally();
 
+  /** Whether {@link #filling} may exceed the share of memory. */
+  private boolean hasTurn;
+
   /** The checkpoint of the last batch that was sent. */
   private Checkpoint sent;
 
@@ -68,7 +78,8 @@ public final class DeliverStage implements Stage {
 
   private boolean finished;
 
-  private record InFlight(Delivery delivery, long covered, int counted, ChangeCounts.Tally tally) {}
+  private record InFlight(
+      Delivery delivery, long covered, int counted, ChangeCounts.Tally tally, boolean hasTurn) {}
 
   DeliverStage(
       PipelineStart opened,
@@ -77,7 +88,7 @@ public final class DeliverStage implements Stage {
       SnapshotCoordinator coordinator,
       SaveStage saver,
       MetricsRecorder metrics,
-      long transactionBytes) {
+      PipelinePlan plan) {
     this.lead = opened.lead();
     this.sink = opened.sink();
     this.queue = queue;
@@ -87,7 +98,8 @@ public final class DeliverStage implements Stage {
     this.acknowledged = opened.start();
     this.sent = opened.start();
     this.metrics = metrics;
-    this.transactionBytes = transactionBytes;
+    this.transactionBytes = plan.transactionBytes();
+    this.memory = plan.memory();
     this.filling = sink.newParcel();
   }
 
@@ -97,6 +109,7 @@ public final class DeliverStage implements Stage {
       return Progress.DONE;
     }
     fill();
+    reportMemory();
     boolean unfinished = filling.changes() > 0 && continuesTransaction() && !hasPermanentFailure();
     if (filling.changes() > 0 && !unfinished) {
       // Changes that arrive while the previous batch is in flight can still join this one.
@@ -181,6 +194,14 @@ public final class DeliverStage implements Stage {
           }
           transactionFrom = filling.bytes();
         }
+      } catch (MillraceException e) {
+        failure = e;
+        return;
+      }
+      if (!hasTurn && exceedsShare(next)) {
+        awaitTurn();
+      }
+      try {
         filling.add(next);
       } catch (MillraceException e) {
         failure = e;
@@ -193,7 +214,50 @@ public final class DeliverStage implements Stage {
   }
 
   private boolean isFull() {
-    return filling.isFull() || (!delivered && counted >= FIRST_CHANGES);
+    return filling.isFull()
+        || (!delivered && counted >= FIRST_CHANGES)
+        || (memory.isReduced()
+            && filling.changes() > 0
+            && filling.bytes() >= memory.of(FULL_BYTES));
+  }
+
+  private void reportMemory() {
+    long events = Math.max(queue.bytes() + sequencer.runBytes(), queue.lastBytes());
+    memory.holds(events, coordinator.prefetchedBytes());
+  }
+
+  /** Only a large document or a transaction makes a batch twice as large as it should be. */
+  private boolean exceedsShare(Change next) {
+    return memory.isReduced() && filling.bytes() + bytesOf(next) > 2 * memory.of(FULL_BYTES);
+  }
+
+  private static long bytesOf(Change change) {
+    return switch (change) {
+      case Change.Upsert upsert ->
+          Math.max(upsert.document().length(), upsert.event().raw().length());
+      case Change.Streamed event -> event.event().raw().length();
+      case Change.Read row -> row.document().length();
+      case Change.Renewed renewed -> {
+        RawValue document = renewed.document();
+        yield document == null ? 0 : document.length();
+      }
+      default -> 0;
+    };
+  }
+
+  /** Waits until few other pipelines hold an oversized batch. */
+  private void awaitTurn() {
+    reportMemory();
+    // The batch in flight may have a turn, and must not keep it while this one waits.
+    awaitInFlight();
+    try {
+      memory.awaitTurn();
+      hasTurn = true;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw Failure.transientFailure(
+          "MR-INTERRUPTED", "interrupted while waiting for memory for a large batch", e);
+    }
   }
 
   private void send() {
@@ -205,7 +269,8 @@ public final class DeliverStage implements Stage {
     metrics.sending(counted, batch.bytes());
     Checkpoint through = sequencer.checkpoint();
     sent = through;
-    inFlight = new InFlight(batch.send(through), sequencer.covered(), counted, tally);
+    inFlight = new InFlight(batch.send(through), sequencer.covered(), counted, tally, hasTurn);
+    hasTurn = false;
     counted = 0;
     tally = new ChangeCounts.Tally();
     filling = sink.newParcel();
@@ -218,6 +283,9 @@ public final class DeliverStage implements Stage {
     if (it != null) {
       inFlight = null;
       acknowledged = it.delivery().await();
+      if (it.hasTurn()) {
+        memory.endTurn();
+      }
       sequencer.durable(acknowledged);
       delivered |= it.counted() > 0;
       coordinator.acknowledged(acknowledged, it.covered());

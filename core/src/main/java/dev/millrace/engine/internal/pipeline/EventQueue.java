@@ -3,6 +3,7 @@ package dev.millrace.engine.internal.pipeline;
 import dev.millrace.engine.internal.snapshot.StreamInput;
 import dev.millrace.model.Batch;
 import java.util.ArrayDeque;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,24 +17,26 @@ final class EventQueue implements StreamInput {
   /** A poll reports a new position only when it ends. This interval costs about 1 % of a core. */
   private static final long SHORT_POLL_MILLIS = 50;
 
-  private final long limitBytes;
+  private final LongSupplier limitBytes;
   private final ArrayDeque<Batch> queue = new ArrayDeque<>();
   private long bytes;
+  private long lastBytes;
   private boolean closed;
   private boolean woken;
   private volatile boolean hurried;
 
-  EventQueue(long limitBytes) {
+  EventQueue(LongSupplier limitBytes) {
     this.limitBytes = limitBytes;
   }
 
   /** Adds the batch, unless the queue is full or closed. Does not block. */
   synchronized boolean offer(Batch batch) {
-    if (closed || (bytes + batch.bytes() > limitBytes && !queue.isEmpty())) {
+    if (closed || (bytes + batch.bytes() > limitBytes.getAsLong() && !queue.isEmpty())) {
       return false;
     }
     queue.addLast(batch);
     bytes += batch.bytes();
+    lastBytes = batch.bytes();
     notifyAll();
     return true;
   }
@@ -87,6 +90,11 @@ final class EventQueue implements StreamInput {
 
   synchronized boolean isDrained() {
     return closed && queue.isEmpty();
+  }
+
+  /** The size of the last batch. It shows a backlog even if a fast target empties the queue. */
+  synchronized long lastBytes() {
+    return lastBytes;
   }
 
   synchronized long bytes() {

@@ -47,12 +47,13 @@ record PipelineParts(
       SnapshotRules rules,
       LongSupplier nanoClock) {
     ResourceStack resources = new ResourceStack();
+    resources.<AutoCloseable>keep(plan.memory()::release);
     try {
       PipelineStart opened =
           PipelineStart.open(plan, leadershipTerm, metrics, beginning, resources);
       SinkTraits sink = new SinkTraits(opened.sink(), plan.operations().contains(Operation.RENAME));
       SnapshotContext context =
-          SnapshotContext.of(plan.copy(), opened.start(), sink, rules, nanoClock);
+          SnapshotContext.of(plan.copy(), plan.memory(), opened.start(), sink, rules, nanoClock);
       return connect(plan, opened, context, metrics, resources);
     } catch (RuntimeException | Error e) {
       resources.close();
@@ -68,9 +69,10 @@ record PipelineParts(
       ResourceStack resources) {
     LongSupplier nanoClock = context.nanoClock();
     CopySource copySource = opened.copySource();
-    EventQueue queue = new EventQueue(plan.readAheadBytes());
+    opened.source().limitMemory(plan.memory()::fraction);
+    EventQueue queue = new EventQueue(() -> plan.memory().ofReadAhead(plan.readAheadBytes()));
     ReadRequests reads = new ReadRequests(queue::wake);
-    ReadStage reader = new ReadStage(opened.source(), queue, metrics);
+    ReadStage reader = new ReadStage(opened.source(), queue, metrics, plan.memory());
     long saveEvery = plan.saveEvery().toMillis();
     SaveStage saver =
         new SaveStage(plan.name(), opened.store(), metrics, nanoClock, saveEvery, queue::wake);
@@ -80,8 +82,7 @@ record PipelineParts(
             context, queue, reads, durable, name -> copySource != null && copySource.follows(name));
     Sequencer sequencer = new Sequencer(opened.start(), queue, coordinator, plan.operations());
     DeliverStage deliverer =
-        new DeliverStage(
-            opened, queue, sequencer, coordinator, saver, metrics, plan.transactionBytes());
+        new DeliverStage(opened, queue, sequencer, coordinator, saver, metrics, plan);
     List<SnapshotReadStage> snapshotReaders = new ArrayList<>();
     if (copySource != null) {
       snapshotReaders.add(new SnapshotReadStage(copySource, reads, false));

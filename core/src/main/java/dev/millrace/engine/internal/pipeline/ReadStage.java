@@ -1,5 +1,6 @@
 package dev.millrace.engine.internal.pipeline;
 
+import dev.millrace.internal.memory.MemoryShare;
 import dev.millrace.model.Batch;
 import dev.millrace.source.Source;
 import org.jspecify.annotations.Nullable;
@@ -12,10 +13,12 @@ final class ReadStage implements Stage {
   private final Source source;
   private final EventQueue queue;
   private final MetricsRecorder metrics;
+  private final MemoryShare memory;
   private @Nullable Batch held;
   private volatile boolean stopping;
 
-  ReadStage(Source source, EventQueue queue, MetricsRecorder metrics) {
+  ReadStage(Source source, EventQueue queue, MetricsRecorder metrics, MemoryShare memory) {
+    this.memory = memory;
     this.source = source;
     this.queue = queue;
     this.metrics = metrics;
@@ -28,6 +31,10 @@ final class ReadStage implements Stage {
     }
     Batch batch = held;
     if (batch == null) {
+      if (memory.pausesReading()) {
+        source.keepAlive();
+        return Progress.IDLE;
+      }
       batch = source.poll(queue.pollMillis());
       metrics.read(batch.bytes(), batch.sourceTime());
     }

@@ -1,5 +1,6 @@
 package dev.millrace.engine.internal.snapshot;
 
+import dev.millrace.internal.memory.MemoryShare;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.KeyRange;
@@ -46,6 +47,9 @@ final class CollectionSnapshot {
   int chunksSinceCut;
 
   private int rows = FIRST_ROWS;
+
+  /** The average size of a row in the last chunk; 0 before the first one. */
+  private long lastRowBytes;
 
   /** Whether the collection exists in the source. */
   sealed interface Presence {
@@ -168,11 +172,32 @@ final class CollectionSnapshot {
   }
 
   /** The estimated size of the next chunk. */
-  int chunkBytes() {
-    return isSmall(facts()) ? smallChunkBytes() : CHUNK_BYTES;
+  int chunkBytes(MemoryShare memory) {
+    if (isSmall(facts())) {
+      return smallChunkBytes();
+    }
+    // A read returns the last row of the chunk before it too.
+    return (int) Math.min(Math.max(memory.of(CHUNK_BYTES), 2 * rowBytes()), CHUNK_BYTES);
   }
 
-  int chunkRows() {
+  int chunkRows(MemoryShare memory) {
+    int full = fullChunkRows();
+    if (!memory.isReduced() || isSmall(facts())) {
+      return full;
+    }
+    long rowBytes = rowBytes();
+    return rowBytes == 0 ? 1 : Math.clamp(memory.of(CHUNK_BYTES) / rowBytes, 1, full);
+  }
+
+  /** The estimated size of a row; 0 if it is unknown. */
+  private long rowBytes() {
+    Entry.Copyable known = facts();
+    return lastRowBytes == 0 && known != null && known.rows() > 0 && known.bytes() > 0
+        ? known.bytes() / known.rows()
+        : lastRowBytes;
+  }
+
+  private int fullChunkRows() {
     Entry.Copyable known = facts();
     if (known != null && isSmall(known)) {
       // If the collection has grown further, the next chunk reads the rest.
@@ -188,6 +213,7 @@ final class CollectionSnapshot {
 
   void arrived(int count, long bytes) {
     if (count > 0) {
+      lastRowBytes = Math.max(1, bytes / count);
       rows = Math.clamp((long) CHUNK_BYTES * count / Math.max(1, bytes), FEWEST_ROWS, MOST_ROWS);
     }
   }

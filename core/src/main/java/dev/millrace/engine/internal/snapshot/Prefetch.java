@@ -177,6 +177,9 @@ final class Prefetch {
    * stream to pass it, so thousands of small collections must not be read one by one.
    */
   private void open(long now) {
+    if (context.memory().pausesReading()) {
+      return;
+    }
     int most = 2 * plan.parallelism();
     while (reading < SMALL_IN_ONE * most
         && readingBytes < (long) most * CollectionSnapshot.CHUNK_BYTES
@@ -194,7 +197,7 @@ final class Prefetch {
         }
         for (RangeSnapshot range : each.ranges()) {
           if (range.canOpen()) {
-            return hasRoom(each.chunkBytes()) && open(each, facts, range);
+            return hasRoom(each.chunkBytes(context.memory())) && open(each, facts, range);
           }
         }
       }
@@ -205,7 +208,7 @@ final class Prefetch {
   /** One chunk is always allowed, however low the limit is. */
   private boolean hasRoom(long bytes) {
     long held = heldBytes();
-    return held == 0 || held + bytes <= plan.prefetchBytes();
+    return held == 0 || held + bytes <= context.memory().ofPrefetch(plan.prefetchBytes());
   }
 
   private boolean mayRead(CollectionSnapshot it, Entry.Copyable facts, long now) {
@@ -276,7 +279,7 @@ final class Prefetch {
     }
   }
 
-  private long heldBytes() {
+  long heldBytes() {
     long held = readingBytes;
     for (ChunkWindow window : arrived) {
       held += Objects.requireNonNull(window.rows).bytes();
@@ -287,7 +290,7 @@ final class Prefetch {
   private boolean open(CollectionSnapshot collection, Entry.Copyable facts, RangeSnapshot range) {
     long openedAt = rules.readFrom(watermarks);
     boolean exact = facts.exact() && !range.inexact;
-    int bytes = collection.chunkBytes();
+    int bytes = collection.chunkBytes(context.memory());
     ChunkWindow window = new ChunkWindow(collection, range, facts.uuid(), openedAt, exact, bytes);
     CopySource.Chunk chunk =
         new CopySource.Chunk(
@@ -296,7 +299,7 @@ final class Prefetch {
             range.unread(),
             openedAt,
             exact,
-            collection.chunkRows(),
+            collection.chunkRows(context.memory()),
             collection.copy().replaces());
     range.windows.addLast(window);
     openedLast = collection.namespace;

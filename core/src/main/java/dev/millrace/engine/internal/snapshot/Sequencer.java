@@ -259,7 +259,7 @@ public final class Sequencer {
     run = new StreamRun(batch, batch.changes());
     runIsNew = true;
     streamed += batch.bytes();
-    chunkIsNext = streamed >= CollectionSnapshot.CHUNK_BYTES;
+    chunkIsNext = streamed >= coordinator.context().memory().of(CollectionSnapshot.CHUNK_BYTES);
     return true;
   }
 
@@ -373,6 +373,11 @@ public final class Sequencer {
   /** Copies the target's mark from an acknowledged checkpoint into the following ones. */
   public void durable(Checkpoint checkpoint) {
     base = base.marked(checkpoint.mark());
+  }
+
+  /** The size of the reply of the stream that is being emitted; 0 if there is none. */
+  public long runBytes() {
+    return run instanceof StreamRun stream ? stream.batch().bytes() : 0;
   }
 
   /** Whether a run, a change or an announcement is not completely emitted. */

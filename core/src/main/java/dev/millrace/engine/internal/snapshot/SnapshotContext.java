@@ -1,6 +1,7 @@
 package dev.millrace.engine.internal.snapshot;
 
 import dev.millrace.engine.CopyPlan;
+import dev.millrace.internal.memory.MemoryShare;
 import dev.millrace.model.Checkpoint;
 import java.util.function.LongSupplier;
 
@@ -11,6 +12,7 @@ import java.util.function.LongSupplier;
  */
 public record SnapshotContext(
     CopyPlan plan,
+    MemoryShare memory,
     SnapshotRules rules,
     SnapshotProgress progress,
     Watermarks watermarks,
@@ -21,6 +23,7 @@ public record SnapshotContext(
 
   public static SnapshotContext of(
       CopyPlan plan,
+      MemoryShare memory,
       Checkpoint start,
       SinkTraits sink,
       SnapshotRules rules,
@@ -30,6 +33,6 @@ public record SnapshotContext(
     SuspendedCollections suspended =
         new SuspendedCollections(rules, progress, watermarks, sink, nanoClock);
     return new SnapshotContext(
-        plan, rules, progress, watermarks, new Announcements(), sink, suspended, nanoClock);
+        plan, memory, rules, progress, watermarks, new Announcements(), sink, suspended, nanoClock);
   }
 }

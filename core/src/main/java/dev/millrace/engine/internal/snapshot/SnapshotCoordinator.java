@@ -74,6 +74,11 @@ public final class SnapshotCoordinator {
     return commits;
   }
 
+  /** The size of the snapshot rows that are being read or wait for delivery. */
+  public long prefetchedBytes() {
+    return snapshotter.prefetchedBytes();
+  }
+
   public DurableState durable() {
     return durable;
   }

@@ -148,6 +148,10 @@ final class Snapshotter {
     throw failure;
   }
 
+  long prefetchedBytes() {
+    return prefetch.heldBytes();
+  }
+
   /** Returns a window whose rows may be emitted, or null. */
   @Nullable ChunkWindow ready() {
     boolean holds = holdsStream();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.engine.CopyPlan;
 import dev.millrace.engine.Fakes;
+import dev.millrace.internal.memory.MemoryShare;
 import dev.millrace.json.CanonicalKey;
 import dev.millrace.model.Change;
 import dev.millrace.model.Checkpoint;
@@ -48,6 +49,7 @@ class SnapshotterTest {
   private static SnapshotContext context() {
     return SnapshotContext.of(
         CopyPlan.none(),
+        MemoryShare.unlimited(),
         new Checkpoint(Fakes.position(0), Term.NONE, "", "", "", copying()),
         new SinkTraits(new Fakes.Remembering().open(), true),
         new SnapshotRules(),

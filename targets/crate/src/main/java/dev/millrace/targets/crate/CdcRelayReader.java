@@ -56,9 +56,9 @@ final class CdcRelayReader {
    */
   static boolean isMeantBy(Map<String, String> environment) {
     Variables variables = new Variables(environment);
-    return variables.text(MONGO_URI).isEmpty()
-        && variables.text(CollectionAddress.URL).isPresent()
-        && CdcRelay.CRATE_URLS.stream().anyMatch(name -> variables.text(name).isPresent());
+    return !variables.hasSecret(MONGO_URI)
+        && variables.hasSecret(CollectionAddress.URL)
+        && CdcRelay.CRATE_URLS.stream().anyMatch(variables::hasSecret);
   }
 
   ConfigResult read(CdcRelay relay) {
@@ -67,7 +67,7 @@ final class CdcRelayReader {
     Namespace collection = CollectionAddress.namespace(environment);
     Namespace positions = new Namespace(collection.database(), variables.positions());
     demandFollowable(collection, positions);
-    Secret uri = new Secret(variables.text(CollectionAddress.URL).orElse(""));
+    Secret uri = new Secret(variables.secret(CollectionAddress.URL).orElse(""));
     List<CrateUrl> nodes = nodes();
     CrateTableAddress table = table();
     CrateTarget sink =
@@ -135,14 +135,13 @@ final class CdcRelayReader {
   }
 
   private List<CrateUrl> nodes() {
-    Optional<String> key =
-        CdcRelay.CRATE_URLS.stream().filter(name -> variables.text(name).isPresent()).findFirst();
+    Optional<String> key = CdcRelay.CRATE_URLS.stream().filter(variables::hasSecret).findFirst();
     if (key.isEmpty()) {
       variables.fault(String.join(" or ", CdcRelay.CRATE_URLS), "nothing", CrateUrl.EXPECTED);
       return List.of();
     }
     List<CrateUrl> nodes = new ArrayList<>();
-    List<String> urls = Values.list(variables.text(key.get()).orElse(""));
+    List<String> urls = Values.list(variables.secret(key.get()).orElse(""));
     if (urls.isEmpty()) {
       variables.fault(key.get(), Problems.NOT_SHOWN, CrateUrl.EXPECTED);
     }

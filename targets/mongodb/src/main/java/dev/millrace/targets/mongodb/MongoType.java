@@ -2,11 +2,13 @@ package dev.millrace.targets.mongodb;
 
 import dev.millrace.deadletters.MisfitPolicy;
 import dev.millrace.model.Namespace;
+import dev.millrace.settings.DatabaseLogin;
 import dev.millrace.settings.Secret;
 import dev.millrace.settings.Setting;
 import dev.millrace.settings.Settings;
 import dev.millrace.settings.Values;
 import dev.millrace.source.mongo.MongoUri;
+import dev.millrace.source.mongo.internal.connection.MongoLogins;
 import dev.millrace.targets.Target;
 import dev.millrace.targets.TargetContext;
 import dev.millrace.targets.TargetType;
@@ -14,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Other MongoDB deployments. */
 public final class MongoType implements TargetType {
@@ -62,7 +65,12 @@ public final class MongoType implements TargetType {
 
   @Override
   public List<Setting<?>> settings() {
-    return List.of(URI, NAMESPACES, DATABASE, INDEXES, MisfitPolicy.SETTING);
+    return Stream.of(
+            List.<Setting<?>>of(URI),
+            DatabaseLogin.SETTINGS,
+            List.<Setting<?>>of(NAMESPACES, DATABASE, INDEXES, MisfitPolicy.SETTING))
+        .flatMap(List::stream)
+        .toList();
   }
 
   @Override
@@ -73,7 +81,7 @@ public final class MongoType implements TargetType {
           uri, MongoUri.EXPECTED, (found, expected) -> settings.fault(URI, found, expected));
     }
     return new MongoTarget(
-        new Secret(uri),
+        new Secret(DatabaseLogin.in(settings).map(it -> MongoLogins.with(uri, it)).orElse(uri)),
         pipeline.source(),
         settings.get(NAMESPACES),
         settings.get(DATABASE),

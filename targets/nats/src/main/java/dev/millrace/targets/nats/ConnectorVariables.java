@@ -109,7 +109,11 @@ public final class ConnectorVariables implements VariablesProfile {
   }
 
   private static String uri(Variables variables) {
-    String uri = variables.text(URI).orElse("");
+    String uri = variables.secret(URI).orElse("");
+    if (uri.isEmpty() && variables.hasSecret(URI) && !variables.faults().isEmpty()) {
+      // The problem with its file is already reported.
+      return uri;
+    }
     if (uri.isEmpty()) {
       variables.fault(
           URI, "nothing", MongoUri.EXPECTED + ", or a configuration file: millrace run file.yaml");
@@ -145,7 +149,7 @@ public final class ConnectorVariables implements VariablesProfile {
   private static List<Secret> servers(Variables variables) {
     List<Secret> servers = new ArrayList<>();
     for (String url :
-        Values.list(variables.text("NATS_SERVER_URL").orElse(NatsType.DEFAULT_SERVER))) {
+        Values.list(variables.secret("NATS_SERVER_URL").orElse(NatsType.DEFAULT_SERVER))) {
       NatsType.server(url)
           .ifPresentOrElse(
               servers::add,

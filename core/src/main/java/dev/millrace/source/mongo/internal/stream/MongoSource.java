@@ -34,6 +34,7 @@ import dev.millrace.source.mongo.internal.protocol.StreamCommands.From;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
+import java.util.function.DoubleSupplier;
 import org.bson.BsonTimestamp;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -98,6 +99,9 @@ public final class MongoSource implements Source {
 
   private From openedFrom = new From.Opening();
   private Stream stream;
+
+  private final ReplySizes replySizes = new ReplySizes();
+  private DoubleSupplier memoryFraction = () -> 1;
 
   /** The error that ended the stream. It is thrown after all held batches were returned. */
   private @Nullable MillraceException failure;
@@ -252,6 +256,12 @@ public final class MongoSource implements Source {
   }
 
   @Override
+  public void limitMemory(DoubleSupplier fraction) {
+    memoryFraction = fraction;
+    lookup.limitMemory(fraction);
+  }
+
+  @Override
   public Batch poll(long waitMillis) {
     return transactions == null ? next(waitMillis) : nextWhole(transactions, waitMillis);
   }
@@ -299,9 +309,7 @@ public final class MongoSource implements Source {
   private Batch read(Stream.Open open, long waitMillis) {
     RawReply reply;
     try {
-      reply =
-          cursors.more(
-              open.cursor(), nextBatchSize(open), Math.min(waitMillis, longestWaitMillis()));
+      reply = more(open, Math.min(waitMillis, longestWaitMillis()));
     } catch (MongoCommandException e) {
       return afterRefusal(open, e);
     }
@@ -335,6 +343,20 @@ public final class MongoSource implements Source {
       skipThrough = null;
     }
     return events;
+  }
+
+  private RawReply more(Stream.Open open, long waitMillis) {
+    double fraction = memoryFraction.getAsDouble();
+    if (fraction >= 1) {
+      return cursors.more(open.cursor(), nextBatchSize(open), waitMillis);
+    }
+    cursors.postponeSecond();
+    int fitting = replySizes.next(fraction);
+    RawReply reply =
+        cursors.more(
+            open.cursor(), batchSize == 0 ? fitting : Math.min(fitting, batchSize), waitMillis);
+    replySizes.wasRead(reply);
+    return reply;
   }
 
   private int nextBatchSize(Stream.Open open) {

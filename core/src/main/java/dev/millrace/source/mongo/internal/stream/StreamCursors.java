@@ -137,6 +137,12 @@ public final class StreamCursors implements AutoCloseable {
     }
   }
 
+  /** Prevents a second cursor for a while, and closes one that is reading. */
+  void postponeSecond() {
+    bytesToReadAlone = BYTES_THAT_SHOW_A_FAST_TARGET;
+    discardSecond();
+  }
+
   public void kill(long cursor) {
     session.kill(cursor);
   }

@@ -1,0 +1,101 @@
+package dev.millrace.internal.memory;
+
+import dev.millrace.internal.memory.MemoryDemand.Limit;
+
+/**
+ * One pipeline's part of a {@link MemoryBudget}. It can change at any time, so the pipeline asks
+ * again whenever it sizes a request or a batch. Thread-safe.
+ */
+public final class MemoryShare implements AutoCloseable {
+  /** A pipeline that holds less has no use for a larger share. */
+  private static final long BUSY_FROM_BYTES = 16 << 10;
+
+  private final MemoryBudget budget;
+  private final Turns turns;
+  private final Overdrafts overdrafts;
+  final MemoryDemand demand;
+
+  // The budget writes these three under its lock.
+  volatile double fraction = 1;
+  volatile double occupied;
+  boolean isBusy;
+
+  MemoryShare(MemoryBudget budget, MemoryDemand demand, Turns turns, Overdrafts overdrafts) {
+    this.overdrafts = overdrafts;
+    this.budget = budget;
+    this.demand = demand;
+    this.turns = turns;
+  }
+
+  /** For a pipeline that shares nothing: its limits are never lowered. */
+  public static MemoryShare unlimited() {
+    Limit none = new Limit(0, true);
+    return new MemoryBudget(Long.MAX_VALUE, System::nanoTime).join(new MemoryDemand(none, none));
+  }
+
+  /** The part of their full size that the buffers may have: above 0, and at most 1. */
+  public double fraction() {
+    return fraction;
+  }
+
+  public boolean isReduced() {
+    return fraction < 1;
+  }
+
+  /** The current limit of a buffer that has this size if memory is plentiful. */
+  public long of(long fullBytes) {
+    return (long) (fullBytes * fraction);
+  }
+
+  /** As {@link #of}, unless the user has set this limit. */
+  public long ofReadAhead(long fullBytes) {
+    return demand.readAhead().isFixed() ? fullBytes : of(fullBytes);
+  }
+
+  /** As {@link #of}, unless the user has set this limit. */
+  public long ofPrefetch(long fullBytes) {
+    return demand.prefetch().isFixed() ? fullBytes : of(fullBytes);
+  }
+
+  /**
+   * Reports what the pipeline holds, so that it borrows memory or returns it. Events and rows may
+   * take half of the share.
+   */
+  public void holds(long eventBytes, long rowBytes) {
+    budget.adapt(
+        this,
+        eventBytes + rowBytes >= BUSY_FROM_BYTES,
+        Math.max(demand.readAhead().filledBy(eventBytes), demand.prefetch().filledBy(rowBytes)));
+    double granted = Math.max(fraction, occupied);
+    long limit = demand.fixedBytes() + (long) (granted * demand.flexibleBytes() / 2);
+    overdrafts.set(this, isReduced() ? eventBytes + rowBytes - limit : 0);
+  }
+
+  /** Whether to request no events or rows for the moment, because the heap is nearly full. */
+  public boolean pausesReading() {
+    return isReduced() && overdrafts.pauses(this);
+  }
+
+  /** Waits until the pipeline may hold one batch that exceeds its share. */
+  public void awaitTurn() throws InterruptedException {
+    turns.await(this);
+  }
+
+  /** Ends the turn, if the pipeline has one. */
+  public void endTurn() {
+    turns.end(this);
+  }
+
+  /** Returns all that was borrowed, because a run of the pipeline has ended. */
+  public void release() {
+    endTurn();
+    holds(0, 0);
+  }
+
+  /** Leaves the budget, because the pipeline was removed. */
+  @Override
+  public void close() {
+    release();
+    budget.leave(this);
+  }
+}

@@ -1,0 +1,40 @@
+package dev.millrace.source.mongo.internal.stream;
+
+import dev.millrace.source.mongo.internal.protocol.RawReply;
+import dev.millrace.source.mongo.internal.protocol.ReplyOffsets;
+
+/**
+ * Keeps the replies of a stream small while memory is short. {@code getMore} has a limit only for
+ * the number of events, so this class estimates their size from the last replies.
+ */
+final class ReplySizes {
+  /** Half of the server's limit, because the driver holds a second copy while it reads. */
+  private static final long FULL_BYTES = 8 << 20;
+
+  /** A request grows by this factor at most, because the next events may be much larger. */
+  private static final int GROWTH = 4;
+
+  private long eventBytes = 1;
+  private int lastEvents = 1;
+
+  void wasRead(RawReply reply) {
+    int events = 0;
+    for (ReplyOffsets all = new ReplyOffsets(reply); all.hasNext(); all.next()) {
+      events++;
+    }
+    wasRead(events, reply.bytes.length);
+  }
+
+  void wasRead(int events, long bytes) {
+    lastEvents = Math.max(1, events);
+    if (events > 0) {
+      // The estimate rises at once, and falls slowly.
+      eventBytes = Math.max(Math.ceilDiv(bytes, events), eventBytes / 2);
+    }
+  }
+
+  /** How many events to ask for, with this fraction of the full buffers; at least one. */
+  int next(double fraction) {
+    return Math.clamp((long) (FULL_BYTES * fraction) / eventBytes, 1, GROWTH * lastEvents);
+  }
+}

@@ -1,0 +1,52 @@
+package dev.millrace.http;
+
+import io.javalin.http.Context;
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.util.Objects;
+import java.util.Optional;
+
+/** Reads the body of a request up to a limit, whether or not the request declares its length. */
+final class BodyLimit {
+  static final int MOST_BYTES = 1 << 20;
+
+  private static final int BAD = 400;
+  private static final int TOO_LARGE = 413;
+  private static final String TEXT = BodyLimit.class.getName();
+
+  private BodyLimit() {}
+
+  /** Reads the body for {@link #text}; returns the refusal if that is impossible. */
+  static Optional<ChangeAnswer> read(Context context) {
+    try {
+      if (context.req().getContentLengthLong() <= MOST_BYTES) {
+        byte[] bytes = context.req().getInputStream().readNBytes(MOST_BYTES + 1);
+        if (bytes.length <= MOST_BYTES) {
+          context.attribute(TEXT, new String(bytes, charset(context)));
+          return Optional.empty();
+        }
+      }
+    } catch (IOException e) {
+      return Optional.of(
+          new ChangeAnswer(BAD, RequestBody.FAULT, "the request body is incomplete"));
+    }
+    return Optional.of(
+        new ChangeAnswer(
+            TOO_LARGE,
+            RequestBody.FAULT,
+            "the request body is larger than 1 MiB: send the names or ids in several requests"));
+  }
+
+  private static Charset charset(Context context) {
+    try {
+      return Charset.forName(Objects.requireNonNullElse(context.characterEncoding(), "UTF-8"));
+    } catch (IllegalArgumentException unknown) {
+      return StandardCharsets.UTF_8;
+    }
+  }
+
+  static String text(Context context) {
+    return Objects.requireNonNullElse(context.<String>attribute(TEXT), "");
+  }
+}

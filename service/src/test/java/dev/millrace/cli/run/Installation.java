@@ -1,0 +1,66 @@
+package dev.millrace.cli.run;
+
+import dev.millrace.docs.Repository;
+import dev.millrace.lab.QuickJvm;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.jar.Attributes;
+import java.util.jar.JarOutputStream;
+import java.util.jar.Manifest;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The real launcher in a folder, as a package installs it, with the classes of this test run. */
+final class Installation implements AutoCloseable {
+  private final Path folder;
+  private final List<Process> started = new ArrayList<>();
+
+  Installation(Path folder, Class<?> main) throws IOException {
+    this.folder = folder;
+    Path lib = Files.createDirectories(folder.resolve("lib"));
+    Files.copy(Repository.root().resolve("millrace"), folder.resolve("millrace"));
+    Files.copy(Repository.root().resolve(".mvn/find-jdk.sh"), lib.resolve("find-jdk.sh"));
+    Manifest manifest = new Manifest();
+    Attributes attributes = manifest.getMainAttributes();
+    attributes.put(Attributes.Name.MANIFEST_VERSION, "1.0");
+    attributes.put(Attributes.Name.MAIN_CLASS, main.getName());
+    attributes.put(
+        Attributes.Name.CLASS_PATH,
+        Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+            .map(entry -> Path.of(entry).toUri().toString())
+            .collect(Collectors.joining(" ")));
+    new JarOutputStream(Files.newOutputStream(lib.resolve("millrace.jar")), manifest).close();
+  }
+
+  Process start(String javaOptions, String... arguments) throws IOException {
+    List<String> command = new ArrayList<>(List.of("bash", folder.resolve("millrace").toString()));
+    command.addAll(List.of(arguments));
+    ProcessBuilder builder =
+        new ProcessBuilder(command)
+            .redirectOutput(folder.resolve("stdout").toFile())
+            .redirectError(folder.resolve("stderr").toFile());
+    // Without a home, the launcher writes neither a class archive nor state.
+    builder.environment().keySet().retainAll(List.of("PATH"));
+    builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
+    builder.environment().put("JAVA_OPTS", String.join(" ", QuickJvm.flags(javaOptions)));
+    started.add(builder.start());
+    return started.getLast();
+  }
+
+  String stdout() throws IOException {
+    return Files.readString(folder.resolve("stdout"));
+  }
+
+  String stderr() throws IOException {
+    return Files.readString(folder.resolve("stderr"));
+  }
+
+  @Override
+  public void close() {
+    started.forEach(process -> process.destroyForcibly().onExit().join());
+  }
+}
