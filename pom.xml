@@ -47,6 +47,7 @@
     <project.build.outputTimestamp>2026-11-21T00:00:00Z</project.build.outputTimestamp>
     <mongodb.version>5.14.0</mongodb.version>
     <slf4j.version>2.0.20</slf4j.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
     <aws.version>2.59.7</aws.version>
     <kafka.version>4.4.0</kafka.version>
     <!-- -Dservers=skip leaves out the tests that need a real server. -->
@@ -126,7 +127,12 @@
       <dependency>
         <groupId>org.bouncycastle</groupId>
         <artifactId>bcpkix-jdk18on</artifactId>
-        <version>1.87</version>
+        <version>${bouncycastle.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.bouncycastle</groupId>
+        <artifactId>bcprov-jdk18on</artifactId>
+        <version>${bouncycastle.version}</version>
       </dependency>
       <dependency>
         <groupId>org.xerial</groupId>

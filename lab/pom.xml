@@ -30,6 +30,12 @@
       <groupId>io.nats</groupId>
       <artifactId>jnats</artifactId>
     </dependency>
+    <!-- The client signs NKey logins with it. -->
+    <dependency>
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcprov-jdk18on</artifactId>
+      <scope>runtime</scope>
+    </dependency>
     <dependency>
       <groupId>org.xerial</groupId>
       <artifactId>sqlite-jdbc</artifactId>
