@@ -11,5 +11,6 @@ pipelines:
       type: postgres
       url: "postgresql://millrace@pg.example:5432/shop"
       schema: shop
+    audit: true    # keeps comparing the tables with the source: docs/AUDIT.md
 http:
   port: 3000     # the web page and the HTTP API, for this machine only

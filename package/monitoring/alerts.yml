@@ -49,6 +49,32 @@ groups:
         annotations:
           summary: "{{ $value }} tables of {{ $labels.pipeline }} reject writes"
           action: "Run `millrace status FILE`: it shows the reason of each. Millrace tries again by itself."
+      - alert: MillraceAuditDifference
+        expr: millrace_audit_differences > 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $value }} rows of {{ $labels.pipeline }} differ from the source"
+          action: "The web page lists them. Find out what wrote to the target, then run `millrace verify {{ $labels.pipeline }} --repair -f FILE`."
+      - alert: MillraceAuditRepaired
+        expr: increase(millrace_audit_repaired_total[1h]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "The audit has repaired rows of {{ $labels.pipeline }}"
+          action: "The web page lists them. Find out what wrote to the target."
+      - alert: MillraceAuditDecision
+        expr: millrace_audit_decisions > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "The target of {{ $labels.pipeline }} has very many rows that the source does not have"
+          action: "Check that the source has lost no documents. `millrace status FILE` shows how to delete the rows."
+      - alert: MillraceAuditFails
+        expr: millrace_audit_errors > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "The audit of {{ $labels.pipeline }} fails"
+          action: "Run `millrace status FILE`: it shows the error. Delivery continues."
       - alert: MillraceSnapshotStuck
         expr: millrace_copy_pending > 0 and changes(millrace_events_total[30m]) == 0
         for: 10m

@@ -1,6 +1,7 @@
 package dev.millrace.bench;
 
 import dev.millrace.bench.benchmarks.AllBench;
+import dev.millrace.bench.benchmarks.AuditBench;
 import dev.millrace.bench.benchmarks.CollectionsBench;
 import dev.millrace.bench.benchmarks.CopyBench;
 import dev.millrace.bench.benchmarks.DistanceBench;
@@ -43,6 +44,7 @@ public final class Main {
         case "growth" -> print(GrowthBench.main(rest(args)));
         case "collections" -> print(CollectionsBench.main(rest(args)));
         case "distance" -> print(DistanceBench.main(rest(args)));
+        case "audit" -> print(AuditBench.main(rest(args)));
         case "sql" -> print(SqlBench.main(rest(args)));
         // Called by repro/session-timeout.
         case "session-timeout" -> SessionTimeout.main(rest(args));
@@ -60,6 +62,7 @@ public final class Main {
                   GrowthBench.USAGE,
                   CollectionsBench.USAGE,
                   DistanceBench.usage(),
+                  AuditBench.USAGE,
                   SqlBench.usage(),
                   KafkaBench.USAGE,
                   TapBench.USAGE,

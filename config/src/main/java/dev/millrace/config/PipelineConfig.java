@@ -3,6 +3,7 @@ package dev.millrace.config;
 import dev.millrace.engine.CopyPlan;
 import dev.millrace.source.ScanLimit;
 import dev.millrace.targets.Target;
+import java.util.Optional;
 
 /**
  * One source, one target, one checkpoint.
@@ -15,8 +16,20 @@ public record PipelineConfig(
     CheckpointConfig checkpoint,
     Target target,
     LimitsConfig limits,
-    CopyPlan copy) {
+    CopyPlan copy,
+    Optional<AuditConfig> audit) {
+  /** One without an audit. */
+  public PipelineConfig(
+      String name,
+      SourceConfig source,
+      CheckpointConfig checkpoint,
+      Target target,
+      LimitsConfig limits,
+      CopyPlan copy) {
+    this(name, source, checkpoint, target, limits, copy, Optional.empty());
+  }
+
   public PipelineConfig with(ScanLimit limit) {
-    return new PipelineConfig(name, source.with(limit), checkpoint, target, limits, copy);
+    return new PipelineConfig(name, source.with(limit), checkpoint, target, limits, copy, audit);
   }
 }

@@ -71,8 +71,9 @@ final class PipelineReader {
           "one table for several collections",
           "{collection} in the table name, or source.collections with exactly one collection name");
     }
+    Optional<AuditConfig> audit = new AuditReader(section).read(source, target, copy);
     section.finish();
-    return new PipelineConfig(name, source, checkpoint, target, limits, copy);
+    return new PipelineConfig(name, source, checkpoint, target, limits, copy, audit);
   }
 
   private SourceConfig source(Section source) {

@@ -59,6 +59,11 @@ final class Section implements Settings {
     return has(key) && child(key).isArray();
   }
 
+  /** Whether the key is written without a value. */
+  boolean isBlank(String key) {
+    return has(key) && child(key).isNull();
+  }
+
   String path(String key) {
     return path.isEmpty() ? key : path + "." + key;
   }

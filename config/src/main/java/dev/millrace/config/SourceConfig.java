@@ -117,4 +117,10 @@ public record SourceConfig(
   public List<String> patterns() {
     return CollectionNames.withAndWithoutDatabase(collections, database);
   }
+
+  /** Whether every change of a document reaches the target, so that it can equal the source. */
+  public boolean replicatesEveryWrite() {
+    return operations.containsAll(
+        Set.of(Operation.INSERT, Operation.UPDATE, Operation.REPLACE, Operation.DELETE));
+  }
 }

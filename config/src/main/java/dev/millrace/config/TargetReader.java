@@ -39,6 +39,11 @@ final class TargetReader {
     }
 
     @Override
+    public boolean canBeAudited() {
+      return true;
+    }
+
+    @Override
     public boolean needsDocuments() {
       return false;
     }

@@ -8,6 +8,7 @@ import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
 import java.util.Collection;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -50,6 +51,16 @@ public interface TableView extends AutoCloseable {
   List<String> keys(Namespace namespace, @Nullable String after, int most);
 
   /**
+   * Counts a collection's rows, so that the audit knows where to look first. It may be an estimate.
+   *
+   * @param most counting may stop at this number
+   * @return empty if the target cannot count
+   */
+  default OptionalLong count(Namespace namespace, long most) {
+    return OptionalLong.empty();
+  }
+
+  /**
    * Shows the rows of these keys, in no order.
    *
    * @param shown may be told all of them once more, from the first on
@@ -68,6 +79,14 @@ public interface TableView extends AutoCloseable {
 
   /** Those of these keys that are of documents which their table did not take. */
   Set<String> deadLetters(Namespace namespace, Collection<String> keys);
+
+  /**
+   * Whether the target knows that a collection lacks changes which the stored position counts as
+   * delivered. For example, it is suspended, or a rename follows its transaction.
+   */
+  default boolean isBehind(Namespace namespace) {
+    return false;
+  }
 
   @Override
   void close();

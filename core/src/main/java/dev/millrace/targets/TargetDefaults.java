@@ -90,6 +90,14 @@ public interface TargetDefaults {
     return Optional.empty();
   }
 
+  /**
+   * Whether a pipeline may have {@code audit}. That requires {@link #tables} whose every call reads
+   * the current rows, at a cost that depends only on the number of requested keys.
+   */
+  default boolean canBeAudited() {
+    return false;
+  }
+
   /** See {@link ColumnTarget}. */
   default Optional<TableUpgrade> upgrade(String pipeline) {
     return Optional.empty();

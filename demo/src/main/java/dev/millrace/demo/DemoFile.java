@@ -36,6 +36,7 @@ public record DemoFile(Path path, Map<String, String> environment) {
             source: {uri: "${%s}", database: %s}
             snapshot: initial
             sink: %s
+            audit: %s
         """
             .formatted(
                 PORT,
@@ -43,7 +44,8 @@ public record DemoFile(Path path, Map<String, String> environment) {
                 folder.resolve("raft"),
                 SOURCE,
                 database,
-                target.configured("${" + SINK + "}"));
+                target.configured("${" + SINK + "}"),
+                target.isAudited() ? "{interval: 1m}" : "false");
     try {
       Path file = Files.writeString(folder.resolve("millrace.yaml"), text);
       return new DemoFile(file, Map.of(SOURCE, source, SINK, target.address()));

@@ -21,6 +21,11 @@ public interface DemoTarget {
    */
   String configured(String address);
 
+  /** Whether the demo's pipeline has an audit, which requires a target of tables. */
+  default boolean isAudited() {
+    return false;
+  }
+
   /** What to paste into a shell behind {@code MONGO_URI}, so that Millrace delivers here. */
   default List<String> exports() {
     return List.of(
@@ -30,6 +35,7 @@ public interface DemoTarget {
         "  - name: demo",
         "    source: {uri: \"${MONGO_URI}\"}",
         "    sink: " + configured("${" + variable() + "}"),
+        "    audit: " + isAudited(),
         "END",
         "./millrace run demo.yaml");
   }

@@ -35,6 +35,7 @@ public final class ControlServer implements AutoCloseable {
   private volatile Health health;
   private final ChangePaths writes;
   private final DeadLetterPaths letters;
+  private final AuditPaths audits;
   private final FigureHistory figures;
   private final PagePaths pages;
   private final Javalin javalin;
@@ -54,11 +55,9 @@ public final class ControlServer implements AutoCloseable {
     this.watched = watched;
     this.health = new Health(probes, System::nanoTime);
     this.writes = new ChangePaths(this.watched, control);
-    this.letters =
-        new DeadLetterPaths(
-            this.watched,
-            control.patience(),
-            new DocumentGuard(control.token(), listener.isOnLoopback()));
+    DocumentGuard documents = new DocumentGuard(control.token(), listener.isOnLoopback());
+    this.letters = new DeadLetterPaths(this.watched, control.patience(), documents);
+    this.audits = new AuditPaths(this.watched, documents);
     this.figures = new FigureHistory(this.watched, control.state());
     this.pages = new PagePaths(this.watched, figures, control.verifications());
     this.javalin = Javalin.create(this::configure);
@@ -111,6 +110,7 @@ public final class ControlServer implements AutoCloseable {
     config.routes.get("/api/cluster", context -> Json.answer(context, Views.cluster(instance)));
     writes.addTo(config.routes);
     letters.addTo(config.routes);
+    audits.addTo(config.routes);
     pages.addTo(config.routes);
     PageFiles.addTo(config.routes);
   }

@@ -23,6 +23,7 @@ final class Metrics implements AutoCloseable {
     new JvmMemoryMetrics().bindTo(registry);
     for (PipelineHandle one : watched) {
       register(one);
+      AuditMetrics.register(registry, one);
     }
     Gauge.builder("millrace.leader", instance, Metrics::leads)
         .description("1 if this instance is the leader and runs the pipelines, otherwise 0")

@@ -91,7 +91,7 @@ final class PagePaths implements AutoCloseable {
     return Optional.ofNullable(context.queryParam(key)).orElse(usual);
   }
 
-  private static int number(Context context, String key, int usual, int most) {
+  static int number(Context context, String key, int usual, int most) {
     try {
       String text = context.queryParam(key);
       return text == null ? usual : Math.clamp(Long.parseLong(text), 0, most);

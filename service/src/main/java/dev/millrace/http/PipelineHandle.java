@@ -8,6 +8,8 @@ import dev.millrace.engine.PipelineMetrics;
 import dev.millrace.engine.PipelineState;
 import dev.millrace.engine.Supervisor;
 import dev.millrace.model.MillraceException;
+import dev.millrace.verify.audit.Audit;
+import dev.millrace.verify.audit.AuditView;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -46,6 +48,11 @@ public interface PipelineHandle {
 
   CopyView copy();
 
+  /** Empty if the pipeline has no audit. */
+  default Optional<AuditView> audit() {
+    return Optional.empty();
+  }
+
   /**
    * Opens what the sink keeps aside, over a connection of its own.
    *
@@ -63,7 +70,21 @@ public interface PipelineHandle {
   /** One that a supervisor runs. */
   static PipelineHandle of(
       Supplier<PipelineConfig> config, Supervisor supervisor, Supplier<DeadLetterStore> letters) {
+    return of(config, supervisor, letters, Optional.empty());
+  }
+
+  /** One that a supervisor runs, and that may have an audit. */
+  static PipelineHandle of(
+      Supplier<PipelineConfig> config,
+      Supervisor supervisor,
+      Supplier<DeadLetterStore> letters,
+      Optional<Audit> audit) {
     return new PipelineHandle() {
+      @Override
+      public Optional<AuditView> audit() {
+        return audit.map(Audit::view);
+      }
+
       @Override
       public PipelineConfig config() {
         return config.get();

@@ -4,6 +4,7 @@ import dev.millrace.engine.PipelineMetrics;
 import dev.millrace.ha.ClusterView;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.Position;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -48,6 +49,12 @@ final class Views {
     view.put("saved_age_seconds", known(metrics.savedAgeSeconds()));
     view.put("saves", metrics.saves());
     view.put("copy", CopyViews.of(watched.copy(), metrics, collections));
+    view.put(
+        "audit",
+        watched
+            .audit()
+            .map(it -> new AuditViews(it, Instant.now()).summary(collections))
+            .orElse(null));
     return view;
   }
 

@@ -149,6 +149,16 @@ paths:
         "200": {$ref: "#/components/responses/done"}
         "202": {$ref: "#/components/responses/accepted"}
         default: {$ref: "#/components/responses/refused"}
+  /api/pipelines/{name}/audit:
+    parameters: [{$ref: "#/components/parameters/pipeline"}]
+    get:
+      summary: What the audit knows of each collection, and the rows that differ; names of fields require the token, if there is one
+      parameters:
+        - {name: search, in: query, schema: {type: string}, description: "a part of the collections' names"}
+        - {name: limit, in: query, schema: {type: integer, maximum: 10000, default: 100}, description: "the length of each list"}
+      responses:
+        "200": {description: JSON}
+        "404": {$ref: "#/components/responses/refused"}
   /api/pipelines/{name}/verify:
     parameters: [{$ref: "#/components/parameters/pipeline"}]
     get:

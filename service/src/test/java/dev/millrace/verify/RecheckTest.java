@@ -11,7 +11,9 @@ import dev.millrace.checkpoint.mongo.MongoCheckpointStore;
 import dev.millrace.lab.Lab;
 import dev.millrace.model.Change;
 import dev.millrace.model.Checkpoint;
+import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CopyState;
+import dev.millrace.model.Generation;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Operation;
 import dev.millrace.model.Term;
@@ -31,6 +33,7 @@ import dev.millrace.table.TableView;
 import dev.millrace.targets.sqlite.SqliteTarget;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.Patience;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -38,11 +41,13 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.bson.BsonInt32;
 import org.bson.Document;
 import org.junit.jupiter.api.AfterEach;
@@ -97,33 +102,112 @@ class RecheckTest {
     parcel.send(through).await();
   }
 
-  @Test
-  void acceptsOnlyVersionsOfADocumentSinceThePosition() throws SQLException {
-    SqliteTarget table = new SqliteTarget(folder.resolve("rows.db"), TableOptions.USUAL);
-    source.createCollection("orders");
-    try (CheckpointStore store =
-            new MongoCheckpointStore(
-                Lab.mongo().uri(database), new Namespace(database, "positions"), "rows");
-        Source stream = opener.open(Optional.empty(), new StartFrom.Now(), CopyState.Edits.NONE);
-        Sink sink = table.open("rows");
-        TableView tables = table.tables("rows").orElseThrow();
-        CopySource copying = opener.copying(CopyState.Edits.NONE)) {
+  /** A pipeline whose position is stored, and which delivers only when the test does so. */
+  private final class ByHand implements AutoCloseable {
+    private final SqliteTarget table =
+        new SqliteTarget(folder.resolve("rows.db"), TableOptions.USUAL);
+    private final CheckpointStore store =
+        new MongoCheckpointStore(
+            Lab.mongo().uri(database), new Namespace(database, "positions"), "rows");
+    private final Source stream =
+        opener.open(Optional.empty(), new StartFrom.Now(), CopyState.Edits.NONE);
+    private final Sink sink = table.open("rows");
+    private final TableView tables = table.tables("rows").orElseThrow();
+    private final CopySource copying = opener.copying(CopyState.Edits.NONE);
+    private final Checkpoint stored;
+
+    ByHand() {
       Term term = store.begin(new Owner("test", "")).term();
-      Checkpoint stored =
-          new Checkpoint(stream.opened(), term, stream.deployment(), stream.scope(), "");
+      stored = new Checkpoint(stream.opened(), term, stream.deployment(), stream.scope(), "");
       store.save(stored);
       sink.fence(term, Optional.empty());
-      write(0, STATES);
-      deliver(stream, STATES - 50, sink, stored);
-      VerificationParts parts =
-          new VerificationParts(store, opener, edits -> "", tables, any -> true);
+    }
 
-      RecheckResult behind = settle(parts, copying, Patience.LIMIT);
+    RecheckResult settle(TableView view, Duration wait) {
+      VerificationParts parts =
+          new VerificationParts(store, opener, edits -> "", view, any -> true);
+      return new Recheck(parts, copying, true, Progress.NONE, wait)
+          .settle(Map.of(row, new BsonInt32(1)));
+    }
+
+    /** The view of a target in which something happens just after rows were read. */
+    TableView afterRows(Runnable event, Supplier<Set<String>> deadLetters) {
+      return (TableView)
+          Proxy.newProxyInstance(
+              TableView.class.getClassLoader(),
+              new Class<?>[] {TableView.class},
+              (proxy, method, arguments) -> {
+                Object result = method.invoke(tables, arguments);
+                if (method.getName().equals("rows")) {
+                  event.run();
+                }
+                return method.getName().equals("deadLetters") ? deadLetters.get() : result;
+              });
+    }
+
+    @Override
+    public void close() {
+      copying.close();
+      tables.close();
+      sink.close();
+      stream.close();
+      store.close();
+    }
+  }
+
+  @Test
+  void acceptsOnlyVersionsOfADocumentSinceThePosition() throws SQLException {
+    source.createCollection("orders");
+    try (ByHand pipeline = new ByHand()) {
+      write(0, STATES);
+      deliver(pipeline.stream, STATES - 50, pipeline.sink, pipeline.stored);
+
+      RecheckResult behind = pipeline.settle(pipeline.tables, Patience.LIMIT);
       assertThat(behind.unsettled()).isEmpty();
       assertThat(behind.differing()).isEmpty();
 
-      changeByHand(table.file());
-      assertThat(settle(parts, copying, Duration.ofSeconds(1)).unsettled()).containsExactly(row);
+      changeByHand(pipeline.table.file());
+      assertThat(pipeline.settle(pipeline.tables, Duration.ofSeconds(1)).unsettled())
+          .containsExactly(row);
+    }
+  }
+
+  @Test
+  void aDeadLetterExplainsARowAlthoughItIsDeletedAfterTheRowWasRead() {
+    write(0, 1);
+    try (ByHand pipeline = new ByHand()) {
+      assertThat(pipeline.settle(pipeline.tables, Patience.LIMIT).differing()).containsKey(row);
+      Set<String> deadLetters = new HashSet<>(Set.of(row.key()));
+      TableView accepting = pipeline.afterRows(deadLetters::clear, () -> Set.copyOf(deadLetters));
+
+      RecheckResult result = pipeline.settle(accepting, Patience.LIMIT);
+
+      assertThat(result.differing()).isEmpty();
+      assertThat(result.deadLetters()).containsExactly(row);
+    }
+  }
+
+  @Test
+  void aSnapshotThatBeginsWhileTheRowIsReadExplainsIt() {
+    write(0, 1);
+    try (ByHand pipeline = new ByHand()) {
+      CopyState pending =
+          new CopyState(
+              true,
+              1,
+              true,
+              Map.of(orders, CollectionCopy.pending(null, new Generation("next", 1), true)),
+              0,
+              0,
+              false,
+              CopyState.Edits.NONE);
+      TableView emptied =
+          pipeline.afterRows(() -> pipeline.store.save(pipeline.stored.with(pending)), Set::of);
+
+      RecheckResult result = pipeline.settle(emptied, Duration.ofSeconds(2));
+
+      assertThat(result.differing()).isEmpty();
+      assertThat(result.unsettled()).containsExactly(row);
     }
   }
 
@@ -132,17 +216,5 @@ class RecheckTest {
         Statement statement = connection.createStatement()) {
       statement.execute("UPDATE orders SET document = '{\"_id\": 1, \"n\": -1}'");
     }
-  }
-
-  private RecheckResult settle(VerificationParts parts, CopySource copying, Duration wait) {
-    Progress progress =
-        new Progress() {
-          @Override
-          public void at(Namespace namespace, Part part, long done, long estimated) {}
-
-          @Override
-          public void say(String sentence) {}
-        };
-    return new Recheck(parts, copying, true, progress, wait).settle(Map.of(row, new BsonInt32(1)));
   }
 }

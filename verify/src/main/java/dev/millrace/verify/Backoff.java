@@ -16,8 +16,9 @@ final class Backoff {
     this.until = System.nanoTime() + most.toNanos();
   }
 
+  /** Also true for an interrupted thread, which cannot pause. */
   boolean isOver() {
-    return left() <= 0;
+    return left() <= 0 || Thread.currentThread().isInterrupted();
   }
 
   private long left() {

@@ -37,6 +37,11 @@ final class DocumentComparer {
     return spell(namespace, document) ? JsonValue.hash(buffer.toByteArray()) : "no BSON";
   }
 
+  /** Returns the JSON of the expected row; null for invalid BSON. */
+  byte @Nullable [] expected(Namespace namespace, RawValue document) {
+    return spell(namespace, document) ? buffer.toByteArray() : null;
+  }
+
   private boolean spell(Namespace namespace, RawValue document) {
     buffer.clear();
     try {

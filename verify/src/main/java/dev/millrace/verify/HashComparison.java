@@ -72,7 +72,8 @@ final class HashComparison {
       Map<RowId, Differs> found) {
     List<String> keys = rows.stream().map(RowId::key).toList();
     Set<String> asked = new HashSet<>(keys);
-    Map<String, String> wanted = new HashMap<>();
+    // Several shards can have a document with the same _id. The row may be that of any of them.
+    Map<String, Set<String>> wanted = new HashMap<>();
     lookup.find(
         namespace,
         rows.stream().map(suspects::get).toList(),
@@ -81,7 +82,9 @@ final class HashComparison {
         row -> {
           String key = tables.key(row.id());
           if (asked.contains(key)) {
-            wanted.put(key, documents.hash(namespace, row.document()));
+            wanted
+                .computeIfAbsent(key, any -> new HashSet<>())
+                .add(documents.hash(namespace, row.document()));
           }
         });
     Map<String, String> held = new HashMap<>();
@@ -94,7 +97,7 @@ final class HashComparison {
           since.put(key, RowVersion.time(version));
         });
     for (RowId row : rows) {
-      String document = wanted.get(row.key());
+      Set<String> document = wanted.get(row.key());
       String json = held.get(row.key());
       long from = since.getOrDefault(row.key(), ClusterTime.NONE);
       if (document == null) {
@@ -103,7 +106,7 @@ final class HashComparison {
         }
       } else if (json == null) {
         found.put(row, new Differs(Difference.MISSING, null, from));
-      } else if (!document.equals(json)) {
+      } else if (!document.contains(json)) {
         found.put(row, new Differs(Difference.DIFFERENT, json, from));
       }
     }

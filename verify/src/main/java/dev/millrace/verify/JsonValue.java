@@ -64,7 +64,15 @@ final class JsonValue {
     return RowKey.sha256(text(json));
   }
 
-  private static @Nullable JsonNode parse(byte[] json) {
+  /** Returns a hash of the normalized text of a value. */
+  static String hash(JsonNode node) {
+    StringBuilder out = new StringBuilder();
+    append(node, out);
+    return RowKey.sha256(out.toString());
+  }
+
+  /** Returns null for invalid JSON. */
+  static @Nullable JsonNode parse(byte[] json) {
     try {
       JsonNode node = MAPPER.readTree(json);
       return node.isMissingNode() ? null : node;

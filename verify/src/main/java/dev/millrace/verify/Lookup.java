@@ -2,6 +2,7 @@ package dev.millrace.verify;
 
 import dev.millrace.json.CanonicalKey;
 import dev.millrace.model.Failure;
+import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.CopySource.Outcome;
@@ -59,12 +60,13 @@ final class Lookup {
   private Outcome.Rows rows(Wanted wanted) {
     return switch (source.find(wanted)) {
       case Outcome.Rows rows -> rows;
-      case Outcome.NotAtThatTime no ->
+      case Outcome.NotAtThatTime no -> throw sourceIsBehind();
+      case Outcome.Gone gone ->
           throw Failure.transientFailure(
-              "MR-SOURCE-BEHIND",
-              "the new primary does not have all changes that the former primary reported",
+              "MR-VERIFY-CHANGED",
+              "collection %s was dropped or renamed while Millrace compared it"
+                  .formatted(wanted.namespace()),
               null);
-      case Outcome.Gone gone -> throw new IllegalStateException("the collection no longer exists");
       case Outcome.Refused refused -> throw Failure.fatal("MR-VERIFY-REFUSED", refused.reason());
     };
   }
@@ -82,5 +84,12 @@ final class Lookup {
       return true;
     }
     return false;
+  }
+
+  static MillraceException sourceIsBehind() {
+    return Failure.transientFailure(
+        "MR-SOURCE-BEHIND",
+        "the new primary does not have all changes that the former primary reported",
+        null);
   }
 }

@@ -4,6 +4,16 @@ import dev.millrace.model.Namespace;
 
 /** Receives the progress of a verification, on the verifying thread. */
 public interface Progress {
+  /** Shows nothing. */
+  Progress NONE =
+      new Progress() {
+        @Override
+        public void at(Namespace namespace, Part part, long done, long estimated) {}
+
+        @Override
+        public void say(String line) {}
+      };
+
   /** The side that is being scanned. */
   enum Part {
     DOCUMENTS,

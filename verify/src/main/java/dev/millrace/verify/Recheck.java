@@ -2,6 +2,7 @@ package dev.millrace.verify;
 
 import dev.millrace.checkpoint.CheckpointStore.Stored;
 import dev.millrace.model.Checkpoint;
+import dev.millrace.model.CopyState;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.bson.BsonValue;
 
 /**
@@ -25,6 +27,11 @@ import org.bson.BsonValue;
  * change between P and N, its difference is real. If it changed, a later round checks it again; if
  * the pipeline is not running, it counts as undelivered. A document that never stops changing
  * counts as equal if its row has any of its versions from P to N.
+ *
+ * <p>Two things change a row without a change in the stream. A snapshot may begin at any time, so
+ * the checkpoint is read again at the end. A retry writes the row and deletes its dead letter, so
+ * dead letters are read before the rows, and after them for those that are new. A target that
+ * {@linkplain dev.millrace.table.TableView#isBehind is behind} its position is asked first too.
  */
 final class Recheck {
   /** After this many rounds, rows that still change are compared with past versions. */
@@ -88,6 +95,13 @@ final class Recheck {
   private Map<RowId, BsonValue> round(Map<RowId, BsonValue> suspects, Backoff backoff) {
     Stored stored = parts.store().read().orElseThrow(Verification::neverRan);
     Checkpoint checkpoint = stored.checkpoint().orElseThrow(Verification::neverRan);
+    Set<Namespace> behind =
+        suspects.keySet().stream()
+            .map(RowId::namespace)
+            .distinct()
+            .filter(parts.tables()::isBehind)
+            .collect(Collectors.toSet());
+    Set<RowId> rejected = withDeadLetters(suspects.keySet());
     Map<RowId, HashComparison.Differs> now =
         comparison.at(suspects, checkpoint.position().clusterTime());
     if (now.isEmpty()) {
@@ -99,18 +113,22 @@ final class Recheck {
       unsettled.addAll(now.keySet());
       return Map.of();
     }
+    Stored after = parts.store().read().orElseThrow(Verification::neverRan);
     Map<RowId, BsonValue> moving = new LinkedHashMap<>();
     Map<RowId, Differing> real = new LinkedHashMap<>();
     now.forEach((row, compared) -> {
       BsonValue id = Objects.requireNonNull(suspects.get(row));
-      // Until the snapshot completes, a row may be outdated although the stream has no change.
-      if (changed.get().has(row) || Selection.isPending(checkpoint.copy(), row.namespace())) {
+      if (changed.get().has(row)
+          || behind.contains(row.namespace())
+          || !wasComplete(row.namespace(), stored, after)) {
         moving.put(row, id);
       } else {
         real.put(row, new Differing(compared.how(), id));
       }
     });
-    separateDeadLetters(real);
+    rejected.addAll(withDeadLetters(real.keySet()));
+    rejected.stream().filter(row -> real.remove(row) != null).forEach(deadLetters::add);
+    differing.putAll(real);
     if (moving.isEmpty()) {
       return moving;
     }
@@ -159,17 +177,30 @@ final class Recheck {
     }
   }
 
-  /** Separates differences that a dead letter explains from the others. */
-  private void separateDeadLetters(Map<RowId, Differing> real) {
+  /**
+   * Whether the target had the whole collection all the time between two reads of the store. Until
+   * a snapshot completes, a row may be outdated although the stream has no change. A new term may
+   * begin at an earlier position, or with another filter.
+   */
+  private static boolean wasComplete(Namespace namespace, Stored before, Stored after) {
+    CopyState first = before.checkpoint().orElseThrow(Verification::neverRan).copy();
+    CopyState last = after.checkpoint().orElseThrow(Verification::neverRan).copy();
+    return before.term().equals(after.term())
+        && !Selection.isPending(first, namespace)
+        && !Selection.isPending(last, namespace)
+        && Selection.generation(first, namespace).equals(Selection.generation(last, namespace));
+  }
+
+  private Set<RowId> withDeadLetters(Set<RowId> rows) {
     Map<Namespace, List<String>> keys = new LinkedHashMap<>();
-    real.keySet()
-        .forEach(
-            row -> keys.computeIfAbsent(row.namespace(), any -> new ArrayList<>()).add(row.key()));
+    rows.forEach(
+        row -> keys.computeIfAbsent(row.namespace(), any -> new ArrayList<>()).add(row.key()));
+    Set<RowId> found = new LinkedHashSet<>();
     keys.forEach((namespace, all) ->
-        parts.tables().deadLetters(namespace, all).stream()
-            .map(key -> new RowId(namespace, key))
-            .filter(row -> real.remove(row) != null)
-            .forEach(deadLetters::add));
-    differing.putAll(real);
+        parts
+            .tables()
+            .deadLetters(namespace, all)
+            .forEach(key -> found.add(new RowId(namespace, key))));
+    return found;
   }
 }

@@ -11,8 +11,16 @@ import java.util.Set;
  * @param undelivered they changed after the position of a pipeline that is not running
  * @param deadLetters the target rejected their documents
  */
-record RecheckResult(
+public record RecheckResult(
     Map<RowId, Differing> differing,
     Set<RowId> unsettled,
     Set<RowId> undelivered,
-    Set<RowId> deadLetters) {}
+    Set<RowId> deadLetters) {
+  /** Whether the row was found to equal its document, if it was checked. */
+  public boolean isEqual(RowId row) {
+    return !differing.containsKey(row)
+        && !unsettled.contains(row)
+        && !undelivered.contains(row)
+        && !deadLetters.contains(row);
+  }
+}

@@ -1,6 +1,5 @@
 package dev.millrace.verify;
 
-import dev.millrace.model.Failure;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
 import dev.millrace.source.CopySource.Outcome;
@@ -79,17 +78,14 @@ final class Scan {
           progress.say("not compared: %s: %s".formatted(namespace, refused.reason()));
           return false;
         }
-        case Outcome.NotAtThatTime not ->
-            throw Failure.transientFailure(
-                "MR-SOURCE-BEHIND",
-                "the new primary does not have all changes that the former primary reported",
-                null);
+        case Outcome.NotAtThatTime not -> throw Lookup.sourceIsBehind();
       }
     }
     return true;
   }
 
-  private void compare(Outcome.Rows page) {
+  /** Compares one page of documents with their rows. */
+  void compare(Outcome.Rows page) {
     Map<String, Row> wanted = new LinkedHashMap<>();
     for (Row row : page.rows()) {
       wanted.put(tables.key(row.id()), row);
@@ -140,7 +136,8 @@ final class Scan {
     }
   }
 
-  private void lookForDocuments(List<String> keys) {
+  /** Looks for the documents of the rows with these keys. */
+  void lookForDocuments(List<String> keys) {
     Map<String, BsonValue> asked = ids.of(namespace, keys);
     unreadable +=
         keys.stream().filter(key -> !asked.containsKey(key) && !paired.contains(key)).count();

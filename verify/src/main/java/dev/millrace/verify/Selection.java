@@ -1,6 +1,5 @@
 package dev.millrace.verify;
 
-import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Namespace;
@@ -26,12 +25,11 @@ record Selection(Map<Namespace, Entry.Copyable> followed, Set<Namespace> gone, i
 
   static Selection of(
       Listing listing,
-      Checkpoint checkpoint,
+      CopyState copy,
       CopySource source,
       TableView tables,
       boolean drops,
       Progress progress) {
-    CopyState copy = checkpoint.copy();
     Map<Namespace, Entry.Copyable> followed = new TreeMap<>();
     Set<Namespace> gone = new TreeSet<>();
     List<String> pending = new ArrayList<>();
@@ -72,6 +70,12 @@ record Selection(Map<Namespace, Entry.Copyable> followed, Set<Namespace> gone, i
   static boolean isPending(CopyState copy, Namespace namespace) {
     CollectionCopy known = copy.collections().get(namespace);
     return copy.active() && (known == null ? !copy.listed() : known.isPending());
+  }
+
+  /** Changes whenever the collection is created, renamed or gets a new snapshot. */
+  static String generation(CopyState copy, Namespace namespace) {
+    CollectionCopy known = copy.collections().get(namespace);
+    return known == null ? "" : known.generation().id();
   }
 
   private static void say(Progress progress, String why, List<String> names) {

@@ -41,7 +41,13 @@ public final class Verification implements AutoCloseable {
     this.drops = drops && !parts.tables().keepsDropped();
     this.wait = wait;
     this.progress = progress;
-    this.checkpoint =
+    this.checkpoint = checkpoint(parts);
+    this.source = parts.opener().copying(checkpoint.copy().edits());
+  }
+
+  /** Reads the checkpoint, and refuses one that another configuration has stored. */
+  static Checkpoint checkpoint(VerificationParts parts) {
+    Checkpoint checkpoint =
         parts.store().read().flatMap(Stored::checkpoint).orElseThrow(Verification::neverRan);
     if (!checkpoint.scope().isEmpty()
         && !checkpoint.scope().equals(parts.scope().apply(checkpoint.copy().edits()))) {
@@ -49,7 +55,7 @@ public final class Verification implements AutoCloseable {
           "MR-VERIFY-SCOPE",
           "the configuration has changed since the pipeline last ran (collections, operations, filter, projection or private fields): start the pipeline with it first, or verify with the earlier configuration");
     }
-    this.source = parts.opener().copying(checkpoint.copy().edits());
+    return checkpoint;
   }
 
   static MillraceException neverRan() {
@@ -62,7 +68,7 @@ public final class Verification implements AutoCloseable {
     long time = source.now();
     Listing listing = source.list(time);
     Selection selection =
-        Selection.of(listing, checkpoint, source, parts.tables(), drops, progress);
+        Selection.of(listing, checkpoint.copy(), source, parts.tables(), drops, progress);
     if (!drops) {
       progress.say(
           "rows without a document are not reported, because the configuration keeps rows of dropped collections");

@@ -33,6 +33,11 @@ public final class VerifyCodes implements CodeSection {
                 + "collection's collation matches others too.",
             "Grant the privilege that the message names."),
         new Code(
+            "MR-VERIFY-CHANGED",
+            Reaction.REFUSES,
+            "A collection was dropped or renamed in the middle of a read.",
+            "Run the command again. The audit tries again by itself."),
+        new Code(
             "MR-VERIFY-NOTHING",
             Reaction.REFUSES,
             "The pipeline never ran, or its target does not exist.",

@@ -119,6 +119,11 @@ final class MillraceProcess implements AutoCloseable {
         && status.getEmbedded(List.of("copy", "commit", "consistent"), false);
   }
 
+  /** The state of its audit; empty if it has none. */
+  Optional<Document> audit() {
+    return Optional.ofNullable(status().get("audit", Document.class));
+  }
+
   private Document status() {
     return get("")
         .map(
@@ -134,7 +139,7 @@ final class MillraceProcess implements AutoCloseable {
   List<String> outputs() {
     List<String> outputs = new ArrayList<>(log());
     get("").ifPresent(outputs::add);
-    Stream.of("collections", "deadletters", "verify")
+    Stream.of("collections", "deadletters", "verify", "audit")
         .forEach(what -> get("/" + pipeline + "/" + what).ifPresent(outputs::add));
     return outputs;
   }

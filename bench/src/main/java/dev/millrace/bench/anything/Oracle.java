@@ -4,6 +4,7 @@ import com.mongodb.MongoNamespace;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.model.Filters;
 import dev.millrace.lab.Comparison;
+import dev.millrace.lab.Poll;
 import dev.millrace.lab.SinkImage;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,7 +21,8 @@ import org.bson.Document;
 
 /**
  * When writes stop, the target becomes equal to the source, unless Millrace has named the
- * collection in a code since it was last equal. And no output has a private value.
+ * collection in a code since it was last equal. And no output has a private value, and the audit
+ * reports nothing.
  */
 final class Oracle {
   /** Gets a new document for each comparison: a target that has it has got all earlier changes. */
@@ -40,7 +42,10 @@ final class Oracle {
    */
   private static final Pattern NO_EXCUSE =
       Pattern.compile(
-          "MR-(SOURCE|PRIVATE)-|-(MISMATCH|JOIN|HISTORY-IMAGES|COLUMN-UNFILLED|TABLE-GONE|TOPIC-LOST|TOPIC-CHANGED|SUSPENDED)|writes documents to only");
+          "MR-(SOURCE|PRIVATE|AUDIT)-|-(MISMATCH|JOIN|HISTORY-IMAGES|COLUMN-UNFILLED|TABLE-GONE|TOPIC-LOST|TOPIC-CHANGED|SUSPENDED)|writes documents to only");
+
+  private static final Pattern AUDIT_REPORT =
+      Pattern.compile("MR-AUDIT-(?!FAILED)|MR-AUDIT-FAILED.*MR-INTERNAL");
 
   private final MongoClient client;
   private final String database;
@@ -89,6 +94,7 @@ final class Oracle {
 
   private void judge(Setup setup, Map<String, String> differences, boolean complete) {
     List<String> log = millrace.log();
+    requireSilentAudit(log);
     if (differences.isEmpty()) {
       linesWhenEqual = log.size();
     }
@@ -110,6 +116,16 @@ final class Oracle {
     });
   }
 
+  /** An audit may fail while a server is away, but not by an error of its own. */
+  private static void requireSilentAudit(List<String> log) {
+    log.stream()
+        .filter(AUDIT_REPORT.asPredicate())
+        .findFirst()
+        .ifPresent(line -> {
+          throw new Violation("the audit reports: " + line);
+        });
+  }
+
   private static void requireNoPrivateValue(List<String> outputs) {
     for (String output : outputs) {
       if (output.contains(DocumentSteps.SECRET)) {
@@ -125,6 +141,19 @@ final class Oracle {
       if (!"done".equals(result.get("state")) || result.getInteger("differences") > 0) {
         throw new Violation("the target is equal, but verify reports: " + result.get("message"));
       }
+    }
+  }
+
+  /** After a comparison: the audit must have worked, and come to the same result. */
+  void askAudit() {
+    if (excuses.isEmpty() && millrace.audit().isPresent()) {
+      Poll.until(
+          PATIENCE,
+          () -> {
+            requireSilentAudit(millrace.log());
+            return millrace.audit().filter(it -> "equal".equals(it.get("verdict"))).isPresent();
+          },
+          () -> new Violation("the target is equal, but the audit has: " + millrace.audit()));
     }
   }
 

@@ -65,6 +65,7 @@ final class Walk implements AutoCloseable {
       }
       compare();
       oracle.askVerify();
+      oracle.askAudit();
       return Optional.empty();
     } catch (Violation e) {
       List<String> log = millrace.log();
@@ -105,6 +106,10 @@ final class Walk implements AutoCloseable {
     if (setup.sink().equals("nats")) {
       // By default it is in the database, which a step drops.
       pipeline.append("checkpoint", "file:" + folder.resolve("position.db"));
+    }
+    if (target instanceof SqlTarget || target instanceof MongoTarget) {
+      // Without repairs, which would hide what the pipeline does wrong.
+      pipeline.append("audit", new Document("rate", 5_000).append("interval", "1s"));
     }
     millrace.configure(pipeline);
   }

@@ -1,6 +1,7 @@
 package dev.millrace.bench.benchmarks;
 
 import dev.millrace.bench.contenders.Plans;
+import dev.millrace.bench.process.Cost;
 import dev.millrace.bench.process.SqlitePipeline;
 import dev.millrace.bench.report.Bar;
 import dev.millrace.bench.report.Report;
@@ -83,7 +84,7 @@ public final class GrowthBench {
 
   private BsonDocument snapshot(MongoServers mongo, String database) throws Exception {
     try (SqlitePipeline pipeline = new SqlitePipeline(mongo.uri(database))) {
-      SqlitePipeline.Cost cost = pipeline.snapshot();
+      Cost cost = pipeline.snapshot();
       return new BsonDocument(
               "events", new BsonInt64(database.equals(MORE) ? TIMES * documents : documents))
           .append("seconds", new BsonDouble(cost.seconds()))

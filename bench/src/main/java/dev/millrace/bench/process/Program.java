@@ -56,6 +56,12 @@ public final class Program {
     return new Program(command, Map.of(), log());
   }
 
+  /** Another command than {@code run}, started by the launcher. */
+  static Program launched(String command, Path file) throws IOException {
+    return new Program(
+        List.of(launcher().getFirst(), command, "-f", file.toString()), Map.of(), log());
+  }
+
   /** {@code java -jar … run}, in this JDK. */
   public static List<String> jar() {
     return List.of(

@@ -12,7 +12,6 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 import org.sqlite.SQLiteJDBCLoader;
 
 /** {@code ./millrace run} with its defaults, from one database into a new SQLite file. */
@@ -28,26 +27,9 @@ public final class SqlitePipeline implements AutoCloseable {
     return "sqlite-jdbc " + SQLiteJDBCLoader.getVersion();
   }
 
-  /**
-   * What a whole process took.
-   *
-   * @param bytes the most that it had in memory
-   */
-  public record Cost(double seconds, long bytes) {}
-
   /** Takes the snapshot in a process that ends with it. */
   public Cost snapshot() throws IOException, InterruptedException {
-    Program program = program("only");
-    long start = System.nanoTime();
-    Process process = program.start();
-    long bytes = 0;
-    while (!process.waitFor(20, TimeUnit.MILLISECONDS)) {
-      bytes = Math.max(bytes, ProcStat.peakBytes(process.pid()));
-    }
-    if (process.exitValue() != 0) {
-      throw new IOException("the snapshot failed:\n" + program.said());
-    }
-    return new Cost((System.nanoTime() - start) / 1e9, bytes);
+    return Cost.of(program("only"));
   }
 
   /** The program that delivers changes until it is stopped. */

@@ -13,6 +13,7 @@ import com.mongodb.client.MongoCollection;
 import com.mongodb.client.model.FindOneAndUpdateOptions;
 import com.mongodb.client.model.ReturnDocument;
 import com.mongodb.client.result.UpdateResult;
+import dev.millrace.checkpoint.AuditStore;
 import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Failure;
@@ -24,6 +25,7 @@ import dev.millrace.source.mongo.Members;
 import dev.millrace.source.mongo.internal.connection.MongoClients;
 import dev.millrace.source.mongo.internal.connection.MongoFailures;
 import dev.millrace.source.mongo.internal.connection.ServerFacts;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
@@ -50,7 +52,7 @@ import org.slf4j.LoggerFactory;
  * <p>Also reads the documents of mongodb-nats-connector in the same collection, {@code {_id:
  * ObjectId, value: token}}. A pipeline without a position resumes from their newest token.
  */
-public final class MongoCheckpointStore implements CheckpointStore {
+public final class MongoCheckpointStore implements CheckpointStore, AuditStore {
   private static final Logger LOG = LoggerFactory.getLogger(MongoCheckpointStore.class);
 
   /** The timeout keeps a missing majority from blocking the thread for ever. */
@@ -63,6 +65,7 @@ public final class MongoCheckpointStore implements CheckpointStore {
   private final MongoClient client;
   private final MongoCollection<BsonDocument> collection;
   private final BsonString id;
+  private final AuditDocuments audit;
 
   /** Whether the store is in the source deployment, so that its writes advance the stream. */
   private final boolean inSource;
@@ -124,6 +127,7 @@ public final class MongoCheckpointStore implements CheckpointStore {
             .withReadConcern(ReadConcern.MAJORITY)
             .withWriteConcern(MAJORITY);
     this.id = new BsonString(pipeline);
+    this.audit = new AuditDocuments(collection, pipeline);
   }
 
   @Override
@@ -310,6 +314,24 @@ public final class MongoCheckpointStore implements CheckpointStore {
                     checkpoint -> new Stored(Term.NONE, Optional.of(checkpoint), Optional.empty()));
           }
           return Optional.of(new Stored(termIn(found), checkpointIn(found), ownerIn(found)));
+        });
+  }
+
+  @Override
+  public Map<Namespace, String> readAudit() {
+    return answering("reading the progress of the audit", audit::read);
+  }
+
+  @Override
+  public void saveAudit(Term term, Namespace audited, @Nullable String text) {
+    answering(
+        "saving the progress of the audit",
+        () -> {
+          if (collection.countDocuments(mine(term)) == 0) {
+            throw lost(term);
+          }
+          audit.save(term, audited, text);
+          return true;
         });
   }
 

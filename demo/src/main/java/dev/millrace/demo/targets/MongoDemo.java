@@ -62,6 +62,11 @@ public final class MongoDemo implements DemoTargetType {
     }
 
     @Override
+    public boolean isAudited() {
+      return true;
+    }
+
+    @Override
     public String configured(String reference) {
       return "{type: mongodb, uri: \"%s\", database: %s}".formatted(reference, own(name));
     }

@@ -56,6 +56,11 @@ public final class PostgresDemo implements DemoTargetType {
     }
 
     @Override
+    public boolean isAudited() {
+      return true;
+    }
+
+    @Override
     public String configured(String reference) {
       return "{type: postgres, url: \"%s\", schema: %s}".formatted(reference, schema.name());
     }

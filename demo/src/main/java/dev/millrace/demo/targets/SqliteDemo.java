@@ -52,6 +52,11 @@ public final class SqliteDemo implements DemoTargetType {
     }
 
     @Override
+    public boolean isAudited() {
+      return true;
+    }
+
+    @Override
     public String configured(String address) {
       return "{type: sqlite, file: \"%s\"}".formatted(address);
     }

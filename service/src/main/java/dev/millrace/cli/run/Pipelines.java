@@ -1,6 +1,7 @@
 package dev.millrace.cli.run;
 
 import dev.millrace.checkpoint.CheckpointStore.Owner;
+import dev.millrace.cli.verify.SupervisedAudit;
 import dev.millrace.config.PipelineConfig;
 import dev.millrace.engine.CopyPlan;
 import dev.millrace.engine.CopyRequest;
@@ -16,6 +17,7 @@ import dev.millrace.internal.memory.MemoryShare;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.Failure;
 import dev.millrace.source.internal.ScanLimiter;
+import dev.millrace.verify.audit.Audit;
 import dev.millrace.wiring.Wiring;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -51,6 +53,7 @@ final class Pipelines implements Reloader.PipelineControl {
   private final Consumer<List<PipelineConfig>> whenChanged;
   private final List<Supervisor> supervisors = new CopyOnWriteArrayList<>();
   private final List<PipelineHandle> watched = new CopyOnWriteArrayList<>();
+  private final Map<String, Audit> audits = new ConcurrentHashMap<>();
 
   /** The settings of each pipeline. Its scan limit can change while it runs. */
   private final Map<String, PipelineConfig> configs = new ConcurrentHashMap<>();
@@ -106,10 +109,14 @@ final class Pipelines implements Reloader.PipelineControl {
   }
 
   /** Stops them in parallel, because each may use its whole timeout. */
-  private static void stopAll(List<Supervisor> those) {
+  private void stopAll(List<Supervisor> those) {
     List<Thread> stops = new ArrayList<>();
     for (Supervisor one : those) {
       stops.add(Thread.ofPlatform().name("millrace-stop-" + one.name()).start(one::close));
+      Audit audit = audits.remove(one.name());
+      if (audit != null) {
+        stops.add(Thread.ofPlatform().name("millrace-stop-audit").start(audit::close));
+      }
     }
     for (Thread stop : stops) {
       try {
@@ -136,9 +143,10 @@ final class Pipelines implements Reloader.PipelineControl {
         before
             .map(one -> one.successor(plan))
             .orElseGet(() -> new Supervisor(plan, leadership, owner));
+    Optional<Audit> audit = SupervisedAudit.of(config, wiring, limiter(config), next);
     PipelineHandle shown =
         PipelineHandle.of(
-            () -> configs.getOrDefault(name, config), next, () -> wiring.letters(config));
+            () -> configs.getOrDefault(name, config), next, () -> wiring.letters(config), audit);
     if (before.isPresent()) {
       int at = supervisors.indexOf(before.get());
       supervisors.set(at, next);
@@ -154,6 +162,10 @@ final class Pipelines implements Reloader.PipelineControl {
                 && next.metrics().events() == eventsAtStart
                 && mayHaveRows(next.copy());
     next.start();
+    audit.ifPresent(it -> {
+      audits.put(name, it);
+      it.start();
+    });
     boolean leads =
         leadership.cluster().map(it -> it.role() == ClusterView.Role.LEADER).orElse(true);
     return leads

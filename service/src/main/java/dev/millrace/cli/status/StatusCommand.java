@@ -51,7 +51,10 @@ public final class StatusCommand implements Callable<Integer> {
     if (running.isPresent()) {
       boolean all = live(running.get());
       SnapshotStatus copies = new SnapshotStatus(config, console.out());
-      running.get().values().forEach(copies::print);
+      for (JsonNode pipeline : running.get().values()) {
+        copies.print(pipeline);
+        AuditStatus.print(pipeline, console.out());
+      }
       return all ? ExitCode.OK : ExitCode.FAILED;
     }
     String silence =

@@ -1,6 +1,7 @@
 package dev.millrace.cli.verify;
 
 import dev.millrace.checkpoint.CheckpointStore;
+import dev.millrace.checkpoint.CheckpointStore.Stored;
 import dev.millrace.cli.common.PipelineOwners;
 import dev.millrace.config.PipelineConfig;
 import dev.millrace.model.Operation;
@@ -12,13 +13,10 @@ import dev.millrace.verify.VerificationParts;
 import dev.millrace.wiring.Wiring;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.Set;
+import java.util.function.Predicate;
 
 /** Owns a verification of one pipeline and the connections that it needs. */
 final class Comparison implements AutoCloseable {
-  private static final Set<Operation> OF_DOCUMENTS =
-      Set.of(Operation.INSERT, Operation.UPDATE, Operation.REPLACE, Operation.DELETE);
-
   private final TableView tables;
   private final CheckpointStore store;
   private final Verification verification;
@@ -31,7 +29,7 @@ final class Comparison implements AutoCloseable {
 
   /** Returns why the pipeline cannot be verified, if its settings make the target differ. */
   static Optional<String> obstacle(PipelineConfig pipeline) {
-    return pipeline.source().operations().containsAll(OF_DOCUMENTS)
+    return pipeline.source().replicatesEveryWrite()
         ? Optional.empty()
         : Optional.of(
             "pipeline %s does not replicate every insert, update, replace and delete, so its target always differs from the source"
@@ -48,24 +46,36 @@ final class Comparison implements AutoCloseable {
       Duration patience,
       ScanLimiter limiter,
       Progress progress) {
-    TableView tables = wiring.tables(pipeline);
-    CheckpointStore store = null;
+    VerificationParts parts =
+        parts(
+            wiring,
+            pipeline,
+            limiter,
+            stored -> new PipelineOwners(wiring.http()).isMoving(stored, pipeline.name()));
     try {
-      store = wiring.store(pipeline);
-      VerificationParts parts =
-          new VerificationParts(
-              store,
-              limiter.ofAllReads(wiring.changes(pipeline)),
-              edits -> wiring.scope(pipeline, edits),
-              tables,
-              stored -> new PipelineOwners(wiring.http()).isMoving(stored, pipeline.name()));
       boolean drops = pipeline.source().operations().contains(Operation.DROP);
-      return new Comparison(tables, store, new Verification(parts, drops, patience, progress));
+      return new Comparison(
+          parts.tables(), parts.store(), new Verification(parts, drops, patience, progress));
+    } catch (RuntimeException e) {
+      parts.tables().close();
+      parts.store().close();
+      throw e;
+    }
+  }
+
+  /** Opens the tables and the store, which the caller closes. */
+  static VerificationParts parts(
+      Wiring wiring, PipelineConfig pipeline, ScanLimiter limiter, Predicate<Stored> moving) {
+    TableView tables = wiring.tables(pipeline);
+    try {
+      return new VerificationParts(
+          wiring.store(pipeline),
+          limiter.ofAllReads(wiring.changes(pipeline)),
+          edits -> wiring.scope(pipeline, edits),
+          tables,
+          moving);
     } catch (RuntimeException e) {
       tables.close();
-      if (store != null) {
-        store.close();
-      }
       throw e;
     }
   }

@@ -1,10 +1,13 @@
 package dev.millrace.sql;
 
+import dev.millrace.checkpoint.AuditStore;
 import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
+import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import org.bson.BsonTimestamp;
@@ -18,9 +21,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A {@link Database} that failed is closed, and another one opened for the next call.
  */
-public final class SqlCheckpointStore implements CheckpointStore {
+public final class SqlCheckpointStore implements CheckpointStore, AuditStore {
   private final Place place;
   private final StateTable state;
+  private final AuditTable audit;
   private @Nullable Database open;
   private boolean closed;
 
@@ -41,6 +45,7 @@ public final class SqlCheckpointStore implements CheckpointStore {
   public SqlCheckpointStore(Place place, String pipeline) {
     this.place = place;
     this.state = new StateTable(place.dialect(), pipeline);
+    this.audit = new AuditTable(place.dialect(), pipeline);
   }
 
   private synchronized Database database() {
@@ -145,6 +150,31 @@ public final class SqlCheckpointStore implements CheckpointStore {
 
   private Optional<Stored> stored() {
     return on(database -> database.read("reading the resume position from", state::read));
+  }
+
+  @Override
+  public Map<Namespace, String> readAudit() {
+    refuseIfClosed();
+    return place.isThere()
+        ? on(database -> database.read("reading the progress of the audit from", audit::read))
+        : Map.of();
+  }
+
+  /** Does not lock the row of the checkpoint, so that no batch waits for this. */
+  @Override
+  public void saveAudit(Term term, Namespace collection, @Nullable String text) {
+    if (!place.isThere()) {
+      throw state.lost(term);
+    }
+    write(
+        "saving the progress of the audit to",
+        connection -> {
+          if (!state.hasTerm(connection, term)) {
+            throw state.lost(term);
+          }
+          audit.save(connection, collection, text);
+          return true;
+        });
   }
 
   @Override

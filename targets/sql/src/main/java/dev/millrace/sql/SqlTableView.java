@@ -20,6 +20,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -167,6 +168,28 @@ public final class SqlTableView implements TableView {
   }
 
   @Override
+  public OptionalLong count(Namespace namespace, long most) {
+    return OptionalLong.of(
+        database.read(
+            "counting rows in",
+            connection -> {
+              Optional<Found> table = table(connection, namespace);
+              return table.isPresent() ? count(connection, table.get(), most) : 0L;
+            }));
+  }
+
+  private long count(Connection connection, Found table, long most) throws SQLException {
+    String sql =
+        "SELECT count(*) FROM (SELECT 1 FROM %s WHERE %s LIMIT %d) AS counted"
+            .formatted(quoted(table), alive(table), most);
+    try (PreparedStatement select = connection.prepareStatement(sql);
+        ResultSet row = select.executeQuery()) {
+      row.next();
+      return row.getLong(1);
+    }
+  }
+
+  @Override
   public void rows(Namespace namespace, Collection<String> keys, Shown shown) {
     List<String> all = List.copyOf(keys);
     database.read(
@@ -239,6 +262,14 @@ public final class SqlTableView implements TableView {
   @Override
   public Set<String> deadLetters(Namespace namespace, Collection<String> keys) {
     return letters.versions(namespace, keys).keySet();
+  }
+
+  @Override
+  public boolean isBehind(Namespace namespace) {
+    SuspendedTables suspended = new SuspendedTables(database.dialect(), pipeline, false);
+    return database.read(
+        "reading the suspended tables from",
+        connection -> suspended.isStored(connection, namespace));
   }
 
   /** Returns the collection's table; empty if it is missing or lacks Millrace's columns. */

@@ -67,6 +67,18 @@ final class StateTable {
     return read(connection, "");
   }
 
+  /** Whether this term is the newest. Does not read the checkpoint, which can be large. */
+  boolean hasTerm(Connection connection, Term term) throws SQLException {
+    try (PreparedStatement select =
+        prepare(connection, "SELECT 1 FROM %s WHERE pipeline = ? AND term = ?")) {
+      select.setString(1, pipeline);
+      select.setLong(2, term.number());
+      try (ResultSet row = select.executeQuery()) {
+        return row.next();
+      }
+    }
+  }
+
   /** As {@link #read}, and nobody else writes the row until this transaction ends. */
   Optional<Stored> readToWrite(Connection connection) throws SQLException {
     return read(connection, dialect.lockingRows());

@@ -62,6 +62,17 @@ final class SuspendedTables extends Suspensions {
             .formatted(table(), dialect.instantType()));
   }
 
+  /** Whether a suspension of the collection is stored. Older schemas have no such table. */
+  boolean isStored(Connection connection, Namespace collection) throws SQLException {
+    String sql =
+        "SELECT 1 FROM %s WHERE pipeline = ? AND database_name = ? AND collection_name = ?"
+            .formatted(table());
+    return dialect.exists(connection, NAME)
+        && !Queries.rows(
+                connection, sql, it -> it, pipeline, collection.database(), collection.collection())
+            .isEmpty();
+  }
+
   void load(Connection connection) throws SQLException {
     String sql =
         "SELECT database_name, collection_name, reason, cluster_time FROM %s WHERE pipeline = ?"

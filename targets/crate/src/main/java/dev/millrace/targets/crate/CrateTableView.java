@@ -13,6 +13,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -32,9 +33,13 @@ final class CrateTableView implements TableView {
   private final Function<RawValue, String> key;
   private final CatalogEntries entries;
   private final DeadLetterTable letters;
+  private final SuspendedTables suspended;
 
-  /** Caches each collection's table until the next listing of its keys begins. */
-  private final Map<Namespace, Optional<Found>> known = new HashMap<>();
+  /**
+   * Caches each collection's table until the next listing of its keys begins. A missing table is
+   * not cached, because the pipeline may create it at any time.
+   */
+  private final Map<Namespace, Found> known = new HashMap<>();
 
   CrateTableView(CrateTarget config, Function<RawValue, String> key, String pipeline) {
     this.client = new CrateClient(config);
@@ -42,6 +47,7 @@ final class CrateTableView implements TableView {
     this.key = key;
     this.entries = new CatalogEntries(client, config.schema());
     this.letters = new CrateDeadLetterStore(client, config.schema(), pipeline);
+    this.suspended = new SuspendedTables(client, config.schema(), pipeline);
   }
 
   /**
@@ -93,6 +99,19 @@ final class CrateTableView implements TableView {
     List<String> keys = new ArrayList<>();
     reply.rows().values().forEach(row -> keys.add(row.get(0).asString()));
     return keys;
+  }
+
+  /** Counts the rows as of the table's last refresh. */
+  @Override
+  public OptionalLong count(Namespace namespace, long most) {
+    return OptionalLong.of(table(namespace).map(this::count).orElse(0L));
+  }
+
+  private long count(Found table) {
+    String sql =
+        "SELECT count(*) FROM %s%s"
+            .formatted(table.quoted(), table.isMarking() ? " WHERE deleted_at IS NULL" : "");
+    return client.run("counting rows of", table.name(), sql).rows().path(0).path(0).asLong(0);
   }
 
   @Override
@@ -154,6 +173,11 @@ final class CrateTableView implements TableView {
     return open;
   }
 
+  @Override
+  public boolean isBehind(Namespace namespace) {
+    return suspended.isStored(namespace);
+  }
+
   private static void inParts(Collection<String> keys, Consumer<List<String>> part) {
     List<String> all = List.copyOf(keys);
     for (int at = 0; at < all.size(); at += KEYS_AT_ONCE) {
@@ -163,7 +187,7 @@ final class CrateTableView implements TableView {
 
   /** Returns the collection's table; empty if it is missing or lacks Millrace's columns. */
   private Optional<Found> table(Namespace namespace) {
-    return known.computeIfAbsent(namespace, this::find);
+    return Optional.ofNullable(known.computeIfAbsent(namespace, it -> find(it).orElse(null)));
   }
 
   private Optional<Found> find(Namespace namespace) {

@@ -66,6 +66,11 @@ public record CrateTarget(
   }
 
   @Override
+  public boolean canBeAudited() {
+    return true;
+  }
+
+  @Override
   public Optional<TableView> tables(String pipeline) {
     return Optional.of(CrateSink.view(this, pipeline));
   }

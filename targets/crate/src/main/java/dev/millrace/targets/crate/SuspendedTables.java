@@ -23,6 +23,7 @@ final class SuspendedTables extends Suspensions {
   private static final String NAME = "millrace_suspended";
 
   private final CrateClient client;
+  private final String schema;
   private final String table;
   private final String pipeline;
 
@@ -31,6 +32,7 @@ final class SuspendedTables extends Suspensions {
 
   SuspendedTables(CrateClient client, String schema, String pipeline) {
     this.client = client;
+    this.schema = schema;
     this.table = CrateTable.quoted(schema, NAME);
     this.pipeline = pipeline;
   }
@@ -59,6 +61,24 @@ final class SuspendedTables extends Suspensions {
           new Suspension(row.get(2).asString(), RowVersion.time(row.get(3).asString())));
     }
     restore(stored);
+  }
+
+  /** Whether a suspension of the collection is stored. A lookup by primary key needs no refresh. */
+  boolean isStored(Namespace collection) {
+    String select =
+        "SELECT 1 FROM %s WHERE pipeline = ? AND database_name = ? AND collection_name = ?"
+            .formatted(table);
+    return TableColumns.of(client, schema, NAME).isPresent()
+        && !client
+            .run(
+                "reading from",
+                NAME,
+                select,
+                pipeline,
+                collection.database(),
+                collection.collection())
+            .rows()
+            .isEmpty();
   }
 
   boolean isLeftOut(Namespace collection) {

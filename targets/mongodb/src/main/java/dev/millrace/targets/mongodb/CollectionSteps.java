@@ -250,6 +250,25 @@ final class CollectionSteps {
     }
   }
 
+  /** Whether one of the recorded steps concerns this source collection, and is not complete. */
+  static boolean isAnyOpen(BsonArray planned, Namespace source, TargetCollections collections) {
+    BsonString name = new BsonString(source.toString());
+    return planned.stream()
+        .map(BsonValue::asDocument)
+        .filter(step -> step.getArray(SOURCES, new BsonArray()).contains(name))
+        .anyMatch(step ->
+            collections
+                .at(namespace(step.getDocument("at")))
+                .filter(it -> it.uuid().equals(step.getBinary("uuid")))
+                .filter(it -> isOpen(step.getString("do").getValue(), it))
+                .isPresent());
+  }
+
+  /** A drop and a rename take the collection from its name. A sweep ends by dropping its ids. */
+  private static boolean isOpen(String step, Held collection) {
+    return step.equals("drop") || step.equals("rename") || collection.touched().isPresent();
+  }
+
   private void rename(Held from, Namespace to) {
     BsonDocument command =
         new BsonDocument("renameCollection", new BsonString(from.at().toString()))

@@ -14,6 +14,8 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
@@ -29,6 +31,9 @@ final class MongoTableView implements TableView {
   private final TargetClient target;
   private final TargetNames names;
   private final WrittenCollections written;
+  private final StateDocument state;
+  private final TargetCollections collections;
+  private final SuspendedCollections suspended;
   private final Namespace letters;
   private final String pipeline;
   private final JsonBuffer json = new JsonBuffer();
@@ -41,6 +46,9 @@ final class MongoTableView implements TableView {
     this.target = new TargetClient(config);
     this.names = new TargetNames(config.namespaces());
     this.written = new WrittenCollections(target, config.database(), pipeline);
+    this.state = new StateDocument(target, MongoSink.states(config), pipeline);
+    this.collections = new TargetCollections(target, names, config.database(), Optional.empty());
+    this.suspended = new SuspendedCollections(target, config.database(), pipeline);
     this.letters = new Namespace(config.database(), DeadLetters.NAME);
     this.pipeline = pipeline;
   }
@@ -95,6 +103,14 @@ final class MongoTableView implements TableView {
   }
 
   @Override
+  public OptionalLong count(Namespace namespace, long most) {
+    return OptionalLong.of(
+        target.answering(
+            "counting documents in",
+            () -> target.collection(names.of(namespace)).estimatedDocumentCount()));
+  }
+
+  @Override
   public void rows(Namespace namespace, Collection<String> keys, Shown shown) {
     BsonArray ids = new BsonArray();
     keys.forEach(key -> ids.add(KeyReader.read(key)));
@@ -133,6 +149,20 @@ final class MongoTableView implements TableView {
               .projection(Projections.include(DeadLetters.ID))
               .forEach(letter -> found.add(letter.getString(DeadLetters.ID).getValue()));
           return found;
+        });
+  }
+
+  /** Looks at the steps first, because a step that fails becomes a suspension. */
+  @Override
+  public boolean isBehind(Namespace namespace) {
+    return target.answering(
+        "reading the state of the pipeline from",
+        () -> {
+          if (CollectionSteps.isAnyOpen(state.endings(), namespace, collections)) {
+            return true;
+          }
+          suspended.load();
+          return suspended.contains(namespace);
         });
   }
 

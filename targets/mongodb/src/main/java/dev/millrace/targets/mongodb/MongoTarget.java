@@ -79,6 +79,11 @@ public record MongoTarget(
   }
 
   @Override
+  public boolean canBeAudited() {
+    return true;
+  }
+
+  @Override
   public Optional<TableView> tables(String pipeline) {
     return Optional.of(MongoSink.view(this, pipeline));
   }

@@ -96,6 +96,13 @@ final class StateDocument {
     }
   }
 
+  /** The steps that follow the last transaction. They stay in the document when they are done. */
+  BsonArray endings() {
+    BsonDocument found =
+        states.find(id()).projection(new BsonDocument(ENDINGS, new BsonInt32(1))).first();
+    return found == null ? new BsonArray() : found.getArray(ENDINGS, new BsonArray());
+  }
+
   private void demandKnown(BsonDocument found) {
     Format.demand(
         "the state of pipeline %s in %s".formatted(pipeline.getValue(), target.name()),

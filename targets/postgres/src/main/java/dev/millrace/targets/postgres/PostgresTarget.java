@@ -85,6 +85,11 @@ public record PostgresTarget(
   }
 
   @Override
+  public boolean canBeAudited() {
+    return true;
+  }
+
+  @Override
   public Optional<TableView> tables(String pipeline) {
     PostgresDatabase database = PostgresDatabase.open(this, pipeline);
     return Optional.of(new SqlTableView(database, tables, database.rowKey(), pipeline));

@@ -112,6 +112,11 @@ public record SqliteTarget(Path file, TableOptions tables)
   }
 
   @Override
+  public boolean canBeAudited() {
+    return true;
+  }
+
+  @Override
   public Optional<TableView> tables(String pipeline) {
     return Optional.of(
         new SqlTableView(SqliteFile.openToRead(file), tables, CanonicalKey::of, pipeline));

@@ -1,0 +1,102 @@
+package dev.millrace.bench.process;
+
+import dev.millrace.client.RunningInstance;
+import dev.millrace.config.HttpConfig;
+import dev.millrace.lab.Folders;
+import dev.millrace.lab.Ports;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.function.Function;
+import tools.jackson.databind.JsonNode;
+
+/** One database and its tables, which {@code ./millrace} fills, verifies, follows and audits. */
+public final class ComparedPipeline implements AutoCloseable {
+  private final Path folder = Files.createTempDirectory("millrace-bench-");
+  private final int port = Ports.free();
+  private final String uri;
+  private final String sink;
+
+  private ComparedPipeline(String uri, Function<Path, String> sink) throws IOException {
+    this.uri = uri;
+    this.sink = sink.apply(folder);
+  }
+
+  public static ComparedPipeline intoSqlite(String uri) throws IOException {
+    return new ComparedPipeline(
+        uri, folder -> "{type: sqlite, file: '%s'}".formatted(folder.resolve("bench.db")));
+  }
+
+  public static ComparedPipeline intoPostgres(String uri, String url, String schema)
+      throws IOException {
+    return new ComparedPipeline(
+        uri, folder -> "{type: postgres, url: '%s', schema: %s}".formatted(url, schema));
+  }
+
+  public Cost snapshot() throws IOException, InterruptedException {
+    return Cost.of(Program.launched(file("only", "false")));
+  }
+
+  /** Fails if a row differs. */
+  public Cost verify() throws IOException, InterruptedException {
+    return Cost.of(Program.launched("verify", file("only", "false")));
+  }
+
+  /**
+   * @param audit the value of this key
+   */
+  public Running follow(String audit) throws IOException {
+    Program program = Program.launched(file("initial", audit));
+    return new Running(program, program.start(), port);
+  }
+
+  /** A process that delivers changes until it is closed. */
+  public record Running(Program program, Process process, int port) implements AutoCloseable {
+    public void demandAlive() throws IOException {
+      program.demandAlive(process);
+    }
+
+    /** The documents and rows that its audit has read. Fails after a false alarm. */
+    public long audited() throws IOException {
+      JsonNode audit =
+          RunningInstance.of(new HttpConfig(HttpConfig.LOOPBACK, port))
+              .pipelines()
+              .orElseThrow(() -> new IOException("Millrace does not answer"))
+              .path(0)
+              .path("audit");
+      if (audit.path("found").asLong(0) > 0) {
+        throw new IOException("the audit has reported a difference:\n" + program.said());
+      }
+      return audit.path("documents").asLong(0) + audit.path("rows").asLong(0);
+    }
+
+    @Override
+    public void close() {
+      try {
+        Jvm.stop(process);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+
+  private Path file(String snapshot, String audit) throws IOException {
+    String yaml =
+        """
+        http: {port: %d}
+        pipelines:
+          - name: bench
+            source: {uri: '%s'}
+            sink: %s
+            snapshot: %s
+            audit: %s
+        """
+            .formatted(port, uri, sink, snapshot, audit);
+    return Files.writeString(folder.resolve("millrace.yaml"), yaml);
+  }
+
+  @Override
+  public void close() throws IOException {
+    Folders.delete(folder);
+  }
+}

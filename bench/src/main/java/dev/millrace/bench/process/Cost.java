@@ -1,0 +1,25 @@
+package dev.millrace.bench.process;
+
+import java.io.IOException;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * What a whole process took.
+ *
+ * @param bytes the most that it had in memory
+ */
+public record Cost(double seconds, long bytes) {
+  /** Runs a program to its end, which must be a success. */
+  static Cost of(Program program) throws IOException, InterruptedException {
+    long start = System.nanoTime();
+    Process process = program.start();
+    long bytes = 0;
+    while (!process.waitFor(20, TimeUnit.MILLISECONDS)) {
+      bytes = Math.max(bytes, ProcStat.peakBytes(process.pid()));
+    }
+    if (process.exitValue() != 0) {
+      throw new IOException("Millrace failed:\n" + program.said());
+    }
+    return new Cost((System.nanoTime() - start) / 1e9, bytes);
+  }
+}

@@ -1,0 +1,40 @@
+package dev.millrace.cli.status;
+
+import dev.millrace.cli.common.Table;
+import java.io.PrintStream;
+import java.util.ArrayList;
+import java.util.List;
+import tools.jackson.databind.JsonNode;
+
+/** Prints what the audit of a running pipeline knows of each collection. */
+final class AuditStatus {
+  private AuditStatus() {}
+
+  /** Prints nothing for a pipeline without an audit. */
+  static void print(JsonNode pipeline, PrintStream out) {
+    JsonNode audit = pipeline.path("audit");
+    if (!audit.isObject()) {
+      return;
+    }
+    String name = pipeline.path("name").asString("");
+    out.println();
+    out.println("audit of pipeline %s: %s".formatted(name, audit.path("summary").asString("")));
+    List<List<String>> rows = new ArrayList<>(List.of(List.of("COLLECTION", "AUDIT")));
+    List<String> notes = new ArrayList<>(List.of(audit.path("error").asString("")));
+    for (JsonNode one : audit.path("collections").values()) {
+      String collection = one.path("name").asString("");
+      rows.add(List.of(collection, one.path("summary").asString("")));
+      String detail = one.path("detail").asString("");
+      notes.add(detail.isEmpty() ? "" : collection + ": " + detail);
+    }
+    if (audit.path("verdict").asString("").equals("different")) {
+      notes.add(
+          "the web page lists the rows that differ; `millrace verify %s --repair -f FILE` repairs them"
+              .formatted(name));
+    }
+    if (rows.size() > 1) {
+      Table.print(rows, out);
+    }
+    notes.stream().filter(note -> !note.isEmpty()).forEach(out::println);
+  }
+}

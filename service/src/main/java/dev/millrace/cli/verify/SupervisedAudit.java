@@ -1,0 +1,108 @@
+package dev.millrace.cli.verify;
+
+import dev.millrace.config.AuditConfig;
+import dev.millrace.config.PipelineConfig;
+import dev.millrace.engine.CopyRequest;
+import dev.millrace.engine.CopyView;
+import dev.millrace.engine.PipelineState;
+import dev.millrace.engine.Supervisor;
+import dev.millrace.model.Namespace;
+import dev.millrace.model.Operation;
+import dev.millrace.model.Term;
+import dev.millrace.source.internal.ScanLimiter;
+import dev.millrace.verify.VerificationParts;
+import dev.millrace.verify.audit.Audit;
+import dev.millrace.verify.audit.AuditSettings;
+import dev.millrace.verify.audit.AuditedPipeline;
+import dev.millrace.wiring.Wiring;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import org.bson.BsonValue;
+
+/** Connects an audit to a pipeline of this process. */
+public final class SupervisedAudit implements AuditedPipeline {
+  /** Without one of these, rows stay whose documents no longer exist. */
+  private static final Set<Operation> REMOVING_ROWS =
+      Set.of(Operation.DROP, Operation.RENAME, Operation.DROP_DATABASE);
+
+  private final PipelineConfig config;
+  private final Wiring wiring;
+  private final ScanLimiter limiter;
+  private final Supervisor supervisor;
+
+  private SupervisedAudit(
+      PipelineConfig config, Wiring wiring, ScanLimiter limiter, Supervisor supervisor) {
+    this.config = config;
+    this.wiring = wiring;
+    this.limiter = limiter;
+    this.supervisor = supervisor;
+  }
+
+  /**
+   * Returns the pipeline's audit, not started yet; empty if its configuration has none.
+   *
+   * @param limiter the pipeline's, so that audit and snapshots together keep the scan limit
+   */
+  public static Optional<Audit> of(
+      PipelineConfig config, Wiring wiring, ScanLimiter limiter, Supervisor supervisor) {
+    return config
+        .audit()
+        .map(it ->
+            new Audit(
+                new SupervisedAudit(config, wiring, limiter, supervisor), settings(it, config)));
+  }
+
+  private static AuditSettings settings(AuditConfig audit, PipelineConfig pipeline) {
+    return new AuditSettings(
+        audit.rate(),
+        audit.interval(),
+        audit.maxLag(),
+        audit.repair(),
+        audit.maxDeletes(),
+        pipeline.source().operations().containsAll(REMOVING_ROWS),
+        pipeline.source().subset().isFiltering());
+  }
+
+  @Override
+  public String name() {
+    return config.name();
+  }
+
+  @Override
+  public Optional<Term> runningTerm() {
+    return supervisor.state() instanceof PipelineState.Running(Term term)
+        ? Optional.of(term)
+        : Optional.empty();
+  }
+
+  @Override
+  public boolean isElsewhere() {
+    return supervisor.state() instanceof PipelineState.Waiting;
+  }
+
+  @Override
+  public long lagSeconds() {
+    return supervisor.metrics().lagSeconds();
+  }
+
+  @Override
+  public Set<Namespace> incomplete() {
+    return supervisor.copy().collections().stream()
+        .filter(it -> it.status().isPending() || it.suspended())
+        .map(CopyView.Collection::namespace)
+        .collect(Collectors.toSet());
+  }
+
+  @Override
+  public VerificationParts connect() {
+    return Comparison.parts(wiring, config, limiter, stored -> runningTerm().isPresent());
+  }
+
+  @Override
+  public CompletableFuture<Void> refresh(Namespace collection, List<BsonValue> ids) {
+    return supervisor.request(new CopyRequest.Renew(collection, ids));
+  }
+}

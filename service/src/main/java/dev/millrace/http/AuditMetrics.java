@@ -1,0 +1,77 @@
+package dev.millrace.http;
+
+import dev.millrace.verify.audit.AuditView;
+import dev.millrace.verify.audit.AuditView.State;
+import dev.millrace.verify.audit.AuditView.Verdict;
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.function.ToDoubleFunction;
+
+/** The metrics of audits. A pipeline without an audit has none of them. */
+final class AuditMetrics {
+  private final MeterRegistry registry;
+  private final PipelineHandle pipeline;
+
+  private AuditMetrics(MeterRegistry registry, PipelineHandle pipeline) {
+    this.registry = registry;
+    this.pipeline = pipeline;
+  }
+
+  static void register(MeterRegistry registry, PipelineHandle pipeline) {
+    if (pipeline.audit().isPresent()) {
+      new AuditMetrics(registry, pipeline).register();
+    }
+  }
+
+  private void register() {
+    counter(
+        "documents",
+        "Documents that the audit has compared with their rows",
+        it -> it.totals().documents());
+    counter("found", "Differences that the audit has confirmed", it -> it.totals().found());
+    counter("repaired", "Rows that the audit has repaired", it -> it.totals().repaired());
+    gauge("differences", "Rows that are known to differ from the source", AuditView::differing);
+    gauge(
+        "decisions",
+        "Collections in which a repair would delete so many rows that a person must decide",
+        it -> it.count(Verdict.DECISION));
+    gauge(
+        "errors",
+        "Collections that the audit cannot compare, plus 1 if it fails as a whole",
+        it -> it.count(Verdict.FAILED) + (it.error().isEmpty() ? 0 : 1));
+    gauge(
+        "age.seconds",
+        "Seconds since the last complete pass over the collection that has waited longest",
+        AuditMetrics::age);
+  }
+
+  /** A collection that was never checked counts from the start of the audit. */
+  private static double age(AuditView audit) {
+    if (audit.state() == State.WAITING) {
+      return Double.NaN;
+    }
+    Instant now = Instant.now();
+    return audit.collections().stream()
+        .filter(it -> it.verdict() != Verdict.INCOMPLETE)
+        .mapToLong(it -> Duration.between(it.checked().orElse(audit.started()), now).toSeconds())
+        .max()
+        .orElse(0);
+  }
+
+  private void counter(String name, String what, ToDoubleFunction<AuditView> figure) {
+    FunctionCounter.builder("millrace.audit." + name, pipeline, of(figure))
+        .description(what)
+        .tag("pipeline", pipeline.name())
+        .register(registry);
+  }
+
+  private void gauge(String name, String what, ToDoubleFunction<AuditView> figure) {
+    Metrics.gauge(registry, pipeline, "audit." + name, what, of(figure));
+  }
+
+  private static ToDoubleFunction<PipelineHandle> of(ToDoubleFunction<AuditView> figure) {
+    return it -> it.audit().map(figure::applyAsDouble).orElse(Double.NaN);
+  }
+}

@@ -1,0 +1,59 @@
+package dev.millrace.http;
+
+import io.javalin.config.RoutesConfig;
+import io.javalin.http.Context;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * The path of the audit. As for dead letters, anyone may read the {@code _id}s. Names of fields are
+ * content of a document, and have its guard.
+ */
+final class AuditPaths {
+  private static final int NOT_FOUND = 404;
+  private static final int USUAL = 100;
+  private static final int MOST = 10_000;
+
+  private final List<PipelineHandle> watched;
+  private final DocumentGuard guard;
+
+  AuditPaths(List<PipelineHandle> watched, DocumentGuard guard) {
+    this.watched = watched;
+    this.guard = guard;
+  }
+
+  void addTo(RoutesConfig routes) {
+    routes.get("/api/pipelines/{name}/audit", this::audit);
+  }
+
+  private void audit(Context context) {
+    String name = context.pathParam("name");
+    Optional<PipelineHandle> pipeline = PipelineHandle.named(watched, name);
+    if (pipeline.isEmpty()) {
+      Json.answer(context, ChangeAnswer.noPipeline(name));
+      return;
+    }
+    pipeline
+        .get()
+        .audit()
+        .ifPresentOrElse(
+            audit ->
+                Json.answer(
+                    context,
+                    new AuditViews(audit, Instant.now())
+                        .details(
+                            Objects.requireNonNullElse(context.queryParam("search"), ""),
+                            PagePaths.number(context, "limit", USUAL, MOST),
+                            guard.refusal(context).isEmpty())),
+            () ->
+                Json.answer(
+                    context,
+                    new ChangeAnswer(
+                        NOT_FOUND,
+                        RequestBody.FAULT,
+                        "pipeline %s has no audit: add `audit: true` to it, and run `millrace reload`"
+                            .formatted(name))));
+  }
+}

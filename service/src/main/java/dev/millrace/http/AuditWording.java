@@ -1,0 +1,112 @@
+package dev.millrace.http;
+
+import dev.millrace.verify.audit.AuditView;
+import dev.millrace.verify.audit.AuditView.Verdict;
+import dev.millrace.verify.audit.CollectionAudit;
+import dev.millrace.verify.audit.Tally;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/** The sentences in which {@code status} and the web page report the audit. */
+record AuditWording(AuditView audit, Instant now) {
+  private static final long MINUTE = 60;
+  private static final long HOUR = 60 * MINUTE;
+  private static final long DAY = 24 * HOUR;
+
+  /** Such as "equal to the source, checked 12 minutes ago". */
+  String of(AuditView.Collection collection) {
+    String checked = collection.checked().map(it -> ", checked " + ago(it)).orElse("");
+    return switch (collection.verdict()) {
+      case DECISION, DIFFERENT -> differ(collection.differing()) + checked;
+      case FAILED -> "cannot be compared";
+      case UNDECIDED -> undecided(collection) + checked;
+      case INCOMPLETE -> "not checked, because its snapshot is not complete";
+      case UNCHECKED -> "not checked yet" + progress(collection);
+      case EQUAL -> equal() + checked;
+    };
+  }
+
+  /** The same for all collections together. */
+  String ofAll() {
+    List<String> parts = new ArrayList<>();
+    long equal = audit.count(Verdict.EQUAL);
+    int all = audit.collections().size();
+    if (audit.differing() > 0) {
+      parts.add(differ(audit.differing()));
+    }
+    if (all > 0 && equal == all) {
+      Instant oldest =
+          audit.collections().stream()
+              .flatMap(it -> it.checked().stream())
+              .min(Comparator.naturalOrder())
+              .orElseThrow();
+      parts.add("%s, checked %s".formatted(equal(), ago(oldest)));
+    } else if (all > 0) {
+      parts.add("%s of %s %s".formatted(number(equal), some(all, "collection"), equal()));
+    }
+    switch (audit.state()) {
+      case WAITING -> parts.add("waits until this instance runs the pipeline");
+      case GIVING_WAY -> parts.add("waits until the pipeline has caught up");
+      case FAILING -> parts.add("fails, and tries again");
+      case RUNNING -> {}
+    }
+    return parts.isEmpty() ? "no collection to compare yet" : String.join("; ", parts);
+  }
+
+  private String equal() {
+    return audit.findsExtraRows()
+        ? "equal to the source"
+        : "equal to the source, apart from rows that are kept without a document";
+  }
+
+  private static String differ(long rows) {
+    return some(rows, "row") + (rows == 1 ? " differs" : " differ") + " from the source";
+  }
+
+  private static String undecided(AuditView.Collection collection) {
+    Tally tally = collection.audit().flatMap(CollectionAudit::last).orElseThrow().tally();
+    List<String> parts = new ArrayList<>();
+    if (tally.deadLetters() > 0) {
+      parts.add(some(tally.deadLetters(), "dead letter"));
+    }
+    if (tally.undecided() > 0) {
+      parts.add(some(tally.undecided(), "row") + " that could not be compared");
+    }
+    return "no difference except " + String.join(" and ", parts);
+  }
+
+  private static String progress(AuditView.Collection collection) {
+    Optional<CollectionAudit.Pass> pass = collection.audit().flatMap(CollectionAudit::pass);
+    long total = collection.estimated();
+    if (pass.isEmpty() || total <= 0) {
+      return "";
+    }
+    // A pass reads each document, and then the key of each row.
+    long read = pass.get().tally().documents() + pass.get().tally().rows();
+    return " (%d %% compared)".formatted(Math.min(99, 100 * read / (2 * total)));
+  }
+
+  private String ago(Instant then) {
+    long seconds = Math.max(0, Duration.between(then, now).toSeconds());
+    if (seconds < 2 * MINUTE) {
+      return some(seconds, "second") + " ago";
+    }
+    if (seconds < 2 * HOUR) {
+      return some(seconds / MINUTE, "minute") + " ago";
+    }
+    return (seconds < 2 * DAY ? some(seconds / HOUR, "hour") : some(seconds / DAY, "day")) + " ago";
+  }
+
+  private static String some(long count, String noun) {
+    return number(count) + " " + noun + (count == 1 ? "" : "s");
+  }
+
+  private static String number(long number) {
+    return String.format(Locale.ROOT, "%,d", number);
+  }
+}

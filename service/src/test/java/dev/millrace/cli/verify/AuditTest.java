@@ -1,0 +1,379 @@
+package dev.millrace.cli.verify;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.mongodb.MongoNamespace;
+import com.mongodb.client.MongoCollection;
+import com.mongodb.client.MongoDatabase;
+import com.mongodb.client.model.Aggregates;
+import com.mongodb.client.model.Filters;
+import com.mongodb.client.model.Updates;
+import dev.millrace.cli.Ran;
+import dev.millrace.cli.run.RunningProgram;
+import dev.millrace.config.ConfigReader;
+import dev.millrace.config.ConfigResult;
+import dev.millrace.lab.CollectionWorkload;
+import dev.millrace.lab.Lab;
+import dev.millrace.lab.Ports;
+import dev.millrace.testing.NeedsServers;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.bson.BsonDocument;
+import org.bson.Document;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/** The audit of a running pipeline, as its user sees it. */
+@NeedsServers
+class AuditTest {
+  private static final String CRATEDB = "CRATEDB_URL";
+  private static final String TOKEN = "hunter2";
+  private static final String QUICK = "rate: 100000, interval: 200ms";
+  private static final int DOCUMENTS = 300;
+
+  private final String database = Lab.freshName("audit");
+  private final MongoDatabase source = Lab.mongo().client().getDatabase(database);
+  private final MongoCollection<Document> orders = source.getCollection("orders");
+  private final int port = Ports.free();
+  private final HttpClient http = HttpClient.newHttpClient();
+  private final List<AutoCloseable> opened = new ArrayList<>();
+  @TempDir Path folder;
+
+  @BeforeEach
+  void fill() {
+    orders.insertMany(IntStream.range(0, DOCUMENTS).mapToObj(AuditTest::order).toList());
+  }
+
+  private static Document order(int id) {
+    return new Document("_id", id)
+        .append("n", id)
+        .append("email", "user" + id + "@example.org")
+        .append("items", List.of(new Document("sku", "a"), new Document("sku", "b")));
+  }
+
+  @AfterEach
+  void drop() throws Exception {
+    for (AutoCloseable each : opened.reversed()) {
+      each.close();
+    }
+    http.close();
+    source.drop();
+  }
+
+  @Test
+  void reportsDifferencesEverywhereUntilAPersonRepairsThem() throws Exception {
+    start("", sqlite(", collections: {orders: {child_tables: [items]}}"), QUICK);
+    awaitVerdict("orders", "equal");
+    assertThat(command("status").out())
+        .containsPattern(database + "\\.orders +equal to the source, checked \\d+ seconds? ago");
+
+    sql(
+        "DELETE FROM orders WHERE id = '1'",
+        "DELETE FROM orders__items WHERE parent_id = '1'",
+        "UPDATE orders SET document = json_set(document, '$.email', 'x'), n = -1 WHERE id = '2'",
+        "UPDATE orders__items SET sku = 'x' WHERE parent_id = '3'",
+        "INSERT INTO orders (id, document, version) VALUES ('1000', '{}', '')");
+    await().until(() -> audit().path("differing").asInt() == 4);
+
+    assertThat(lines(audit().path("differences")))
+        .containsExactlyInAnyOrder(
+            "missing 1 []",
+            "different 2 [\"column n\",\"email\"]",
+            "different 3 [\"child table of items\"]",
+            "extra 1000 []");
+    assertThat(get("/api/pipelines/rows/audit", ""))
+        .as("without the token")
+        .contains("\"id\":\"2\"", "\"fields_hidden\":true")
+        .doesNotContain("email", "items");
+    assertThat(get("/api/pipelines", "")).doesNotContain("email");
+    assertThat(get("/metrics", ""))
+        .contains(
+            "millrace_audit_differences{pipeline=\"rows\"} 4.0",
+            "millrace_audit_found_total{pipeline=\"rows\"} 4.0",
+            "millrace_audit_repaired_total{pipeline=\"rows\"} 0.0");
+    assertThat(command("status").out())
+        .contains("4 rows differ from the source", "`millrace verify rows --repair -f FILE`");
+    assertThat(number("SELECT n FROM orders WHERE id = '2'")).isEqualTo(-1);
+
+    assertThat(command("verify", "--repair").code()).isZero();
+    awaitVerdict("orders", "equal");
+  }
+
+  @Test
+  void aPersonDecidesIfVeryManyRowsWouldBeDeleted() throws Exception {
+    start("", sqlite(""), QUICK + ", repair: true, max_deletes: 10");
+    awaitVerdict("orders", "equal");
+
+    sql(
+        "INSERT INTO orders (id, document, version) SELECT n + 1000, document, version FROM orders WHERE n < 11",
+        "DELETE FROM orders WHERE id = '20'");
+    awaitVerdict("orders", "decision");
+    awaitPasses();
+
+    await().until(() -> number("SELECT count(*) FROM orders") == DOCUMENTS + 11);
+    assertThat(command("status").out())
+        .contains("would DELETE 11 rows of " + database + ".orders", "verify rows --repair");
+    assertThat(get("/metrics", "")).contains("millrace_audit_decisions{pipeline=\"rows\"} 1.0");
+
+    assertThat(command("verify", "--repair").code()).isZero();
+    awaitVerdict("orders", "equal");
+    assertThat(number("SELECT count(*) FROM orders")).isEqualTo(DOCUMENTS);
+  }
+
+  @Test
+  void raisesNoAlarmWhileThePipelineDoesItsWork() throws Exception {
+    start(
+        ", filter: {$expr: {$ne: [$n, 7]}}, private: {mask: [email]}",
+        sqlite(", soft_deletes: true"),
+        QUICK);
+    awaitVerdict("orders", "equal");
+    CollectionWorkload busy =
+        CollectionWorkload.open(
+            source.getCollection("busy", BsonDocument.class),
+            new CollectionWorkload.Settings(1, 200, 0, 400, 20, false));
+    CompletableFuture<Void> writes = busy.start();
+    opened.add(busy::stop);
+
+    sql(
+        "CREATE TRIGGER picky BEFORE INSERT ON orders WHEN NEW.n = -5 BEGIN SELECT RAISE(ABORT, 'no'); END");
+    orders.insertOne(order(-5));
+    orders.deleteMany(Filters.gt("_id", 250));
+    orders.updateOne(Filters.eq("_id", 8), Updates.set("n", 7));
+    awaitVerdict("orders", "undecided");
+    assertThat(collection("orders").path("summary").asString())
+        .startsWith("no difference except 1 dead letter, checked");
+    sql("DROP TRIGGER picky");
+    assertThat(command("deadletters", "replay", "--all").code()).isZero();
+
+    orders.aggregate(List.of(Aggregates.limit(100), Aggregates.out("orders"))).toCollection();
+    orders.renameCollection(new MongoNamespace(database, "archive"));
+    orders.insertOne(order(1));
+    awaitVerdict("archive", "equal");
+    assertThat(command("pause", "archive").code()).isZero();
+    assertThat(command("snapshot", "archive").code()).isZero();
+    awaitVerdict("archive", "incomplete");
+    assertThat(command("resume").code()).isZero();
+    awaitVerdict("archive", "equal");
+    awaitPasses();
+
+    busy.stop();
+    writes.join();
+    await().until(() -> audit().path("verdict").asString().equals("equal"));
+    assertThat(audit().path("found").asInt()).as(audit().toString()).isZero();
+  }
+
+  @Test
+  void anAuditThatCannotSaveItsProgressContinuesAndSoDoesDelivery() throws Exception {
+    start("", sqlite(""), QUICK);
+    awaitVerdict("orders", "equal");
+    await().ignoreExceptions().until(() -> number("SELECT count(*) FROM millrace_audit") == 1);
+
+    sql("ALTER TABLE millrace_audit RENAME COLUMN state TO other");
+    await().until(() -> !audit().path("error").asString().isEmpty());
+    sql("DELETE FROM orders WHERE id = '1'");
+    orders.insertOne(order(DOCUMENTS));
+
+    awaitVerdict("orders", "different");
+    await().until(() -> number("SELECT max(n) FROM orders") == DOCUMENTS);
+    assertThat(get("/metrics", ""))
+        .contains(
+            "millrace_audit_errors{pipeline=\"rows\"} 1.0",
+            "millrace_restarts_total{pipeline=\"rows\"} 0.0");
+    sql("ALTER TABLE millrace_audit RENAME COLUMN other TO state");
+    await().until(() -> audit().path("error").asString().isEmpty());
+  }
+
+  @Test
+  void repairsAMongoDbTargetAndKeepsItsResultsOverARestart() throws Exception {
+    String sink =
+        "{type: mongodb, uri: \"%s\", namespaces: {%s: %2$s_kept}, database: %2$s_own}"
+            .formatted(Lab.mongo().uri(), database);
+    MongoCollection<Document> kept =
+        Lab.mongo().client().getDatabase(database + "_kept").getCollection("orders");
+    RunningProgram first = start("", sink, QUICK + ", repair: true");
+    awaitVerdict("orders", "equal");
+
+    kept.deleteOne(Filters.eq("_id", 1));
+    kept.updateOne(Filters.eq("_id", 2), Updates.unset("email"));
+    kept.insertOne(new Document("_id", "stranger"));
+    awaitRepairs("missing 1 []", "different 2 [\"email\"]", "extra stranger []");
+    assertThat(kept.find().sort(new Document("_id", 1))).containsExactlyElementsOf(orders.find());
+
+    awaitPasses();
+    first.close();
+    start("", sink, "rate: 1");
+    awaitRepairs("missing 1 []", "different 2 [\"email\"]", "extra stranger []");
+    assertThat(collection("orders").path("verdict").asString()).isEqualTo("equal");
+  }
+
+  @Test
+  @EnabledIfEnvironmentVariable(
+      named = CRATEDB,
+      matches = ".+",
+      disabledReason = "needs a CrateDB: CRATEDB_URL=http://localhost:4200")
+  void repairsCrateDbAndDoesNotReplicateItsOwnProgress() throws Exception {
+    // A CrateDB outlives the test, and may have tables of one that was killed.
+    String schema = "audit_" + UUID.randomUUID().toString().replace("-", "");
+    opened.add(() -> {
+      for (JsonNode table : crate(schema, "SHOW TABLES FROM " + schema).path("rows")) {
+        crate(schema, "DROP TABLE \"%s\"".formatted(table.get(0).asString()));
+      }
+    });
+    start(
+        "",
+        "{type: crate, url: \"%s\", schema: %s}".formatted(System.getenv(CRATEDB), schema),
+        QUICK + ", repair: true");
+    awaitVerdict("orders", "equal");
+
+    crate(schema, "DELETE FROM orders WHERE oid = '1'");
+    crate(schema, "UPDATE orders SET data['email'] = 'x' WHERE oid = '2'");
+    crate(schema, "INSERT INTO orders (oid, data, version) VALUES ('1000', {n = 1}, '')");
+
+    awaitRepairs("missing 1 []", "different 2 [\"email\"]", "extra 1000 []");
+    assertThat(audit().path("collection_count").asInt()).isEqualTo(1);
+    assertThat(source.getCollection("cs_resume_tokens").distinct("_id", String.class))
+        .containsExactlyInAnyOrder("rows", "audit/rows/" + database + ".orders");
+  }
+
+  private JsonNode crate(String schema, String sql) throws Exception {
+    HttpResponse<String> answer =
+        http.send(
+            HttpRequest.newBuilder(URI.create(System.getenv(CRATEDB)).resolve("/_sql"))
+                .header("Content-Type", "application/json")
+                .header("Default-Schema", schema)
+                .POST(HttpRequest.BodyPublishers.ofString(new Document("stmt", sql).toJson()))
+                .build(),
+            HttpResponse.BodyHandlers.ofString());
+    assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
+    return JsonMapper.shared().readTree(answer.body());
+  }
+
+  private String sqlite(String more) {
+    return "{type: sqlite, file: %s%s}".formatted(folder.resolve("rows.db"), more);
+  }
+
+  private Path file() {
+    return folder.resolve("millrace.yaml");
+  }
+
+  private RunningProgram start(String moreSource, String sink, String audit) throws IOException {
+    Files.writeString(
+        file(),
+        """
+        http: {port: %d, token: %s}
+        pipelines:
+          - name: rows
+            source: {uri: "%s"%s}
+            sink: %s
+            audit: {%s}
+        """
+            .formatted(port, TOKEN, Lab.mongo().uri(database), moreSource, sink, audit));
+    ConfigResult read = new ConfigReader(Map.of()).file(file());
+    assertThat(read).isInstanceOf(ConfigResult.Valid.class);
+    RunningProgram running = RunningProgram.start(((ConfigResult.Valid) read).config());
+    opened.add(running);
+    return running;
+  }
+
+  private Ran command(String... line) {
+    return Ran.of(List.of(line), file().toString());
+  }
+
+  private String get(String path, String token) throws Exception {
+    HttpRequest.Builder request =
+        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path));
+    if (!token.isEmpty()) {
+      request.header("Authorization", "Bearer " + token);
+    }
+    return http.send(request.build(), HttpResponse.BodyHandlers.ofString()).body();
+  }
+
+  private JsonNode audit() throws Exception {
+    return JsonMapper.shared().readTree(get("/api/pipelines/rows/audit", TOKEN));
+  }
+
+  private JsonNode collection(String name) throws Exception {
+    return audit().path("collections").values().stream()
+        .filter(it -> it.path("name").asString().equals(database + "." + name))
+        .findFirst()
+        .orElse(JsonMapper.shared().missingNode());
+  }
+
+  private void awaitVerdict(String name, String verdict) {
+    await()
+        .ignoreExceptionsInstanceOf(IOException.class)
+        .untilAsserted(() ->
+            assertThat(collection(name).path("verdict").asString(""))
+                .as(audit().toString())
+                .isEqualTo(verdict));
+  }
+
+  /** Waits until a whole pass has begun and ended. */
+  private void awaitPasses() throws Exception {
+    long before = audit().path("documents").asLong();
+    await().until(() -> audit().path("documents").asLong() > before + 2 * DOCUMENTS);
+  }
+
+  private void awaitRepairs(String... expected) {
+    await()
+        .ignoreExceptionsInstanceOf(IOException.class)
+        .untilAsserted(
+            () -> assertThat(lines(audit().path("repairs"))).containsExactlyInAnyOrder(expected));
+  }
+
+  private static List<String> lines(JsonNode rows) {
+    return rows.values().stream()
+        .map(it ->
+            "%s %s %s"
+                .formatted(it.path("how").asString(), it.path("id").asString(), it.path("fields")))
+        .toList();
+  }
+
+  private Connection connect() throws SQLException {
+    return DriverManager.getConnection(
+        "jdbc:sqlite:" + folder.resolve("rows.db") + "?busy_timeout=60000");
+  }
+
+  /** In one transaction. */
+  private void sql(String... statements) throws SQLException {
+    try (Connection connection = connect();
+        Statement statement = connection.createStatement()) {
+      statement.execute("BEGIN IMMEDIATE");
+      for (String each : statements) {
+        statement.execute(each);
+      }
+      statement.execute("COMMIT");
+    }
+  }
+
+  private long number(String query) throws SQLException {
+    try (Connection connection = connect();
+        Statement statement = connection.createStatement();
+        ResultSet row = statement.executeQuery(query)) {
+      row.next();
+      return row.getLong(1);
+    }
+  }
+}

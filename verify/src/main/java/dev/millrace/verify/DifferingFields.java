@@ -1,0 +1,106 @@
+package dev.millrace.verify;
+
+import dev.millrace.model.Namespace;
+import dev.millrace.table.TableView;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeSet;
+import org.bson.BsonValue;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * Names the fields in which rows differ from their documents. Only top-level fields are named,
+ * because deeper names are often data, such as the keys of a map.
+ */
+final class DifferingFields {
+  /** Few, because a document can have a million fields. */
+  private static final int ROWS_AT_ONCE = 20;
+
+  private static final int MOST_NAMES = 10;
+  private static final int LONGEST_NAME = 100;
+
+  /** The fields under which a {@link TableView} shows columns and child tables. */
+  private static final String COLUMNS = "$columns";
+
+  private static final String CHILD_ROWS = "$rows of ";
+
+  private final TableView tables;
+  private final Lookup lookup;
+  private final DocumentComparer documents;
+
+  DifferingFields(TableView tables, Lookup lookup) {
+    this.tables = tables;
+    this.lookup = lookup;
+    this.documents = new DocumentComparer(tables);
+  }
+
+  /**
+   * Returns the first names for each key. A row that is missing or has no valid JSON has none.
+   *
+   * @param ids the {@code _id}s by their rows' keys
+   * @param after documents are read as of this cluster time or later
+   */
+  Map<String, List<String>> of(Namespace namespace, Map<String, BsonValue> ids, long after) {
+    Map<String, List<String>> names = new HashMap<>();
+    List<String> all = List.copyOf(ids.keySet());
+    for (int at = 0; at < all.size(); at += ROWS_AT_ONCE) {
+      List<String> keys = all.subList(at, Math.min(all.size(), at + ROWS_AT_ONCE));
+      Map<String, Map<String, String>> wanted = new HashMap<>();
+      lookup.find(
+          namespace,
+          keys.stream().map(ids::get).toList(),
+          false,
+          after,
+          row ->
+              wanted.put(
+                  tables.key(row.id()), hashes(documents.expected(namespace, row.document()))));
+      tables.rows(
+          namespace,
+          keys,
+          (key, json, version) ->
+              names.put(key, between(wanted.getOrDefault(key, Map.of()), hashes(json))));
+    }
+    return names;
+  }
+
+  static List<String> between(Map<String, String> document, Map<String, String> row) {
+    if (document.isEmpty() || row.isEmpty()) {
+      return List.of();
+    }
+    TreeSet<String> all = new TreeSet<>(document.keySet());
+    all.addAll(row.keySet());
+    return all.stream()
+        .filter(name -> !Objects.equals(document.get(name), row.get(name)))
+        .limit(MOST_NAMES)
+        .map(name -> name.length() <= LONGEST_NAME ? name : name.substring(0, LONGEST_NAME) + "…")
+        .toList();
+  }
+
+  /** The hash of each field, column and child table, by its name for people. */
+  static Map<String, String> hashes(byte @Nullable [] json) {
+    JsonNode row = json == null ? null : JsonValue.parse(json);
+    Map<String, String> hashes = new HashMap<>();
+    if (row == null) {
+      return hashes;
+    }
+    for (Map.Entry<String, JsonNode> field : row.properties()) {
+      String name = field.getKey();
+      if (name.equals(COLUMNS)) {
+        field
+            .getValue()
+            .properties()
+            .forEach(it -> hashes.put("column " + it.getKey(), JsonValue.hash(it.getValue())));
+      } else {
+        hashes.put(
+            name.startsWith(CHILD_ROWS)
+                ? "child table of " + name.substring(CHILD_ROWS.length())
+                : name,
+            JsonValue.hash(field.getValue()));
+      }
+    }
+    return hashes;
+  }
+}

@@ -1,0 +1,238 @@
+package dev.millrace.verify;
+
+import dev.millrace.checkpoint.CheckpointStore.Stored;
+import dev.millrace.model.Checkpoint;
+import dev.millrace.model.CollectionCopy;
+import dev.millrace.model.CopyState;
+import dev.millrace.model.Failure;
+import dev.millrace.model.MillraceException;
+import dev.millrace.model.Namespace;
+import dev.millrace.model.Term;
+import dev.millrace.source.CopySource;
+import dev.millrace.source.CopySource.Chunk;
+import dev.millrace.source.CopySource.Listing;
+import dev.millrace.source.CopySource.Outcome;
+import dev.millrace.source.CopySource.Span;
+import dev.millrace.table.TableView;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeSet;
+import org.bson.BsonValue;
+
+/**
+ * The steps of a {@link Verification}, for a caller that takes them one range at a time and can
+ * continue later. For one thread.
+ */
+public final class RangeComparison implements AutoCloseable {
+  private final VerificationParts parts;
+  private final TableView tables;
+  private final boolean extras;
+  private final Duration wait;
+  private final CopyState.Edits edits;
+  private final CopySource source;
+  private final Lookup lookup;
+
+  /**
+   * The replicated collections.
+   *
+   * @param incomplete those whose snapshot is not complete
+   */
+  public record Collections(List<ComparedCollection> complete, Set<Namespace> incomplete) {}
+
+  /**
+   * One compared range.
+   *
+   * @param read the number of documents or rows in it
+   * @param unreadable how many of them have an {@code _id} that cannot be queried
+   * @param suspects the rows that seem to differ, with their {@code _id}s
+   * @param next empty after the last range of the collection
+   */
+  public record Range(
+      int read, long unreadable, Map<RowId, BsonValue> suspects, Optional<Place> next) {}
+
+  /**
+   * Opens the source. The caller closes the parts.
+   *
+   * @param drops whether dropping a collection deletes its rows
+   * @param wait how long to recheck rows that keep changing
+   */
+  public RangeComparison(VerificationParts parts, boolean drops, Duration wait) {
+    this.parts = parts;
+    this.tables = parts.tables();
+    this.extras = drops && !tables.keepsDropped();
+    this.wait = wait;
+    this.edits = Verification.checkpoint(parts).copy().edits();
+    this.source = parts.opener().copying(edits);
+    this.lookup = new Lookup(source);
+  }
+
+  /** Whether a row without a document counts as a difference. */
+  public boolean findsExtraRows() {
+    return extras;
+  }
+
+  /**
+   * Reads the state of the snapshots from the checkpoint.
+   *
+   * @return empty if the pipeline has other collections than when this comparison was opened
+   */
+  public Optional<CopyState> snapshots() {
+    return Optional.of(Verification.checkpoint(parts).copy())
+        .filter(it -> it.edits().added().equals(edits.added()))
+        .filter(it -> it.edits().removed().equals(edits.removed()));
+  }
+
+  /** Equal for two states if no collection has appeared, left, or begun or ended a snapshot. */
+  public static Map<Namespace, String> outline(CopyState snapshots) {
+    Map<Namespace, String> outline = new HashMap<>();
+    snapshots
+        .collections()
+        .forEach((name, copy) -> outline.put(name, copy.status() + " " + copy.generation().id()));
+    return outline;
+  }
+
+  /** Lists the collections of the source and the target. */
+  public Collections list(CopyState snapshots) {
+    Listing listing = source.list(source.now());
+    Selection selection = Selection.of(listing, snapshots, source, tables, extras, Progress.NONE);
+    List<ComparedCollection> all = new ArrayList<>();
+    selection
+        .followed()
+        .forEach((name, entry) ->
+            all.add(
+                new ComparedCollection(
+                    name,
+                    entry.uuid(),
+                    Selection.generation(snapshots, name),
+                    entry.rows(),
+                    listing.time())));
+    for (Namespace name : selection.gone()) {
+      all.add(
+          new ComparedCollection(
+              name, null, Selection.generation(snapshots, name), 0, listing.time()));
+    }
+    all.removeIf(it -> !isLookedAfter(snapshots, it.namespace()));
+    Set<Namespace> incomplete = new TreeSet<>(snapshots.collections().keySet());
+    incomplete.removeIf(name -> !Selection.isPending(snapshots, name));
+    return new Collections(all, incomplete);
+  }
+
+  /** The rows of a collection that the pipeline has left may be those of another pipeline. */
+  private static boolean isLookedAfter(CopyState snapshots, Namespace name) {
+    CollectionCopy known = snapshots.collections().get(name);
+    return !Selection.isPending(snapshots, name)
+        && (known == null || known.status() != CollectionCopy.Status.LEFT);
+  }
+
+  /** Whether the pipeline is still in this term, and has begun no snapshot of the collection. */
+  public boolean isCurrent(ComparedCollection collection, Term term) {
+    Stored stored = parts.store().read().orElseThrow(Verification::neverRan);
+    CopyState snapshots = stored.checkpoint().map(Checkpoint::copy).orElse(CopyState.NEW);
+    Namespace name = collection.namespace();
+    return stored.term().equals(term)
+        && isLookedAfter(snapshots, name)
+        && Selection.generation(snapshots, name).equals(collection.generation());
+  }
+
+  /** As {@link TableView#count}. */
+  public OptionalLong countRows(Namespace namespace, long most) {
+    return tables.count(namespace, most);
+  }
+
+  /**
+   * Compares the next documents with their rows, or looks for the documents of the next rows.
+   *
+   * @return empty if the source has replaced or dropped the collection
+   * @throws MillraceException if the source refuses the read
+   */
+  public Optional<Range> compare(ComparedCollection collection, Place from, int most) {
+    SuspectedDifferences suspects = new SuspectedDifferences();
+    Namespace name = collection.namespace();
+    Scan scan = new Scan(name, collection.listedAt(), tables, lookup, suspects, Progress.NONE);
+    return switch (from) {
+      case Place.Documents(BsonValue after) ->
+          read(collection, new Span(after, null, null), most)
+              .map(page -> {
+                scan.compare(page);
+                return new Range(page.count(), scan.unreadable(), suspects.found(), after(page));
+              });
+      case Place.Rows(String after) -> {
+        List<String> keys = extras ? tables.keys(name, after, most) : List.of();
+        scan.lookForDocuments(keys);
+        Optional<Place> next =
+            keys.size() < most ? Optional.empty() : Optional.of(new Place.Rows(keys.getLast()));
+        yield Optional.of(new Range(keys.size(), scan.unreadable(), suspects.found(), next));
+      }
+    };
+  }
+
+  private Optional<Outcome.Rows> read(ComparedCollection collection, Span span, int most) {
+    Chunk chunk =
+        new Chunk(
+            collection.namespace(),
+            Objects.requireNonNull(collection.uuid()),
+            span,
+            collection.listedAt(),
+            false,
+            most);
+    return switch (source.read(chunk)) {
+      case Outcome.Rows page -> Optional.of(page);
+      case Outcome.Gone gone -> Optional.empty();
+      case Outcome.NotAtThatTime behind -> throw Lookup.sourceIsBehind();
+      case Outcome.Refused refused -> throw Failure.fatal("MR-VERIFY-REFUSED", refused.reason());
+    };
+  }
+
+  private static Optional<Place> after(Outcome.Rows page) {
+    return Optional.of(
+        page.complete() || page.last() == null
+            ? new Place.Rows(null)
+            : new Place.Documents(page.last()));
+  }
+
+  /**
+   * Compares suspects once more, and returns those that still seem to differ. This is much cheaper
+   * than {@link #settle}, and clears most rows that were only late.
+   */
+  public Map<RowId, BsonValue> stillSuspect(
+      ComparedCollection collection, Map<RowId, BsonValue> suspects) {
+    Map<RowId, BsonValue> left = new LinkedHashMap<>(suspects);
+    left.keySet()
+        .retainAll(
+            new HashComparison(tables, lookup, new DocumentComparer(tables), extras)
+                .at(suspects, collection.listedAt())
+                .keySet());
+    return left;
+  }
+
+  /** Separates real differences from changes that are not delivered yet. */
+  public RecheckResult settle(Map<RowId, BsonValue> suspects) {
+    return new Recheck(parts, source, extras, Progress.NONE, wait).settle(suspects);
+  }
+
+  /** Names the first fields that differ, by the keys of the rows that have a document. */
+  public Map<String, List<String>> fields(
+      ComparedCollection collection, Map<RowId, Differing> rows) {
+    Map<String, BsonValue> ids = new LinkedHashMap<>();
+    rows.forEach((row, differing) -> {
+      if (differing.how() == Difference.DIFFERENT) {
+        ids.put(row.key(), differing.id());
+      }
+    });
+    return new DifferingFields(tables, lookup)
+        .of(collection.namespace(), ids, collection.listedAt());
+  }
+
+  @Override
+  public void close() {
+    source.close();
+  }
+}

@@ -1,0 +1,168 @@
+package dev.millrace.verify.audit;
+
+import dev.millrace.checkpoint.AuditStore;
+import dev.millrace.checkpoint.CheckpointStore;
+import dev.millrace.model.Term;
+import dev.millrace.table.TableView;
+import dev.millrace.verify.RangeComparison;
+import dev.millrace.verify.VerificationParts;
+import dev.millrace.verify.audit.AuditView.State;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Audits one pipeline whenever this instance runs it. It has its own thread and connections, and no
+ * error of it reaches the pipeline. Thread-safe.
+ */
+public final class Audit implements AutoCloseable {
+  private static final Duration LOOK_EVERY = Duration.ofMillis(250);
+
+  /** How long a turn checks rows that keep changing. */
+  private static final Duration PATIENCE = Duration.ofSeconds(20);
+
+  /** A thread that waits for a server ends later. It writes nothing more. */
+  private static final Duration STOP_WITHIN = Duration.ofSeconds(2);
+
+  private final AuditedPipeline pipeline;
+  private final AuditSettings settings;
+  private final AuditLog log;
+  private final Schedule schedule;
+  private final Counts counts;
+  private final Thread thread;
+
+  /** Null before the first session, and while another instance leads. */
+  private volatile @Nullable Ledger ledger;
+
+  private volatile Instant started = Instant.now();
+  private volatile boolean givingWay;
+  private volatile String error = "";
+  private volatile boolean closed;
+
+  /** The sessions in a row that failed before a step was complete. */
+  private int errors;
+
+  public Audit(AuditedPipeline pipeline, AuditSettings settings) {
+    this.pipeline = pipeline;
+    this.settings = settings;
+    this.log = new AuditLog(pipeline.name(), settings.repair());
+    this.schedule = new Schedule(settings.interval());
+    this.counts = new Counts(settings.rate());
+    this.thread =
+        Thread.ofPlatform().daemon().name("millrace-audit-" + pipeline.name()).unstarted(this::run);
+  }
+
+  public void start() {
+    thread.start();
+  }
+
+  public AuditView view() {
+    Ledger known = pipeline.isElsewhere() ? null : ledger;
+    State state = state();
+    return new AuditView(
+        state,
+        state == State.FAILING || known == null ? error : known.saveError(),
+        known == null || known.findsExtraRows(),
+        started,
+        log.totals(),
+        known == null ? List.of() : new Verdicts(pipeline, settings, known).all());
+  }
+
+  private State state() {
+    if (pipeline.runningTerm().isEmpty()) {
+      return State.WAITING;
+    }
+    if (!error.isEmpty()) {
+      return State.FAILING;
+    }
+    return givingWay ? State.GIVING_WAY : State.RUNNING;
+  }
+
+  private void run() {
+    try {
+      while (!closed) {
+        Optional<Term> term = pipeline.runningTerm();
+        if (term.isPresent()) {
+          attempt(term.get());
+        } else {
+          forget();
+        }
+        Duration pause = errors == 0 ? LOOK_EVERY : Schedule.pauseAfter(Math.min(errors, 6));
+        TimeUnit.NANOSECONDS.sleep(pause.toNanos());
+      }
+    } catch (InterruptedException e) {
+      // The audit is closed.
+    }
+  }
+
+  /** Errors end with the pipeline's run. A follower shows nothing, because the leader does. */
+  private void forget() {
+    errors = 0;
+    error = "";
+    if (pipeline.isElsewhere()) {
+      ledger = null;
+      started = Instant.now();
+    }
+  }
+
+  @SuppressWarnings("try") // the tables are only closed
+  private void attempt(Term term) throws InterruptedException {
+    try {
+      VerificationParts parts = pipeline.connect();
+      try (CheckpointStore store = parts.store();
+          TableView tables = parts.tables();
+          RangeComparison comparison = new RangeComparison(parts, settings.drops(), PATIENCE)) {
+        Session session = new Session(context(term, store, comparison), schedule, counts);
+        for (boolean continues = true; continues && !closed; ) {
+          continues = session.step();
+          errors = 0;
+          error = "";
+        }
+      }
+    } catch (Pace.PipelineEnded e) {
+      forget();
+    } catch (RuntimeException | StackOverflowError e) {
+      failed(term, e);
+    }
+  }
+
+  private AuditContext context(Term term, CheckpointStore positions, RangeComparison comparison) {
+    Optional<AuditStore> store =
+        positions instanceof AuditStore it ? Optional.of(it) : Optional.empty();
+    Ledger known = ledger;
+    if (known == null || !known.term().equals(term)) {
+      known = new Ledger(term, store.map(AuditStore::readAudit).orElse(Map.of()));
+      ledger = known;
+    }
+    Pace pace = new Pace(pipeline, term, settings, waits -> givingWay = waits);
+    return new AuditContext(pipeline, settings, comparison, store, known, pace, log);
+  }
+
+  private void failed(Term term, Throwable e) {
+    if (closed || !pipeline.runningTerm().equals(Optional.of(term))) {
+      return;
+    }
+    log.debug(e);
+    String now = AuditLog.describe(e);
+    if (++errors >= Session.ERRORS_BEFORE_WARNING && !now.equals(error)) {
+      error = now;
+      log.failed("cannot work", now);
+    }
+  }
+
+  /** Ends the audit. Its place is stored already. */
+  @Override
+  public void close() {
+    closed = true;
+    thread.interrupt();
+    try {
+      thread.join(STOP_WITHIN.toMillis());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

@@ -1,0 +1,42 @@
+package dev.millrace.verify.audit;
+
+import dev.millrace.checkpoint.AuditStore;
+import dev.millrace.model.Namespace;
+import dev.millrace.verify.ComparedCollection;
+import dev.millrace.verify.RangeComparison;
+import java.util.Optional;
+
+/**
+ * What the steps of one {@link Session} share.
+ *
+ * @param store empty if the checkpoint store cannot keep the audit's progress
+ */
+record AuditContext(
+    AuditedPipeline pipeline,
+    AuditSettings settings,
+    RangeComparison comparison,
+    Optional<AuditStore> store,
+    Ledger ledger,
+    Pace pace,
+    AuditLog log) {
+
+  void save(Namespace name, CollectionAudit audit) {
+    ledger.put(name, audit);
+    save();
+  }
+
+  void save() {
+    boolean wasSaving = ledger.saveError().isEmpty();
+    store.ifPresent(ledger::saveTo);
+    if (wasSaving && !ledger.saveError().isEmpty()) {
+      log.failed("cannot save its progress", ledger.saveError());
+    }
+  }
+
+  /** Whether what was just read of a collection still counts. */
+  boolean isCurrent(ComparedCollection collection) throws InterruptedException {
+    pace.requireRunning();
+    return !pipeline.isIncomplete(collection.namespace())
+        && comparison.isCurrent(collection, ledger.term());
+  }
+}

@@ -1,0 +1,168 @@
+package dev.millrace.verify.audit;
+
+import dev.millrace.verify.Place;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.ToLongFunction;
+
+/**
+ * All that the audit knows of one collection. It is stored as one unit, so after a crash no range
+ * counts as compared whose differences were lost.
+ *
+ * @param identity of the collection that all of this is about
+ * @param pass the pass that has begun and not ended
+ * @param last the last complete pass
+ * @param differences the listed rows that still differ
+ * @param repaired the last rows that became equal again, by any means; oldest first
+ */
+public record CollectionAudit(
+    String identity,
+    Urgency urgency,
+    Optional<Pass> pass,
+    Optional<Result> last,
+    List<ConfirmedDifference> differences,
+    List<ConfirmedDifference> repaired) {
+  private static final int MOST_REPAIRED = 200;
+
+  /** Limits the stored text. A key can be as large as a document. */
+  private static final int MOST_KEY_CHARACTERS = 1 << 20;
+
+  public CollectionAudit {
+    differences = List.copyOf(differences);
+    repaired = List.copyOf(repaired);
+  }
+
+  /** Why a collection is compared before others; the most urgent comes first. */
+  public enum Urgency {
+    /** The numbers of its documents and rows differ. */
+    COUNTS,
+    /** It was created, renamed or resharded, or got a new snapshot. */
+    CHANGED,
+    NONE
+  }
+
+  /** A pass under way. */
+  public record Pass(Place place, Tally tally) {}
+
+  /** A complete pass, and when it ended. */
+  public record Result(Instant ended, Tally tally) {}
+
+  /** How many more differences may be listed: missing and different rows, and extra ones. */
+  record Room(int stale, int extra) {}
+
+  static CollectionAudit unknown(String identity, Urgency urgency) {
+    return new CollectionAudit(
+        identity, urgency, Optional.empty(), Optional.empty(), List.of(), List.of());
+  }
+
+  /** The number of rows that differ, also those that are not listed. */
+  public long differing() {
+    return differences.size() + unlisted(Tally::unlistedStale) + unlisted(Tally::unlistedExtra);
+  }
+
+  /** How many of them have no document. */
+  public long extra() {
+    return listedExtra().size() + unlisted(Tally::unlistedExtra);
+  }
+
+  List<ConfirmedDifference> listedExtra() {
+    return differences.stream().filter(ConfirmedDifference::isExtra).toList();
+  }
+
+  /** A pass finds the rows of the last one again, so the two are not added. */
+  private long unlisted(ToLongFunction<Tally> count) {
+    return Math.max(
+        pass.map(it -> count.applyAsLong(it.tally())).orElse(0L),
+        last.map(it -> count.applyAsLong(it.tally())).orElse(0L));
+  }
+
+  /** Whether a repair would delete so many rows that a person must decide. */
+  public boolean hasTooManyExtra(int maxDeletes) {
+    return extra() > Math.min(maxDeletes, listedExtra().size());
+  }
+
+  CollectionAudit with(Urgency next) {
+    return new CollectionAudit(identity, next, pass, last, differences, repaired);
+  }
+
+  /** Moves the pass on, and lists its new differences as far as there is room. */
+  CollectionAudit advanced(Pass next, List<ConfirmedDifference> found, Room room) {
+    Map<String, ConfirmedDifference> listed = new LinkedHashMap<>();
+    differences.forEach(it -> listed.put(it.key(), it));
+    long characters = listed.keySet().stream().mapToLong(String::length).sum();
+    Map<Boolean, Integer> free = new HashMap<>(Map.of(false, room.stale(), true, room.extra()));
+    Tally tally = next.tally();
+    for (ConfirmedDifference each : found) {
+      ConfirmedDifference before = listed.get(each.key());
+      if (before != null) {
+        listed.put(
+            each.key(),
+            new ConfirmedDifference(
+                each.key(), each.id(), each.how(), each.fields(), before.found()));
+      } else if (characters + each.key().length() <= MOST_KEY_CHARACTERS
+          && free.merge(each.isExtra(), -1, Integer::sum) >= 0) {
+        listed.put(each.key(), each);
+        characters += each.key().length();
+      } else {
+        tally = each.isExtra() ? tally.plusUnlisted(0, 1) : tally.plusUnlisted(1, 0);
+      }
+    }
+    return new CollectionAudit(
+        identity,
+        urgency,
+        Optional.of(new Pass(next.place(), tally)),
+        last,
+        List.copyOf(listed.values()),
+        repaired);
+  }
+
+  CollectionAudit finished(Instant now) {
+    Result result = new Result(now, pass.orElseThrow().tally());
+    return new CollectionAudit(
+        identity, Urgency.NONE, Optional.empty(), Optional.of(result), differences, repaired);
+  }
+
+  /** Counts listed rows as dead letters from now on, because the target has rejected them. */
+  CollectionAudit afterRejection(Set<String> keys) {
+    List<ConfirmedDifference> left =
+        differences.stream().filter(it -> !keys.contains(it.key())).toList();
+    return new CollectionAudit(
+        identity,
+        urgency,
+        pass.map(it -> new Pass(it.place(), it.tally().plusExplained(0, keys.size()))),
+        last.map(it -> new Result(it.ended(), it.tally().plusExplained(0, keys.size()))),
+        left,
+        repaired);
+  }
+
+  /**
+   * Records a repair.
+   *
+   * @param rows listed ones, or unlisted ones that the last turn has found
+   */
+  CollectionAudit afterRepair(List<ConfirmedDifference> rows) {
+    Map<String, ConfirmedDifference> left = new LinkedHashMap<>();
+    differences.forEach(it -> left.put(it.key(), it));
+    long unlisted = rows.stream().filter(it -> !left.containsKey(it.key())).count();
+    rows.forEach(it -> left.remove(it.key()));
+    List<ConfirmedDifference> all = new ArrayList<>(repaired);
+    rows.stream()
+        .filter(it -> it.key().length() <= MOST_KEY_CHARACTERS / MOST_REPAIRED)
+        .forEach(all::add);
+    return new CollectionAudit(
+        identity,
+        urgency,
+        pass.map(it -> new Pass(it.place(), it.tally().plusUnlisted(-unlisted, 0))),
+        pass.isPresent()
+            ? last
+            : last.map(it -> new Result(it.ended(), it.tally().plusUnlisted(-unlisted, 0))),
+        List.copyOf(left.values()),
+        all.subList(Math.max(0, all.size() - MOST_REPAIRED), all.size()));
+  }
+}

@@ -1,0 +1,107 @@
+package dev.millrace.verify.audit;
+
+import dev.millrace.model.Namespace;
+import dev.millrace.verify.ComparedCollection;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Compares the number of a collection's documents with that of its rows. The result only decides
+ * where the audit looks first: the numbers are estimates, and of different moments.
+ */
+final class Counts {
+  /** Counting more rows would keep the target busy for seconds. */
+  static final long MOST_ROWS = 5_000_000;
+
+  /** Counting gets one part in so many of the budget. */
+  private static final int SHARE = 10;
+
+  /** So many counted rows cost as much as one compared document. */
+  private static final int ROWS_PER_DOCUMENT = 100;
+
+  private static final int LEAST_COST = 10;
+
+  /** A share that is not used is saved up for so long. */
+  private static final Duration SAVED_UP = Duration.ofMinutes(1);
+
+  private final double sharePerSecond;
+  private final Map<Namespace, Gap> gaps = new HashMap<>();
+  private double allowance;
+  private long countings;
+
+  /**
+   * Documents minus rows.
+   *
+   * @param last at the last counting, whose number is {@code counting}
+   * @param reported the one that has already caused a pass
+   */
+  private record Gap(long last, long reported, long counting) {}
+
+  private static final Gap UNKNOWN = new Gap(0, 0, 0);
+
+  Counts(int rate) {
+    this.sharePerSecond = (double) rate / SHARE;
+    this.allowance = sharePerSecond * SAVED_UP.toSeconds();
+  }
+
+  static int cost(ComparedCollection collection) {
+    return (int) Math.max(LEAST_COST, collection.documents() / ROWS_PER_DOCUMENT);
+  }
+
+  /** Chooses the collections that have waited longest, as many as the time has paid for. */
+  List<ComparedCollection> choose(Collection<ComparedCollection> all, Duration sinceLast) {
+    Set<Namespace> names =
+        all.stream().map(ComparedCollection::namespace).collect(Collectors.toSet());
+    gaps.keySet().retainAll(names);
+    allowance =
+        Math.min(
+            sharePerSecond * SAVED_UP.toSeconds(),
+            allowance + sharePerSecond * sinceLast.toMillis() / 1e3);
+    List<ComparedCollection> waiting =
+        all.stream()
+            .filter(it -> it.exists() && it.documents() >= 0 && it.documents() < MOST_ROWS)
+            .sorted(
+                Comparator.<ComparedCollection>comparingLong(it -> gap(it.namespace()).counting())
+                    .thenComparingLong(ComparedCollection::documents))
+            .toList();
+    List<ComparedCollection> chosen = new ArrayList<>();
+    for (ComparedCollection each : waiting) {
+      if (allowance > 0) {
+        allowance -= cost(each);
+        chosen.add(each);
+      }
+    }
+    return chosen;
+  }
+
+  /**
+   * Whether this number of rows is a reason to compare the collection first. Changes under way
+   * cause small gaps that vary. So a gap starts a pass before its time only if it is large or
+   * lasts, and only once.
+   *
+   * @param isDue whether the collection gets a pass anyway
+   */
+  boolean isSuspicious(ComparedCollection collection, long rows, boolean isDue) {
+    Gap before = gap(collection.namespace());
+    long gap = collection.documents() - rows;
+    boolean isLarge =
+        Math.abs(gap - before.reported()) > Math.max(100, collection.documents() / 10);
+    boolean isNew = gap != before.reported() && (gap == before.last() || isLarge);
+    boolean suspicious = gap != 0 && (isDue || isNew);
+    gaps.put(
+        collection.namespace(),
+        new Gap(gap, suspicious || gap == 0 ? gap : before.reported(), ++countings));
+    return suspicious;
+  }
+
+  private Gap gap(Namespace name) {
+    return gaps.getOrDefault(name, UNKNOWN);
+  }
+}

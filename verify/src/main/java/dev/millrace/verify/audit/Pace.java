@@ -1,0 +1,82 @@
+package dev.millrace.verify.audit;
+
+import dev.millrace.model.Term;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * Keeps the audit within its budget, and lets it give way to delivery. Each method throws {@link
+ * InterruptedException} if the audit is closed, and {@link PipelineEnded} if the pipeline no longer
+ * runs in the term.
+ */
+final class Pace {
+  private static final Duration LOOK_EVERY = Duration.ofMillis(250);
+
+  private final AuditedPipeline pipeline;
+  private final Term term;
+  private final AuditSettings settings;
+  private final Consumer<Boolean> givingWay;
+
+  /** When all work so far is paid for, as {@link System#nanoTime}. */
+  private long paidAt = System.nanoTime();
+
+  /** Ends the work of a session. */
+  static final class PipelineEnded extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    PipelineEnded() {
+      super(null, null, false, false);
+    }
+  }
+
+  /**
+   * @param givingWay receives whether the audit waits for the pipeline to catch up
+   */
+  Pace(AuditedPipeline pipeline, Term term, AuditSettings settings, Consumer<Boolean> givingWay) {
+    this.pipeline = pipeline;
+    this.term = term;
+    this.settings = settings;
+    this.givingWay = givingWay;
+  }
+
+  /** Waits until the earlier work is paid for, and the pipeline does not lag. */
+  void await() throws InterruptedException {
+    pause(Duration.ofNanos(paidAt - System.nanoTime()));
+    while (isLagging()) {
+      givingWay.accept(true);
+      pause(LOOK_EVERY);
+    }
+    givingWay.accept(false);
+    // Time without work earns nothing, so no burst follows a pause.
+    paidAt = System.nanoTime();
+  }
+
+  /** Records work, in documents. The next {@link #await} pays for it. */
+  void spent(long documents) {
+    paidAt += TimeUnit.SECONDS.toNanos(documents) / settings.rate();
+  }
+
+  boolean isLagging() {
+    return Duration.ofSeconds(pipeline.lagSeconds()).compareTo(settings.maxLag()) > 0;
+  }
+
+  void pause(Duration time) throws InterruptedException {
+    long until = System.nanoTime() + time.toNanos();
+    requireRunning();
+    for (long left = time.toNanos(); left > 0; left = until - System.nanoTime()) {
+      TimeUnit.NANOSECONDS.sleep(Math.min(left, LOOK_EVERY.toNanos()));
+      requireRunning();
+    }
+  }
+
+  void requireRunning() throws InterruptedException {
+    if (Thread.interrupted()) {
+      throw new InterruptedException();
+    }
+    if (!pipeline.runningTerm().equals(Optional.of(term))) {
+      throw new PipelineEnded();
+    }
+  }
+}

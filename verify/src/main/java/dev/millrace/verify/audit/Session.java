@@ -1,0 +1,200 @@
+package dev.millrace.verify.audit;
+
+import dev.millrace.model.CopyState;
+import dev.millrace.model.Failure;
+import dev.millrace.model.MillraceException;
+import dev.millrace.model.Namespace;
+import dev.millrace.verify.ComparedCollection;
+import dev.millrace.verify.RangeComparison;
+import dev.millrace.verify.audit.CollectionAudit.Urgency;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/** The work of the audit on one set of connections. After any error, a new session continues. */
+final class Session {
+  private static final Duration IDLE = Duration.ofMillis(250);
+
+  /** How often the checkpoint is read, to notice new collections and snapshots. */
+  private static final Duration LOOK_EVERY = Duration.ofSeconds(5);
+
+  /** Checkpoint and listing grow with the number of collections, and so does the pause. */
+  private static final Duration LOOK_PER_COLLECTION = Duration.ofMillis(20);
+
+  /** How often collections are listed and counted, and listed differences are checked again. */
+  private static final Duration ROUTINE = Duration.ofMinutes(1);
+
+  /** A view compares only the columns that it has seen first, so it is opened again. */
+  private static final Duration LIFETIME = Duration.ofMinutes(10);
+
+  /** Elections and renames cause single errors, which are not worth a warning. */
+  static final int ERRORS_BEFORE_WARNING = 3;
+
+  private final AuditContext context;
+  private final Ledger ledger;
+  private final Schedule schedule;
+  private final Counts counts;
+  private final long opened = System.nanoTime();
+  private final Map<Namespace, Long> reviewed = new HashMap<>();
+  private Optional<Listed> listed = Optional.empty();
+  private long lookedAt;
+
+  /**
+   * The last listing.
+   *
+   * @param at as {@link System#nanoTime}
+   */
+  private record Listed(Map<Namespace, String> outline, long at) {}
+
+  /** Work on one collection. It returns false if the collection must be listed again. */
+  @FunctionalInterface
+  private interface Work {
+    boolean run() throws InterruptedException;
+  }
+
+  Session(AuditContext context, Schedule schedule, Counts counts) {
+    this.context = context;
+    this.ledger = context.ledger();
+    this.schedule = schedule;
+    this.counts = counts;
+  }
+
+  /** Does a few seconds of work at most, unless it waits. Returns false if the session is over. */
+  boolean step() throws InterruptedException {
+    context.pace().await();
+    if (listed.isEmpty() || since(lookedAt).compareTo(lookEvery()) >= 0) {
+      Optional<CopyState> snapshots = context.comparison().snapshots();
+      if (snapshots.isEmpty() || !look(snapshots.get())) {
+        return false;
+      }
+    }
+    if (listed.isEmpty()) {
+      context.pace().pause(IDLE);
+      return true;
+    }
+    Optional<ComparedCollection> toReview = nextReview();
+    if (toReview.isPresent() && !attempt(toReview.get(), () -> review(toReview.get()))) {
+      return false;
+    }
+    Optional<ComparedCollection> next = schedule.next(ledger, Instant.now());
+    if (next.isEmpty()) {
+      context.pace().pause(IDLE);
+    } else if (!attempt(next.get(), () -> new Turn(context, next.get()).take())) {
+      return false;
+    }
+    return since(opened).compareTo(LIFETIME) < 0;
+  }
+
+  private Duration lookEvery() {
+    return context
+        .settings()
+        .every(LOOK_EVERY)
+        .plus(LOOK_PER_COLLECTION.multipliedBy(ledger.collections().size()));
+  }
+
+  /** Lists the collections if the snapshots show a change, or if it is time. */
+  private boolean look(CopyState snapshots) throws InterruptedException {
+    lookedAt = System.nanoTime();
+    if (snapshots.active() && !snapshots.listed()) {
+      listed = Optional.empty();
+      return true;
+    }
+    Map<Namespace, String> outline = RangeComparison.outline(snapshots);
+    Duration age = listed.map(it -> since(it.at())).orElse(Duration.ZERO);
+    boolean isSame = listed.map(Listed::outline).equals(Optional.of(outline));
+    if (isSame && age.compareTo(context.settings().every(ROUTINE)) < 0) {
+      return true;
+    }
+    ledger.listed(context.comparison().list(snapshots), context.comparison().findsExtraRows());
+    listed = Optional.of(new Listed(outline, System.nanoTime()));
+    reviewed.keySet().retainAll(ledger.collections().keySet());
+    boolean isIntact = context.settings().filtered() || count(age);
+    context.save();
+    return isIntact;
+  }
+
+  private boolean count(Duration sinceLast) throws InterruptedException {
+    for (ComparedCollection each : counts.choose(ledger.collections().values(), sinceLast)) {
+      Namespace name = each.namespace();
+      if (schedule.isPausing(name, Instant.now())) {
+        continue;
+      }
+      context.pace().requireRunning();
+      context.pace().spent(Counts.cost(each));
+      try {
+        OptionalLong rows = context.comparison().countRows(name, Counts.MOST_ROWS);
+        boolean isDue = schedule.isDue(ledger.of(name), Instant.now());
+        if (rows.isPresent() && counts.isSuspicious(each, rows.getAsLong(), isDue)) {
+          ledger.put(name, ledger.of(name).with(Urgency.COUNTS));
+        }
+      } catch (MillraceException e) {
+        failed(name, e);
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private Optional<ComparedCollection> nextReview() {
+    Duration every = context.settings().every(ROUTINE);
+    Instant now = Instant.now();
+    return ledger.collections().values().stream()
+        .filter(it -> !ledger.of(it.namespace()).differences().isEmpty())
+        .filter(it -> !schedule.isPausing(it.namespace(), now))
+        .filter(it -> {
+          Long last = reviewed.get(it.namespace());
+          return last == null || since(last).compareTo(every) >= 0;
+        })
+        .findFirst();
+  }
+
+  private boolean review(ComparedCollection collection) throws InterruptedException {
+    if (context.pipeline().isIncomplete(collection.namespace())) {
+      return false;
+    }
+    new Repair(context, collection).review();
+    reviewed.put(collection.namespace(), System.nanoTime());
+    return true;
+  }
+
+  /** Returns false after an error, which may have broken a connection. */
+  private boolean attempt(ComparedCollection collection, Work work) throws InterruptedException {
+    Namespace name = collection.namespace();
+    try {
+      if (work.run()) {
+        schedule.succeeded(name);
+        ledger.error(name, Optional.empty());
+      } else {
+        // Until the checkpoint shows what has happened, the other collections get the turns.
+        schedule.failed(name, Instant.now());
+        listed = listed.map(it -> new Listed(Map.of(), it.at()));
+      }
+      return true;
+    } catch (Pace.PipelineEnded e) {
+      throw e;
+    } catch (RuntimeException e) {
+      failed(name, e);
+      return false;
+    }
+  }
+
+  private void failed(Namespace name, RuntimeException e) throws InterruptedException {
+    context.pace().requireRunning();
+    context.log().debug(e);
+    boolean mayPass =
+        e instanceof MillraceException known && !(known.failure() instanceof Failure.Fatal);
+    int times = schedule.failed(name, Instant.now());
+    String error = AuditLog.describe(e);
+    if ((!mayPass || times >= ERRORS_BEFORE_WARNING) && !error.equals(ledger.error(name))) {
+      ledger.error(name, Optional.of(error));
+      context.log().failed("cannot compare " + name, error);
+    }
+  }
+
+  private static Duration since(long nanoTime) {
+    return Duration.ofNanos(System.nanoTime() - nanoTime);
+  }
+}

@@ -1,0 +1,163 @@
+package dev.millrace.verify.audit;
+
+import dev.millrace.model.Namespace;
+import dev.millrace.verify.ComparedCollection;
+import dev.millrace.verify.Place;
+import dev.millrace.verify.RangeComparison;
+import dev.millrace.verify.RangeComparison.Range;
+import dev.millrace.verify.RecheckResult;
+import dev.millrace.verify.RowId;
+import dev.millrace.verify.audit.CollectionAudit.Pass;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.bson.BsonValue;
+
+/**
+ * Compares the next few ranges of one collection, decides about each row that seems to differ, and
+ * then stores place and differences together. A turn that ends earlier leaves no trace.
+ */
+final class Turn {
+  private static final int RANGES = 4;
+  private static final int LARGEST_RANGE = 1_000;
+
+  /** The requests for a range cost about as much as so many documents, even if it is empty. */
+  private static final int LEAST_COST = 20;
+
+  /** Usually enough for a change to arrive, which saves opening a change stream for its row. */
+  private static final Duration DELIVERY = Duration.ofMillis(250);
+
+  private final AuditContext context;
+  private final RangeComparison comparison;
+  private final ComparedCollection collection;
+  private final Namespace name;
+  private final Map<RowId, BsonValue> suspects = new LinkedHashMap<>();
+  private Place place;
+  private Tally tally;
+  private boolean isAtEnd;
+
+  Turn(AuditContext context, ComparedCollection collection) {
+    this.context = context;
+    this.comparison = context.comparison();
+    this.collection = collection;
+    this.name = collection.namespace();
+    Optional<Pass> pass = context.ledger().of(name).pass();
+    this.place = pass.map(Pass::place).orElse(collection.beginning());
+    this.tally = pass.map(Pass::tally).orElse(Tally.NONE);
+  }
+
+  /** Returns false if the collection is no longer the one that was listed. */
+  boolean take() throws InterruptedException {
+    for (int i = 0; i < RANGES && !isAtEnd; i++) {
+      context.pace().await();
+      if (context.pipeline().isIncomplete(name) || !compareRange()) {
+        return false;
+      }
+    }
+    Map<RowId, BsonValue> left = withoutLateRows();
+    if (left.isEmpty()) {
+      record(List.of());
+      return true;
+    }
+    List<ConfirmedDifference> found = confirm(left);
+    if (!context.isCurrent(collection)) {
+      return false;
+    }
+    // Rows that a sudden lag has left undecided get another turn.
+    if (found.size() == left.size() || !context.pace().isLagging()) {
+      record(found);
+    }
+    return true;
+  }
+
+  private boolean compareRange() {
+    // Half a second of the budget, so that the load is even.
+    int size = Math.clamp(context.settings().rate() / 2, 1, LARGEST_RANGE);
+    Optional<Range> compared = comparison.compare(collection, place, size);
+    compared.ifPresent(range -> {
+      boolean ofDocuments = place instanceof Place.Documents;
+      tally =
+          (ofDocuments ? tally.plusRead(range.read(), 0) : tally.plusRead(0, range.read()))
+              .plusExplained(range.unreadable(), 0);
+      context.pace().spent(Math.max(Math.min(size, LEAST_COST), range.read()));
+      suspects.putAll(range.suspects());
+      isAtEnd = range.next().isEmpty();
+      place = range.next().orElse(place);
+    });
+    return compared.isPresent();
+  }
+
+  private Map<RowId, BsonValue> withoutLateRows() throws InterruptedException {
+    if (suspects.isEmpty()) {
+      return suspects;
+    }
+    context.pace().pause(DELIVERY);
+    context.pace().await();
+    context.pace().spent(suspects.size());
+    return comparison.stillSuspect(collection, suspects);
+  }
+
+  /**
+   * One check proves a difference. The second covers the moment in which the fields are read, and a
+   * table whose columns changed during the first.
+   */
+  private List<ConfirmedDifference> confirm(Map<RowId, BsonValue> rows)
+      throws InterruptedException {
+    RecheckResult first = settle(rows);
+    if (first.differing().isEmpty()) {
+      return List.of();
+    }
+    Map<String, List<String>> fields = comparison.fields(collection, first.differing());
+    context.pace().spent(fields.size());
+    Map<RowId, BsonValue> again = new LinkedHashMap<>(rows);
+    again.keySet().retainAll(first.differing().keySet());
+    List<ConfirmedDifference> found = new ArrayList<>();
+    Instant now = Instant.now();
+    settle(again)
+        .differing()
+        .forEach((row, it) ->
+            found.add(
+                new ConfirmedDifference(
+                    row.key(), it.id(), it.how(), fields.getOrDefault(row.key(), List.of()), now)));
+    return found;
+  }
+
+  private RecheckResult settle(Map<RowId, BsonValue> rows) throws InterruptedException {
+    context.pace().await();
+    context.pace().spent(rows.size());
+    RecheckResult result = comparison.settle(rows);
+    tally =
+        tally.plusExplained(
+            (long) result.unsettled().size() + result.undelivered().size(),
+            result.deadLetters().size());
+    return result;
+  }
+
+  /** Logs before it saves, and saves before it repairs, so that a crash hides no difference. */
+  private void record(List<ConfirmedDifference> found) throws InterruptedException {
+    context.pace().requireRunning();
+    AuditSettings settings = context.settings();
+    CollectionAudit before = context.ledger().of(name);
+    context.log().compared(before.pass().map(Pass::tally).orElse(Tally.NONE), tally);
+    Set<String> known =
+        before.differences().stream().map(ConfirmedDifference::key).collect(Collectors.toSet());
+    context.log().found(name, found.stream().filter(it -> !known.contains(it.key())).toList());
+    CollectionAudit after =
+        before.advanced(
+            new Pass(place, tally), found, context.ledger().room(name, settings.maxDeletes()));
+    context.save(name, isAtEnd ? after.finished(Instant.now()) : after);
+    if (!settings.repair()) {
+      return;
+    }
+    if (isAtEnd && context.ledger().of(name).hasTooManyExtra(settings.maxDeletes())) {
+      context.log().tooManyExtra(name, context.ledger().of(name).extra());
+    }
+    new Repair(context, collection).of(found);
+  }
+}

@@ -1,0 +1,73 @@
+package dev.millrace.verify.audit;
+
+import dev.millrace.model.Namespace;
+import dev.millrace.verify.ComparedCollection;
+import dev.millrace.verify.audit.AuditView.Collection;
+import dev.millrace.verify.audit.AuditView.Verdict;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** Judges each collection by what the {@link Ledger} has. Any thread may call. */
+record Verdicts(AuditedPipeline pipeline, AuditSettings settings, Ledger ledger) {
+  List<Collection> all() {
+    Map<Namespace, Collection> all = new TreeMap<>();
+    Map<Namespace, ComparedCollection> listed = ledger.collections();
+    ledger
+        .all()
+        .forEach((name, audit) -> {
+          ComparedCollection facts = listed.get(name);
+          Collection judged = judge(name, audit, facts == null ? -1 : facts.documents());
+          // The empty table of a dropped collection is of no interest.
+          if (!ComparedCollection.isOfDropped(audit.identity()) || isNotable(judged, audit)) {
+            all.put(name, judged);
+          }
+        });
+    // The pipeline knows of a snapshot before the audit does, and of its end too.
+    Set<Namespace> incomplete = pipeline.incomplete();
+    for (Namespace name : ledger.incomplete()) {
+      all.putIfAbsent(name, without(name, Verdict.UNCHECKED));
+    }
+    incomplete.forEach(name -> all.put(name, without(name, Verdict.INCOMPLETE)));
+    return List.copyOf(all.values());
+  }
+
+  private static boolean isNotable(Collection judged, CollectionAudit audit) {
+    return !audit.repaired().isEmpty()
+        || (judged.verdict() != Verdict.EQUAL && judged.verdict() != Verdict.UNCHECKED);
+  }
+
+  private static Collection without(Namespace name, Verdict verdict) {
+    return new Collection(name, verdict, Optional.empty(), -1, "");
+  }
+
+  private Collection judge(Namespace name, CollectionAudit audit, long estimated) {
+    String error = ledger.error(name);
+    Verdict verdict = verdict(audit, !error.isEmpty());
+    String detail =
+        verdict == Verdict.DECISION
+            ? AuditLog.decision(pipeline.name(), name, audit.extra())
+            : error;
+    return new Collection(name, verdict, Optional.of(audit), estimated, detail);
+  }
+
+  private Verdict verdict(CollectionAudit audit, boolean fails) {
+    if (audit.differing() > 0) {
+      return settings.repair() && audit.hasTooManyExtra(settings.maxDeletes())
+          ? Verdict.DECISION
+          : Verdict.DIFFERENT;
+    }
+    if (fails) {
+      return Verdict.FAILED;
+    }
+    return audit
+        .last()
+        .map(it ->
+            it.tally().undecided() + it.tally().deadLetters() > 0
+                ? Verdict.UNDECIDED
+                : Verdict.EQUAL)
+        .orElse(Verdict.UNCHECKED);
+  }
+}

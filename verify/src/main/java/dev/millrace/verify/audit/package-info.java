@@ -1,0 +1,9 @@
+/**
+ * Compares a running pipeline's target with its source, continuously and within a budget.
+ *
+ * <p>{@link dev.millrace.verify.audit.Audit} owns the thread. Its {@code Session} holds the
+ * connections, lists the collections, and lets {@code Schedule} choose one. A {@code Turn} compares
+ * a few ranges of it, and stores the result in the {@code Ledger}. {@code Repair} refreshes rows.
+ * All comparing is that of {@code verify}, through {@link dev.millrace.verify.RangeComparison}.
+ */
+package dev.millrace.verify.audit;

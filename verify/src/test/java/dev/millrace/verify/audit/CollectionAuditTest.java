@@ -1,0 +1,91 @@
+package dev.millrace.verify.audit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.millrace.verify.Difference;
+import dev.millrace.verify.Place;
+import dev.millrace.verify.audit.CollectionAudit.Pass;
+import dev.millrace.verify.audit.CollectionAudit.Room;
+import dev.millrace.verify.audit.CollectionAudit.Urgency;
+import java.time.Instant;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.bson.BsonDocument;
+import org.bson.BsonInt32;
+import org.bson.BsonValue;
+import org.junit.jupiter.api.Test;
+
+/** What the audit keeps of a collection, and its stored form. */
+class CollectionAuditTest {
+  private static final Instant NOW = Instant.parse("2026-01-01T00:00:00.123Z");
+  private static final Pass BEGUN = new Pass(new Place.Documents(null), Tally.NONE);
+  private static final CollectionAudit NEW = CollectionAudit.unknown("uuid/1", Urgency.CHANGED);
+
+  private static List<ConfirmedDifference> rows(int count, Difference how) {
+    return IntStream.range(0, count)
+        .mapToObj(i -> new ConfirmedDifference("" + i, new BsonInt32(i), how, List.of(), NOW))
+        .toList();
+  }
+
+  @Test
+  void countsRowsBeyondItsListOnceOverSeveralPasses() {
+    List<ConfirmedDifference> found = rows(10, Difference.MISSING);
+    CollectionAudit first = NEW.advanced(BEGUN, found, new Room(4, 4)).finished(NOW);
+    CollectionAudit second = first.advanced(BEGUN, found, new Room(0, 4));
+
+    assertThat(second.differences()).hasSize(4);
+    assertThat(List.of(first.differing(), second.differing())).containsOnly(10L);
+    assertThat(first.afterRepair(found).differing()).isZero();
+    assertThat(second.afterRepair(found).finished(NOW).differing()).isZero();
+  }
+
+  @Test
+  void deletesNothingUnlessAllExtraRowsAreListedAndFewEnough() {
+    List<ConfirmedDifference> found = rows(10, Difference.EXTRA);
+
+    assertThat(NEW.advanced(BEGUN, found, new Room(0, 10)).hasTooManyExtra(10)).isFalse();
+    assertThat(NEW.advanced(BEGUN, found, new Room(0, 10)).hasTooManyExtra(9)).isTrue();
+    assertThat(NEW.advanced(BEGUN, found, new Room(0, 9)).hasTooManyExtra(10)).isTrue();
+  }
+
+  private static CollectionAudit with(BsonValue id) {
+    ConfirmedDifference row =
+        new ConfirmedDifference("k\0é", id, Difference.DIFFERENT, List.of("$a", "b\"c"), NOW);
+    return NEW.advanced(
+            new Pass(new Place.Rows("x"), new Tally(1, 2, 3, 4, 5, 6)),
+            List.of(row),
+            new Room(1, 1))
+        .afterRepair(List.of(row))
+        .finished(NOW)
+        .advanced(new Pass(new Place.Documents(id), Tally.NONE), List.of(row), new Room(1, 1));
+  }
+
+  @Test
+  void readsBackIdsOfEveryType() {
+    BsonDocument ids =
+        BsonDocument.parse(
+            """
+            {ids: [1, {$numberLong: '1'}, 1.5, {$numberDouble: 'NaN'}, {$numberDecimal: '0.10'}, null,
+              true, 'a\\u0000b', {$oid: '507f1f77bcf86cd799439011'}, {$date: -1}, {$minKey: 1},
+              {$maxKey: 1}, {$timestamp: {t: 7, i: 8}}, {$binary: {base64: 'AQI=', subType: '80'}},
+              {$symbol: 's'}, {}, {b: 1, a: {c: [1.0]}}]}
+            """);
+
+    for (BsonValue id : ids.getArray("ids")) {
+      assertThat(AuditJson.read(AuditJson.write(with(id)))).contains(with(id));
+    }
+  }
+
+  @Test
+  void beginsAgainAfterADamagedOrNewerText() {
+    String text = AuditJson.write(with(new BsonInt32(1)));
+    Random random = new Random(1);
+
+    for (int i = 0; i < 200; i++) {
+      assertThat(AuditJson.read(text.substring(0, random.nextInt(text.length())))).isEmpty();
+    }
+    assertThat(AuditJson.read(BsonDocument.parse(text).append("format", new BsonInt32(2)).toJson()))
+        .isEmpty();
+  }
+}
