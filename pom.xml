@@ -478,7 +478,6 @@
                 <full>true</full>
                 <change.over>true</change.over>
                 <workers.minutes>2</workers.minutes>
-                <many.pipelines>true</many.pipelines>
                 <sim.minutes>1</sim.minutes>
               </systemPropertyVariables>
             </configuration>

@@ -38,7 +38,13 @@ final class PipelineReader {
   PipelineConfig read() {
     String name = section.required("name", Values::name, Values.NAME).orElse("");
     SourceConfig written = source(section.section("source"));
-    TargetContext context = new TargetContext(name, written.uri(), written.database().isEmpty());
+    TargetContext context =
+        new TargetContext(
+            name,
+            written.uri(),
+            written.database().isEmpty(),
+            written.subset(),
+            written.privateFields());
     Target target = new TargetReader(section.section("sink"), context).read();
     SourceConfig source = target.needsDocuments() ? written.withDocuments() : written;
     if (!section.has("sink")) {

@@ -1,7 +1,9 @@
 package dev.millrace.source;
 
 import dev.millrace.model.NamePattern;
+import dev.millrace.model.Namespace;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /**
  * Fields whose values no target, dead letter, log or HTTP answer gets to see. They are changed
@@ -16,6 +18,10 @@ public record PrivateFields(List<Field> fields, String hashKey) {
 
   /** Stands for all fields of a document, or all elements of an array, at the end of a path. */
   public static final String EVERY = "*";
+
+  /** The temporary collections of {@code $out}, {@code mapReduce} and renames between databases. */
+  private static final Pattern TEMPORARY =
+      Pattern.compile("(?s)tmp\\.(agg_out|mr)\\..+|tmp\\w{5}\\.renameCollection");
 
   public PrivateFields {
     fields = List.copyOf(fields);
@@ -87,6 +93,21 @@ public record PrivateFields(List<Field> fields, String hashKey) {
       }
       return NamePattern.meet(collections, other.collections);
     }
+  }
+
+  /**
+   * The private fields of a collection. A temporary one can become any other, so it has all.
+   *
+   * @param deployment whether the rules name collections with their database
+   */
+  public List<Field> of(Namespace collection, boolean deployment) {
+    String name = deployment ? collection.toString() : collection.collection();
+    return isTemporary(collection) ? fields : fields.stream().filter(it -> it.isIn(name)).toList();
+  }
+
+  /** Whether MongoDB fills this collection in order to rename it. */
+  public static boolean isTemporary(Namespace collection) {
+    return TEMPORARY.matcher(collection.collection()).matches();
   }
 
   public boolean isNone() {

@@ -98,6 +98,11 @@ public interface TargetDefaults {
     return false;
   }
 
+  /** See {@link MovableTarget}. */
+  default Optional<Cutover> cutover(String pipeline, Cutover.Followed source) {
+    return Optional.empty();
+  }
+
   /** See {@link ColumnTarget}. */
   default Optional<TableUpgrade> upgrade(String pipeline) {
     return Optional.empty();

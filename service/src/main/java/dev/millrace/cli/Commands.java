@@ -8,6 +8,7 @@ import dev.millrace.cli.control.ReloadCommand;
 import dev.millrace.cli.control.RestartCommand;
 import dev.millrace.cli.control.ResumeCommand;
 import dev.millrace.cli.control.SnapshotCommand;
+import dev.millrace.cli.cutover.CutoverCommand;
 import dev.millrace.cli.deadletters.DeadLettersCommand;
 import dev.millrace.cli.lab.ConformanceCommand;
 import dev.millrace.cli.lab.DbWorkloadCommand;
@@ -58,6 +59,7 @@ final class Commands {
           new Entry(Subject.CONTROL, "resume", ResumeCommand::new),
           new Entry(Subject.CONTROL, "reload", ReloadCommand::new),
           new Entry(Subject.CONTROL, "restart", RestartCommand::new),
+          new Entry(Subject.MAINTAIN, "cutover", CutoverCommand::new),
           new Entry(Subject.MAINTAIN, "position", PositionCommand::with),
           new Entry(Subject.MAINTAIN, "deadletters", DeadLettersCommand::with),
           new Entry(Subject.MAINTAIN, "tables", TablesCommand::with),

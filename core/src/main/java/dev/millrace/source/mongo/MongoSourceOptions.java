@@ -5,6 +5,7 @@ import dev.millrace.internal.Internal;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Operation;
+import dev.millrace.model.RawValue;
 import dev.millrace.source.FullDocument;
 import dev.millrace.source.PreImage;
 import dev.millrace.source.PrivateFields;
@@ -12,9 +13,11 @@ import dev.millrace.source.Secondaries;
 import dev.millrace.source.Subset;
 import dev.millrace.source.mongo.internal.connection.MongoFailures;
 import dev.millrace.source.mongo.internal.privacy.KeyedHash;
+import dev.millrace.source.mongo.internal.privacy.PrivateFieldRewriter;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -204,6 +207,13 @@ public record MongoSourceOptions(
     return EventRules.computes(rules.ofSnapshot(Subset.ALL, collection).filter())
         ? MongoFailures.withoutText(e)
         : redacted(e);
+  }
+
+  /** Returns a function that hides the private fields of a document. It is not thread-safe. */
+  @Internal
+  public BiFunction<Namespace, RawValue, RawValue> hiding() {
+    PrivateFieldRewriter rewriter = PrivateFieldRewriter.of(this);
+    return rewriter == null ? (collection, document) -> document : rewriter::document;
   }
 
   /** Whether the stream fails if an event lacks its pre-image or post-image. */

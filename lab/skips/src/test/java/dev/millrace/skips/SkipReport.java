@@ -33,7 +33,7 @@ final class SkipReport {
   private static final List<Expected> UNLESS_FULL =
       List.of(
           new Expected(
-              "property .(full|change.over|many.pipelines|workers.minutes|sim.minutes)",
+              "property .(full|change.over|workers.minutes|sim.minutes)",
               "they take long: mvn verify -Pfull"),
           new Expected(
               "no old nats-server|NATS_SERVER_OLD",

@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /** Owns a verification of one pipeline and the connections that it needs. */
-final class Comparison implements AutoCloseable {
+public final class Comparison implements AutoCloseable {
   private final TableView tables;
   private final CheckpointStore store;
   private final Verification verification;
@@ -28,7 +28,7 @@ final class Comparison implements AutoCloseable {
   }
 
   /** Returns why the pipeline cannot be verified, if its settings make the target differ. */
-  static Optional<String> obstacle(PipelineConfig pipeline) {
+  public static Optional<String> obstacle(PipelineConfig pipeline) {
     return pipeline.source().replicatesEveryWrite()
         ? Optional.empty()
         : Optional.of(
@@ -40,7 +40,7 @@ final class Comparison implements AutoCloseable {
    * @param patience how long rows are checked again that keep changing
    * @param limiter slows down the reads of the source
    */
-  static Comparison open(
+  public static Comparison open(
       Wiring wiring,
       PipelineConfig pipeline,
       Duration patience,
@@ -80,7 +80,7 @@ final class Comparison implements AutoCloseable {
     }
   }
 
-  Verification verification() {
+  public Verification verification() {
     return verification;
   }
 

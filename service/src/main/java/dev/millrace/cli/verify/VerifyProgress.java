@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** Shows the progress of a verification: as a bar in a terminal, otherwise as lines. */
-final class VerifyProgress implements Progress, AutoCloseable {
+public final class VerifyProgress implements Progress, AutoCloseable {
   private static final long EVERY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
   private final String pipeline;
@@ -22,7 +22,7 @@ final class VerifyProgress implements Progress, AutoCloseable {
   private long begun;
   private long nextNanos;
 
-  VerifyProgress(String pipeline, PrintStream err) {
+  public VerifyProgress(String pipeline, PrintStream err) {
     this.pipeline = pipeline;
     this.err = err;
     this.display =

@@ -13,7 +13,7 @@ import java.util.Map;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Presents the findings of a verification as text, JSON and exit code. */
-final class VerifyReport {
+public final class VerifyReport {
   private static final int MOST_EXAMPLES = 10;
   private static final int SHOWN_KEY = 100;
 
@@ -22,7 +22,7 @@ final class VerifyReport {
   private final long begunNanos;
   private long repaired;
 
-  VerifyReport(String pipeline, Findings found, long begunNanos) {
+  public VerifyReport(String pipeline, Findings found, long begunNanos) {
     this.pipeline = pipeline;
     this.found = found;
     this.begunNanos = begunNanos;
@@ -37,7 +37,7 @@ final class VerifyReport {
   }
 
   /** Prints some keys for each kind of difference, but never the content of documents. */
-  void examples(PrintStream err) {
+  public void examples(PrintStream err) {
     for (Difference how : Difference.values()) {
       found.differing().entrySet().stream()
           .filter(row -> row.getValue().how() == how)

@@ -77,7 +77,7 @@ class ManyPipelinesTest {
   @Test
   @NeedsServers
   @Timeout(value = 25, unit = TimeUnit.MINUTES)
-  @EnabledIfSystemProperty(named = "many.pipelines", matches = "true")
+  @EnabledIfSystemProperty(named = "full", matches = "true")
   void thirtyPipelinesCompleteInAHeapOf512Mib() throws Exception {
     try (MongoServers mongo = MongoServers.replicaSet();
         PostgresServer postgres =

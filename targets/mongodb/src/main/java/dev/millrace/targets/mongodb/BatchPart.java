@@ -3,10 +3,12 @@ package dev.millrace.targets.mongodb;
 import dev.millrace.model.CommitPoint;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Position;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
+import org.bson.BsonDocument;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class BatchPart {
   private final Map<Namespace, Map<String, DocumentEdit>> edits = new LinkedHashMap<>();
+  private final Map<Namespace, BsonDocument> created = new HashMap<>();
   private @Nullable CommitPoint commit;
   private @Nullable CollectionStep ending;
   private @Nullable Position through;
@@ -35,6 +38,11 @@ final class BatchPart {
     DocumentEdit next = change.apply(held);
     documents.put(key, next);
     return next.bytes() - before;
+  }
+
+  /** The options that collections were created with in the source, if their events have them. */
+  Map<Namespace, BsonDocument> created() {
+    return created;
   }
 
   void committed(CommitPoint point) {

@@ -278,7 +278,10 @@ final class CollectionSteps {
       // A rename to another database copies the collection, and does not accept a UUID.
       command.append("collectionUUID", from.uuid());
     }
-    TargetCollections.unlessGone(() -> target.database("admin").runCommand(command));
+    collections.rename(
+        from,
+        to,
+        () -> TargetCollections.unlessGone(() -> target.database("admin").runCommand(command)));
   }
 
   /** Deletes the documents that were not written since the snapshot began. */

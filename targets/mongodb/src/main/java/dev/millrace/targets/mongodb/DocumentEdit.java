@@ -73,7 +73,8 @@ record DocumentEdit(
     return new DocumentEdit(id, base, document, updates, next, false);
   }
 
-  private static boolean isPlain(RawValue document) {
+  /** Whether an insert stores the document unchanged. */
+  static boolean isPlain(RawValue document) {
     byte[] bytes = document.bytes();
     int from = document.offset();
     int last = BsonBytes.documentEnd(bytes, from, from + document.length()) - 1;

@@ -36,6 +36,9 @@ final class Documents {
   /** After this many rejections, small trial transactions search for further ones. */
   private static final int MANY = 3;
 
+  /** ShardKeyNotFound, ImmutableField, InvalidOptions, and a changed key that the query lacks. */
+  private static final Set<Integer> OF_SHARD_KEYS = Set.of(61, 66, 72, 31025);
+
   private final TargetClient target;
   private final TargetCollections collections;
   private final DeadLetters letters;
@@ -123,11 +126,13 @@ final class Documents {
 
     /**
      * Whether to delete the old documents before writing any new one. Set after a duplicate key
-     * error, because a unique value may have moved from one of these documents to another.
+     * error, because a unique value may have moved from one of these documents to another, and
+     * after a replacement could not change a shard key.
      */
     private boolean moving;
 
     private boolean searched;
+    private boolean indexesChecked;
 
     CollectionEdits(Namespace source, Map<String, DocumentEdit> edits) {
       this.source = source;
@@ -156,18 +161,38 @@ final class Documents {
         rows.write(fitting, moving ? Set.of() : rows.there(fitting), moving);
         rows.note(fitting);
       } catch (RejectedDocumentException e) {
-        if (moving || !e.isDuplicate()) {
+        if (e.isDuplicate() ? moving : !isCausedByObsoleteIndex()) {
           refuse(e);
         }
         moving |= e.isDuplicate();
         throw new Again(e);
       } catch (MongoException | MillraceException e) {
-        troubles.accept(source, e);
+        if (!moving && isOfShardKey(e)) {
+          moving = true;
+        } else {
+          troubles.accept(source, e);
+        }
         throw new Again(e);
       }
       letters.accepted(in, source, fitting.keySet());
       letters.rejected(in, List.copyOf(rejected.values()), it -> edit(it.id()).isRetry());
       letters.outdate(in, source, unfounded);
+    }
+
+    /** The source may have dropped an index, and then accepted a document that it would reject. */
+    private boolean isCausedByObsoleteIndex() {
+      boolean dropped = !indexesChecked && collections.dropObsoleteIndexes(source);
+      indexesChecked = true;
+      return dropped;
+    }
+
+    /**
+     * A replacement by {@code _id} cannot always change a shard key; a delete and an insert can.
+     */
+    private static boolean isOfShardKey(RuntimeException e) {
+      return e instanceof MillraceException known
+          ? known.failure().code().equals("MR-MONGODB-SHARD-KEY")
+          : e instanceof MongoException refused && OF_SHARD_KEYS.contains(refused.getCode());
     }
 
     private static Map<String, DocumentEdit> without(

@@ -13,7 +13,9 @@ import dev.millrace.table.RowVersion;
 import dev.millrace.table.TableParcel;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BiFunction;
+import org.bson.BsonDocument;
 import org.bson.RawBsonDocument;
 import org.jspecify.annotations.Nullable;
 
@@ -68,6 +70,7 @@ final class MongoParcel extends CountingParcel {
       case Change.Patch patch -> patch(patch);
       case Change.Created created -> {
         parts.getLast().in(created.namespace());
+        options(created).ifPresent(it -> parts.getLast().created().put(created.namespace(), it));
         yield 0;
       }
       case Change.Dropped dropped ->
@@ -87,6 +90,14 @@ final class MongoParcel extends CountingParcel {
         yield 0;
       }
     };
+  }
+
+  /** An event with unreported contents may stand for a rename, whose description has no options. */
+  private static Optional<BsonDocument> options(Change.Created created) {
+    return created.contents() == Change.Created.Contents.UNREPORTED
+        ? Optional.empty()
+        : Optional.ofNullable(created.event().raw().toDocument().get("operationDescription"))
+            .map(it -> BsonValues.only(it.asDocument(), Definition.HARMLESS).clone());
   }
 
   /** A chunk's documents have the same one. */

@@ -5,6 +5,7 @@ import dev.millrace.checkpoint.mongo.MongoCheckpointStore;
 import dev.millrace.deadletters.DeadLetterStore;
 import dev.millrace.deadletters.RetriedDocuments;
 import dev.millrace.model.Checkpoint;
+import dev.millrace.model.CopyState;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
@@ -46,7 +47,8 @@ public final class MongoSink implements TableSink, DeadLetterSink, SuspendingSin
   private final TargetClient target;
   private final Secret source;
   private final StateDocument state;
-  private final Optional<SourceIndexes> forms;
+  private final Optional<SinkDefinitions> definitions;
+  private final boolean createsEmptyCollections;
   private final TargetCollections collections;
   private final WrittenCollections written;
   private final DeadLetters letters;
@@ -73,13 +75,18 @@ public final class MongoSink implements TableSink, DeadLetterSink, SuspendingSin
     this.source = config.source();
     this.commits = new CommitDocument(target, config.database(), pipeline);
     this.state = new StateDocument(target, states(config), pipeline);
-    this.forms =
-        config.indexes()
-            ? Optional.of(new SourceIndexes(config.source().reveal()))
+    this.createsEmptyCollections = config.definitions();
+    this.definitions =
+        config.indexes() || config.definitions()
+            ? Optional.of(new SinkDefinitions(target, config, pipeline, state::demandMine))
             : Optional.empty();
     this.collections =
         new TargetCollections(
-            target, new TargetNames(config.namespaces()), config.database(), forms);
+            target,
+            new TargetNames(config.namespaces()),
+            config.database(),
+            definitions,
+            state::demandMine);
     this.written = new WrittenCollections(target, config.database(), pipeline);
     this.letters = new DeadLetters(target, config.database(), pipeline);
     this.deadLetterStore = new MongoDeadLetterStore(target, config, pipeline);
@@ -159,7 +166,24 @@ public final class MongoSink implements TableSink, DeadLetterSink, SuspendingSin
       withdrawCommitPoint("a target collection no longer exists");
     }
     fenced = true;
+    follow(holding.map(Checkpoint::copy).orElse(CopyState.NONE));
     return holding.map(checkpoint -> without(gone, checkpoint).marked(mark.text()));
+  }
+
+  private void follow(CopyState copy) {
+    definitions.ifPresent(it -> it.follower().follow(copy));
+  }
+
+  /** The start of a snapshot creates the collection, even if no document follows. */
+  @Override
+  public boolean needsSnapshotMarkers() {
+    return createsEmptyCollections;
+  }
+
+  /** An empty batch makes an idle pipeline notice that it has ended. */
+  @Override
+  public boolean needsParcel() {
+    return definitions.filter(it -> it.follower().isCutOver()).isPresent();
   }
 
   private void withdrawCommitPoint(String reason) {
@@ -240,6 +264,7 @@ public final class MongoSink implements TableSink, DeadLetterSink, SuspendingSin
                 last ? Optional.of(through) : part.through().map(through::at);
             written = write(part, then, through).orElse(written);
           }
+          follow(through.copy());
           return written;
         });
   }
@@ -266,6 +291,7 @@ public final class MongoSink implements TableSink, DeadLetterSink, SuspendingSin
 
   private Optional<Checkpoint> write(
       BatchPart part, Optional<Checkpoint> through, Checkpoint last) {
+    definitions.ifPresent(it -> it.expect(part.created()));
     DataMark next = mark.next();
     Optional<Checkpoint> marked = through.map(it -> it.marked(next.toString()));
     PartTransaction transaction = new PartTransaction(parts, part, marked, last);
@@ -279,8 +305,8 @@ public final class MongoSink implements TableSink, DeadLetterSink, SuspendingSin
 
   @Override
   public void close() {
+    definitions.ifPresent(SinkDefinitions::close);
     target.close();
-    forms.ifPresent(SourceIndexes::close);
     writer.shutdownNow();
     underWay.ifPresent(it -> it.cancel(true));
   }

@@ -47,7 +47,8 @@ final class MongoTableView implements TableView {
     this.names = new TargetNames(config.namespaces());
     this.written = new WrittenCollections(target, config.database(), pipeline);
     this.state = new StateDocument(target, MongoSink.states(config), pipeline);
-    this.collections = new TargetCollections(target, names, config.database(), Optional.empty());
+    this.collections =
+        new TargetCollections(target, names, config.database(), Optional.empty(), () -> {});
     this.suspended = new SuspendedCollections(target, config.database(), pipeline);
     this.letters = new Namespace(config.database(), DeadLetters.NAME);
     this.pipeline = pipeline;

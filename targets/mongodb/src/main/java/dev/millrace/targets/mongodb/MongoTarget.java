@@ -9,7 +9,9 @@ import dev.millrace.settings.Secret;
 import dev.millrace.sink.Sink;
 import dev.millrace.source.mongo.MongoPing;
 import dev.millrace.table.TableView;
+import dev.millrace.targets.Cutover;
 import dev.millrace.targets.DeadLetterTarget;
+import dev.millrace.targets.MovableTarget;
 import dev.millrace.targets.TransactionalTarget;
 import dev.millrace.targets.Trial;
 import dev.millrace.targets.VerifiableTarget;
@@ -29,6 +31,8 @@ import java.util.stream.Collectors;
  * @param indexes whether collections that Millrace creates get the indexes and options of the
  *     source
  * @param misfits what happens to a document that its collection rejects
+ * @param definitions whether the target follows all definitions of the source
+ * @param altered how the documents that arrive differ from those in the source
  */
 public record MongoTarget(
     Secret uri,
@@ -36,10 +40,23 @@ public record MongoTarget(
     Map<String, String> namespaces,
     String database,
     boolean indexes,
-    MisfitPolicy misfits)
-    implements TransactionalTarget, DeadLetterTarget, VerifiableTarget {
+    MisfitPolicy misfits,
+    boolean definitions,
+    AlteredFields altered)
+    implements TransactionalTarget, DeadLetterTarget, VerifiableTarget, MovableTarget {
   public MongoTarget {
     namespaces = Map.copyOf(namespaces);
+  }
+
+  /** Creates a target that gets the documents unchanged, and follows no definitions. */
+  public MongoTarget(
+      Secret uri,
+      Secret source,
+      Map<String, String> namespaces,
+      String database,
+      boolean indexes,
+      MisfitPolicy misfits) {
+    this(uri, source, namespaces, database, indexes, misfits, false, AlteredFields.NONE);
   }
 
   /** Creates a target that stores rejected documents as dead letters. */
@@ -86,6 +103,11 @@ public record MongoTarget(
   @Override
   public Optional<TableView> tables(String pipeline) {
     return Optional.of(MongoSink.view(this, pipeline));
+  }
+
+  @Override
+  public Optional<Cutover> cutover(String pipeline, Cutover.Followed followed) {
+    return Optional.of(new MongoCutover(this, pipeline, followed));
   }
 
   @Override

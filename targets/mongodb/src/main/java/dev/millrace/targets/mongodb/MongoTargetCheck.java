@@ -9,6 +9,7 @@ import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.settings.Secret;
 import dev.millrace.source.mongo.internal.connection.ServerFacts;
+import dev.millrace.targets.Cutover;
 import dev.millrace.targets.Trial;
 import dev.millrace.targets.mongodb.TargetCollections.Held;
 import java.util.ArrayList;
@@ -28,7 +29,11 @@ public final class MongoTargetCheck {
     this.target = target;
     this.collections =
         new TargetCollections(
-            target, new TargetNames(config.namespaces()), config.database(), Optional.empty());
+            target,
+            new TargetNames(config.namespaces()),
+            config.database(),
+            Optional.empty(),
+            () -> {});
     this.troubles = new CollectionErrors(target, collections, config.uri().reveal());
   }
 
@@ -45,6 +50,10 @@ public final class MongoTargetCheck {
       TargetClient target, MongoTarget config, Secret source, Trial trial) {
     ServerFacts facts = ServerFacts.ask(target.client());
     target.demandTransactions(facts);
+    if (!(new CutoverRecord(target, config, trial.pipeline()).read()
+        instanceof Cutover.Stage.Replicating)) {
+      throw StateDocument.cutOver(trial.pipeline(), target.name());
+    }
     boolean same = isSame(target, facts, source);
     if (same && config.namespaces().isEmpty()) {
       throw TargetCollections.itself("every collection", target.name());

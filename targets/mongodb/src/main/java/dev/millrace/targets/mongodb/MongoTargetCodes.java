@@ -67,6 +67,16 @@ public final class MongoTargetCodes implements CodeSection {
             "A renamed collection does not exist in the target (`snapshot: never`).",
             "Check that the collection with the new name is complete there."),
         new Code(
+            "MR-MONGODB-DEFINITION",
+            Reaction.CONTINUES,
+            "The target does not get an index, option, view or shard key of the source at present. Documents are still replicated.",
+            "Do what the message says. Millrace tries again each minute. `millrace cutover --dry-run` lists all that differs."),
+        new Code(
+            StateDocument.CUT_OVER,
+            Reaction.STOPS,
+            "`millrace cutover` has ended this pipeline for good. Its writes would replace those of the applications that use the target.",
+            "If `millrace cutover` has not reported success, run it again. Then remove the pipeline from the configuration."),
+        new Code(
             "MR-MONGODB-STANDALONE",
             Reaction.STOPS,
             "The target is not a replica set, so it has no transactions.",
@@ -113,8 +123,8 @@ public final class MongoTargetCodes implements CodeSection {
         new Code(
             "MR-MONGODB-SHARD-KEY",
             Reaction.RETRIES,
-            "The target collection is sharded by another key than `_id`.",
-            "Shard it by `_id`, or do not shard it."),
+            "The sharded target collection did not find a document by its `_id`.",
+            "Upgrade the target to MongoDB 8.0, shard the collection by `_id`, or do not shard it."),
         new Code(
             "MR-MONGODB-VIEW",
             Reaction.RETRIES,

@@ -48,6 +48,12 @@ public final class MongoType implements TargetType {
               "`true` creates new collections with the source's [indexes and options](#indexes-and-options).")
           .orElse(false);
 
+  private static final Setting<Boolean> DEFINITIONS =
+      Setting.truth(
+              "definitions",
+              "`true` follows all indexes, options, views and shard keys of the source, for a [move to this MongoDB](../../docs/CUTOVER.md). It includes `indexes`.")
+          .orElse(false);
+
   @Override
   public String name() {
     return NAME;
@@ -68,7 +74,7 @@ public final class MongoType implements TargetType {
     return Stream.of(
             List.<Setting<?>>of(URI),
             DatabaseLogin.SETTINGS,
-            List.<Setting<?>>of(NAMESPACES, DATABASE, INDEXES, MisfitPolicy.SETTING))
+            List.<Setting<?>>of(NAMESPACES, DATABASE, INDEXES, DEFINITIONS, MisfitPolicy.SETTING))
         .flatMap(List::stream)
         .toList();
   }
@@ -86,7 +92,10 @@ public final class MongoType implements TargetType {
         settings.get(NAMESPACES),
         settings.get(DATABASE),
         settings.get(INDEXES),
-        settings.get(MisfitPolicy.SETTING));
+        settings.get(MisfitPolicy.SETTING),
+        settings.get(DEFINITIONS),
+        new AlteredFields(
+            pipeline.privateFields(), pipeline.subset(), pipeline.severalDatabases()));
   }
 
   private static Map<String, String> namespaces(Settings names) {

@@ -15,11 +15,13 @@ import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
 import java.util.Optional;
 import org.bson.BsonArray;
+import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonInt64;
 import org.bson.BsonObjectId;
 import org.bson.BsonString;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The pipeline's document among Millrace's own collections: term, checkpoint, the session that may
@@ -27,6 +29,8 @@ import org.bson.BsonString;
  * it is also the document of its {@link dev.millrace.checkpoint.mongo.MongoCheckpointStore}.
  */
 final class StateDocument {
+  static final String CUT_OVER = "MR-MONGODB-CUT-OVER";
+
   private static final String ENDINGS = "endings";
 
   private final TargetClient target;
@@ -57,6 +61,7 @@ final class StateDocument {
     BsonDocument before = states.find(id()).first();
     if (before != null) {
       demandKnown(before);
+      refuseIfCutOver(before);
       // Of a newer Millrace it cannot be read, and is left to that.
       checkpointIn(before);
     }
@@ -65,7 +70,8 @@ final class StateDocument {
     try {
       found =
           states.findOneAndUpdate(
-              id().append("term", new BsonDocument("$lte", new BsonInt64(next.number()))),
+              id().append("term", new BsonDocument("$lte", new BsonInt64(next.number())))
+                  .append(CutoverRecord.FIELD, new BsonDocument("$exists", BsonBoolean.FALSE)),
               set(
                   new BsonDocument("term", new BsonInt64(next.number()))
                       .append("format", new BsonInt32(Checkpoint.FORMAT))
@@ -132,11 +138,33 @@ final class StateDocument {
     write(session, new BsonDocument());
   }
 
+  /** As {@link #demand}, before a change that no transaction can hold. Any thread may call it. */
+  void demandMine() {
+    if (states.find(mine()).first() == null) {
+      throw lost(term);
+    }
+  }
+
+  private BsonDocument mine() {
+    return id().append("term", new BsonInt64(term.number()))
+        .append(WritingSession.FIELD, target.session());
+  }
+
+  private void refuseIfCutOver(@Nullable BsonDocument found) {
+    if (found != null && found.containsKey(CutoverRecord.FIELD)) {
+      throw cutOver(pipeline.getValue(), target.name());
+    }
+  }
+
+  static MillraceException cutOver(String pipeline, String target) {
+    return Failure.fatal(
+        CUT_OVER,
+        "`millrace cutover` has ended pipeline %s, so it may not write to %s again"
+            .formatted(pipeline, target));
+  }
+
   private void write(ClientSession session, BsonDocument fields) {
-    BsonDocument mine =
-        id().append("term", new BsonInt64(term.number()))
-            .append(WritingSession.FIELD, target.session());
-    if (states.updateOne(session, mine, set(fields)).getMatchedCount() == 0) {
+    if (states.updateOne(session, mine(), set(fields)).getMatchedCount() == 0) {
       throw lost(term);
     }
   }
@@ -152,6 +180,7 @@ final class StateDocument {
 
   private MillraceException lost(Term mine) {
     BsonDocument found = states.find(id()).first();
+    refuseIfCutOver(found);
     Term by = found == null ? Term.NONE : new Term(found.getNumber("term").longValue());
     return by.compareTo(mine) > 0
         ? Failure.fenced(

@@ -23,6 +23,7 @@ import dev.millrace.source.mongo.internal.connection.MongoClients;
 import dev.millrace.source.mongo.internal.connection.MongoFailures;
 import dev.millrace.source.mongo.internal.connection.ServerFacts;
 import dev.millrace.targets.mongodb.TargetCollections.Held;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -55,6 +56,9 @@ final class TargetClient implements AutoCloseable {
   /** CommandNotFound and CommandNotSupported, as before the upgrade to 8.0 is complete. */
   private static final Set<Integer> NO_SUCH_COMMAND = Set.of(59, 115);
 
+  /** The read timeout for commands that take as long as a collection is large. */
+  static final Duration LONGEST_COMMAND = Duration.ofDays(7);
+
   private static final int OUT_OF_DISK_SPACE = 14031;
 
   /** Keeps a command within MongoDB's document size limit. A larger statement is sent alone. */
@@ -75,9 +79,18 @@ final class TargetClient implements AutoCloseable {
 
   /** Connects when first used. */
   TargetClient(MongoTarget config) {
+    this(config, MongoClients::connect);
+  }
+
+  /** A client for index builds and copies. */
+  static TargetClient patient(MongoTarget config) {
+    return new TargetClient(config, uri -> MongoClients.connect(uri, LONGEST_COMMAND));
+  }
+
+  private TargetClient(MongoTarget config, Function<String, MongoClient> connect) {
     String uri = config.uri().reveal();
     this.name = "MongoDB at " + String.join(",", ConnectionStrings.parse(uri).getHosts());
-    this.client = MongoClients.connect(uri);
+    this.client = connect.apply(uri);
     this.session =
         client.startSession(
             ClientSessionOptions.builder()
@@ -114,6 +127,13 @@ final class TargetClient implements AutoCloseable {
 
   MongoDatabase database(String database) {
     return client.getDatabase(database).withWriteConcern(WriteConcern.MAJORITY);
+  }
+
+  /** Runs a command that changes a definition, and waits until a majority has the change. */
+  void run(String database, BsonDocument command) {
+    client
+        .getDatabase(database)
+        .runCommand(command.append("writeConcern", WriteConcern.MAJORITY.asDocument()));
   }
 
   MongoCollection<BsonDocument> collection(Namespace namespace) {

@@ -13,7 +13,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Predicate;
-import org.bson.BsonArray;
 import org.bson.BsonBinary;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
@@ -38,7 +37,8 @@ final class TargetCollections {
   private final TargetClient target;
   private final TargetNames names;
   private final String ownDatabase;
-  private final Optional<SourceIndexes> forms;
+  private final Optional<SinkDefinitions> definitions;
+  private final Runnable guard;
   private final Map<Namespace, Held> held = new HashMap<>();
 
   /** Whether this is the deployment that is followed. */
@@ -54,14 +54,20 @@ final class TargetCollections {
 
   /**
    * @param ownDatabase where Millrace's own collections are
-   * @param forms what those that are made get; empty for nothing
+   * @param definitions empty if new collections get no indexes and options
+   * @param guard throws if this process may no longer change the target
    */
   TargetCollections(
-      TargetClient target, TargetNames names, String ownDatabase, Optional<SourceIndexes> forms) {
+      TargetClient target,
+      TargetNames names,
+      String ownDatabase,
+      Optional<SinkDefinitions> definitions,
+      Runnable guard) {
     this.target = target;
     this.names = names;
     this.ownDatabase = ownDatabase;
-    this.forms = forms;
+    this.definitions = definitions;
+    this.guard = guard;
   }
 
   /** This is the deployment that is followed: no collection goes by its own name. */
@@ -79,10 +85,11 @@ final class TargetCollections {
     Held known = held.get(source);
     if (known == null) {
       Namespace at = nameOf(source);
+      definitions.ifPresent(it -> it.removeCap(at));
       known = at(at).orElseGet(() -> made(source, at));
-      if (forms.isPresent() && isEmpty(at)) {
+      if (definitions.isPresent() && isEmpty(at)) {
         // Here and not where it is made: who dies in between leaves one without.
-        index(at, forms.get().indexes(source));
+        definitions.get().equip(source, at);
       }
       held.put(source, known);
     }
@@ -100,7 +107,7 @@ final class TargetCollections {
     }
     try {
       held.putAll(
-          new CollectionFinder(target, forms.isPresent())
+          new CollectionFinder(target, definitions.isPresent())
               .find(unknown, this::nameOf, this::touchedOf));
     } catch (MongoException | MillraceException e) {
       LOG.debug("looking for several collections at once", e);
@@ -133,24 +140,26 @@ final class TargetCollections {
   }
 
   private Held made(Namespace source, Namespace at) {
-    make(at, forms.map(it -> it.options(source)).orElseGet(BsonDocument::new));
-    return at(at)
-        .orElseThrow(() ->
-            Failure.transientFailure(
-                "MR-MONGODB-GONE",
-                "%s: collection %s was dropped right after Millrace created it"
-                    .formatted(target.name(), at),
-                null));
+    guard.run();
+    make(at, definitions.map(it -> it.options(source)).orElseGet(BsonDocument::new));
+    return at(at).orElseThrow(() -> droppedAtOnce(at, target.name()));
   }
 
-  private void index(Namespace at, List<BsonDocument> indexes) {
-    if (!indexes.isEmpty()) {
-      target
-          .database(at.database())
-          .runCommand(
-              new BsonDocument("createIndexes", new BsonString(at.collection()))
-                  .append("indexes", new BsonArray(indexes)));
-    }
+  static MillraceException droppedAtOnce(Namespace at, String target) {
+    return Failure.transientFailure(
+        "MR-MONGODB-GONE",
+        "%s: collection %s was dropped right after Millrace created it".formatted(target, at),
+        null);
+  }
+
+  /** Drops the pipeline's indexes that the source has dropped; returns whether there were any. */
+  boolean dropObsoleteIndexes(Namespace source) {
+    return definitions.filter(it -> it.dropObsoleteIndexes(source, nameOf(source))).isPresent();
+  }
+
+  /** Runs the command that renames this collection. */
+  void rename(Held from, Namespace to, Runnable command) {
+    definitions.ifPresentOrElse(it -> it.around(command, from.uuid(), to), command);
   }
 
   boolean isEmpty(Namespace at) {
@@ -237,6 +246,7 @@ final class TargetCollections {
             .runCommand(
                 new BsonDocument("drop", new BsonString(it.at().collection()))
                     .append("collectionUUID", it.uuid())));
+    definitions.ifPresent(all -> all.dropped(it.uuid()));
   }
 
   /** Does what a command does to a collection of this very UUID; nothing where there is none. */
@@ -267,6 +277,9 @@ final class TargetCollections {
     }
     BsonValue uuid = listed.getDocument("info", new BsonDocument()).get("uuid");
     if (uuid == null || !listed.getString("type").getValue().equals("collection")) {
+      if (definitions.filter(it -> it.dropIfOwn(at)).isPresent()) {
+        return Optional.empty();
+      }
       throw notACollection(at);
     }
     return Optional.of(uuid.asBinary());

@@ -17,7 +17,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
@@ -37,10 +36,6 @@ public final class PrivateFieldRewriter {
   private static final byte[] KEY = ascii("documentKey");
   private static final byte[] DESCRIPTION = ascii("updateDescription");
   private static final byte[] UPDATED = ascii("updatedFields");
-
-  /** The temporary collections of {@code $out}, {@code mapReduce} and renames between databases. */
-  private static final Pattern TEMPORARY =
-      Pattern.compile("(?s)tmp\\.(agg_out|mr)\\..+|tmp\\w{5}\\.renameCollection");
 
   private final PrivateFields fields;
   private final boolean deployment;
@@ -124,14 +119,8 @@ public final class PrivateFieldRewriter {
         });
   }
 
-  /** A temporary collection can become any other, so it has the private fields of all. */
   private Stream<Field> fieldsOf(Namespace namespace) {
-    String name = deployment ? namespace.toString() : namespace.collection();
-    return fields.fields().stream().filter(field -> isTemporary(namespace) || field.isIn(name));
-  }
-
-  private static boolean isTemporary(Namespace namespace) {
-    return TEMPORARY.matcher(namespace.collection()).matches();
+    return fields.of(namespace, deployment).stream();
   }
 
   /**
@@ -140,7 +129,7 @@ public final class PrivateFieldRewriter {
    * collection.
    */
   public boolean mayMove(Namespace from, Namespace to) {
-    return hidesAllOf(from, to) && (!isTemporary(from) || hidesAllOf(to, from));
+    return hidesAllOf(from, to) && (!PrivateFields.isTemporary(from) || hidesAllOf(to, from));
   }
 
   /** Whether one collection has each private field of the other, with the same treatment. */

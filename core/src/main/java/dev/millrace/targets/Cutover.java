@@ -1,0 +1,117 @@
+package dev.millrace.targets;
+
+import dev.millrace.model.Checkpoint;
+import dev.millrace.model.Namespace;
+import dev.millrace.model.RawValue;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/**
+ * The target's part of {@code millrace cutover}. The command itself waits for the last change and
+ * compares the documents. It calls {@link #prepare}, {@link #end}, {@link #turnOn} and {@link
+ * #complete} in this order. It may crash in any of them, so each must be safe to repeat.
+ *
+ * <p>Not thread-safe. A method throws {@link dev.millrace.model.MillraceException} if a server does
+ * not answer. It returns problems as sentences for people, without values of documents.
+ */
+public interface Cutover extends AutoCloseable {
+  /**
+   * What the pipeline reads from the source.
+   *
+   * @param names lists the followed names, including views and time series
+   * @param includes whether the pipeline would follow a collection of this name
+   * @param hiding hides the private fields of a document that the target reads by itself
+   */
+  record Followed(
+      Supplier<Set<Namespace>> names,
+      Predicate<Namespace> includes,
+      BiFunction<Namespace, RawValue, RawValue> hiding) {}
+
+  /** How far the cut-over is. The target stores it. */
+  sealed interface Stage {
+    /** The pipeline may write. */
+    record Replicating() implements Stage {}
+
+    /**
+     * The pipeline may never write again.
+     *
+     * @param last the target equals the source at this position
+     */
+    record Ended(Checkpoint last) implements Stage {}
+
+    /**
+     * Applications may use the target.
+     *
+     * @param notes as in {@link Review}
+     * @param wayBack a configuration without secrets that replicates the target's later changes to
+     *     the source; empty if that would damage the source
+     */
+    record Complete(List<String> notes, Optional<String> wayBack) implements Stage {}
+  }
+
+  /**
+   * What a cut-over would do at present.
+   *
+   * @param steps what it would change in the target
+   * @param problems what prevents it
+   * @param notes what it does not move, and what only the target has
+   */
+  record Review(List<String> steps, List<String> problems, List<String> notes) {}
+
+  /** Reads the stored stage. */
+  Stage stage();
+
+  /** Compares the definitions of source and target, and changes nothing. */
+  Review review();
+
+  /** Returns why the target lacks changes that count as delivered, such as dead letters. */
+  List<String> gaps();
+
+  /**
+   * Counts the documents in followed collections that have no change stream. Two equal results of
+   * the same cut-over mean that no documents were added in between.
+   */
+  Map<Namespace, Long> countUnstreamed();
+
+  /**
+   * Whether the target will delete this document by itself, because it has expired. Such deletes
+   * continue in a source that no application writes to.
+   *
+   * @param time the cluster time of the delete in the source
+   */
+  boolean hasExpired(Namespace collection, RawValue id, long time);
+
+  /**
+   * Does all that leaves the pipeline able to continue, such as copying what has no change stream.
+   *
+   * @param progress receives a line before each step
+   * @return the problems
+   */
+  List<String> prepare(Consumer<String> progress);
+
+  /** Makes the target reject all writes of the pipeline, those of later starts too. */
+  void end(Checkpoint last);
+
+  /** Returns the collections without a change stream that differ from their copies. */
+  Set<Namespace> changedSincePrepared();
+
+  /**
+   * Turns on what was held back, and then compares the definitions.
+   *
+   * @param progress receives a line before each step
+   * @return the problems
+   */
+  List<String> turnOn(Consumer<String> progress);
+
+  /** Stores that the cut-over is complete. */
+  Stage.Complete complete();
+
+  @Override
+  void close();
+}

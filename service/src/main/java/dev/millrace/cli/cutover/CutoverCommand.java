@@ -1,0 +1,103 @@
+package dev.millrace.cli.cutover;
+
+import dev.millrace.cli.common.CommandFailure;
+import dev.millrace.cli.common.ConfigFileOptions;
+import dev.millrace.cli.common.ConfigOptions;
+import dev.millrace.cli.common.Console;
+import dev.millrace.cli.common.ExitCode;
+import dev.millrace.cli.common.PipelineOption;
+import dev.millrace.cli.verify.Comparison;
+import dev.millrace.config.LogConfig;
+import dev.millrace.config.MillraceConfig;
+import dev.millrace.config.PipelineConfig;
+import dev.millrace.settings.Values;
+import dev.millrace.wiring.Wiring;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+@Command(
+    name = "cutover",
+    description = {
+      "Completes a move to another MongoDB, and ends the pipeline for good.",
+      "Stop all writers of the source first. The command waits for the last change, copies time series, compares documents and definitions, and turns on unique indexes, TTL and validators. It prints the configuration for the way back on stdout.",
+      "The pipeline may be running or not. After a crash or an error, run the command again."
+    },
+    exitCodeList = {
+      "0:applications can use the target; with --dry-run, nothing prevents the cut-over",
+      "1:the source is still written to, or the target is not complete",
+      "2:wrong arguments or configuration; or this target cannot replace the source",
+      ExitCode.L4
+    },
+    footer = {
+      "",
+      "Example:",
+      "  ./millrace cutover --dry-run millrace.yaml",
+      "  ./millrace cutover millrace.yaml > way-back.yaml"
+    })
+public final class CutoverCommand implements Callable<Integer> {
+  private final Console console;
+
+  @Mixin private ConfigOptions options = new ConfigOptions();
+  @Mixin private PipelineOption which = new PipelineOption.One();
+
+  @Option(
+      names = "--dry-run",
+      description = {"Show what the cut-over would do and what prevents it, and change nothing."})
+  private boolean dryRun;
+
+  @Option(
+      names = "--quiet-for",
+      paramLabel = "TIME",
+      description = {"How long the source must be without writes. Default: ${DEFAULT-VALUE}."})
+  private String quietFor = "10s";
+
+  @Option(
+      names = "--wait",
+      paramLabel = "TIME",
+      description = {
+        "How long to wait for snapshots and the last change. Default: ${DEFAULT-VALUE}."
+      })
+  private String wait = "10m";
+
+  @Option(
+      names = "--ignore-late-writes",
+      description = {
+        "Complete an interrupted cut-over although the source was written to after the pipeline ended. The target LACKS these writes."
+      })
+  private boolean ignoreLateWrites;
+
+  public CutoverCommand(Console console) {
+    this.console = console;
+  }
+
+  @Override
+  public Integer call() {
+    CutoverSteps.Choices choices =
+        new CutoverSteps.Choices(
+            duration("--quiet-for", quietFor), duration("--wait", wait), ignoreLateWrites);
+    MillraceConfig config = options.load(console, LogConfig.Level.WARN);
+    PipelineConfig pipeline = ConfigFileOptions.one(config, which.pipeline());
+    Comparison.obstacle(pipeline)
+        .ifPresent(why -> {
+          throw CommandFailure.usage(why);
+        });
+    try (CutoverSteps steps = new CutoverSteps(new Wiring(config), pipeline, choices, console)) {
+      if (dryRun) {
+        steps.rehearse();
+      } else {
+        steps.run();
+      }
+    }
+    return ExitCode.OK;
+  }
+
+  private static Duration duration(String option, String text) {
+    return Values.duration(text)
+        .orElseThrow(() ->
+            CommandFailure.usage(
+                "%s: found %s; expected %s".formatted(option, text, Values.DURATION)));
+  }
+}

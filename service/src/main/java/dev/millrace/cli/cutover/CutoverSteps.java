@@ -1,0 +1,312 @@
+package dev.millrace.cli.cutover;
+
+import dev.millrace.checkpoint.CheckpointStore;
+import dev.millrace.checkpoint.CheckpointStore.Stored;
+import dev.millrace.cli.common.CommandFailure;
+import dev.millrace.cli.common.Console;
+import dev.millrace.cli.common.ExitCode;
+import dev.millrace.cli.verify.Comparison;
+import dev.millrace.cli.verify.VerifyProgress;
+import dev.millrace.cli.verify.VerifyReport;
+import dev.millrace.codes.Codes;
+import dev.millrace.config.PipelineConfig;
+import dev.millrace.model.Checkpoint;
+import dev.millrace.model.ClusterTime;
+import dev.millrace.model.Failure;
+import dev.millrace.model.MillraceException;
+import dev.millrace.model.Namespace;
+import dev.millrace.source.CopySource;
+import dev.millrace.source.internal.ScanLimiter;
+import dev.millrace.source.mongo.internal.connection.MongoFailures;
+import dev.millrace.targets.Cutover;
+import dev.millrace.verify.Findings;
+import dev.millrace.wiring.Wiring;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The steps of a cut-over. All that can fail for a reason in the data comes before the end of the
+ * pipeline, so a refused cut-over leaves the pipeline able to continue. After the end, documents
+ * are not compared again: the target's TTL may be deleting some.
+ */
+final class CutoverSteps implements AutoCloseable {
+  /** How long the comparison checks rows again; only expiring documents still change. */
+  private static final Duration RECHECK = Duration.ofMinutes(1);
+
+  private final Wiring wiring;
+  private final PipelineConfig pipeline;
+  private final Choices choices;
+  private final Console console;
+  private final Cutover cutover;
+  private @Nullable CheckpointStore store;
+  private @Nullable CopySource source;
+
+  /**
+   * @param quiet how long the source must be without writes
+   * @param patience how long to wait for the last change
+   */
+  record Choices(Duration quiet, Duration patience, boolean ignoreLateWrites) {}
+
+  CutoverSteps(Wiring wiring, PipelineConfig pipeline, Choices choices, Console console) {
+    this.wiring = wiring;
+    this.pipeline = pipeline;
+    this.choices = choices;
+    this.console = console;
+    Cutover.Followed followed =
+        new Cutover.Followed(
+            () -> source().list(ClusterTime.NONE).collections().keySet(),
+            name -> source().follows(name),
+            wiring.sourceOptions(pipeline).hiding());
+    this.cutover =
+        MongoFailures.opened(
+                "the target", () -> pipeline.target().cutover(pipeline.name(), followed))
+            .orElseThrow(() ->
+                new CommandFailure(
+                    ExitCode.USAGE,
+                    CutoverCodes.TARGET,
+                    "the target of pipeline %s has the type %s, which cannot replace the source. To compare it with the source, run `millrace verify`"
+                        .formatted(pipeline.name(), pipeline.target().type())));
+  }
+
+  private CheckpointStore store() {
+    if (store == null) {
+      store = wiring.store(pipeline);
+    }
+    return store;
+  }
+
+  /** Opens on first use, because the source may no longer exist after a complete cut-over. */
+  private CopySource source() {
+    if (source == null) {
+      source = wiring.changes(pipeline).copying(checkpoint().copy().edits());
+    }
+    return source;
+  }
+
+  private SourceWrites writes() {
+    return new SourceWrites(wiring.changes(pipeline), source(), cutover);
+  }
+
+  private Checkpoint checkpoint() {
+    Checkpoint checkpoint =
+        store().read().flatMap(Stored::checkpoint).orElseThrow(CutoverSteps::neverRan);
+    if (!checkpoint.scope().isEmpty()
+        && !checkpoint.scope().equals(wiring.scope(pipeline, checkpoint.copy().edits()))) {
+      throw Failure.fatal(
+          "MR-VERIFY-SCOPE",
+          "the configuration has changed since the pipeline last ran (collections, operations, filter, projection or private fields)");
+    }
+    return checkpoint;
+  }
+
+  static MillraceException neverRan() {
+    return Failure.fatal(
+        "MR-VERIFY-NOTHING", "the pipeline never ran, so there is no move to complete");
+  }
+
+  void run() {
+    report(
+        switch (cutover.stage()) {
+          case Cutover.Stage.Replicating replicating -> finish(end());
+          case Cutover.Stage.Ended ended -> {
+            say("The pipeline has ended in an earlier cut-over, which continues.");
+            yield finish(ended.last());
+          }
+          case Cutover.Stage.Complete complete -> complete;
+        });
+  }
+
+  /** Returns the position at which the target equals the source. */
+  private Checkpoint end() {
+    say("1/6 Checking that writes have stopped");
+    Checkpoint quiet = demandNone(watch());
+    say("2/6 Waiting for the last change");
+    try (LastChanges last =
+        new LastChanges(wiring, pipeline, store(), cutover, writes(), this::detail)) {
+      last.await(choices.patience(), () -> demandNone(writes().since(quiet)));
+    }
+    say("3/6 Building missing indexes and views, and copying time series");
+    demandNo(
+        cutover.prepare(this::detail),
+        CutoverCodes.INCOMPLETE,
+        "the target cannot get all definitions");
+    say("4/6 Comparing documents");
+    List<String> differences = compare();
+    // Writes explain differences, so they are reported first.
+    Checkpoint last = demandNone(since(quiet));
+    demandNo(differences, CutoverCodes.INCOMPLETE, "the target differs from the source");
+    say("5/6 Ending the pipeline");
+    cutover.end(last);
+    return last;
+  }
+
+  private Cutover.Stage.Complete finish(Checkpoint last) {
+    say("6/6 Turning on what was held back, and comparing definitions");
+    demandNoLateWrites(last);
+    demandNo(cutover.turnOn(this::detail), CutoverCodes.UNFINISHED, "the target lacks definitions");
+    demandNoLateWrites(last);
+    return cutover.complete();
+  }
+
+  /** Shows what {@link #run} would do, and fails as that would. */
+  void rehearse() {
+    List<String> problems = new ArrayList<>();
+    Cutover.Stage stage = cutover.stage();
+    switch (stage) {
+      case Cutover.Stage.Complete complete -> {
+        report(complete);
+        return;
+      }
+      case Cutover.Stage.Ended ended -> {
+        say("The pipeline has ended in an earlier cut-over, which is not complete.");
+        if (!choices.ignoreLateWrites()
+            && since(ended.last()) instanceof SourceWrites.Seen.Some(String what)) {
+          problems.add("the source was written to after the pipeline ended: " + what);
+        }
+      }
+      case Cutover.Stage.Replicating replicating -> {
+        say("Checking that writes have stopped");
+        if (watch() instanceof SourceWrites.Seen.Some(String what)) {
+          problems.add("writes have not stopped: " + what);
+        }
+        say("Comparing documents");
+        problems.addAll(compare());
+      }
+    }
+    Cutover.Review review = cutover.review();
+    say(
+        review.steps().isEmpty()
+            ? "The target has all definitions."
+            : "The cut-over would do this in the target:");
+    review.steps().forEach(this::detail);
+    review.notes().forEach(this::say);
+    problems.addAll(review.problems());
+    String code =
+        stage instanceof Cutover.Stage.Ended ? CutoverCodes.UNFINISHED : CutoverCodes.INCOMPLETE;
+    demandNo(problems, code, "the cut-over would fail at present");
+    say("Nothing prevents the cut-over. This dry run has changed nothing.");
+  }
+
+  private SourceWrites.Seen watch() {
+    Map<Namespace, Long> before = cutover.countUnstreamed();
+    SourceWrites.Seen seen = writes().during(choices.quiet(), checkpoint());
+    Map<Namespace, Long> after = new TreeMap<>(cutover.countUnstreamed());
+    after.entrySet().removeAll(before.entrySet());
+    return orChanged(seen, after.keySet());
+  }
+
+  private SourceWrites.Seen since(Checkpoint position) {
+    return orChanged(writes().since(position), cutover.changedSincePrepared());
+  }
+
+  private static SourceWrites.Seen orChanged(SourceWrites.Seen seen, Set<Namespace> unstreamed) {
+    return unstreamed.isEmpty()
+        ? seen
+        : new SourceWrites.Seen.Some(
+            "the number of documents has changed in " + new TreeSet<>(unstreamed));
+  }
+
+  private static Checkpoint demandNone(SourceWrites.Seen seen) {
+    return switch (seen) {
+      case SourceWrites.Seen.None none -> none.through();
+      case SourceWrites.Seen.Some some ->
+          throw failure(CutoverCodes.WRITES, "writes have not stopped", List.of(some.what()));
+    };
+  }
+
+  private void demandNoLateWrites(Checkpoint last) {
+    if (!choices.ignoreLateWrites() && since(last) instanceof SourceWrites.Seen.Some(String what)) {
+      throw failure(
+          CutoverCodes.LATE_WRITES,
+          "the target may lack writes that the source got after the pipeline ended",
+          List.of(what));
+    }
+  }
+
+  /**
+   * Returns the differences. Undelivered rows are none: if writes have stopped, their documents
+   * have expired in the source, and will in the target.
+   */
+  private List<String> compare() {
+    List<String> problems = new ArrayList<>();
+    try (VerifyProgress progress = new VerifyProgress(pipeline.name(), console.err());
+        Comparison comparison =
+            Comparison.open(
+                wiring,
+                pipeline,
+                RECHECK,
+                new ScanLimiter(pipeline.source().scanLimit()),
+                progress)) {
+      Findings found = comparison.verification().run();
+      progress.say(
+          "    compared %,d documents in %,d collections"
+              .formatted(found.documents(), found.collections()));
+      new VerifyReport(pipeline.name(), found, System.nanoTime()).examples(console.err());
+      if (!found.differing().isEmpty()) {
+        problems.add(
+            "%,d documents differ: run `millrace verify --repair` while the pipeline is running"
+                .formatted(found.differing().size()));
+      }
+      if (!found.isDecided() || found.deadLetters() > 0) {
+        problems.add("not all documents are known to be equal: see the lines above");
+      }
+    }
+    problems.addAll(cutover.gaps());
+    return problems;
+  }
+
+  private void report(Cutover.Stage.Complete complete) {
+    complete.notes().forEach(this::say);
+    say(
+        "The cut-over of pipeline %s is complete. Applications can use the target."
+            .formatted(pipeline.name()));
+    complete
+        .wayBack()
+        .ifPresentOrElse(
+            text -> {
+              say("The configuration for the way back follows on stdout.");
+              console.out().print(text);
+            },
+            () ->
+                say(
+                    "There is no way back, because the target does not have the source's documents unchanged."));
+  }
+
+  private static void demandNo(List<String> problems, String code, String summary) {
+    if (!problems.isEmpty()) {
+      throw failure(code, summary, problems);
+    }
+  }
+
+  static CommandFailure failure(String code, String summary, List<String> problems) {
+    List<String> lines = new ArrayList<>(List.of(summary + ":"));
+    problems.forEach(problem -> lines.add("  " + problem));
+    Codes.action(code).ifPresent(action -> lines.add("What to do: " + action));
+    return new CommandFailure(ExitCode.FAILED, code, String.join(System.lineSeparator(), lines));
+  }
+
+  private void say(String line) {
+    console.err().println(line);
+  }
+
+  private void detail(String line) {
+    say("    " + line);
+  }
+
+  @Override
+  public void close() {
+    cutover.close();
+    if (source != null) {
+      source.close();
+    }
+    if (store != null) {
+      store.close();
+    }
+  }
+}

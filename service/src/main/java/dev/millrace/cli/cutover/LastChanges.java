@@ -1,0 +1,137 @@
+package dev.millrace.cli.cutover;
+
+import dev.millrace.checkpoint.CheckpointStore;
+import dev.millrace.checkpoint.CheckpointStore.Stored;
+import dev.millrace.cli.common.PipelineOwners;
+import dev.millrace.config.PipelineConfig;
+import dev.millrace.engine.PipelineState;
+import dev.millrace.engine.Supervisor;
+import dev.millrace.ha.SoloLeadership;
+import dev.millrace.model.Checkpoint;
+import dev.millrace.model.Failure;
+import dev.millrace.model.MillraceException;
+import dev.millrace.targets.Cutover;
+import dev.millrace.wiring.Wiring;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Waits until the target has all changes. Runs the pipeline meanwhile if no instance does. */
+final class LastChanges implements AutoCloseable {
+  private static final Duration POLL = Duration.ofMillis(300);
+
+  /** A pipeline retries dead letters and suspended collections by itself, which may still help. */
+  private static final Duration FOR_RETRIES = Duration.ofSeconds(30);
+
+  private final Wiring wiring;
+  private final PipelineConfig pipeline;
+  private final CheckpointStore store;
+  private final Cutover cutover;
+  private final SourceWrites writes;
+  private final Consumer<String> progress;
+  private @Nullable Supervisor own;
+
+  LastChanges(
+      Wiring wiring,
+      PipelineConfig pipeline,
+      CheckpointStore store,
+      Cutover cutover,
+      SourceWrites writes,
+      Consumer<String> progress) {
+    this.wiring = wiring;
+    this.pipeline = pipeline;
+    this.store = store;
+    this.cutover = cutover;
+    this.writes = writes;
+    this.progress = progress;
+  }
+
+  /**
+   * @param stillQuiet throws if the source was written to
+   * @throws CommandFailure if the time is over, or if dead letters or suspensions stay
+   */
+  void await(Duration most, Runnable stillQuiet) {
+    long begun = System.nanoTime();
+    String shown = "";
+    while (true) {
+      Stored stored = store.read().orElseThrow(CutoverSteps::neverRan);
+      if (own == null && !new PipelineOwners(wiring.http()).isMoving(stored, pipeline.name())) {
+        start();
+        continue;
+      }
+      List<String> gaps = cutover.gaps();
+      Optional<String> lag =
+          lag(stored.checkpoint().orElseThrow(CutoverSteps::neverRan))
+              .or(() -> gaps.stream().findFirst());
+      if (lag.isEmpty()) {
+        return;
+      }
+      stillQuiet.run();
+      Duration waited = Duration.ofNanos(System.nanoTime() - begun);
+      boolean isOver = waited.compareTo(most) >= 0;
+      if (!gaps.isEmpty() && (isOver || waited.compareTo(FOR_RETRIES) >= 0)) {
+        throw CutoverSteps.failure(CutoverCodes.INCOMPLETE, "the target lacks documents", gaps);
+      }
+      if (isOver) {
+        throw CutoverSteps.failure(
+            CutoverCodes.BEHIND, "the target has not caught up in time", List.of(lag.get()));
+      }
+      if (!shown.equals(lag.get())) {
+        shown = lag.get();
+        progress.accept(shown);
+      }
+      LockSupport.parkNanos(POLL.toNanos());
+    }
+  }
+
+  /** A start also completes the drops and renames that a killed process has left undone. */
+  private void start() {
+    progress.accept("no instance reports that it runs the pipeline, so this command runs it");
+    Supervisor started =
+        new Supervisor(
+            wiring.plan(pipeline),
+            new SoloLeadership(),
+            new CheckpointStore.Owner(UUID.randomUUID().toString(), ""));
+    own = started;
+    started.start();
+    started.begun().join();
+  }
+
+  private Optional<String> lag(Checkpoint checkpoint) {
+    Supervisor running = own;
+    switch (running == null ? null : running.state()) {
+      // An instance that this command cannot reach has taken the pipeline back.
+      case PipelineState.Stopped(Failure.Fenced fenced) -> {}
+      case PipelineState.Stopped(Failure failure) -> throw new MillraceException(failure, null);
+      case PipelineState.Retrying retrying -> {
+        return Optional.of("the pipeline tries again after " + retrying.failure().code());
+      }
+      case PipelineState.Starting starting -> {
+        return Optional.of("the pipeline is starting");
+      }
+      case null, default -> {}
+    }
+    if (checkpoint.copy().isAnyPending()) {
+      return Optional.of(
+          checkpoint.copy().collections().entrySet().stream()
+              .filter(it -> it.getValue().isPending())
+              .map(it -> it.getKey().toString())
+              .collect(Collectors.joining(", ", "snapshots are not complete: ", "")));
+    }
+    return writes.since(checkpoint) instanceof SourceWrites.Seen.Some(String what)
+        ? Optional.of("not delivered yet: " + what)
+        : Optional.empty();
+  }
+
+  @Override
+  public void close() {
+    if (own != null) {
+      own.close();
+    }
+  }
+}

@@ -1,0 +1,2 @@
+/** {@code millrace cutover}, which ends a move to a target that replaces the source. */
+package dev.millrace.cli.cutover;

@@ -1,0 +1,60 @@
+package dev.millrace.targets.mongodb;
+
+import java.math.BigDecimal;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import org.bson.BsonDocument;
+import org.bson.json.JsonWriterSettings;
+
+/** Compares parts of definitions, which servers of different versions list with different types. */
+final class BsonValues {
+  private static final int HASH_BYTES = 16;
+
+  private static final JsonWriterSettings PLAIN_NUMBERS =
+      JsonWriterSettings.builder()
+          .outputMode(org.bson.json.JsonMode.RELAXED)
+          .doubleConverter((number, out) ->
+              out.writeNumber(
+                  Double.isFinite(number)
+                      ? BigDecimal.valueOf(number).stripTrailingZeros().toPlainString()
+                      : number.toString()))
+          .build();
+
+  private BsonValues() {}
+
+  /** A text in which the order of fields counts, and the type of a number does not. */
+  static String text(BsonDocument document) {
+    return document.toJson(PLAIN_NUMBERS);
+  }
+
+  static boolean areSame(BsonDocument one, BsonDocument other) {
+    return text(one).equals(text(other));
+  }
+
+  static Optional<Long> number(BsonDocument document, String field) {
+    return document.isNumber(field)
+        ? Optional.of(document.getNumber(field).longValue())
+        : Optional.empty();
+  }
+
+  /** Returns those of the fields that the document has, in the given order. */
+  static BsonDocument only(BsonDocument document, List<String> fields) {
+    BsonDocument some = new BsonDocument();
+    fields.stream().filter(document::containsKey).forEach(it -> some.append(it, document.get(it)));
+    return some;
+  }
+
+  static String hash(String text) {
+    try {
+      byte[] hash =
+          MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
+      return HexFormat.of().formatHex(hash, 0, HASH_BYTES);
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every Java has SHA-256", e);
+    }
+  }
+}

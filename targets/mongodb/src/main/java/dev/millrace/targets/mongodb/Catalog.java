@@ -1,0 +1,147 @@
+package dev.millrace.targets.mongodb;
+
+import com.mongodb.MongoCommandException;
+import com.mongodb.client.MongoClient;
+import com.mongodb.client.MongoCollection;
+import com.mongodb.client.model.Filters;
+import dev.millrace.model.Namespace;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.bson.BsonBinary;
+import org.bson.BsonBoolean;
+import org.bson.BsonDocument;
+import org.bson.BsonInt32;
+import org.bson.BsonString;
+import org.bson.BsonValue;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the definitions in a deployment. Throws the driver's exceptions. Thread-safe. */
+final class Catalog {
+  private static final String BUCKETS = "system.buckets.";
+
+  private final MongoClient client;
+  private volatile @Nullable Boolean sharded;
+
+  Catalog(MongoClient client) {
+    this.client = client;
+  }
+
+  /** Lists a database with one request, without indexes and shard keys. */
+  Map<Namespace, Definition> list(String database) {
+    return list(database, new BsonDocument());
+  }
+
+  private Map<Namespace, Definition> list(String database, BsonDocument filter) {
+    Map<Namespace, Definition> all = new TreeMap<>();
+    for (BsonDocument each :
+        client.getDatabase(database).listCollections(BsonDocument.class).filter(filter)) {
+      Namespace name = new Namespace(database, each.getString("name").getValue());
+      Definition.Kind kind =
+          switch (each.getString("type").getValue()) {
+            case "view" -> Definition.Kind.VIEW;
+            case "timeseries" -> Definition.Kind.TIME_SERIES;
+            default -> Definition.Kind.COLLECTION;
+          };
+      Optional<BsonBinary> uuid =
+          Optional.ofNullable(each.getDocument("info", new BsonDocument()).get("uuid"))
+              .filter(any -> kind == Definition.Kind.COLLECTION)
+              .map(BsonValue::asBinary);
+      BsonDocument options = each.getDocument("options", new BsonDocument());
+      all.put(
+          name,
+          new Definition(name, kind, uuid, options, List.of(), new Definition.ShardKey.None()));
+    }
+    return all;
+  }
+
+  /** As {@link #list(String)}, for one name. */
+  Optional<Definition> listed(Namespace name) {
+    BsonDocument filter = new BsonDocument("name", new BsonString(name.collection()));
+    return Optional.ofNullable(list(name.database(), filter).get(name));
+  }
+
+  /** Reads the whole definition. */
+  Optional<Definition> read(Namespace name) {
+    return listed(name).flatMap(this::completed);
+  }
+
+  /** Adds indexes and shard key to a listed definition; empty if it was dropped meanwhile. */
+  Optional<Definition> completed(Definition listed) {
+    if (listed.kind() == Definition.Kind.VIEW) {
+      return Optional.of(listed);
+    }
+    List<IndexSpec> indexes =
+        collection(listed.name())
+            .listIndexes(BsonDocument.class)
+            .map(IndexSpec::new)
+            .into(new ArrayList<>());
+    // The driver lists nothing for a missing collection. Only a time series has no index at all.
+    if (indexes.isEmpty() && listed.kind() == Definition.Kind.COLLECTION) {
+      return Optional.empty();
+    }
+    indexes.removeIf(IndexSpec::isBuiltIn);
+    return Optional.of(listed.with(listed.options(), indexes, shardKey(listed)));
+  }
+
+  MongoCollection<BsonDocument> collection(Namespace name) {
+    return client.getDatabase(name.database()).getCollection(name.collection(), BsonDocument.class);
+  }
+
+  boolean isSharded() {
+    Boolean known = sharded;
+    if (known == null) {
+      known =
+          client
+              .getDatabase("admin")
+              .runCommand(new BsonDocument("hello", new BsonInt32(1)))
+              .containsKey("msg");
+      sharded = known;
+    }
+    return known;
+  }
+
+  private Definition.ShardKey shardKey(Definition listed) {
+    if (!isSharded()) {
+      return new Definition.ShardKey.None();
+    }
+    Namespace name = listed.name();
+    BsonDocument entry;
+    try {
+      entry =
+          collection(new Namespace("config", "collections"))
+              .find(
+                  Filters.in(
+                      "_id", name.toString(), name.database() + "." + BUCKETS + name.collection()))
+              .first();
+    } catch (MongoCommandException e) {
+      if (e.getCode() != TargetClient.UNAUTHORIZED) {
+        throw e;
+      }
+      return new Definition.ShardKey.Unknown();
+    }
+    // MongoDB 8.0 also lists collections that were only moved to another shard.
+    if (entry == null || entry.getBoolean("unsplittable", BsonBoolean.FALSE).getValue()) {
+      return new Definition.ShardKey.None();
+    }
+    BsonDocument key = entry.getDocument("key");
+    return new Definition.ShardKey.By(
+        listed.kind() == Definition.Kind.TIME_SERIES
+            ? ofMeasurements(key, listed.options().getDocument(Definition.TIME_SERIES))
+            : key);
+  }
+
+  /** The stored key of a time series names the fields of its buckets. */
+  private static BsonDocument ofMeasurements(BsonDocument ofBuckets, BsonDocument series) {
+    BsonDocument key = new BsonDocument();
+    ofBuckets.forEach((field, kind) ->
+        key.append(
+            field.startsWith("meta")
+                ? series.getString("metaField").getValue() + field.substring("meta".length())
+                : series.getString("timeField").getValue(),
+            kind));
+    return key;
+  }
+}

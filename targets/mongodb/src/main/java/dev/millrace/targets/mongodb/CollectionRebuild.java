@@ -1,0 +1,183 @@
+package dev.millrace.targets.mongodb;
+
+import com.mongodb.client.FindIterable;
+import com.mongodb.client.MongoCollection;
+import com.mongodb.client.MongoCursor;
+import dev.millrace.model.Namespace;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.bson.BsonArray;
+import org.bson.BsonDocument;
+import org.bson.BsonInt32;
+import org.bson.BsonNull;
+import org.bson.BsonString;
+import org.bson.RawBsonDocument;
+
+/**
+ * Gives a target collection what MongoDB cannot change in place: collation, clustered index, shard
+ * key, and whether it is capped. It fills a temporary collection with the target's own documents,
+ * and renames that over the old one. So a crash leaves the old collection whole. Nothing else may
+ * write to the collection meanwhile.
+ */
+final class CollectionRebuild {
+  private static final List<String> OPTIONS =
+      Stream.concat(Definition.HARMLESS.stream(), Definition.CAP.stream()).toList();
+
+  private final TargetClient target;
+  private final DefinitionWriter writer;
+  private final Definition present;
+  private final Definition wanted;
+  private final List<String> problems = new ArrayList<>();
+
+  private CollectionRebuild(
+      TargetClient target, DefinitionWriter writer, Definition present, Definition wanted) {
+    this.target = target;
+    this.writer = writer;
+    this.present = present;
+    this.wanted =
+        wanted.named(
+            new Namespace(
+                present.name().database(),
+                "tmp.millrace." + present.uuid().orElseThrow().asUuid()));
+  }
+
+  /**
+   * @param wanted what the old collection has beside this stays too
+   * @param order a collection whose natural order the documents get, if the new one is capped
+   * @return the problems, after which the old collection is unchanged
+   */
+  static List<String> run(
+      TargetClient target,
+      DefinitionWriter writer,
+      Definition present,
+      Definition wanted,
+      String why,
+      MongoCollection<BsonDocument> order) {
+    CollectionRebuild rebuild =
+        new CollectionRebuild(
+            target, writer, present, withExtras(wanted, present, writer.own().indexesOf(present)));
+    List<String> refusal = writer.attempt(present, what(why), () -> rebuild.run(order));
+    return refusal.isEmpty() ? rebuild.problems : refusal;
+  }
+
+  static String what(String why) {
+    return "copy it within the target, to change " + why;
+  }
+
+  private static Definition withExtras(
+      Definition wanted, Definition present, Predicate<IndexSpec> isOwn) {
+    List<IndexSpec> indexes = new ArrayList<>(wanted.indexes());
+    present.indexes().stream()
+        .filter(it -> wanted.index(it.name()).isEmpty() && !isOwn.test(it))
+        .forEach(indexes::add);
+    BsonDocument options = wanted.options().clone();
+    if (!options.containsKey(Definition.VALIDATOR)) {
+      options.putAll(BsonValues.only(present.options(), Definition.VALIDATION));
+    }
+    boolean hasKey = wanted.shardKey() instanceof Definition.ShardKey.By;
+    return wanted.with(options, indexes, hasKey ? wanted.shardKey() : present.shardKey());
+  }
+
+  private void run(MongoCollection<BsonDocument> order) {
+    // A late write can have removed an id from the source, whose document would then be left out.
+    boolean whole =
+        (wanted.isCapped() && fill(copy -> inOrderOf(order, copy))) || fill(this::asStored);
+    if (!whole) {
+      problems.add(
+          "target %s cannot keep all its documents with the source's options: they exceed the capped size. Enlarge it in the source with `collMod`"
+              .formatted(present));
+    }
+    if (problems.isEmpty()) {
+      apply(DefinitionPlan.Phase.FINAL);
+    }
+    Definition temporary = temporary();
+    if (!problems.isEmpty()) {
+      writer.drop(temporary);
+      return;
+    }
+    target.run(
+        "admin",
+        new BsonDocument("renameCollection", new BsonString(temporary.name().toString()))
+            .append("to", new BsonString(present.name().toString()))
+            .append("collectionUUID", temporary.uuid().orElseThrow())
+            .append("dropTarget", present.uuid().orElseThrow()));
+    // An index is the pipeline's only if it was so in the old collection.
+    writer.own().forget(temporary);
+    writer.own().move(present.uuid().orElseThrow(), temporary.uuid().orElseThrow());
+  }
+
+  /** Returns whether the temporary collection has all documents. */
+  private boolean fill(Consumer<DocumentCopy> documents) {
+    problems.clear();
+    writer.catalog().listed(wanted.name()).ifPresent(writer::drop);
+    writer.create(wanted, OPTIONS);
+    apply(DefinitionPlan.Phase.REPLICATING);
+    DocumentCopy copy = new DocumentCopy(target, wanted);
+    documents.accept(copy);
+    copy.flush();
+    return target.collection(wanted.name()).countDocuments() == stored().countDocuments();
+  }
+
+  private void apply(DefinitionPlan.Phase phase) {
+    Definition temporary = temporary();
+    problems.addAll(writer.apply(temporary, writer.plan(wanted, temporary, phase).steps()));
+  }
+
+  private Definition temporary() {
+    return writer
+        .catalog()
+        .read(wanted.name())
+        .orElseThrow(() -> TargetCollections.droppedAtOnce(wanted.name(), target.name()));
+  }
+
+  private MongoCollection<RawBsonDocument> stored() {
+    return target.collection(present.name()).withDocumentClass(RawBsonDocument.class);
+  }
+
+  private void asStored(DocumentCopy copy) {
+    stored().find().forEach(document -> copy.add(DocumentCopy.bytesOf(document)));
+  }
+
+  /**
+   * A snapshot inserts by {@code _id}, but a capped collection deletes in the order of insertion.
+   */
+  private void inOrderOf(MongoCollection<BsonDocument> order, DocumentCopy copy) {
+    FindIterable<BsonDocument> natural =
+        order
+            .find()
+            .projection(TargetClient.BY_ID)
+            .hint(new BsonDocument("$natural", new BsonInt32(1)))
+            .batchSize(DocumentCopy.MOST_DOCUMENTS);
+    try (MongoCursor<BsonDocument> all = natural.iterator()) {
+      BsonArray ids = new BsonArray();
+      while (all.hasNext()) {
+        ids.add(all.next().getOrDefault("_id", BsonNull.VALUE));
+        if (ids.size() == DocumentCopy.MOST_DOCUMENTS || !all.hasNext()) {
+          inOrderOf(ids, copy);
+          ids.clear();
+        }
+      }
+    }
+  }
+
+  /** The server sorts, so that large documents need not be in memory together. */
+  private void inOrderOf(BsonArray ids, DocumentCopy copy) {
+    BsonArray search =
+        new BsonArray(List.of(new BsonDocument("$literal", ids), new BsonString("$_id")));
+    BsonDocument placed =
+        new BsonDocument("place", new BsonDocument("$indexOfArray", search))
+            .append("document", new BsonString("$$ROOT"));
+    stored()
+        .aggregate(
+            List.of(
+                new BsonDocument("$match", new BsonDocument("_id", new BsonDocument("$in", ids))),
+                new BsonDocument("$replaceWith", placed),
+                new BsonDocument("$sort", new BsonDocument("place", new BsonInt32(1))),
+                new BsonDocument("$replaceWith", new BsonString("$document"))))
+        .allowDiskUse(true)
+        .forEach(document -> copy.add(DocumentCopy.bytesOf(document)));
+  }
+}

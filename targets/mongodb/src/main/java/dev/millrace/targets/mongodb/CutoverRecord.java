@@ -1,0 +1,93 @@
+package dev.millrace.targets.mongodb;
+
+import com.mongodb.client.MongoChangeStreamCursor;
+import com.mongodb.client.MongoCollection;
+import dev.millrace.checkpoint.mongo.WritingSession;
+import dev.millrace.model.Checkpoint;
+import dev.millrace.model.Failure;
+import dev.millrace.model.Position;
+import dev.millrace.targets.Cutover;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.bson.BsonArray;
+import org.bson.BsonDateTime;
+import org.bson.BsonDocument;
+import org.bson.BsonString;
+
+/**
+ * Stores the stage of a cut-over in the pipeline's {@link StateDocument}. Each transaction of the
+ * pipeline writes that document, so one atomic update ends them all.
+ */
+final class CutoverRecord {
+  static final String FIELD = "cutover";
+
+  private static final String LAST = "last";
+  private static final String NOTES = "notes";
+  private static final String WAY_BACK = "wayBack";
+
+  private final TargetClient target;
+  private final MongoCollection<BsonDocument> states;
+  private final BsonDocument id;
+
+  CutoverRecord(TargetClient target, MongoTarget config, String pipeline) {
+    this.target = target;
+    this.states = target.collection(MongoSink.states(config));
+    this.id = new BsonDocument("_id", new BsonString(pipeline));
+  }
+
+  Cutover.Stage read() {
+    BsonDocument state = states.find(id).first();
+    if (state == null || !state.containsKey(FIELD)) {
+      return new Cutover.Stage.Replicating();
+    }
+    BsonDocument stage = state.getDocument(FIELD);
+    if (!stage.containsKey(NOTES)) {
+      return new Cutover.Stage.Ended(Checkpoint.of(stage.getDocument(LAST)));
+    }
+    return new Cutover.Stage.Complete(
+        stage.getArray(NOTES).stream().map(note -> note.asString().getValue()).toList(),
+        Optional.ofNullable(stage.get(WAY_BACK)).map(text -> text.asString().getValue()));
+  }
+
+  void end(Checkpoint last) {
+    // The open transaction of a killed process would block the update for a minute.
+    WritingSession.end(target.client(), states.find(id).first());
+    set(
+        new BsonDocument(FIELD + "." + LAST, last.toDocument())
+            .append(WritingSession.FIELD, target.session()));
+  }
+
+  /** Returns a position of the target that lies after all changes of the cut-over. */
+  Position position() {
+    // A stream that starts here may repeat the target's last write, so make that a harmless one.
+    set(new BsonDocument(FIELD + ".at", new BsonDateTime(Instant.now().toEpochMilli())));
+    try (MongoChangeStreamCursor<?> changes =
+        states.watch().maxAwaitTime(1, TimeUnit.MILLISECONDS).cursor()) {
+      BsonDocument token = changes.getResumeToken();
+      while (token == null) {
+        changes.tryNext();
+        token = changes.getResumeToken();
+      }
+      return Position.of(token);
+    }
+  }
+
+  void complete(Cutover.Stage.Complete stage) {
+    BsonDocument fields =
+        new BsonDocument(
+            FIELD + "." + NOTES,
+            new BsonArray(stage.notes().stream().map(BsonString::new).toList()));
+    stage.wayBack().ifPresent(text -> fields.append(FIELD + "." + WAY_BACK, new BsonString(text)));
+    set(fields);
+  }
+
+  private void set(BsonDocument fields) {
+    if (states.updateOne(id, new BsonDocument("$set", fields)).getMatchedCount() == 0) {
+      throw Failure.fatal(
+          "MR-VERIFY-NOTHING",
+          "%s has no state of this pipeline, so the pipeline never wrote to it"
+              .formatted(target.name()));
+    }
+  }
+}

@@ -1,0 +1,125 @@
+package dev.millrace.targets.mongodb;
+
+import dev.millrace.model.Namespace;
+import dev.millrace.source.Subset;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.bson.BsonBinary;
+import org.bson.BsonBoolean;
+import org.bson.BsonDocument;
+import org.bson.BsonString;
+
+/**
+ * All that a name in MongoDB has beside its documents.
+ *
+ * @param uuid empty for views and time series, and for what does not exist yet
+ * @param options as {@code listCollections} has them; never modified
+ * @param indexes without the one on {@code _id}
+ */
+record Definition(
+    Namespace name,
+    Kind kind,
+    Optional<BsonBinary> uuid,
+    BsonDocument options,
+    List<IndexSpec> indexes,
+    ShardKey shardKey) {
+  static final String CLUSTERED = "clusteredIndex";
+  static final String IMAGES = "changeStreamPreAndPostImages";
+  static final String TIME_SERIES = "timeseries";
+  static final String VALIDATOR = "validator";
+  static final List<String> VALIDATION = List.of(VALIDATOR, "validationLevel", "validationAction");
+  static final List<String> CAP = List.of("capped", "size", "max");
+  static final List<String> OF_VIEWS = List.of("viewOn", "pipeline", IndexSpec.COLLATION);
+
+  /** Options that neither reject nor delete documents, and that a new collection gets at once. */
+  static final List<String> HARMLESS =
+      List.of(
+          IndexSpec.COLLATION,
+          CLUSTERED,
+          "storageEngine",
+          "indexOptionDefaults",
+          TIME_SERIES,
+          IMAGES);
+
+  enum Kind {
+    COLLECTION("collection"),
+    VIEW("view"),
+    TIME_SERIES("time series");
+
+    private final String word;
+
+    Kind(String word) {
+      this.word = word;
+    }
+
+    @Override
+    public String toString() {
+      return word;
+    }
+  }
+
+  sealed interface ShardKey {
+    record None() implements ShardKey {}
+
+    /** The user may not read {@code config.collections}. */
+    record Unknown() implements ShardKey {}
+
+    record By(BsonDocument key) implements ShardKey {}
+  }
+
+  Definition with(BsonDocument otherOptions, List<IndexSpec> otherIndexes, ShardKey key) {
+    return new Definition(name, kind, uuid, otherOptions, List.copyOf(otherIndexes), key);
+  }
+
+  Definition named(Namespace other) {
+    return new Definition(other, kind, Optional.empty(), options, indexes, shardKey);
+  }
+
+  Optional<IndexSpec> index(String indexName) {
+    return indexes.stream().filter(it -> it.name().equals(indexName)).findFirst();
+  }
+
+  /** The keys as texts, in which the order of their fields counts. */
+  List<String> keys() {
+    return Stream.concat(
+            indexes.stream().map(index -> index.key().toJson()), Stream.of(shardKey.toString()))
+        .toList();
+  }
+
+  boolean isCapped() {
+    return Subset.isTrue(options.getOrDefault("capped", BsonBoolean.FALSE));
+  }
+
+  /** After how long a clustered collection or a time series deletes its documents. */
+  Optional<Long> ttlSeconds() {
+    return BsonValues.number(options, IndexSpec.TTL);
+  }
+
+  /** Begins a command that the server refuses if another collection has taken the name. */
+  BsonDocument command(String command) {
+    BsonDocument begun = new BsonDocument(command, new BsonString(name.collection()));
+    uuid.ifPresent(it -> begun.append("collectionUUID", it));
+    return begun;
+  }
+
+  /** Selects options for {@code create}. A server refuses the collation version of another ICU. */
+  static BsonDocument toCreate(BsonDocument options, List<String> names) {
+    BsonDocument some = BsonValues.only(options, names);
+    some.replace(IndexSpec.COLLATION, IndexSpec.collation(options));
+    return some;
+  }
+
+  /** Equal for views that return the same documents. */
+  String viewFingerprint() {
+    return BsonValues.hash(
+        BsonValues.text(
+            BsonValues.only(options, OF_VIEWS)
+                .append(IndexSpec.COLLATION, IndexSpec.collation(options))));
+  }
+
+  @Override
+  public String toString() {
+    return kind + " " + name;
+  }
+}

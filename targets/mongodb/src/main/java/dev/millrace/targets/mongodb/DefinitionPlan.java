@@ -1,0 +1,257 @@
+package dev.millrace.targets.mongodb;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.bson.BsonBoolean;
+import org.bson.BsonDocument;
+import org.bson.BsonInt64;
+import org.bson.BsonString;
+import org.bson.BsonValue;
+
+/** Compares a target collection with its wanted definition. It talks to no server. */
+final class DefinitionPlan {
+  /** Whether definitions may reject or delete documents. */
+  enum Phase {
+    REPLICATING,
+    FINAL
+  }
+
+  /** Before MongoDB 6.2, the size of a capped collection is rounded up to a multiple of this. */
+  private static final int CAP_UNIT = 256;
+
+  private static final BsonDocument DEFAULT_VALIDATION =
+      BsonDocument.parse("{validator: {}, validationLevel: 'strict', validationAction: 'error'}");
+
+  private final Definition wanted;
+  private final Definition present;
+  private final Phase phase;
+  private final List<DefinitionStep> steps = new ArrayList<>();
+  private final List<String> conflicts = new ArrayList<>();
+  private final List<String> fixed = new ArrayList<>();
+  private final List<String> extras = new ArrayList<>();
+
+  /**
+   * @param isOwn whether Millrace has evidence that it created an index of the target
+   */
+  DefinitionPlan(Definition wanted, Definition present, Predicate<IndexSpec> isOwn, Phase phase) {
+    this.wanted = wanted;
+    this.present = present;
+    this.phase = phase;
+    planIndexes(isOwn);
+    planShardKey();
+    planOptions();
+  }
+
+  /** The changes, in the order in which the server accepts them. */
+  List<DefinitionStep> steps() {
+    return steps;
+  }
+
+  /** Differences that only a person may resolve. */
+  List<String> conflicts() {
+    return conflicts;
+  }
+
+  /** Differences that need a new collection, because MongoDB cannot change them in place. */
+  List<String> fixed() {
+    return fixed;
+  }
+
+  /** What the target has beside the source's definition. It stays. */
+  List<String> extras() {
+    return extras;
+  }
+
+  /** Whether a unique index has a second one beside it that differs only in not being unique. */
+  static boolean hasPlainTwin(IndexSpec index, Definition collection) {
+    return index.is(IndexSpec.UNIQUE)
+        && collection.indexes().stream()
+            .anyMatch(it -> !it.is(IndexSpec.UNIQUE) && it.hasStructureOf(index));
+  }
+
+  private void planIndexes(Predicate<IndexSpec> isOwn) {
+    Set<String> taken = new HashSet<>();
+    for (IndexSpec has : present.indexes()) {
+      Optional<IndexSpec> same = wanted.index(has.name());
+      if (same.isPresent() && canBecome(has, same.get())) {
+        taken.add(has.name());
+        modify(has, same.get());
+      } else if (isOwn.test(has)) {
+        steps.addFirst(new DefinitionStep.DropIndex(has));
+      } else if (same.isPresent()) {
+        taken.add(has.name());
+        conflicts.add(
+            "index %s of target %s differs from the source's, and Millrace did not create it. Drop it in the target"
+                .formatted(has.name(), present));
+      } else {
+        extras.add("index %s of %s".formatted(has.name(), present));
+      }
+    }
+    for (IndexSpec index : wanted.indexes()) {
+      // Without `unique`, the server would refuse the index as a second name for its twin.
+      if (!taken.contains(index.name()) && (phase == Phase.FINAL || !hasPlainTwin(index, wanted))) {
+        steps.add(new DefinitionStep.CreateIndex(phase == Phase.FINAL ? index : index.heldBack()));
+      }
+    }
+  }
+
+  /** {@code collMod} can add {@code unique} and a TTL, but cannot remove them. */
+  private boolean canBecome(IndexSpec has, IndexSpec index) {
+    return has.hasStructureOf(index)
+        && (has.is(IndexSpec.UNIQUE) ? index.is(IndexSpec.UNIQUE) : !hasPlainTwin(index, wanted))
+        && (has.ttlSeconds().isEmpty() || index.ttlSeconds().isPresent());
+  }
+
+  private void modify(IndexSpec has, IndexSpec index) {
+    String name = index.name();
+    boolean hidden = index.is(IndexSpec.HIDDEN);
+    if (has.is(IndexSpec.HIDDEN) != hidden) {
+      modify(
+          (hidden ? "hide" : "unhide") + " index " + name,
+          change(name, IndexSpec.HIDDEN, BsonBoolean.valueOf(hidden)));
+    }
+    if (phase == Phase.REPLICATING) {
+      return;
+    }
+    boolean prepared = index.is(IndexSpec.PREPARE_UNIQUE);
+    if (index.is(IndexSpec.UNIQUE) && !has.is(IndexSpec.UNIQUE)) {
+      modify(
+          "make index %s unique".formatted(name),
+          change(name, IndexSpec.PREPARE_UNIQUE, BsonBoolean.TRUE),
+          change(name, IndexSpec.UNIQUE, BsonBoolean.TRUE));
+    } else if (!index.is(IndexSpec.UNIQUE) && has.is(IndexSpec.PREPARE_UNIQUE) != prepared) {
+      modify(
+          "set prepareUnique of index " + name,
+          change(name, IndexSpec.PREPARE_UNIQUE, BsonBoolean.valueOf(prepared)));
+    }
+    if (!has.ttlSeconds().equals(index.ttlSeconds())) {
+      modify(
+          "turn on the TTL of index " + name,
+          change(name, IndexSpec.TTL, new BsonInt64(index.ttlSeconds().orElseThrow())));
+    }
+  }
+
+  private static BsonDocument change(String index, String option, BsonValue value) {
+    return new BsonDocument(
+        "index", new BsonDocument("name", new BsonString(index)).append(option, value));
+  }
+
+  private void modify(String what, BsonDocument... changes) {
+    steps.add(new DefinitionStep.Modify(what, List.of(changes)));
+  }
+
+  private void planShardKey() {
+    if (!(wanted.shardKey() instanceof Definition.ShardKey.By(BsonDocument key))) {
+      if (present.shardKey() instanceof Definition.ShardKey.By(BsonDocument own)) {
+        extras.add("shard key %s of %s".formatted(BsonValues.text(own), present));
+        checkUniqueIndexes(own);
+      }
+      return;
+    }
+    switch (present.shardKey()) {
+      case Definition.ShardKey.None none -> steps.add(new DefinitionStep.Shard(key, false));
+      case Definition.ShardKey.Unknown unknown ->
+          conflicts.add(
+              "the target user may not read the shard key of %s. Grant the role `clusterManager`"
+                  .formatted(present));
+      case Definition.ShardKey.By(BsonDocument has) when BsonValues.areSame(has, key) -> {}
+      case Definition.ShardKey.By(BsonDocument has) -> {
+        if (BsonValues.areSame(has, BsonValues.only(key, firstFields(key, has.size())))) {
+          steps.add(new DefinitionStep.Shard(key, true));
+        } else {
+          fixed.add("the shard key");
+        }
+      }
+    }
+  }
+
+  private static List<String> firstFields(BsonDocument key, int count) {
+    return key.keySet().stream().limit(count).toList();
+  }
+
+  /** Finds before the cut-over what the server would refuse in it. */
+  private void checkUniqueIndexes(BsonDocument shardKey) {
+    for (IndexSpec index : wanted.indexes()) {
+      if (index.is(IndexSpec.UNIQUE)
+          && !firstFields(index.key(), shardKey.size()).equals(List.copyOf(shardKey.keySet()))) {
+        conflicts.add(
+            "index %s cannot be unique in target %s, because it does not begin with the shard key. Drop the target collection, and shard it by another key or not at all"
+                .formatted(index.name(), present));
+      }
+    }
+    if (wanted.isCapped()) {
+      conflicts.add(
+          "target %s is sharded, so it cannot be capped. Drop it, and do not shard it"
+              .formatted(present));
+    }
+  }
+
+  private void planOptions() {
+    BsonDocument options = wanted.options();
+    BsonDocument has = present.options();
+    if (!IndexSpec.collation(options).equals(IndexSpec.collation(has))) {
+      fixed.add("the collation");
+    }
+    if (options.containsKey(Definition.CLUSTERED) != has.containsKey(Definition.CLUSTERED)) {
+      fixed.add("the clustered index");
+    }
+    if (hasImages(options) != hasImages(has)) {
+      BsonDocument images = new BsonDocument("enabled", BsonBoolean.valueOf(hasImages(options)));
+      modify("set " + Definition.IMAGES, new BsonDocument(Definition.IMAGES, images));
+    }
+    if (phase == Phase.REPLICATING) {
+      return;
+    }
+    if (!cap(wanted).equals(cap(present))) {
+      fixed.add("the capped size");
+    }
+    planValidation(validation(options), validation(has));
+    if (!wanted.ttlSeconds().equals(present.ttlSeconds())) {
+      BsonValue seconds =
+          wanted.ttlSeconds().<BsonValue>map(BsonInt64::new).orElse(new BsonString("off"));
+      modify("set the TTL", new BsonDocument(IndexSpec.TTL, seconds));
+    }
+  }
+
+  private void planValidation(BsonDocument validation, BsonDocument has) {
+    if (BsonValues.areSame(validation, has)) {
+      return;
+    }
+    if (validation.getDocument(Definition.VALIDATOR).isEmpty()
+        && !has.getDocument(Definition.VALIDATOR).isEmpty()) {
+      extras.add("the validator of " + present);
+    } else {
+      modify("turn on the validator", validation);
+    }
+  }
+
+  private static BsonDocument validation(BsonDocument options) {
+    BsonDocument validation = DEFAULT_VALIDATION.clone();
+    validation.putAll(BsonValues.only(options, Definition.VALIDATION));
+    return validation;
+  }
+
+  private static boolean hasImages(BsonDocument options) {
+    return options
+        .getDocument(Definition.IMAGES, new BsonDocument())
+        .getBoolean("enabled", BsonBoolean.FALSE)
+        .getValue();
+  }
+
+  /** The limits of size and number, as any version would store them; none if it is not capped. */
+  private static List<Long> cap(Definition collection) {
+    if (!collection.isCapped()) {
+      return List.of();
+    }
+    long size = BsonValues.number(collection.options(), "size").orElse(0L);
+    long max =
+        BsonValues.number(collection.options(), "max")
+            .filter(it -> it > 0 && it < Integer.MAX_VALUE)
+            .orElse(0L);
+    return List.of(Math.ceilDiv(size, CAP_UNIT), max);
+  }
+}

@@ -1,0 +1,245 @@
+package dev.millrace.targets.mongodb;
+
+import com.mongodb.MongoBulkWriteException;
+import com.mongodb.MongoCommandException;
+import com.mongodb.bulk.BulkWriteError;
+import dev.millrace.model.Namespace;
+import dev.millrace.source.mongo.internal.connection.MongoFailures;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.bson.BsonArray;
+import org.bson.BsonDocument;
+import org.bson.BsonString;
+
+/**
+ * Changes definitions in the target, and stores the evidence for what it creates. If the server
+ * refuses a change, the methods return a sentence about it, so that the other changes continue.
+ * They throw if the server does not answer.
+ */
+final class DefinitionWriter {
+  private static final String TIME_SERIES = "time series";
+
+  private final TargetClient target;
+  private final Catalog catalog;
+  private final OwnDefinitions own;
+  private final Runnable guard;
+  private final Consumer<String> progress;
+
+  /**
+   * @param guard throws if this process may no longer change the target
+   * @param progress receives a line before each change
+   */
+  DefinitionWriter(
+      TargetClient target,
+      MongoTarget config,
+      String pipeline,
+      Runnable guard,
+      Consumer<String> progress) {
+    this.target = target;
+    this.catalog = new Catalog(target.client());
+    this.own = new OwnDefinitions(target, config.database(), pipeline);
+    this.guard = guard;
+    this.progress = progress;
+  }
+
+  Catalog catalog() {
+    return catalog;
+  }
+
+  OwnDefinitions own() {
+    return own;
+  }
+
+  DefinitionPlan plan(Definition wanted, Definition present, DefinitionPlan.Phase phase) {
+    // The server gives a new time series an index, which is Millrace's if the time series is.
+    Predicate<IndexSpec> isOwn = isOwn(present) ? any -> true : own.indexesOf(present);
+    return new DefinitionPlan(wanted, present, isOwn, phase);
+  }
+
+  /** Whether this is a view or a time series that the pipeline has created. */
+  boolean isOwn(Definition present) {
+    return present.kind() != Definition.Kind.COLLECTION
+        && own.marks(present).contains(mark(present));
+  }
+
+  private static String mark(Definition it) {
+    return it.kind() == Definition.Kind.VIEW ? it.viewFingerprint() : TIME_SERIES;
+  }
+
+  /** Returns the refusals. */
+  List<String> apply(Definition present, List<? extends DefinitionStep> steps) {
+    List<String> refusals = new ArrayList<>();
+    for (DefinitionStep step : steps) {
+      refusals.addAll(attempt(present, step.what(), () -> apply(present, step)));
+    }
+    return refusals;
+  }
+
+  private void apply(Definition present, DefinitionStep step) {
+    switch (step) {
+      case DefinitionStep.DropIndex(IndexSpec index) -> {
+        dropIndex(present, index);
+        own.remove(present, index.fingerprint());
+      }
+      case DefinitionStep.CreateIndex(IndexSpec index) -> createIndex(present, index);
+      case DefinitionStep.Modify modify ->
+          modify.changes().forEach(change -> run(present, "collMod", change));
+      case DefinitionStep.Shard shard -> shard(present, shard);
+    }
+  }
+
+  private void dropIndex(Definition present, IndexSpec index) {
+    try {
+      run(present, "dropIndexes", new BsonDocument("index", new BsonString(index.name())));
+    } catch (MongoCommandException e) {
+      // Both the writing thread and the follower drop obsolete indexes.
+      if (!e.getErrorCodeName().equals("IndexNotFound")) {
+        throw e;
+      }
+    }
+  }
+
+  private void createIndex(Definition present, IndexSpec index) {
+    own.add(present, index.fingerprint());
+    try {
+      createIndexes(present, List.of(index));
+    } catch (MongoCommandException e) {
+      if (!MongoFailures.isTransient(e)) {
+        own.remove(present, index.fingerprint());
+      }
+      throw e;
+    }
+  }
+
+  private void createIndexes(Definition present, List<IndexSpec> indexes) {
+    BsonArray specifications = new BsonArray(indexes.stream().map(IndexSpec::toCreate).toList());
+    run(present, "createIndexes", new BsonDocument("indexes", specifications));
+  }
+
+  /**
+   * Waits until the listed indexes are built, and tests the privilege for {@code collMod}. The
+   * server lists an index from the start of its build, which outlives the process that began it.
+   */
+  List<String> checkReady(Definition present, boolean modifies) {
+    return refusal(
+        present,
+        "prepare the cut-over",
+        () -> {
+          if (!present.indexes().isEmpty() && present.kind() == Definition.Kind.COLLECTION) {
+            createIndexes(present, present.indexes());
+          }
+          if (modifies) {
+            run(present, "collMod", new BsonDocument());
+          }
+        });
+  }
+
+  private void shard(Definition present, DefinitionStep.Shard shard) {
+    BsonDocument command =
+        new BsonDocument(
+                shard.refines() ? "refineCollectionShardKey" : "shardCollection",
+                new BsonString(present.name().toString()))
+            .append("key", shard.key());
+    if (!shard.refines()) {
+      command.append(IndexSpec.COLLATION, IndexSpec.SIMPLE);
+    }
+    present.uuid().ifPresent(uuid -> command.append("collectionUUID", uuid));
+    target.run("admin", command);
+  }
+
+  private void run(Definition present, String name, BsonDocument arguments) {
+    BsonDocument command = present.command(name);
+    command.putAll(arguments);
+    target.run(present.name().database(), command);
+  }
+
+  /** Creates an empty collection or time series, or a view, with the options of these names. */
+  void create(Definition wanted, List<String> options) {
+    run(wanted, "create", Definition.toCreate(wanted.options(), options));
+  }
+
+  /** Creates a view or an empty time series, in the place of the pipeline's earlier one. */
+  List<String> replace(Namespace source, Definition wanted, Optional<Definition> present) {
+    if (present.isPresent() && !isOwn(present.get())) {
+      return List.of(inTheWay(present.get(), source));
+    }
+    return attempt(
+        wanted,
+        "create it",
+        () -> {
+          present.ifPresent(this::drop);
+          own.add(wanted, mark(wanted), source);
+          create(
+              wanted,
+              wanted.kind() == Definition.Kind.VIEW ? Definition.OF_VIEWS : Definition.HARMLESS);
+        });
+  }
+
+  static String inTheWay(Definition present, Namespace source) {
+    return "the target has a %s that is not Millrace's copy of %s. Drop it in the target, or map the name to another one with `sink.namespaces`"
+        .formatted(present, source);
+  }
+
+  /** Whether the target has this view already. */
+  static boolean isSameView(Definition wanted, Optional<Definition> present) {
+    return present
+        .filter(it ->
+            it.kind() == Definition.Kind.VIEW
+                && it.viewFingerprint().equals(wanted.viewFingerprint()))
+        .isPresent();
+  }
+
+  /** Drops a view or time series of this name if it is the pipeline's; returns whether it was. */
+  boolean dropIfOwn(Namespace name) {
+    Optional<Definition> present = catalog.listed(name).filter(this::isOwn);
+    present.ifPresent(it -> {
+      announce(it, "drop it");
+      drop(it);
+    });
+    return present.isPresent();
+  }
+
+  void drop(Definition present) {
+    TargetCollections.unlessGone(() -> run(present, "drop", new BsonDocument()));
+    own.forget(present);
+  }
+
+  /** Announces a change and makes it. Returns the refusal, if there is one. */
+  List<String> attempt(Definition on, String what, Runnable change) {
+    announce(on, what);
+    return refusal(on, what, change);
+  }
+
+  private void announce(Definition on, String what) {
+    guard.run();
+    progress.accept(on + ": " + what);
+  }
+
+  private static List<String> refusal(Definition on, String what, Runnable change) {
+    try {
+      change.run();
+      return List.of();
+    } catch (MongoCommandException e) {
+      if (MongoFailures.isTransient(e) || TargetCollections.isGone(e)) {
+        throw e;
+      }
+      return List.of(refusal(on, what, e.getErrorCode(), TargetClient.withoutValues(e)));
+    } catch (MongoBulkWriteException e) {
+      BulkWriteError first = e.getWriteErrors().stream().findFirst().orElseThrow(() -> e);
+      return List.of(refusal(on, what, first.getCode(), first.getMessage()));
+    }
+  }
+
+  private static String refusal(Definition on, String what, int code, String message) {
+    // From the first brace on, the server quotes documents and definitions.
+    String why =
+        code == TargetClient.UNAUTHORIZED
+            ? "the user lacks a privilege. Grant `readWrite` and `dbAdmin` on database %s, and `clusterManager` for shard keys"
+                .formatted(on.name().database())
+            : message.replaceFirst("(?s)[\\s:]*\\{.*", "");
+    return "%s: the target refused to %s (code %d): %s".formatted(on, what, code, why);
+  }
+}

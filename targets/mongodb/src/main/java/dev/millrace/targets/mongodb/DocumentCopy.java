@@ -1,0 +1,63 @@
+package dev.millrace.targets.mongodb;
+
+import com.mongodb.client.MongoCollection;
+import com.mongodb.client.model.BulkWriteOptions;
+import com.mongodb.client.model.Filters;
+import com.mongodb.client.model.InsertOneModel;
+import com.mongodb.client.model.UpdateOneModel;
+import com.mongodb.client.model.UpdateOptions;
+import com.mongodb.client.model.WriteModel;
+import dev.millrace.model.RawValue;
+import java.util.ArrayList;
+import java.util.List;
+import org.bson.BsonDocument;
+import org.bson.ByteBuf;
+import org.bson.RawBsonDocument;
+
+/** Inserts documents outside transactions, unchanged, into a collection that only it writes to. */
+final class DocumentCopy {
+  static final int MOST_DOCUMENTS = 1_000;
+  private static final long MOST_BYTES = 8L << 20;
+
+  private final MongoCollection<RawBsonDocument> into;
+  private final Definition definition;
+  private final List<WriteModel<RawBsonDocument>> waiting = new ArrayList<>();
+  private long bytes;
+
+  DocumentCopy(TargetClient target, Definition into) {
+    this.into = target.collection(into.name()).withDocumentClass(RawBsonDocument.class);
+    this.definition = into;
+  }
+
+  void add(RawValue document) {
+    RawBsonDocument raw = new RawBsonDocument(document.copy());
+    // A time series accepts no upsert.
+    if (definition.kind() == Definition.Kind.TIME_SERIES || DocumentEdit.isPlain(document)) {
+      waiting.add(new InsertOneModel<>(raw));
+    } else {
+      waiting.add(
+          new UpdateOneModel<>(
+              Filters.eq("_id", raw.get("_id")),
+              List.of(new BsonDocument("$replaceWith", new BsonDocument("$literal", raw))),
+              new UpdateOptions().upsert(true)));
+    }
+    bytes += document.length();
+    if (waiting.size() >= MOST_DOCUMENTS || bytes >= MOST_BYTES) {
+      flush();
+    }
+  }
+
+  void flush() {
+    if (!waiting.isEmpty()) {
+      // Only a capped collection has an order, and ordered writes to shards are slow.
+      into.bulkWrite(waiting, new BulkWriteOptions().ordered(definition.isCapped()));
+    }
+    waiting.clear();
+    bytes = 0;
+  }
+
+  static RawValue bytesOf(RawBsonDocument document) {
+    ByteBuf bytes = document.getByteBuffer();
+    return RawValue.document(bytes.array(), bytes.position(), bytes.remaining());
+  }
+}

@@ -1,0 +1,65 @@
+package dev.millrace.targets.mongodb;
+
+import com.mongodb.client.MongoCollection;
+import com.mongodb.client.model.Filters;
+import dev.millrace.model.ClusterTime;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.bson.BsonDateTime;
+import org.bson.BsonDocument;
+import org.bson.BsonObjectId;
+import org.bson.BsonValue;
+import org.bson.conversions.Bson;
+
+/** Tells the deletes of MongoDB's TTL monitor from those of an application, which look the same. */
+final class Expiry {
+  private Expiry() {}
+
+  /**
+   * Whether a delete in the source leaves no difference once the target's TTL is on.
+   *
+   * @param source the collection in which the document was deleted
+   * @param copy its target collection
+   * @param time the cluster time of the delete
+   */
+  static boolean explains(
+      Definition source, MongoCollection<BsonDocument> copy, BsonValue id, long time) {
+    long now = ClusterTime.seconds(time) + 1;
+    List<Bson> expired = new ArrayList<>();
+    for (IndexSpec index : source.indexes()) {
+      index
+          .ttlSeconds()
+          .ifPresent(ttl ->
+              expired.add(
+                  Filters.and(
+                      Filters.lte(
+                          index.key().getFirstKey(),
+                          new BsonDateTime(TimeUnit.SECONDS.toMillis(now - ttl))),
+                      index.document().getDocument(IndexSpec.FILTER, new BsonDocument()))));
+    }
+    if (source
+        .ttlSeconds()
+        .flatMap(ttl -> seconds(id).filter(made -> made <= now - ttl))
+        .isPresent()) {
+      return true;
+    }
+    // The document is missing in the target if the pipeline has delivered the delete already.
+    return !expired.isEmpty()
+        && copy.find(
+                    Filters.and(
+                        new BsonDocument("_id", new BsonDocument("$eq", id)), Filters.nor(expired)))
+                .first()
+            == null;
+  }
+
+  /** A clustered collection expires its documents by the time in their {@code _id}. */
+  private static Optional<Long> seconds(BsonValue id) {
+    return switch (id) {
+      case BsonDateTime date -> Optional.of(TimeUnit.MILLISECONDS.toSeconds(date.getValue()));
+      case BsonObjectId made -> Optional.of(Integer.toUnsignedLong(made.getValue().getTimestamp()));
+      default -> Optional.empty();
+    };
+  }
+}

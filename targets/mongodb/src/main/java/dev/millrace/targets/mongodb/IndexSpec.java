@@ -1,0 +1,139 @@
+package dev.millrace.targets.mongodb;
+
+import dev.millrace.source.Subset;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.bson.BsonBoolean;
+import org.bson.BsonDocument;
+import org.bson.BsonInt32;
+import org.bson.BsonString;
+
+/**
+ * An index as {@code listIndexes} describes it.
+ *
+ * @param document never modified
+ */
+record IndexSpec(BsonDocument document) {
+  static final String UNIQUE = "unique";
+  static final String PREPARE_UNIQUE = "prepareUnique";
+  static final String TTL = "expireAfterSeconds";
+  static final String HIDDEN = "hidden";
+  static final String FILTER = "partialFilterExpression";
+  static final String COLLATION = "collation";
+  static final BsonDocument SIMPLE = new BsonDocument("locale", new BsonString("simple"));
+
+  private static final String PROJECTION = "wildcardProjection";
+  private static final String SPHERE_VERSION = "2dsphereIndexVersion";
+
+  /** The newest format of {@code 2dsphere} indexes that MongoDB 6.0 can build. */
+  private static final int COMMON_SPHERE_VERSION = 3;
+
+  /** Options that change which entries an index has. Servers list others that have no effect. */
+  private static final List<String> STRUCTURE =
+      List.of(FILTER, "weights", "default_language", "language_override", "bits", "min", "max");
+
+  String name() {
+    return document.getString("name").getValue();
+  }
+
+  /** Rewrites legacy directions, such as 0 or "", which count as 1 and which new indexes refuse. */
+  BsonDocument key() {
+    BsonDocument key = document.getDocument("key").clone();
+    key.replaceAll((field, kind) -> {
+      boolean valid =
+          kind.isNumber()
+              ? kind.asNumber().doubleValue() != 0
+              : kind.isString() && !kind.asString().getValue().isEmpty();
+      return valid ? kind : new BsonInt32(1);
+    });
+    return key;
+  }
+
+  /** Whether it is part of its collection: the index on {@code _id}, or the clustered index. */
+  boolean isBuiltIn() {
+    return name().equals("_id_") || document.containsKey("clustered");
+  }
+
+  /** Whether an option is on. Old drivers stored numbers for these. */
+  boolean is(String option) {
+    return Subset.isTrue(document.getOrDefault(option, BsonBoolean.FALSE));
+  }
+
+  Optional<Long> ttlSeconds() {
+    return BsonValues.number(document, TTL);
+  }
+
+  IndexSpec without(String... options) {
+    BsonDocument rest = document.clone();
+    Arrays.stream(options).forEach(rest::remove);
+    return new IndexSpec(rest);
+  }
+
+  /**
+   * The index without what would reject or delete documents. Documents that exchange a unique value
+   * may arrive in either order, and an expiry in the source arrives as a delete.
+   */
+  IndexSpec heldBack() {
+    return without(UNIQUE, PREPARE_UNIQUE, TTL);
+  }
+
+  /** Whether both differ at most in their names and in what {@code collMod} can change. */
+  boolean hasStructureOf(IndexSpec other) {
+    return structure().equals(other.structure());
+  }
+
+  /** Equal for the index that Millrace asked for and the one that the server then lists. */
+  String fingerprint() {
+    return BsonValues.hash(
+        String.join(" ", name(), structure(), "" + is(UNIQUE), "" + ttlSeconds().isPresent()));
+  }
+
+  private String structure() {
+    BsonDocument structure =
+        new BsonDocument("key", key())
+            .append("sparse", BsonBoolean.valueOf(is("sparse")))
+            .append(COLLATION, collation(document));
+    STRUCTURE.stream()
+        .filter(document::containsKey)
+        .forEach(it -> structure.append(it, document.get(it)));
+    Map<String, Boolean> projected = new TreeMap<>();
+    flatten("", document.getDocument(PROJECTION, new BsonDocument()), projected);
+    projected.remove("_id", false);
+    return BsonValues.text(structure) + projected;
+  }
+
+  /**
+   * MongoDB 6.0 lists a wildcard projection as nested documents, newer versions as it was given.
+   */
+  private static void flatten(String prefix, BsonDocument projection, Map<String, Boolean> paths) {
+    projection.forEach((name, value) -> {
+      if (value.isDocument()) {
+        flatten(prefix + name + ".", value.asDocument(), paths);
+      } else {
+        paths.put(prefix + name, Subset.isTrue(value));
+      }
+    });
+  }
+
+  /**
+   * The collation in options of an index or collection, without the version of the server's ICU.
+   */
+  static BsonDocument collation(BsonDocument options) {
+    BsonDocument collation = options.getDocument(COLLATION, SIMPLE).clone();
+    collation.remove("version");
+    return collation;
+  }
+
+  /** The specification for {@code createIndexes}. */
+  BsonDocument toCreate() {
+    BsonDocument create = without("v", "ns", "dropDups").document();
+    if (BsonValues.number(create, SPHERE_VERSION).orElse(0L) > COMMON_SPHERE_VERSION) {
+      create.remove(SPHERE_VERSION);
+    }
+    // Without a collation, the index would inherit that of its collection.
+    return create.append("key", key()).append(COLLATION, collation(document));
+  }
+}

@@ -1,0 +1,380 @@
+package dev.millrace.targets.mongodb;
+
+import dev.millrace.model.Checkpoint;
+import dev.millrace.model.Namespace;
+import dev.millrace.model.RawValue;
+import dev.millrace.source.mongo.internal.connection.MongoClients;
+import dev.millrace.targets.Cutover;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Completes a move to another MongoDB. Each step compares both sides again and changes only what
+ * differs, so a step that a crash has cut can be repeated.
+ */
+final class MongoCutover implements Cutover {
+  private static final String LEFT_BEHIND = "not moved: ";
+
+  private final MongoTarget config;
+  private final String pipeline;
+  private final Followed followed;
+  private final TargetClient target;
+  private final SourceDefinitions source;
+  private final Catalog catalog;
+  private final TargetNames names;
+  private final CutoverRecord stages;
+  private final Map<Namespace, Optional<Definition>> withDeletes = new HashMap<>();
+  private final Instant begun = Instant.now();
+
+  /** A followed name, with what the target is to have under it. */
+  private record Move(Definition source, Translation.Wanted translated) {
+    Namespace name() {
+      return source.name();
+    }
+  }
+
+  /** Connects on first use. */
+  MongoCutover(MongoTarget config, String pipeline, Followed followed) {
+    this.config = config;
+    this.pipeline = pipeline;
+    this.followed = followed;
+    this.target = TargetClient.patient(config);
+    this.source =
+        new SourceDefinitions(
+            config, MongoClients.connect(config.source().reveal(), TargetClient.LONGEST_COMMAND));
+    this.catalog = new Catalog(target.client());
+    this.names = new TargetNames(config.namespaces());
+    this.stages = new CutoverRecord(target, config, pipeline);
+  }
+
+  private <T> T answering(Supplier<T> work) {
+    return target.answering("the cut-over to", work);
+  }
+
+  private DefinitionWriter writer(Consumer<String> progress) {
+    // If a second command completes the cut-over first, applications may be using the target.
+    Runnable guard =
+        () -> {
+          if (stages.read() instanceof Stage.Complete) {
+            throw StateDocument.cutOver(pipeline, target.name());
+          }
+        };
+    return new DefinitionWriter(target, config, pipeline, guard, progress);
+  }
+
+  private TimeSeriesCopy timeSeries(Consumer<String> progress) {
+    return new TimeSeriesCopy(
+        source, target, writer(progress), config.altered().subset(), followed, progress);
+  }
+
+  private Stream<Definition> listed() {
+    Set<Namespace> all = followed.names().get();
+    return all.stream()
+        .map(Namespace::database)
+        .distinct()
+        .sorted()
+        .flatMap(database -> source.list(database).values().stream())
+        .filter(it -> all.contains(it.name()));
+  }
+
+  private Stream<Definition> allTimeSeries() {
+    return listed().filter(it -> it.kind() == Definition.Kind.TIME_SERIES);
+  }
+
+  private List<Move> moves() {
+    return listed()
+        .flatMap(it -> source.completed(it).stream())
+        .map(it -> new Move(it, source.translated(it, catalog)))
+        .toList();
+  }
+
+  @Override
+  public Stage stage() {
+    return answering(stages::read);
+  }
+
+  @Override
+  public List<String> gaps() {
+    return answering(() -> {
+      List<String> gaps = new ArrayList<>();
+      SuspendedCollections suspended =
+          new SuspendedCollections(target, config.database(), pipeline);
+      suspended.load();
+      new TreeMap<>(suspended.reasons())
+          .forEach((name, why) -> gaps.add("collection %s is suspended: %s".formatted(name, why)));
+      DeadLetters letters = new DeadLetters(target, config.database(), pipeline);
+      letters.load();
+      if (letters.count() > 0) {
+        gaps.add(
+            "the pipeline has dead letters (%,d): see `millrace deadletters list`"
+                .formatted(letters.count()));
+      }
+      return gaps;
+    });
+  }
+
+  @Override
+  public Map<Namespace, Long> countUnstreamed() {
+    TimeSeriesCopy copy = timeSeries(line -> {});
+    return allTimeSeries()
+        .collect(Collectors.toMap(Definition::name, it -> copy.countInSource(it, begun)));
+  }
+
+  @Override
+  public Set<Namespace> changedSincePrepared() {
+    TimeSeriesCopy copy = timeSeries(line -> {});
+    return answering(() ->
+        allTimeSeries()
+            .filter(it -> !copy.hasSameCount(it, names.of(it.name())))
+            .map(Definition::name)
+            .collect(Collectors.toSet()));
+  }
+
+  @Override
+  public boolean hasExpired(Namespace collection, RawValue id, long time) {
+    Optional<Definition> definition =
+        withDeletes.computeIfAbsent(collection, it -> source.listed(it).flatMap(source::completed));
+    return answering(() ->
+        definition
+            .filter(it ->
+                Expiry.explains(it, target.collection(names.of(collection)), id.toValue(), time))
+            .isPresent());
+  }
+
+  @Override
+  public Review review() {
+    return answering(() -> review(moves(), true));
+  }
+
+  /**
+   * @param copies whether the time series are still to be copied
+   */
+  private Review review(List<Move> moves, boolean copies) {
+    Review review = new Review(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+    DefinitionWriter writer = writer(line -> {});
+    Set<Namespace> written =
+        new WrittenCollections(target, config.database(), pipeline).read().keySet();
+    Map<Namespace, Namespace> sources = new HashMap<>();
+    for (Move move : moves) {
+      review.problems().addAll(move.translated().problems());
+      move.translated().omitted().forEach(it -> review.notes().add(LEFT_BEHIND + it));
+      Namespace other = sources.put(names.of(move.name()), move.name());
+      if (other != null) {
+        review
+            .problems()
+            .add(
+                "%s and %s have the same name in the target. Map one of them with `sink.namespaces`"
+                    .formatted(other, move.name()));
+      }
+      move.translated()
+          .definition()
+          .ifPresent(wanted -> {
+            Optional<Definition> present = catalog.read(wanted.name());
+            if (present.isEmpty() && written.contains(move.name())) {
+              review
+                  .problems()
+                  .add(
+                      "the target has lost %s. Run `millrace restart`, which takes a new snapshot of it"
+                          .formatted(wanted));
+            } else if (wanted.kind() == Definition.Kind.COLLECTION
+                || (wanted.kind() == Definition.Kind.TIME_SERIES && !copies)) {
+              compare(move.name(), wanted, present, writer, review);
+            } else if (wanted.kind() == Definition.Kind.VIEW
+                && DefinitionWriter.isSameView(wanted, present)) {
+              return;
+            } else if (present.isPresent() && !writer.isOwn(present.get())) {
+              review.problems().add(DefinitionWriter.inTheWay(present.get(), move.name()));
+            } else {
+              review
+                  .steps()
+                  .add(
+                      wanted
+                          + (wanted.kind() == Definition.Kind.VIEW ? ": create it" : ": copy it"));
+            }
+          });
+    }
+    NotMoved.list(source, moves.stream().map(Move::source).toList())
+        .forEach(it -> review.notes().add(LEFT_BEHIND + it));
+    return review;
+  }
+
+  private static void compare(
+      Namespace name,
+      Definition wanted,
+      Optional<Definition> present,
+      DefinitionWriter writer,
+      Review review) {
+    if (present.isEmpty()) {
+      review.steps().add(wanted + ": create it");
+    } else if (present.get().kind() != wanted.kind()) {
+      review.problems().add(DefinitionWriter.inTheWay(present.get(), name));
+    } else {
+      DefinitionPlan plan = writer.plan(wanted, present.get(), DefinitionPlan.Phase.FINAL);
+      plan.fixed().forEach(why -> review.steps().add(wanted + ": " + CollectionRebuild.what(why)));
+      plan.steps().forEach(step -> review.steps().add(wanted + ": " + step.what()));
+      review.problems().addAll(plan.conflicts());
+      plan.extras().forEach(it -> review.notes().add("only in the target: " + it));
+    }
+  }
+
+  @Override
+  public List<String> prepare(Consumer<String> progress) {
+    return answering(() -> {
+      List<Move> moves = moves();
+      List<String> problems = review(moves, true).problems();
+      return problems.isEmpty()
+          ? align(moves, DefinitionPlan.Phase.REPLICATING, progress)
+          : problems;
+    });
+  }
+
+  @Override
+  public void end(Checkpoint last) {
+    answering(() -> {
+      stages.end(last);
+      return true;
+    });
+  }
+
+  @Override
+  public List<String> turnOn(Consumer<String> progress) {
+    return answering(() -> {
+      List<String> problems = align(moves(), DefinitionPlan.Phase.FINAL, progress);
+      if (problems.isEmpty()) {
+        Review left = review(moves(), false);
+        problems.addAll(left.problems());
+        left.steps()
+            .forEach(step ->
+                problems.add("the target still differs from the source in this step: " + step));
+      }
+      return problems;
+    });
+  }
+
+  private List<String> align(
+      List<Move> moves, DefinitionPlan.Phase phase, Consumer<String> progress) {
+    DefinitionWriter writer = writer(progress);
+    Set<Namespace> obsolete = writer.own().sources();
+    moves.stream()
+        .filter(it -> it.translated().definition().isPresent())
+        .map(Move::name)
+        .forEach(obsolete::remove);
+    obsolete.stream().filter(followed.includes()).forEach(name -> writer.dropIfOwn(names.of(name)));
+    List<String> problems = new ArrayList<>();
+    for (Move move : moves) {
+      move.translated()
+          .definition()
+          .ifPresent(wanted -> {
+            Optional<Definition> present = catalog.read(wanted.name());
+            problems.addAll(
+                switch (wanted.kind()) {
+                  case VIEW ->
+                      DefinitionWriter.isSameView(wanted, present)
+                          ? List.of()
+                          : writer.replace(move.name(), wanted, present);
+                  case TIME_SERIES ->
+                      phase == DefinitionPlan.Phase.REPLICATING
+                          ? timeSeries(progress).copy(move.name(), wanted, present)
+                          : present
+                              .map(it -> turnOn(move.name(), wanted, it, writer))
+                              .orElse(List.of());
+                  case COLLECTION ->
+                      phase == DefinitionPlan.Phase.REPLICATING
+                          ? prepare(wanted, present, writer)
+                          : present
+                              .map(it -> turnOn(move.name(), wanted, it, writer))
+                              .orElse(List.of());
+                });
+          });
+    }
+    return problems;
+  }
+
+  private List<String> prepare(
+      Definition wanted, Optional<Definition> present, DefinitionWriter writer) {
+    // No document has created this collection. If the source has some, the comparison shows it.
+    List<String> problems = new ArrayList<>();
+    if (present.isEmpty()) {
+      problems.addAll(
+          writer.attempt(wanted, "create it", () -> writer.create(wanted, Definition.HARMLESS)));
+    }
+    present
+        .or(() -> catalog.read(wanted.name()))
+        .ifPresent(it -> {
+          DefinitionPlan last = writer.plan(wanted, it, DefinitionPlan.Phase.FINAL);
+          problems.addAll(writer.checkReady(it, !last.steps().isEmpty()));
+          if (last.fixed().isEmpty()) {
+            problems.addAll(
+                writer.apply(
+                    it, writer.plan(wanted, it, DefinitionPlan.Phase.REPLICATING).steps()));
+          }
+        });
+    return problems;
+  }
+
+  private List<String> turnOn(
+      Namespace name, Definition wanted, Definition present, DefinitionWriter writer) {
+    if (present.kind() != wanted.kind()) {
+      return List.of(DefinitionWriter.inTheWay(present, name));
+    }
+    List<String> problems = new ArrayList<>(writer.checkReady(present, false));
+    DefinitionPlan plan = writer.plan(wanted, present, DefinitionPlan.Phase.FINAL);
+    problems.addAll(
+        plan.fixed().isEmpty() || present.kind() != Definition.Kind.COLLECTION
+            ? writer.apply(present, plan.steps())
+            : CollectionRebuild.run(
+                target,
+                writer,
+                present,
+                wanted,
+                String.join(" and ", plan.fixed()),
+                source.collection(name)));
+    return problems;
+  }
+
+  @Override
+  public Stage.Complete complete() {
+    return answering(() -> {
+      List<Move> moves = moves();
+      Stage.Complete stage =
+          new Stage.Complete(
+              review(moves, false).notes(),
+              // Altered documents must not replace their originals.
+              config.altered().isNone() && !moves.isEmpty()
+                  ? Optional.of(wayBack(moves))
+                  : Optional.empty());
+      stages.complete(stage);
+      return stage;
+    });
+  }
+
+  private String wayBack(List<Move> moves) {
+    WayBack back = new WayBack(config);
+    Predicate<String> isWhole =
+        database -> followed.includes().test(new Namespace(database, UUID.randomUUID().toString()));
+    moves.stream()
+        .map(Move::name)
+        .collect(Collectors.groupingBy(name -> names.of(name).database(), Collectors.toSet()))
+        .forEach((database, moved) ->
+            back.add(database, moved, catalog.list(database).keySet(), isWhole));
+    return back.text(pipeline, stages.position());
+  }
+
+  @Override
+  public void close() {
+    target.close();
+    source.close();
+  }
+}

@@ -1,0 +1,106 @@
+package dev.millrace.targets.mongodb;
+
+import com.mongodb.client.MongoCollection;
+import com.mongodb.client.model.Filters;
+import com.mongodb.client.model.UpdateOptions;
+import dev.millrace.model.Namespace;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.bson.BsonArray;
+import org.bson.BsonBinary;
+import org.bson.BsonDocument;
+import org.bson.BsonString;
+import org.bson.BsonValue;
+
+/**
+ * The evidence of which indexes, views and time series a pipeline has created: one document in
+ * {@code definitions} for each, with marks. A mark is stored before the thing is created, so a
+ * crash loses none. It is a fingerprint, so it does not cover what a user creates under the same
+ * name.
+ */
+final class OwnDefinitions {
+  private static final String MARKS = "marks";
+  private static final String SOURCE = "source";
+
+  private final MongoCollection<BsonDocument> records;
+  private final BsonString pipeline;
+
+  OwnDefinitions(TargetClient target, String ownDatabase, String pipeline) {
+    this.records = target.collection(new Namespace(ownDatabase, "definitions"));
+    this.pipeline = new BsonString(pipeline);
+  }
+
+  /** A collection is known by its UUID, which a rename keeps. The others cannot be renamed. */
+  private BsonDocument id(Definition it) {
+    return id(it.uuid().<BsonValue>map(uuid -> uuid).orElse(new BsonString(it.name().toString())));
+  }
+
+  private BsonDocument id(BsonValue on) {
+    return new BsonDocument("_id", new BsonDocument("pipeline", pipeline).append("on", on));
+  }
+
+  Set<String> marks(Definition it) {
+    return marks(id(it));
+  }
+
+  private Set<String> marks(BsonDocument id) {
+    BsonDocument record = records.find(id).first();
+    return record == null
+        ? Set.of()
+        : record.getArray(MARKS).stream()
+            .map(mark -> mark.asString().getValue())
+            .collect(Collectors.toSet());
+  }
+
+  Predicate<IndexSpec> indexesOf(Definition collection) {
+    Set<String> marks = marks(collection);
+    return index -> marks.contains(index.fingerprint());
+  }
+
+  void add(Definition it, String mark) {
+    add(id(it), Set.of(mark), new BsonDocument());
+  }
+
+  /** Also stores which name in the source the view or time series stands for. */
+  void add(Definition it, String mark, Namespace source) {
+    add(
+        id(it),
+        Set.of(mark),
+        new BsonDocument("$set", new BsonDocument(SOURCE, new BsonString(source.toString()))));
+  }
+
+  private void add(BsonDocument id, Set<String> marks, BsonDocument update) {
+    BsonArray each = new BsonArray(marks.stream().map(BsonString::new).toList());
+    update.append("$addToSet", new BsonDocument(MARKS, new BsonDocument("$each", each)));
+    records.updateOne(id, update, new UpdateOptions().upsert(true));
+  }
+
+  void remove(Definition it, String mark) {
+    records.updateOne(
+        id(it), new BsonDocument("$pull", new BsonDocument(MARKS, new BsonString(mark))));
+  }
+
+  void forget(Definition it) {
+    records.deleteOne(id(it));
+  }
+
+  void forget(BsonBinary collection) {
+    records.deleteOne(id(collection));
+  }
+
+  /** A rename to another database copies the indexes into a collection with a new UUID. */
+  void move(BsonBinary from, BsonBinary to) {
+    add(id(to), marks(id(from)), new BsonDocument());
+    forget(from);
+  }
+
+  /** The source's names of the views and time series. */
+  Set<Namespace> sources() {
+    return records
+        .find(Filters.and(Filters.eq("_id.pipeline", pipeline), Filters.exists(SOURCE)))
+        .map(record -> Namespace.parse(record.getString(SOURCE).getValue()))
+        .into(new TreeSet<>());
+  }
+}

@@ -1,0 +1,78 @@
+package dev.millrace.targets.mongodb;
+
+import com.mongodb.MongoException;
+import com.mongodb.client.MongoClient;
+import com.mongodb.client.MongoCollection;
+import dev.millrace.model.Namespace;
+import dev.millrace.source.mongo.internal.connection.MongoFailures;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.bson.BsonDocument;
+
+/**
+ * Reads the source's definitions, and translates them for the target. Its methods throw {@link
+ * MillraceException} with the source's codes. Thread-safe.
+ */
+final class SourceDefinitions implements AutoCloseable {
+  private final MongoClient client;
+  private final Catalog catalog;
+  private final TargetNames names;
+  private final AlteredFields altered;
+
+  /** Closes the client when it is closed itself. */
+  SourceDefinitions(MongoTarget config, MongoClient client) {
+    this.client = client;
+    this.catalog = new Catalog(client);
+    this.names = new TargetNames(config.namespaces());
+    this.altered = config.altered();
+  }
+
+  /** Lists a database, without indexes and shard keys. */
+  Map<Namespace, Definition> list(String database) {
+    return asked("the collections of source database " + database, () -> catalog.list(database));
+  }
+
+  Optional<Definition> listed(Namespace name) {
+    return asked("the options of source collection " + name, () -> catalog.listed(name));
+  }
+
+  /** Adds indexes and shard key; empty if the collection was dropped meanwhile. */
+  Optional<Definition> completed(Definition listed) {
+    return asked("the indexes of source " + listed, () -> catalog.completed(listed));
+  }
+
+  Translation.Wanted translated(Definition source, Catalog target) {
+    return Translation.of(source, names, altered, target.isSharded());
+  }
+
+  /** Returns empty if the source has no collection of this name at present. */
+  Optional<Definition> wantedCollection(Namespace name, Catalog target) {
+    return listed(name)
+        .filter(it -> it.kind() == Definition.Kind.COLLECTION)
+        .flatMap(this::completed)
+        .flatMap(it -> translated(it, target).definition());
+  }
+
+  MongoClient client() {
+    return client;
+  }
+
+  MongoCollection<BsonDocument> collection(Namespace name) {
+    return catalog.collection(name);
+  }
+
+  /** Runs a read of the source, so that its errors are not taken for the target's. */
+  static <T> T asked(String what, Supplier<T> read) {
+    try {
+      return read.get();
+    } catch (MongoException e) {
+      throw MongoFailures.of(e, "reading " + what);
+    }
+  }
+
+  @Override
+  public void close() {
+    client.close();
+  }
+}

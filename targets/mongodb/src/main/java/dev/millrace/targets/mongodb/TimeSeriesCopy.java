@@ -1,0 +1,131 @@
+package dev.millrace.targets.mongodb;
+
+import com.mongodb.MongoCommandException;
+import com.mongodb.client.FindIterable;
+import com.mongodb.client.MongoCursor;
+import com.mongodb.client.model.Filters;
+import dev.millrace.model.Namespace;
+import dev.millrace.source.Subset;
+import dev.millrace.source.mongo.internal.connection.MongoFailures;
+import dev.millrace.targets.Cutover;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.bson.BsonDateTime;
+import org.bson.BsonDocument;
+import org.bson.RawBsonDocument;
+
+/** Copies time series, which have no change stream, while nothing writes to the source. */
+final class TimeSeriesCopy {
+  /** Expiry must not change a count while the cut-over runs, so younger measurements count only. */
+  private static final Duration EXPIRY_MARGIN = Duration.ofHours(1);
+
+  private static final long REPORT_EVERY = 100_000;
+
+  private final SourceDefinitions source;
+  private final TargetClient target;
+  private final DefinitionWriter writer;
+  private final Subset subset;
+  private final Cutover.Followed followed;
+  private final Consumer<String> progress;
+
+  TimeSeriesCopy(
+      SourceDefinitions source,
+      TargetClient target,
+      DefinitionWriter writer,
+      Subset subset,
+      Cutover.Followed followed,
+      Consumer<String> progress) {
+    this.source = source;
+    this.target = target;
+    this.writer = writer;
+    this.subset = subset;
+    this.followed = followed;
+    this.progress = progress;
+  }
+
+  /** Replaces an earlier copy, because measurements have no key by which a copy could continue. */
+  List<String> copy(Namespace name, Definition wanted, Optional<Definition> present) {
+    List<String> problems = new ArrayList<>(writer.replace(name, wanted, present));
+    if (!problems.isEmpty()) {
+      return problems;
+    }
+    Definition empty =
+        writer
+            .catalog()
+            .read(wanted.name())
+            .orElseThrow(() -> TargetCollections.droppedAtOnce(wanted.name(), target.name()));
+    problems.addAll(
+        writer.apply(empty, writer.plan(wanted, empty, DefinitionPlan.Phase.REPLICATING).steps()));
+    problems.addAll(writer.checkReady(empty, wanted.ttlSeconds().isPresent()));
+    problems.addAll(writer.attempt(wanted, "copy the measurements", () -> fill(name, wanted)));
+    return problems;
+  }
+
+  private void fill(Namespace name, Definition wanted) {
+    String what = "time series " + name;
+    FindIterable<RawBsonDocument> measurements =
+        source
+            .collection(name)
+            .withDocumentClass(RawBsonDocument.class)
+            .find(subset.filter())
+            .projection(subset.projection())
+            .batchSize(DocumentCopy.MOST_DOCUMENTS);
+    DocumentCopy copy = new DocumentCopy(target, wanted);
+    try (MongoCursor<RawBsonDocument> all = read(what, measurements::iterator)) {
+      for (long copied = 1; read(what, all::hasNext); copied++) {
+        copy.add(followed.hiding().apply(name, DocumentCopy.bytesOf(all.next())));
+        if (copied % REPORT_EVERY == 0) {
+          progress.accept("%s: %,d measurements are copied".formatted(wanted, copied));
+        }
+      }
+    }
+    copy.flush();
+  }
+
+  /** The error of a filter can quote a private value. */
+  private <T> T read(String what, Supplier<T> read) {
+    return SourceDefinitions.asked(
+        what,
+        () -> {
+          try {
+            return read.get();
+          } catch (MongoCommandException e) {
+            throw subset.isFiltering() ? MongoFailures.withoutText(e) : e;
+          }
+        });
+  }
+
+  /** Counts the source's measurements that cannot expire soon after this moment. */
+  long countInSource(Definition series, Instant at) {
+    return read(
+        series.toString(),
+        () ->
+            source
+                .collection(series.name())
+                .countDocuments(Filters.and(subset.filter(), lasting(series, at))));
+  }
+
+  boolean hasSameCount(Definition series, Namespace copy) {
+    Instant now = Instant.now();
+    return countInSource(series, now)
+        == target.collection(copy).countDocuments(lasting(series, now));
+  }
+
+  private static BsonDocument lasting(Definition series, Instant at) {
+    String time =
+        series.options().getDocument(Definition.TIME_SERIES).getString("timeField").getValue();
+    // With a short TTL, the whole margin would leave nothing to count.
+    return series
+        .ttlSeconds()
+        .map(ttl -> at.minusSeconds(ttl).plusSeconds(Math.min(EXPIRY_MARGIN.toSeconds(), ttl / 2)))
+        .map(oldest ->
+            new BsonDocument(
+                time, new BsonDocument("$gt", new BsonDateTime(oldest.toEpochMilli()))))
+        .orElseGet(BsonDocument::new);
+  }
+}
