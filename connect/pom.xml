@@ -32,6 +32,11 @@
           <groupId>org.apache.kafka</groupId>
           <artifactId>kafka-clients</artifactId>
         </exclusion>
+        <!-- Only verify uses it. -->
+        <exclusion>
+          <groupId>com.h2database</groupId>
+          <artifactId>h2-mvstore</artifactId>
+        </exclusion>
       </exclusions>
     </dependency>
     <dependency>

@@ -136,7 +136,7 @@ final class Oracle {
 
   /** After a comparison: Millrace's own must come to the same result. */
   void askVerify() {
-    if (excuses.isEmpty() && (target instanceof SqlTarget || target instanceof MongoTarget)) {
+    if (excuses.isEmpty() && !(target instanceof NatsTarget)) {
       Document result = millrace.verify();
       if (!"done".equals(result.get("state")) || result.getInteger("differences") > 0) {
         throw new Violation("the target is equal, but verify reports: " + result.get("message"));

@@ -39,6 +39,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.bson.BsonBinary;
 import org.bson.BsonBoolean;
 import org.bson.BsonDateTime;
@@ -77,6 +81,7 @@ class VerifyCommandTest {
     SQLITE,
     POSTGRES,
     MONGODB,
+    KAFKA,
     CRATE
   }
 
@@ -119,6 +124,9 @@ class VerifyCommandTest {
           case MONGODB ->
               "{type: mongodb, uri: \"%s\", namespaces: {%s: %s}, database: %s}"
                   .formatted(Lab.mongo().uri(), database, kept(), database + "_own");
+          case KAFKA ->
+              "{type: kafka, servers: \"%s\", value: document, partitions: 2, state_topic: %s}"
+                  .formatted(Lab.kafka().address(), database + "-state");
           case CRATE ->
               "{type: crate, url: \"%s\", schema: %s}".formatted(System.getenv(CRATEDB), schema);
         },
@@ -301,6 +309,10 @@ class VerifyCommandTest {
       changeMongo();
       return;
     }
+    if (target == Target.KAFKA) {
+      changeKafka();
+      return;
+    }
     String json = target == Target.POSTGRES ? "::jsonb" : "";
     execute(
         target,
@@ -315,6 +327,20 @@ class VerifyCommandTest {
         // The same in another spelling.
         "UPDATE orders SET document = '{\"text\": \"\\u00e930\", \"_id\": 3e1, \"n\": 15}'%s WHERE id = '30'"
             .formatted(json));
+  }
+
+  private void changeKafka() {
+    String topic = database + ".orders";
+    StringSerializer text = new StringSerializer();
+    try (Producer<String, String> producer =
+        new KafkaProducer<>(Map.of("bootstrap.servers", Lab.kafka().address()), text, text)) {
+      for (String key : List.of("10", "11", "12")) {
+        producer.send(new ProducerRecord<>(topic, key, null));
+      }
+      for (String key : List.of("20", "21", "22", "100000", "\"7\"", "507f1f77bcf86cd799439011")) {
+        producer.send(new ProducerRecord<>(topic, key, "{}"));
+      }
+    }
   }
 
   private void changeMongo() {
@@ -369,7 +395,7 @@ class VerifyCommandTest {
 
   private Connection connect(Target target) throws SQLException {
     return switch (target) {
-      case CRATE, MONGODB -> throw new IllegalArgumentException("no JDBC");
+      case CRATE, MONGODB, KAFKA -> throw new IllegalArgumentException("no JDBC");
       case SQLITE ->
           DriverManager.getConnection(
               "jdbc:sqlite:" + folder.resolve("rows.db") + "?busy_timeout=30000");

@@ -3,8 +3,10 @@ package dev.millrace.targets.kafka;
 import dev.millrace.model.Namespace;
 import dev.millrace.table.RowVersion;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.header.internals.RecordHeader;
 
 /** Makes the headers of records. */
@@ -12,6 +14,8 @@ final class HeaderMaker {
   /** When the document came to be, as {@link RowVersion} has it. */
   static final String VERSION = "version";
 
+  private static final String NAMESPACE = "namespace";
+  private static final String SUBJECT = "ce_subject";
   private static final Header SPECIFICATION = header("ce_specversion", "1.0");
   private static final Header JSON = header("content-type", "application/json");
 
@@ -31,7 +35,7 @@ final class HeaderMaker {
     Header order = header(VERSION, version);
     String name = RecordMaker.name(namespace);
     return switch (form) {
-      case PLAIN -> List.of(header("operation", operation), header("namespace", name), order);
+      case PLAIN -> List.of(header("operation", operation), header(NAMESPACE, name), order);
       case CLOUDEVENTS -> {
         // An attribute is not to be empty.
         String subject = id.isEmpty() ? (name.isEmpty() ? "pipeline" : name) : name + "/" + id;
@@ -40,12 +44,32 @@ final class HeaderMaker {
             header("ce_id", "%s/%s/%s".formatted(version, operation, subject)),
             source,
             header("ce_type", "dev.millrace." + operation),
-            header("ce_subject", subject),
+            header(SUBJECT, subject),
             header("ce_time", RowVersion.instant(version)),
             JSON,
             order);
       }
     };
+  }
+
+  /**
+   * Returns the collections that the headers of a document's record can mean. A CloudEvent's
+   * subject is ambiguous, because both the collection's name and the id can contain {@code /}.
+   */
+  static List<Namespace> namespaces(Headers headers) {
+    List<String> names = new ArrayList<>(List.of(text(headers, NAMESPACE)));
+    String subject = text(headers, SUBJECT);
+    for (int at = subject.indexOf('/'); at >= 0; at = subject.indexOf('/', at + 1)) {
+      names.add(subject.substring(0, at));
+    }
+    return names.stream().filter(name -> name.contains(".")).map(Namespace::parse).toList();
+  }
+
+  private static String text(Headers headers, String name) {
+    Header header = headers.lastHeader(name);
+    return header == null || header.value() == null
+        ? ""
+        : new String(header.value(), StandardCharsets.UTF_8);
   }
 
   private static Header header(String name, String value) {

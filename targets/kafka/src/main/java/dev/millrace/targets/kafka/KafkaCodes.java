@@ -44,6 +44,11 @@ public final class KafkaCodes implements CodeSection {
             "Allow it with the command in the message. Millrace needs `Read`, `Write` and `Describe` "
                 + "for its topics, and `Write` and `Describe` for its transactional id."),
         new Code(
+            "MR-KAFKA-VERIFY-FILE",
+            Reaction.REFUSES,
+            "`verify` cannot write the temporary file with the keys of the topics.",
+            "Free space in the temporary folder, or choose another one: `JAVA_OPTS=-Djava.io.tmpdir=FOLDER`."),
+        new Code(
             "MR-KAFKA-NO-TOPIC",
             Reaction.RETRIES,
             "A topic does not exist, and Millrace cannot create it.",

@@ -8,9 +8,11 @@ import dev.millrace.model.Finding;
 import dev.millrace.model.Probe;
 import dev.millrace.settings.Secret;
 import dev.millrace.sink.Sink;
+import dev.millrace.table.TableView;
 import dev.millrace.targets.DeadLetterTarget;
 import dev.millrace.targets.TransactionalTarget;
 import dev.millrace.targets.Trial;
+import dev.millrace.targets.VerifiableTarget;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,7 +41,7 @@ record KafkaTarget(
     int replicas,
     MisfitPolicy misfits,
     Map<String, Secret> properties)
-    implements TransactionalTarget, DeadLetterTarget {
+    implements TransactionalTarget, DeadLetterTarget, VerifiableTarget {
 
   KafkaTarget {
     servers = List.copyOf(servers);
@@ -99,6 +101,13 @@ record KafkaTarget(
   @Override
   public Optional<DeadLetterStore> deadLetters(String pipeline) {
     return Optional.of(new KafkaDeadLetterStore(this));
+  }
+
+  @Override
+  public Optional<TableView> tables(String pipeline) {
+    return value == ValueForm.DOCUMENT
+        ? Optional.of(new KafkaTableView(this, pipeline))
+        : Optional.empty();
   }
 
   @Override

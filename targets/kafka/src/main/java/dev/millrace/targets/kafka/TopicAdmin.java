@@ -100,7 +100,12 @@ final class TopicAdmin {
   }
 
   boolean exists(String topic) throws ExecutionException, InterruptedException {
-    return foundIn(TopicSurvey.withoutDetails(admin, topic), topic).isPresent();
+    return describe(topic).isPresent();
+  }
+
+  /** As {@link #find}, without settings and offsets. */
+  Optional<TopicFacts> describe(String topic) throws ExecutionException, InterruptedException {
+    return foundIn(TopicSurvey.withoutDetails(admin, topic), topic);
   }
 
   Optional<TopicFacts> find(String topic) throws ExecutionException, InterruptedException {

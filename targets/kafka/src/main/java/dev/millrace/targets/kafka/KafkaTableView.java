@@ -1,0 +1,167 @@
+package dev.millrace.targets.kafka;
+
+import dev.millrace.deadletters.DeadLetter;
+import dev.millrace.json.BsonJson;
+import dev.millrace.json.CanonicalKey;
+import dev.millrace.json.JsonBuffer;
+import dev.millrace.json.JsonMode;
+import dev.millrace.model.Namespace;
+import dev.millrace.model.RawValue;
+import dev.millrace.table.TableView;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import org.apache.kafka.clients.admin.Admin;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Shows topics with {@code value: document} as tables, for {@code millrace verify}. Kafka finds no
+ * record by its key, so each topic is read once from its beginning, and each later call reads what
+ * was added. Values are compared by their hashes, so that no document is written to disk.
+ */
+final class KafkaTableView implements TableView {
+  private final KafkaTarget config;
+  private final Clients clients;
+  private final RecordHashes hashes = new RecordHashes();
+  private final Admin admin;
+  private final TopicAdmin topics;
+  private final TopicReader reader;
+  private final JsonBuffer value = new JsonBuffer();
+
+  /** By the name that the configuration gives the topic. */
+  private final Map<String, TopicImage> images = new HashMap<>();
+
+  private TopicCatalog catalog = TopicCatalog.EMPTY;
+
+  KafkaTableView(KafkaTarget config, String pipeline) {
+    this.config = config;
+    this.clients = new Clients(config, "millrace-%s-verify".formatted(pipeline));
+    try {
+      this.admin = clients.admin();
+    } catch (RuntimeException e) {
+      hashes.close();
+      throw e;
+    }
+    this.topics = new TopicAdmin(config, admin);
+    this.reader = new TopicReader(clients, admin);
+  }
+
+  @Override
+  public JsonMode json() {
+    return config.json();
+  }
+
+  @Override
+  public void spell(Namespace namespace, RawValue document, JsonBuffer out) {
+    value.clear();
+    BsonJson.document(document.bytes(), document.offset(), json(), value);
+    out.raw(asJson(hashes.hash(value.array(), value.size())));
+  }
+
+  private static byte[] asJson(String hash) {
+    return RecordMaker.utf8("{\"value\":\"" + hash + "\"}");
+  }
+
+  @Override
+  public boolean keepsDropped() {
+    return false;
+  }
+
+  @Override
+  public String key(RawValue id) {
+    return CanonicalKey.of(id);
+  }
+
+  @Override
+  public Set<Namespace> collections() {
+    return clients.answering(
+        "reading documents from",
+        () -> {
+          readCatalog();
+          Set<Namespace> all = new HashSet<>();
+          for (String configured : catalog.topics().keySet()) {
+            if (!config.isOwn(configured) || configured.equals(config.topics().template())) {
+              image(configured).ifPresent(it -> all.addAll(it.collections()));
+            }
+          }
+          return all;
+        });
+  }
+
+  @Override
+  public List<String> keys(Namespace namespace, @Nullable String after, int most) {
+    return imageOf(namespace).map(it -> it.keys(namespace, after, most)).orElse(List.of());
+  }
+
+  @Override
+  public void rows(Namespace namespace, Collection<String> keys, Shown shown) {
+    imageOf(namespace)
+        .ifPresent(image -> {
+          for (String key : keys) {
+            image.hash(namespace, key).ifPresent(hash -> shown.row(key, asJson(hash), null));
+          }
+        });
+  }
+
+  private Optional<TopicImage> imageOf(Namespace namespace) {
+    return clients.answering("reading documents from", () -> image(config.topics().of(namespace)));
+  }
+
+  /** Returns the present documents of a topic; empty if it does not exist. */
+  private Optional<TopicImage> image(String configured)
+      throws ExecutionException, InterruptedException {
+    if (!catalog.topics().containsKey(configured)) {
+      readCatalog();
+    }
+    TopicCatalog.Topic known = catalog.topics().get(configured);
+    TopicFacts topic = topics.describe(known == null ? configured : known.name()).orElse(null);
+    if (topic == null) {
+      return Optional.empty();
+    }
+    TopicImage image = images.get(configured);
+    if (image == null || !image.isOf(topic)) {
+      image = new TopicImage(config.topics(), configured, topic, hashes);
+      images.put(configured, image);
+    }
+    image.catchUp(reader);
+    return Optional.of(image);
+  }
+
+  private void readCatalog() throws ExecutionException, InterruptedException {
+    if (topics.exists(config.stateTopic())) {
+      catalog = new StateTopic(config.stateTopic()).look(reader).catalog();
+    }
+  }
+
+  @Override
+  public Set<String> deadLetters(Namespace namespace, Collection<String> keys) {
+    Set<String> rejected = new HashSet<>();
+    for (DeadLetter letter : clients.answering("reading dead letters from", this::allDeadLetters)) {
+      if (letter.namespace().equals(namespace)) {
+        // The id of a long _id is a hash.
+        rejected.add(letter.key().map(CanonicalKey::of).orElse(letter.id()));
+      }
+    }
+    rejected.retainAll(Set.copyOf(keys));
+    return rejected;
+  }
+
+  private Collection<DeadLetter> allDeadLetters() throws ExecutionException, InterruptedException {
+    String topic = config.deadLetterTopic();
+    return topics.exists(topic) ? DeadLetterRecords.read(reader, topic).values() : List.of();
+  }
+
+  @Override
+  public void close() {
+    try (hashes) {
+      reader.close();
+      admin.close(Duration.ZERO);
+    }
+  }
+}

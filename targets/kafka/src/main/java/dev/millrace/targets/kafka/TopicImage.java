@@ -1,0 +1,93 @@
+package dev.millrace.targets.kafka;
+
+import dev.millrace.model.Namespace;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The documents that a consumer has after it has read one topic from the beginning, as hashes. Not
+ * thread-safe.
+ */
+final class TopicImage {
+  private final TopicNames names;
+  private final String configured;
+  private final TopicFacts topic;
+  private final RecordHashes hashes;
+
+  /** Separates this image from others in {@link #hashes}, also from one of an earlier topic. */
+  private final String section;
+
+  /** The next offset to read. */
+  private final Map<TopicPartition, Long> positions = new HashMap<>();
+
+  private final Set<Namespace> collections = new HashSet<>();
+
+  /**
+   * @param configured the name that the configuration gives the topic
+   */
+  TopicImage(TopicNames names, String configured, TopicFacts topic, RecordHashes hashes) {
+    this.names = names;
+    this.configured = configured;
+    this.topic = topic;
+    this.hashes = hashes;
+    this.section = hashes.newSection();
+  }
+
+  /** Whether this is the topic that was read, and not a new one. */
+  boolean isOf(TopicFacts present) {
+    return present.name().equals(topic.name()) && !present.replaces(topic.id());
+  }
+
+  /** Reads all records that were committed before this call. */
+  void catchUp(TopicReader reader) throws ExecutionException, InterruptedException {
+    List<Span> unread =
+        reader.all(topic.name()).stream()
+            .map(it ->
+                new Span(
+                    it.place(),
+                    Math.max(it.from(), positions.getOrDefault(it.place(), 0L)),
+                    it.end()))
+            .toList();
+    reader.read(unread, this::apply);
+    unread.forEach(it -> positions.put(it.place(), it.end()));
+  }
+
+  private void apply(ConsumerRecord<byte[], byte[]> record) {
+    if (record.key() == null) {
+      return;
+    }
+    String key = new String(record.key(), StandardCharsets.UTF_8);
+    hashes.apply(section + key, record.partition(), record.value());
+    HeaderMaker.namespaces(record.headers()).stream()
+        .filter(it -> !collections.contains(it))
+        .filter(it -> names.of(it).equals(configured) && key.startsWith(prefix(it)))
+        .forEach(collections::add);
+  }
+
+  private String prefix(Namespace namespace) {
+    return names.isShared() ? RecordMaker.prefix(namespace) : "";
+  }
+
+  /** The collections that the records name. */
+  Set<Namespace> collections() {
+    return collections;
+  }
+
+  /** As {@link dev.millrace.table.TableView#keys}. */
+  List<String> keys(Namespace namespace, @Nullable String after, int most) {
+    return hashes.keys(section + prefix(namespace), after, most);
+  }
+
+  Optional<String> hash(Namespace namespace, String key) {
+    return hashes.find(section + prefix(namespace) + key);
+  }
+}
