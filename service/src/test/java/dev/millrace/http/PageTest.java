@@ -22,11 +22,18 @@ import dev.millrace.model.Term;
 import dev.millrace.settings.Secret;
 import dev.millrace.table.DocumentKey;
 import dev.millrace.testing.Patience;
+import dev.millrace.verify.Difference;
+import dev.millrace.verify.audit.AuditView;
+import dev.millrace.verify.audit.AuditView.Verdict;
+import dev.millrace.verify.audit.CollectionAudit;
+import dev.millrace.verify.audit.ConfirmedDifference;
+import dev.millrace.verify.audit.Tally;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,6 +43,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
+import org.bson.BsonString;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -74,6 +82,7 @@ class PageTest {
     private final List<DeadLetter> letters = new CopyOnWriteArrayList<>();
     private volatile PipelineState state = new PipelineState.Running(new Term(1));
     private volatile CopyView copy = CopyView.NONE;
+    private volatile Optional<AuditView> audit = Optional.empty();
     private volatile Predicate<DeadLetter> accepts = any -> true;
 
     Shop(String name) {
@@ -113,6 +122,11 @@ class PageTest {
     @Override
     public CopyView copy() {
       return copy;
+    }
+
+    @Override
+    public Optional<AuditView> audit() {
+      return audit;
     }
 
     @Override
@@ -287,6 +301,51 @@ class PageTest {
         true, true, all, new CommitPoint(0, false, "", List.of()), "", CopyState.Edits.NONE);
   }
 
+  /** One collection is equal, and one row of another differs in a field. */
+  private static Optional<AuditView> auditWithADifference() {
+    Instant checked = Instant.now().minus(Duration.ofHours(3));
+    ConfirmedDifference row =
+        new ConfirmedDifference(
+            EVIL, new BsonString(EVIL), Difference.DIFFERENT, List.of("salary"), checked);
+    return Optional.of(
+        new AuditView(
+            AuditView.State.RUNNING,
+            "",
+            true,
+            checked,
+            new AuditView.Totals(2, 2, 1, 0),
+            List.of(
+                audited("orders", Verdict.EQUAL, checked, List.of()),
+                audited("users", Verdict.DIFFERENT, checked, List.of(row)))));
+  }
+
+  private static AuditView.Collection audited(
+      String name, Verdict verdict, Instant checked, List<ConfirmedDifference> rows) {
+    CollectionAudit audit =
+        new CollectionAudit(
+            name,
+            CollectionAudit.Urgency.NONE,
+            Optional.empty(),
+            Optional.of(new CollectionAudit.Result(checked, new Tally(1, 1, 0, 0, 0, 0))),
+            rows,
+            List.of());
+    return new AuditView.Collection(
+        new Namespace("shop", name), verdict, Optional.of(audit), 1, "");
+  }
+
+  @Test
+  void theAuditNamesARowToAnyoneAndItsFieldsOnlyWithTheToken() {
+    shop.audit = auditWithADifference();
+    browser.open(listener.url());
+    sees("Audit: 1 row differs from the source; 1 of 2 collections equal to the source");
+    sees("equal to the source, checked 3 hours ago");
+    sees(EVIL);
+    assertThat(browser.text()).doesNotContain("salary");
+    browser.click("Show the fields");
+    confirmWithToken(TOKEN, "Show");
+    sees("salary");
+  }
+
   @Test
   void chartsHaveAxesFromTheStartAndShowWhatWasRecordedBeforeARestart() {
     browser.open(listener.url());
@@ -448,6 +507,7 @@ class PageTest {
   void fitsANarrowScreenAndHasNoSeriousAccessibilityProblem() throws Exception {
     shop.letters.add(letter("7".repeat(200), "{}"));
     shop.copy = collections(20);
+    shop.audit = auditWithADifference();
     other.state = new PipelineState.Stopped(Failure.fatal("MR-TEST", "no more").failure());
     browser.open(listener.url());
     sees("Dead letters: 1");

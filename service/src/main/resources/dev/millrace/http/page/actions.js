@@ -39,6 +39,21 @@ export const getDocument = async address => {
   return answer.body;
 };
 
+/** For an answer that has more in it with the token. The instance does not refuse a wrong one there. */
+export const getWithKnownToken = async (address, token = sessionStorage.getItem(TOKEN_KEY)) => {
+  const answer = await fetch(address, { cache: "no-store", headers: token === null ? {} : { Authorization: "Bearer " + token } });
+  const body = await answer.json();
+  if (answer.status !== 200) throw new Error(body.message);
+  return body;
+};
+
+/** Asks for the token, and keeps it if the answer at this address shows that it is right. */
+export const askForToken = async (address, isAccepted) => {
+  sessionStorage.removeItem(TOKEN_KEY);
+  const token = await confirm("Show the fields", "The names of a document's fields require the token.", "Show");
+  if (token !== null && await getWithKnownToken(address, token).then(isAccepted, () => false)) sessionStorage.setItem(TOKEN_KEY, token);
+};
+
 /** An answer about dead letters covers a thousand at most, so this repeats the request and adds up. */
 const post = async (address, request, token) => {
   const sum = {};

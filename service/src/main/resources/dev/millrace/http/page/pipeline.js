@@ -1,6 +1,7 @@
 // One pipeline: a line that is always shown, and a body that exists only while it is open.
 import { Actions } from "./actions.js";
 import { get, pipelinePath, Poll, Rates } from "./api.js";
+import { Audit } from "./audit.js";
 import { Charts } from "./charts.js";
 import { Collections } from "./collections.js";
 import { $, fromTemplate, make, setMessage, setText, setTone } from "./dom.js";
@@ -40,7 +41,11 @@ class Body {
     this.verification = new Poll(() => get(pipelinePath(name, "verify")), answer => this.#showVerification(answer));
     this.#addActions(name);
     this.charts = new Charts(name, this.#at(".charts"), this.#at(".span"));
-    this.parts = [this.charts, new DeadLetters(name, this.#at(".letters")), new Collections(name, this.#at(".collections"))];
+    this.parts = [
+      this.charts,
+      new DeadLetters(name, this.#at(".letters")),
+      new Collections(name, this.#at(".collections")),
+      new Audit(name, this.#at(".audit"))];
   }
 
   #addActions(name) {
@@ -120,7 +125,9 @@ export class Pipeline {
     show(".lag", "lag " + orDash(p.lag_seconds, duration), p.lag_seconds >= 60 ? "warn" : "quiet");
     show(".rejected", p.dead_letters ? counted(p.dead_letters, "dead letter") : "", "warn");
     const problem = $(".problem", this.node), { suspended } = p.copy.summary;
-    setMessage(problem, problemOf(p) || (suspended ? counted(suspended, "collection") + " whose table rejects writes" : ""));
+    setMessage(problem, problemOf(p)
+      || (suspended ? counted(suspended, "collection") + " whose table rejects writes" : "")
+      || (p.audit?.differing ? "Audit: " + p.audit.summary : ""));
     setTone(problem, problemOf(p) ? toneOf(p) : "bad");
     this.#updateBody();
   }
