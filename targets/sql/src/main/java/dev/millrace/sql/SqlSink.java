@@ -59,7 +59,7 @@ import org.slf4j.LoggerFactory;
  * <p>A batch is one transaction. Its first statement checks the term and writes the checkpoint to
  * {@code millrace_state}. So rows and resume position always agree, and an old leader writes
  * nothing. A separate thread writes, so that the next batch is converted meanwhile. The first
- * attempt holds its statements back ({@link StatementQueue}), and usually costs one round trip.
+ * attempt holds its statements back ({@link StatementQueue}), and usually costs two round trips.
  */
 public final class SqlSink implements TableSink, DeadLetterSink, SuspendingSink {
   private static final Logger LOG = LoggerFactory.getLogger(SqlSink.class);
@@ -135,7 +135,8 @@ public final class SqlSink implements TableSink, DeadLetterSink, SuspendingSink 
       throws SQLException {
     state.create(connection);
     // Read the state first: its format version also applies to the other tables.
-    Optional<Stored> before = state.read(connection);
+    // The lock waits for a batch of an earlier start whose COMMIT is under way.
+    Optional<Stored> before = state.readToWrite(connection);
     Layout layout = layout(connection, before.flatMap(Stored::checkpoint));
     Catalog opened = new Catalog(database, connection, config, layout.hasColumns());
     opened.create();
@@ -451,7 +452,9 @@ public final class SqlSink implements TableSink, DeadLetterSink, SuspendingSink 
       }
       try {
         if (isHeld) {
-          queue.holdAndCommit(() -> {
+          // COMMIT must not travel with them. The server has then locked the state before it can
+          // commit, so a batch that is still in the network cannot overtake the next start.
+          queue.hold(() -> {
             if (holdsState) {
               state.save(connection, marked);
             }

@@ -81,11 +81,6 @@ public interface StatementQueue {
     task.run();
   }
 
-  /** As {@link #hold}, and may commit the transaction in the last round trip. */
-  default void holdAndCommit(Task task) throws SQLException {
-    task.run();
-  }
-
   /**
    * Runs the task's statements at once, and no others between them. Work needs this if it sets a
    * savepoint, handles an error, or measures time.

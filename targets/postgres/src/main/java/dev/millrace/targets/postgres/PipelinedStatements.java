@@ -118,7 +118,7 @@ final class PipelinedStatements implements StatementQueue {
     }
   }
 
-  /** Without a row it divides by zero, so that the server skips the COMMIT after it. */
+  /** Without a row it divides by zero, so that the server skips the statements after it. */
   @Override
   public boolean addUpdateOfRow(String sql, @Nullable Object... parameters) throws SQLException {
     if (!isHolding) {
@@ -191,14 +191,6 @@ final class PipelinedStatements implements StatementQueue {
       isHolding = false;
       discard();
     }
-  }
-
-  @Override
-  public void holdAndCommit(Task task) throws SQLException {
-    hold(() -> {
-      task.run();
-      add("COMMIT");
-    });
   }
 
   @Override

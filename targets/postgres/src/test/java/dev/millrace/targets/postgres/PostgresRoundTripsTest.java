@@ -54,14 +54,14 @@ class PostgresRoundTripsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"{}", "{soft_deletes: true}"})
-  void writesDeletesAndCommitsInOneRoundTrip(String settings) {
+  void writesAndDeletesInOneRoundTripAndCommitsInAnother(String settings) {
     Sink sink = start(settings);
     deliver(sink, updates(1, 0));
     List<Change> changes = updates(2, 7);
     COLLECTIONS.forEach(it -> changes.add(source.delete(it, new BsonInt32(1))));
     changes.add(new Change.Committed(new CommitPoint(source.time(), true, "", List.of())));
 
-    assertThat(deliver(sink, changes)).isEqualTo(1);
+    assertThat(deliver(sink, changes)).isEqualTo(2);
 
     String alive = settings.equals("{}") ? "" : " WHERE deleted_at IS NULL";
     assertEachTableHas("SELECT id || ':' || n FROM %s" + alive, "2:7");
@@ -73,7 +73,7 @@ class PostgresRoundTripsTest {
     Sink sink = start("{child_tables: ['items'], history: true}");
     deliver(sink, updates(1, 0));
 
-    assertThat(deliver(sink, updates(1, 7))).isLessThanOrEqualTo(4);
+    assertThat(deliver(sink, updates(1, 7))).isLessThanOrEqualTo(5);
 
     assertEachTableHas("SELECT n FROM %s__items ORDER BY position", "7", "0");
     assertEachTableHas("SELECT n FROM %s_history ORDER BY n", "0", "7");
