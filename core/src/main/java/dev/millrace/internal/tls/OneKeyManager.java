@@ -82,7 +82,11 @@ final class OneKeyManager extends X509ExtendedKeyManager {
 
   @Override
   public @Nullable String chooseClientAlias(String[] types, Principal[] issuers, Socket socket) {
-    return aliasFor(types);
+    String alias = aliasFor(types);
+    if (alias != null) {
+      PresentedCertificates.add(socket, chain.getFirst());
+    }
+    return alias;
   }
 
   @Override

@@ -6,9 +6,11 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.io.OutputStream;
+import java.net.SocketException;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.util.Optional;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.SSLSocket;
@@ -20,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  * of other servers can be lost, because with TLS 1.3 the client is already writing.
  */
 final class RejectionReportingSocket extends ForwardingSocket {
+  private final SSLSocket inner;
+
   /** Null until the handshake is complete. */
   private volatile @Nullable SSLSession session;
 
@@ -28,11 +32,21 @@ final class RejectionReportingSocket extends ForwardingSocket {
 
   RejectionReportingSocket(SSLSocket socket) {
     super(socket);
+    this.inner = socket;
   }
 
   @Override
   public void startHandshake() throws IOException {
-    super.startHandshake();
+    try {
+      super.startHandshake();
+    } catch (IOException e) {
+      // The server can close as soon as it has the certificate, while the client still writes.
+      boolean isClosed = e instanceof SocketException || e.getCause() instanceof SocketException;
+      Optional<X509Certificate> presented = PresentedCertificates.of(inner);
+      throw isClosed && presented.isPresent() && !hasOtherReason(e)
+          ? rejectionOf(presented.get(), e)
+          : e;
+    }
     session = getSession();
   }
 
@@ -93,13 +107,15 @@ final class RejectionReportingSocket extends ForwardingSocket {
     try {
       return transfer.run();
     } catch (IOException e) {
-      boolean hasOtherReason =
-          settled
-              || e instanceof InterruptedIOException
-              || Thread.currentThread().isInterrupted()
-              || TlsProblem.of(e).isPresent();
-      throw hasOtherReason ? e : rejection(e);
+      throw hasOtherReason(e) ? e : rejection(e);
     }
+  }
+
+  private boolean hasOtherReason(IOException e) {
+    return settled
+        || e instanceof InterruptedIOException
+        || Thread.currentThread().isInterrupted()
+        || TlsProblem.of(e).isPresent();
   }
 
   private SSLException rejection(@Nullable IOException cause) {
@@ -108,8 +124,12 @@ final class RejectionReportingSocket extends ForwardingSocket {
     if (sent == null) {
       return new SSLException(TlsProblem.CLOSED_WITHOUT_CERTIFICATE.sign(), cause);
     }
+    return rejectionOf((X509Certificate) sent[0], cause);
+  }
+
+  private static SSLException rejectionOf(X509Certificate sent, @Nullable IOException cause) {
     try {
-      ((X509Certificate) sent[0]).checkValidity();
+      sent.checkValidity();
       return new SSLException(TlsProblem.CLOSED_AFTER_CERTIFICATE.sign(), cause);
     } catch (CertificateException e) {
       return new SSLException(TlsProblem.CLIENT_CERTIFICATE_EXPIRED.sign(), cause);

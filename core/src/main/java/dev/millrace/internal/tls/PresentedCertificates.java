@@ -1,0 +1,24 @@
+package dev.millrace.internal.tls;
+
+import java.net.Socket;
+import java.security.cert.X509Certificate;
+import java.util.Collections;
+import java.util.Map;
+import java.util.Optional;
+import java.util.WeakHashMap;
+
+/** The client certificate of each socket. A socket whose handshake failed has no session to ask. */
+final class PresentedCertificates {
+  private static final Map<Socket, X509Certificate> BY_SOCKET =
+      Collections.synchronizedMap(new WeakHashMap<>());
+
+  private PresentedCertificates() {}
+
+  static void add(Socket socket, X509Certificate certificate) {
+    BY_SOCKET.put(socket, certificate);
+  }
+
+  static Optional<X509Certificate> of(Socket socket) {
+    return Optional.ofNullable(BY_SOCKET.get(socket));
+  }
+}
