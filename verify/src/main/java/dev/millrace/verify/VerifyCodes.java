@@ -19,7 +19,7 @@ public final class VerifyCodes implements CodeSection {
             "MR-VERIFY-LOG",
             Reaction.REFUSES,
             "The target is a log of changes and has no current state to compare.",
-            "Nothing. Topics can be compared if they have `value: document`."),
+            "Nothing."),
         new Code(
             "MR-VERIFY-SCOPE",
             Reaction.REFUSES,
