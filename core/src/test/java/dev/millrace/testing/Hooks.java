@@ -75,6 +75,11 @@ public final class Hooks {
     return this;
   }
 
+  /** Lets a test hold the read of one collection alone. Small ones would share a reader. */
+  public Hooks readingApart() {
+    return seemingBytes(1 << 20);
+  }
+
   /** Copies beside the stream also where the sink says that it cannot have that. */
   public Hooks besideAnyway() {
     besideAnyway = true;

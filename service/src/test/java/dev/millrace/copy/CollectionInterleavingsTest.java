@@ -53,6 +53,7 @@ class CollectionInterleavingsTest extends Scenario {
   void skipsACollectionThatIsEmptyBeforeItsSnapshot(Pipe.Target target) {
     Origin origin = origin().fill("a", 0, 10).fill("b", 0, 10);
     Pipe pipe = pipe(target);
+    pipe.hooks.readingApart();
     try (Gate read = pipe.hooks.hold(Point.BEFORE_CHUNK, Moment.of(pipe.named("b")))) {
       pipe.start();
       read.awaitReached();
@@ -199,7 +200,7 @@ class CollectionInterleavingsTest extends Scenario {
   void dropDuringASnapshotDelaysNothing(Pipe.Target target) {
     Origin origin = origin().fill("a", 0, 20).fill("b", 0, 5);
     Pipe pipe = pipe(target);
-    pipe.hooks.rowsPerChunk(5);
+    pipe.hooks.rowsPerChunk(5).readingApart();
     try (Gate second =
         pipe.hooks.hold(Point.AFTER_CHUNK, Moment.after(1, Moment.of(pipe.named("a"))))) {
       pipe.start();

@@ -114,11 +114,12 @@ class CopyRequestsTest extends Scenario {
   void removingACollectionDoesNotStopOtherSnapshots(Pipe.Target target) throws Exception {
     Origin origin = origin().fill("a", 0, 30).fill("b", 0, 30).fill("c", 0, 30);
     Pipe pipe = pipe(target).following("a", "b", "c");
-    // One reader gets all small collections, so b waits for a.
-    Gate a = pipe.hooks.hold(Point.AFTER_CHUNK, Moment.of(pipe.named("a")));
-    Gate b = pipe.hooks.hold(Point.BEFORE_CHUNK, Moment.of(pipe.named("b")));
+    pipe.hooks.readingApart();
+    Gate a = pipe.hooks.hold(Point.BEFORE_CHUNK, Moment.of(pipe.named("a")));
+    Gate b = pipe.hooks.hold(Point.AFTER_CHUNK, Moment.of(pipe.named("b")));
     pipe.start();
     a.awaitReached();
+    b.awaitReached();
     CompletableFuture<Void> first = pipe.supervisor().request(new CopyRequest.Remove(List.of("a")));
     CompletableFuture<Void> second =
         pipe.supervisor().request(new CopyRequest.Remove(List.of("a", "b")));

@@ -247,6 +247,7 @@ class DocumentInterleavingsTest extends Scenario {
   void commitPointContainsOnlyCompleteTransactions(Pipe.Target target) {
     Origin origin = origin().fill("a", 0, 10).fill("b", 0, 10);
     Pipe pipe = pipe(target);
+    pipe.hooks.readingApart();
     try (Gate read = pipe.hooks.hold(Point.AFTER_CHUNK, Moment.of(pipe.named("b")))) {
       pipe.start();
       read.awaitReached();
