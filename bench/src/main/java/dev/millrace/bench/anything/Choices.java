@@ -10,8 +10,10 @@ import org.jspecify.annotations.Nullable;
  * @param topology {@code replica-set} or {@code shards}; or {@code secondaries} or {@code
  *     shard-secondaries}, where Millrace reads from secondaries
  * @param sink the type of the target
+ * @param audit false for a release that has no audit
  */
-public record Choices(@Nullable String mongodb, @Nullable String topology, @Nullable String sink) {
+public record Choices(
+    @Nullable String mongodb, @Nullable String topology, @Nullable String sink, boolean audit) {
   static final List<String> VERSIONS = List.of("6.0", "7.0", "8.0", "8.3");
   static final List<String> TOPOLOGIES =
       List.of("replica-set", "shards", "secondaries", "shard-secondaries");

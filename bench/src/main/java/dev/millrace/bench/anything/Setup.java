@@ -35,7 +35,8 @@ record Setup(String mongodb, String topology, String sink, Set<Setup.Feature> fe
     CHILD_TABLES,
     HISTORY,
     STREAM_ON_SECONDARY,
-    SCAN_LIMIT
+    SCAN_LIMIT,
+    AUDIT
   }
 
   static Setup draw(RandomGenerator random, Choices fixed) {
@@ -51,6 +52,9 @@ record Setup(String mongodb, String topology, String sink, Set<Setup.Feature> fe
       features.removeAll(EnumSet.range(Feature.NO_COLUMNS, Feature.HISTORY));
     } else if (!Collections.disjoint(features, EnumSet.range(Feature.FLATTEN, Feature.HISTORY))) {
       features.remove(Feature.NO_COLUMNS);
+    }
+    if (fixed.audit() && List.of("postgres", "sqlite", "mongodb").contains(sink)) {
+      features.add(Feature.AUDIT);
     }
     Setup setup = new Setup(mongodb, topology, sink, features);
     return setup.readsSecondaries() && random.nextInt(3) > 0

@@ -107,7 +107,7 @@ final class Walk implements AutoCloseable {
       // By default it is in the database, which a step drops.
       pipeline.append("checkpoint", "file:" + folder.resolve("position.db"));
     }
-    if (target instanceof SqlTarget || target instanceof MongoTarget) {
+    if (setup.has(Setup.Feature.AUDIT)) {
       // Without repairs, which would hide what the pipeline does wrong.
       pipeline.append("audit", new Document("rate", 5_000).append("interval", "1s"));
     }

@@ -57,7 +57,8 @@ final class AnythingTrial {
 
   private static Choices choices(Options options, @Nullable String sink) {
     try {
-      return new Choices(options.text("--mongodb"), options.text("--topology"), sink);
+      return new Choices(
+          options.text("--mongodb"), options.text("--topology"), sink, !options.has("--no-audit"));
     } catch (IllegalArgumentException e) {
       throw new UsageException(String.valueOf(e.getMessage()));
     }

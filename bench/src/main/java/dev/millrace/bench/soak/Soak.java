@@ -50,7 +50,7 @@ public final class Soak {
                   + " with --steps (default 100). A seed draws --mongodb (6.0, 7.0, 8.0, 8.3), --topology"
                   + " (replica-set, shards, secondaries, shard-secondaries) and --sink (postgres, sqlite, nats, mongodb, kafka) unless"
                   + " you set them. After a failure it looks for fewer steps, for --shrink-seconds"
-                  + " (default 300). --jar tests another millrace.jar",
+                  + " (default 300). --jar tests another millrace.jar; add --no-audit if that has no audit",
               AnythingTrial::run),
           new Entry(
               "kill",
@@ -102,7 +102,7 @@ public final class Soak {
                 "--topology",
                 "--shrink-seconds",
                 "--jar"),
-            Set.of());
+            Set.of("--no-audit"));
     String name = options.words().isEmpty() ? "" : options.words().getFirst();
     Entry entry =
         TRIALS.stream()

@@ -22,7 +22,7 @@ class TesterTest {
     String version = Binaries.version(Binaries.system().mongod()).toString();
     Tester tester =
         new Tester(
-            new Choices(version, topology, sink),
+            new Choices(version, topology, sink, true),
             System.getProperty("java.class.path"),
             Duration.ZERO,
             System.out::println);
