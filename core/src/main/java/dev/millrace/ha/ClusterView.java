@@ -4,11 +4,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Several instances, as one of them sees them now.
+ * The state of a cluster of instances, as this instance knows it.
  *
- * @param size how many there are to be
- * @param self the id of the one that says so
- * @param leader the id of who leads, as far as is known
+ * @param size the expected number of instances
+ * @param self the id of this instance
+ * @param leader the id of the leader; empty if none is known
  * @param term how many elections there were; not the pipelines' term
  * @param logPosition the last entry of the elections' log that is known here
  * @param waitingFor as {@link Leadership#waitingFor}
@@ -22,14 +22,14 @@ public record ClusterView(
     long logPosition,
     String waitingFor,
     List<Member> members) {
-  /** What this instance is: a follower only where it knows whom to follow. */
+  /** The role of this instance. It is a follower only if it knows the leader. */
   public Role role() {
     return leader.equals(Optional.of(self))
         ? Role.LEADER
         : leader.isPresent() ? Role.FOLLOWER : Role.WAITING;
   }
 
-  /** Who leads, where that is known. */
+  /** The leader, if one is known. */
   public Optional<Member> leading() {
     return members.stream().filter(member -> member.role() == Role.LEADER).findFirst();
   }
@@ -38,15 +38,15 @@ public record ClusterView(
    * One instance.
    *
    * @param address where the others reach it, {@code host:port}
-   * @param http where its HTTP answers, {@code host:port}; empty where it is not known
+   * @param http the address of its API, {@code host:port}; empty if unknown
    */
   public record Member(String id, String address, String http, Role role) {}
 
-  /** What an instance is to the others. */
+  /** The role of an instance in the cluster. */
   public enum Role {
     LEADER,
     FOLLOWER,
-    /** Registered, and elects nobody; or does, and there is no leader yet. */
+    /** It does not vote yet, or no leader is known. */
     WAITING
   }
 }

@@ -17,7 +17,7 @@ public enum FullDocument {
     this.wireName = wireName;
   }
 
-  /** As {@code $changeStream} has it. */
+  /** The value of the option {@code fullDocument} of {@code $changeStream}. */
   public String wireName() {
     return wireName;
   }

@@ -8,7 +8,7 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Tables that somebody dropped, as a start finds them: made again, and copied anew. */
+/** Schedules a new snapshot of the collections whose tables are missing at a start. */
 public final class MissingTables {
   private static final Logger LOG = LoggerFactory.getLogger(MissingTables.class);
 
@@ -16,8 +16,8 @@ public final class MissingTables {
   private final String code;
 
   /**
-   * @param sink its name, for messages
-   * @param code of the failure
+   * @param sink the target's name in messages
+   * @param code the code of the warning or error
    */
   public MissingTables(String sink, String code) {
     this.sink = sink;
@@ -25,11 +25,11 @@ public final class MissingTables {
   }
 
   /**
-   * The checkpoint from which their collections are copied anew.
+   * Returns the checkpoint with a new snapshot of these collections pending.
    *
-   * @param vanished none, nearly always
-   * @param orElse what a person can do besides, where nothing is copied: the end of the sentence
-   * @throws MillraceException {@code Fatal} where nothing is copied
+   * @param vanished the collections whose tables are missing; may be empty
+   * @param orElse further advice, appended to the error message
+   * @throws MillraceException {@code Fatal} with {@code snapshot: never}
    */
   public Checkpoint leftOut(Set<Namespace> vanished, Checkpoint checkpoint, String orElse) {
     if (vanished.isEmpty()) {

@@ -19,6 +19,7 @@ final class ChunkWindow {
   /** L in {@link SnapshotRules}: the chunk is read at this cluster time or later. */
   final long openedAt;
 
+  /** Whether the chunk is read exactly at {@link #openedAt}, not later. */
   final boolean exact;
 
   /** Counts against the prefetch limit until the rows arrive. */

@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Schemas of CrateDB clusters. */
+/** The target type {@code crate} and its settings. */
 public final class CrateType implements TargetType {
   static final String NAME = "crate";
   static final String DEFAULT_SCHEMA = "doc";

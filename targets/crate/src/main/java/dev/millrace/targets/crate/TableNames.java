@@ -4,11 +4,9 @@ import dev.millrace.table.RowKey;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 
-/** Names that CrateDB takes for tables. */
+/** Converts names to table names that CrateDB accepts. */
 final class TableNames {
-  /**
-   * CrateDB takes 255 with the schema's; some are left for that, and for names made of this one.
-   */
+  /** CrateDB allows 255 bytes, including the schema. The rest is for that and for suffixes. */
   private static final int BYTES = 180;
 
   private static final int HASH_DIGITS = 16;
@@ -16,7 +14,7 @@ final class TableNames {
 
   private TableNames() {}
 
-  /** The name, with an underscore for each character that is not taken. */
+  /** Replaces forbidden characters with underscores. A long name is cut and ends with a hash. */
   static String fitting(String name) {
     StringBuilder fitting = new StringBuilder(name.length());
     for (int i = 0; i < name.length(); i++) {
@@ -44,7 +42,7 @@ final class TableNames {
     return text.getBytes(StandardCharsets.UTF_8).length;
   }
 
-  /** Whether it is one of ours. */
+  /** Whether the name has the prefix of Millrace's own tables. */
   static boolean isReserved(String name) {
     return name.toLowerCase(Locale.ROOT).startsWith("millrace_");
   }

@@ -34,9 +34,12 @@ final class CollectionFinder {
   }
 
   /**
-   * Returns those that exist and are not capped, by the source's names.
+   * Returns the target collections that exist and are not capped, by the source's names. Each comes
+   * with its helper collection, if it has one, which records the ids that a repeated snapshot
+   * wrote.
    *
-   * @param touchedOf names the collection with the ids of a repeated snapshot, by the UUID
+   * @param nameOf maps a source's name to the target's
+   * @param touchedOf maps a target collection's UUID to the name of its helper collection
    */
   Map<Namespace, Held> find(
       List<Namespace> sources,

@@ -24,8 +24,7 @@ final class Deployments {
    *
    * @param id the target's deployment id, from {@code ServerFacts}
    * @param sourceId the source's deployment id; empty if unknown
-   * @return also true if the answer is unknown, as on a sharded target whose user may not read
-   *     {@code config}
+   * @return also true for two sharded clusters if the target's user may not read {@code config}
    */
   static boolean isSame(MongoClient target, String id, Secret source, String sourceId) {
     if (ObjectId.isValid(id) && ObjectId.isValid(sourceId)) {

@@ -24,9 +24,9 @@ import org.bson.BsonString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The pipeline's document among Millrace's own collections: term, checkpoint, the session that may
- * write, and what is to be done behind the last transaction. Where the position is kept in the sink
- * it is also the document of its {@link dev.millrace.checkpoint.mongo.MongoCheckpointStore}.
+ * The pipeline's state in the target: its term, its checkpoint, the session that may write, and the
+ * steps to run after the last transaction ("endings"). With {@code checkpoint: sink}, it is also
+ * the document of the {@link dev.millrace.checkpoint.mongo.MongoCheckpointStore}.
  */
 final class StateDocument {
   static final String CUT_OVER = "MR-MONGODB-CUT-OVER";
@@ -45,24 +45,24 @@ final class StateDocument {
   }
 
   /**
-   * What a start finds.
+   * The stored state at a start.
    *
-   * @param endings what the last transaction left to be done
+   * @param endings the steps to run after the last transaction
    */
   record Taken(Optional<Checkpoint> checkpoint, BsonArray endings) {}
 
   /**
-   * Has only this session write from now on. Whatever another one has open is given up first: it
-   * would hold the document for a minute.
+   * Makes this session the only writer. It first aborts the previous writer's open transaction,
+   * which would lock the document for a minute.
    *
-   * @throws MillraceException {@code Fenced} where a higher term was here
+   * @throws MillraceException {@code Fenced} if the document has a higher term
    */
   Taken take(Term next) {
     BsonDocument before = states.find(id()).first();
     if (before != null) {
       demandKnown(before);
       refuseIfCutOver(before);
-      // Of a newer Millrace it cannot be read, and is left to that.
+      // Fails before the takeover if a newer Millrace wrote the checkpoint.
       checkpointIn(before);
     }
     WritingSession.end(target.client(), before);
@@ -91,9 +91,9 @@ final class StateDocument {
   }
 
   /**
-   * For who reads what belongs to it.
+   * Checks that this version can read the stored format.
    *
-   * @throws MillraceException {@code Outdated} where a newer Millrace wrote it
+   * @throws MillraceException {@code Outdated} if a newer Millrace wrote it
    */
   void demandKnown() {
     BsonDocument found = states.find(id()).first();
@@ -121,11 +121,10 @@ final class StateDocument {
   }
 
   /**
-   * Writes it with what else the transaction has; none of it becomes durable where another session
-   * was let in.
+   * Saves the checkpoint and the endings in the caller's transaction.
    *
-   * @param checkpoint empty leaves it as it is
-   * @throws MillraceException {@code Fenced} or {@code Transient} where it was
+   * @param checkpoint empty to keep the stored one
+   * @throws MillraceException {@code Fenced} or {@code Transient} if another session has taken over
    */
   void save(ClientSession session, Optional<Checkpoint> checkpoint, BsonArray endings) {
     BsonDocument fields = new BsonDocument(ENDINGS, endings);
@@ -133,7 +132,7 @@ final class StateDocument {
     write(session, fields);
   }
 
-  /** Has the transaction fail where another session was let in. */
+  /** Fails the transaction if another session has taken over. */
   void demand(ClientSession session) {
     write(session, new BsonDocument());
   }
@@ -169,7 +168,7 @@ final class StateDocument {
     }
   }
 
-  /** Each write has an id, which who keeps checkpoints in the same document goes by. */
+  /** Gives each write a new id, by which the checkpoint store detects a concurrent change. */
   private static BsonDocument set(BsonDocument fields) {
     return new BsonDocument("$set", fields.append("write", new BsonObjectId()));
   }

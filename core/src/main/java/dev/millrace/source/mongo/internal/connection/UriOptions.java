@@ -50,6 +50,7 @@ record UriOptions(String start, List<Option> all) {
     return all.reversed().stream().filter(it -> it.name().equalsIgnoreCase(name)).findFirst();
   }
 
+  /** Lists only the names of the options, so that no secret is logged. */
   @Override
   public String toString() {
     return all.toString();
