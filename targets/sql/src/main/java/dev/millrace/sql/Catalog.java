@@ -720,6 +720,25 @@ final class Catalog {
     madeAgain.clear();
   }
 
+  /**
+   * Call it at a savepoint. The result does as {@link #forget(Set)} after a rollback to it, but
+   * keeps what earlier parts of the transaction have noted, because these are not repeated.
+   */
+  Runnable undoing(Set<Namespace> names) {
+    Map<Namespace, String> wereIncomplete = new LinkedHashMap<>(incomplete);
+    Set<Namespace> wereMadeAgain = Set.copyOf(madeAgain);
+    Map<Namespace, Long> earlierMismatches = Map.copyOf(newMismatches);
+    Map<Namespace, String> wereEmptied = Map.copyOf(emptied);
+    return () -> {
+      forget(names);
+      incomplete.putAll(wereIncomplete);
+      madeAgain.addAll(wereMadeAgain);
+      newMismatches.putAll(earlierMismatches);
+      emptied.putAll(wereEmptied);
+      foreign.removeAll(wereEmptied.values());
+    };
+  }
+
   /** After a part of the transaction that was undone, which was about these collections. */
   void forget(Set<Namespace> names) {
     incomplete.keySet().removeAll(names);

@@ -295,6 +295,7 @@ final class ParcelTransaction {
       return false;
     }
     Queries.execute(connection, "SAVEPOINT " + SAVEPOINT);
+    Runnable undoNotes = parts.tables().undoing(names);
     try {
       queue.hold(() -> {
         together(some);
@@ -307,7 +308,7 @@ final class ParcelTransaction {
       }
       Queries.execute(
           connection, "ROLLBACK TO SAVEPOINT %1$s; RELEASE SAVEPOINT %1$s".formatted(SAVEPOINT));
-      parts.tables().forget(names);
+      undoNotes.run();
       return false;
     }
   }

@@ -146,6 +146,24 @@ class PostgresRoundTripsTest {
   }
 
   @Test
+  void asksForTheSnapshotOfATableWhoseLaterRowsFailTogetherWithAnother() {
+    Sink sink = start("{child_tables: ['items']}");
+    deliver(sink, updates(1, 0).subList(0, 3));
+    reading.execute("DROP TABLE c0__items; ALTER TABLE c1 ADD CHECK (n < 5)");
+    Namespace lacking = COLLECTIONS.get(0);
+
+    deliver(
+        sink,
+        List.of(
+            update(lacking, 2, 0),
+            new Change.Reset(COLLECTIONS.get(2), source.generation()),
+            update(lacking, 3, 0),
+            update(COLLECTIONS.get(1), 2, 7)));
+
+    assertThat(((SuspendingSink) sink).suspended()).containsOnlyKeys(lacking);
+  }
+
+  @Test
   void commitsNothingOfAnOldLeader() {
     Sink old = start("{}");
     deliver(old, updates(1, 0).subList(0, 2));
