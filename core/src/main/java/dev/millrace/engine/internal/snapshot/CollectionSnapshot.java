@@ -47,6 +47,7 @@ final class CollectionSnapshot {
   int chunksSinceCut;
 
   private int rows = FIRST_ROWS;
+  private boolean hasFailed;
 
   /** The average size of a row in the last chunk; 0 before the first one. */
   private long lastRowBytes;
@@ -163,8 +164,9 @@ final class CollectionSnapshot {
         && copy.copied() == 0;
   }
 
-  boolean isSmall() {
-    return isSmall(facts());
+  /** An error ends all reads that share a reader, so after one each collection is read alone. */
+  boolean sharesReader() {
+    return !hasFailed && isSmall(facts());
   }
 
   private int smallChunkBytes() {
@@ -218,7 +220,8 @@ final class CollectionSnapshot {
     }
   }
 
-  void readLess() {
+  void readFailed() {
+    hasFailed = true;
     rows = Math.max(FEWEST_ROWS, rows / 2);
   }
 

@@ -158,7 +158,7 @@ final class Prefetch {
       read(window);
       if (isWanted(window)) {
         window.range.rewind();
-        window.collection.readLess();
+        window.collection.readFailed();
         delay(window.collection, SHORT_DELAY);
       }
     }
@@ -306,7 +306,7 @@ final class Prefetch {
     reading++;
     readingBytes += bytes;
     Read read = new Read(window, chunk);
-    if (!collection.isSmall()) {
+    if (!collection.sharesReader()) {
       submit(List.of(read));
       return true;
     }
