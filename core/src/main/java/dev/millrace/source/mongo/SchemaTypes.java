@@ -21,6 +21,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
@@ -53,6 +55,12 @@ public final class SchemaTypes implements DeclaredTypes {
   private final MongoSourceOptions source;
   private final Set<Operation> delivered;
   private final LongSupplier nanoClock;
+
+  /**
+   * Not a monitor. Targets call on virtual threads, and before Java 24 a monitor would keep their
+   * processor from the virtual threads of {@link ConcurrentRequests}, for which they wait.
+   */
+  private final Lock lock = new ReentrantLock();
 
   /** The number of listings in this period, by database. */
   private final Map<String, Integer> requests = new HashMap<>();
@@ -89,7 +97,8 @@ public final class SchemaTypes implements DeclaredTypes {
   }
 
   @Override
-  public synchronized Map<String, ColumnType> of(Namespace namespace) {
+  public Map<String, ColumnType> of(Namespace namespace) {
+    lock.lock();
     try {
       forgetIfOld();
       if (!listed.containsKey(namespace)) {
@@ -105,11 +114,14 @@ public final class SchemaTypes implements DeclaredTypes {
       // The target then infers the types from the documents, as without a validator.
       LOG.debug("reading the validator of {}", namespace, e);
       return Map.of();
+    } finally {
+      lock.unlock();
     }
   }
 
   @Override
-  public synchronized List<RawValue> sample(Namespace namespace) {
+  public List<RawValue> sample(Namespace namespace) {
+    lock.lock();
     try {
       if (samples == null) {
         samples = new SamplesAhead(client(), source);
@@ -124,6 +136,8 @@ public final class SchemaTypes implements DeclaredTypes {
               ? "MongoDB returned error " + refused.getErrorCode()
               : "MongoDB did not answer in time");
       return List.of();
+    } finally {
+      lock.unlock();
     }
   }
 
@@ -137,10 +151,11 @@ public final class SchemaTypes implements DeclaredTypes {
   }
 
   @Override
-  public synchronized boolean lacksPostImages(Namespace namespace) {
+  public boolean lacksPostImages(Namespace namespace) {
     if (source.fullDocument() == FullDocument.LOOKUP) {
       return true;
     }
+    lock.lock();
     try {
       BsonDocument info =
           client()
@@ -153,6 +168,8 @@ public final class SchemaTypes implements DeclaredTypes {
     } catch (RuntimeException e) {
       LOG.debug("reading the options of {}", namespace, e);
       return false;
+    } finally {
+      lock.unlock();
     }
   }
 
@@ -246,11 +263,16 @@ public final class SchemaTypes implements DeclaredTypes {
   }
 
   @Override
-  public synchronized void close() {
-    if (client != null) {
-      client.close();
-      client = null;
-      samples = null;
+  public void close() {
+    lock.lock();
+    try {
+      if (client != null) {
+        client.close();
+        client = null;
+        samples = null;
+      }
+    } finally {
+      lock.unlock();
     }
   }
 }
