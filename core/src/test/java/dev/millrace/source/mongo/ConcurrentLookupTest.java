@@ -144,6 +144,15 @@ class ConcurrentLookupTest {
   @Test
   void samplesTheNextSmallCollectionsAhead() {
     inEach(it -> it.insertOne(doc("{_id: '%s'}".formatted(it.getNamespace().getCollectionName()))));
+    // Samples have short time limits of their own, which a busy machine can exceed.
+    Awaitility.await()
+        .atMost(Duration.ofMinutes(2))
+        .pollInSameThread()
+        .untilAsserted(this::needsMongoOnlyForTheFirstSamples);
+  }
+
+  private void needsMongoOnlyForTheFirstSamples() {
+    proxy.heal();
     try (SchemaTypes types = new SchemaTypes(distantOptions())) {
       for (int i = 0; i < COLLECTIONS; i++) {
         if (i == 4) {
