@@ -132,9 +132,12 @@ final class FileReader {
       }
       JsonNode tree = mapper.readTree(text);
       if (tree.isObject()) {
+        YamlAliases.resolve(file.toString(), text, tree);
         return tree;
       }
       problems.add(file.toString(), "no YAML mapping", "a mapping with the key pipelines");
+    } catch (YamlAliases.FaultException e) {
+      problems.add(e.problem.key(), e.problem.found(), e.problem.expected());
     } catch (JacksonException e) {
       // The parser's own words quote the file, and so perhaps a password.
       TokenStreamLocation at = e.getLocation();

@@ -7,11 +7,10 @@ import tools.jackson.core.JsonToken;
 import tools.jackson.core.StreamReadFeature;
 import tools.jackson.dataformat.yaml.YAMLFactory;
 import tools.jackson.dataformat.yaml.YAMLMapper;
-import tools.jackson.dataformat.yaml.YAMLParser;
 
 /** What a configuration file may contain. The limits are tested before a tree is built. */
 final class YamlLimits {
-  private static final int MOST_LEVELS = 200;
+  static final int MOST_LEVELS = 200;
   private static final int MOST_KEY_CHARACTERS = 1_024;
 
   /** Enough for a bundle of certificates. */
@@ -22,9 +21,12 @@ final class YamlLimits {
 
   private YamlLimits() {}
 
+  static LoadSettings settings() {
+    return LoadSettings.builder().setBufferSize(BUFFER_CHARACTERS).build();
+  }
+
   static YAMLMapper mapper() {
-    LoadSettings settings = LoadSettings.builder().setBufferSize(BUFFER_CHARACTERS).build();
-    return YAMLMapper.builder(YAMLFactory.builder().loadSettings(settings).build())
+    return YAMLMapper.builder(YAMLFactory.builder().loadSettings(settings()).build())
         .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
         .build();
   }
@@ -41,14 +43,6 @@ final class YamlLimits {
         levels += token.isStructStart() ? 1 : token.isStructEnd() ? -1 : 0;
         if (levels > MOST_LEVELS) {
           return problem(file, parser, "too deep a nesting", "at most " + MOST_LEVELS + " levels");
-        }
-        // The parser would take the name of an alias for its value.
-        if (parser instanceof YAMLParser yaml && yaml.isCurrentAlias()) {
-          return problem(
-              file,
-              parser,
-              "a YAML alias, which Millrace does not support",
-              "the value itself, or ${NAME}; put a text that begins with * in quotes");
         }
         boolean isKey = token == JsonToken.PROPERTY_NAME;
         int most = isKey ? MOST_KEY_CHARACTERS : MOST_VALUE_CHARACTERS;

@@ -38,12 +38,6 @@ class OversizedConfigTest extends ConfigFixture {
   }
 
   @Test
-  void refusesAnAliasInsteadOfTakingItsNameForTheValue() throws IOException {
-    assertThat(only(pipeline("uri: 'mongodb://h/shop', database: &db shop, collections: [*db]")))
-        .contains("a YAML alias", "in quotes");
-  }
-
-  @Test
   void listsOnlyTheFirstHundredErrors() throws IOException {
     StringBuilder export = new StringBuilder();
     for (int i = 0; i < 20_000; i++) {

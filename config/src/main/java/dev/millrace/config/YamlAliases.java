@@ -1,0 +1,164 @@
+package dev.millrace.config;
+
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.snakeyaml.engine.v2.api.lowlevel.Parse;
+import org.snakeyaml.engine.v2.events.AliasEvent;
+import org.snakeyaml.engine.v2.events.CollectionEndEvent;
+import org.snakeyaml.engine.v2.events.Event;
+import org.snakeyaml.engine.v2.events.NodeEvent;
+import org.snakeyaml.engine.v2.events.ScalarEvent;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.StringNode;
+
+/**
+ * Replaces aliases and merge keys in the tree of a file. Jackson takes the name of an alias for its
+ * value, and its parser for anchors lets no key override a merged one. So this class walks the
+ * events of the underlying parser beside Jackson's tree.
+ */
+final class YamlAliases {
+  private static final String MERGE = "<<";
+  private static final long MOST_REPEATED = (long) SavedText.MOST_CONFIG_MIB << 20;
+
+  private final String file;
+  private final Iterator<Event> events;
+  private final Map<String, Value> anchors = new HashMap<>();
+
+  /** The size of all that aliases have stood for so far. */
+  private long repeated;
+
+  /**
+   * @param size about the number of characters if it were written out
+   * @param levels of mappings and lists; 0 for a single value
+   */
+  private record Value(JsonNode node, long size, int levels) {}
+
+  /** An alias or a merge key is wrong. */
+  static final class FaultException extends Exception {
+    private static final long serialVersionUID = 1L;
+
+    final transient ConfigProblem problem;
+
+    FaultException(ConfigProblem problem) {
+      this.problem = problem;
+    }
+  }
+
+  private YamlAliases(String file, String text) {
+    this.file = file;
+    this.events = new Parse(YamlLimits.settings()).parseString(text).iterator();
+  }
+
+  /**
+   * Changes the tree in place. An anchor and its aliases then share their nodes.
+   *
+   * @param tree the mapping that Jackson has read from the text
+   */
+  static void resolve(String file, String text, JsonNode tree) throws FaultException {
+    if (text.contains("*") || text.contains(MERGE)) {
+      YamlAliases aliases = new YamlAliases(file, text);
+      Event first = aliases.events.next();
+      while (!(first instanceof NodeEvent)) {
+        first = aliases.events.next();
+      }
+      aliases.value(first, tree);
+    }
+  }
+
+  private Value value(Event start, JsonNode node) throws FaultException {
+    if (start instanceof AliasEvent alias) {
+      return anchored(alias);
+    }
+    String anchor = ((NodeEvent) start).getAnchor().map(it -> it.getValue()).orElse(null);
+    // An alias within its own anchor must not find an earlier one of that name.
+    anchors.remove(anchor);
+    Value value =
+        switch (node) {
+          case ObjectNode mapping -> mapping(mapping);
+          case ArrayNode list -> list(list);
+          default -> new Value(node, ((ScalarEvent) start).getValue().length() + 1L, 0);
+        };
+    if (value.levels() > YamlLimits.MOST_LEVELS) {
+      throw fault(start, "too deep a nesting", "at most " + YamlLimits.MOST_LEVELS + " levels");
+    }
+    if (anchor != null) {
+      anchors.put(anchor, value);
+    }
+    return value;
+  }
+
+  private Value anchored(AliasEvent alias) throws FaultException {
+    Value value = anchors.get(alias.getAlias().getValue());
+    if (value == null) {
+      // The name is not shown, because it may be a password that begins with *.
+      throw fault(
+          alias,
+          "a YAML alias without an anchor before it",
+          "&name before *name; put a text that begins with * in quotes");
+    }
+    repeated += value.size();
+    if (repeated > MOST_REPEATED) {
+      throw fault(
+          alias,
+          "YAML aliases that stand for more than " + SavedText.MOST_CONFIG_MIB + " MiB",
+          "fewer or smaller ones");
+    }
+    return value;
+  }
+
+  private Value list(ArrayNode list) throws FaultException {
+    long size = 2;
+    int levels = 0;
+    int index = 0;
+    for (Event at = events.next(); !(at instanceof CollectionEndEvent); at = events.next()) {
+      Value element = value(at, list.get(index));
+      list.set(index++, element.node());
+      size += element.size();
+      levels = Math.max(levels, element.levels());
+    }
+    return new Value(list, size, levels + 1);
+  }
+
+  private Value mapping(ObjectNode mapping) throws FaultException {
+    long size = 2;
+    int levels = 0;
+    Map<String, JsonNode> written = new LinkedHashMap<>();
+    for (Event at = events.next(); !(at instanceof CollectionEndEvent); at = events.next()) {
+      // Jackson has refused all other keys.
+      ScalarEvent key = (ScalarEvent) at;
+      String name = key.getValue();
+      size += value(key, StringNode.valueOf(name)).size();
+      Value value = value(events.next(), mapping.get(name));
+      if (key.isPlain() && name.equals(MERGE)) {
+        merge(key, value.node(), written);
+      } else {
+        written.put(name, value.node());
+      }
+      size += value.size();
+      levels = Math.max(levels, value.levels());
+    }
+    mapping.removeAll();
+    mapping.setAll(written);
+    return new Value(mapping, size, levels + 1);
+  }
+
+  /** Adds the keys that are missing, from one mapping or a list of them. */
+  private void merge(Event key, JsonNode from, Map<String, JsonNode> into) throws FaultException {
+    for (JsonNode each : from.isArray() ? from.values() : List.of(from)) {
+      if (!each.isObject()) {
+        throw fault(key, "a value of << that cannot be merged", "a mapping, or a list of mappings");
+      }
+      each.properties().forEach(it -> into.putIfAbsent(it.getKey(), it.getValue()));
+    }
+  }
+
+  private FaultException fault(Event at, String found, String expected) {
+    String line = at.getStartMark().map(it -> ", line " + (it.getLine() + 1)).orElse("");
+    return new FaultException(new ConfigProblem(file + line, found, expected));
+  }
+}
