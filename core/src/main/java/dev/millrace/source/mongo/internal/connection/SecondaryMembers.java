@@ -9,6 +9,8 @@ import com.mongodb.client.MongoClient;
 import com.mongodb.connection.ClusterConnectionMode;
 import com.mongodb.connection.ClusterDescription;
 import com.mongodb.connection.ClusterType;
+import com.mongodb.connection.ServerConnectionState;
+import com.mongodb.connection.ServerDescription;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.source.Secondaries;
@@ -18,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
@@ -30,6 +33,11 @@ public final class SecondaryMembers {
 
   /** FailedToSatisfyReadPreference: mongos found no matching member of a shard. */
   private static final int NO_MATCHING_MEMBER = 133;
+
+  /** Twice the default time limit for a connection, after which the driver knows each member. */
+  private static final long DISCOVERY_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  private static final long DISCOVERY_STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
   private static final Pattern MODE = Pattern.compile("(?i)[?&;]readPreference=([^&;]+)");
   private static final Pattern TAGS = Pattern.compile("(?i)[?&;]readPreferenceTags=([^&;]*)");
@@ -92,7 +100,8 @@ public final class SecondaryMembers {
 
   /**
    * Returns when the client knows a matching member or a mongos. That takes no request if it
-   * already does, and otherwise at most the time for server selection.
+   * already does, and otherwise at most the time for server selection. With several tag sets, a new
+   * client also waits for the first answer of members that it may prefer.
    */
   public void require(MongoClient client) {
     if (!isKnown(client)) {
@@ -102,6 +111,7 @@ public final class SecondaryMembers {
         throw client.getClusterDescription().hasWritableServer() ? noneMatches(e) : e;
       }
     }
+    awaitPreferred(client);
     ClusterDescription cluster = client.getClusterDescription();
     // With a direct connection, the driver ignores the read preference.
     if (cluster.getType() == ClusterType.STANDALONE
@@ -112,6 +122,32 @@ public final class SecondaryMembers {
           "Millrace cannot read from a secondary, because the URI connects to one server only: add replicaSet= with the name of the set to the URI, and remove directConnection=true",
           null);
     }
+  }
+
+  /**
+   * Otherwise a cursor would open on a second choice that answered sooner, and be lost when the
+   * driver turns to the first choice. With a distant first choice, that would repeat at each start.
+   */
+  private void awaitPreferred(MongoClient client) {
+    long deadline = System.nanoTime() + DISCOVERY_NANOS;
+    while (mayFindPreferred(client.getClusterDescription())
+        && deadline - System.nanoTime() > 0
+        && !Thread.currentThread().isInterrupted()) {
+      LockSupport.parkNanos(DISCOVERY_STEP_NANOS);
+    }
+  }
+
+  /** Whether no secondary has the first of several tag sets, but a member has yet to answer. */
+  boolean mayFindPreferred(ClusterDescription cluster) {
+    if (wanted.tagSets().size() < 2 || cluster.getType() != ClusterType.REPLICA_SET) {
+      return false;
+    }
+    TagSet first = tagSet(wanted.tagSets().getFirst());
+    List<ServerDescription> members = cluster.getServerDescriptions();
+    return members.stream().noneMatch(it -> it.isSecondary() && it.hasTags(first))
+        && members.stream()
+            .anyMatch(it ->
+                it.getState() == ServerConnectionState.CONNECTING && it.getException() == null);
   }
 
   /** Whether a command for these members can be sent without waiting for one to appear. */
