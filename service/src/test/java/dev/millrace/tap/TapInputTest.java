@@ -102,6 +102,15 @@ class TapInputTest {
   }
 
   @Test
+  void aWrongHostIsShownWithoutItsOptions() {
+    JsonNode settings = json("{\"host\": \"db/?tlsCertificateKeyFilePassword=hunter2\"}");
+
+    assertThat(new TapConfigReader(settings).problems().toString())
+        .contains("db/?")
+        .doesNotContain("hunter2");
+  }
+
+  @Test
   void reportsAllErrorsAtOnceWithoutSecrets() {
     TapConfigReader reader =
         new TapConfigReader(

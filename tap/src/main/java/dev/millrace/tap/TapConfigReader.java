@@ -150,8 +150,10 @@ public final class TapConfigReader {
   }
 
   private static String quoted(String host) {
-    // A URI may have a password.
-    return host.contains("@") ? "a text with @" : "\"" + host + "\"";
+    // A URI may have a password, before its host or among its options.
+    return host.contains("@")
+        ? "a text with @"
+        : "\"" + host.replaceFirst("(?s)\\?.+", "?…") + "\"";
   }
 
   private static String orNothing(@Nullable String text) {

@@ -84,8 +84,9 @@ public final class MongoUri {
     String behind = uri.substring(uri.indexOf("://") + "://".length());
     int login = behind.indexOf('@') + 1;
     Matcher hosts = HOSTS.matcher(behind).region(login, behind.length());
-    // A second @ may be part of a password that is not encoded.
-    return hosts.lookingAt() && behind.indexOf('@', login) < 0 ? hosts.group() : "a hidden address";
+    // A second @, or one among the options, may be part of a password.
+    boolean isClear = behind.indexOf('@', login) < 0 && !behind.substring(0, login).contains("?");
+    return hosts.lookingAt() && isClear ? hosts.group() : "a hidden address";
   }
 
   /** The database in its path. */

@@ -71,6 +71,13 @@ class MongoUriTest {
   }
 
   @Test
+  void showsNoPartOfAKeysPasswordAsTheHost() {
+    assertThat(MongoUri.hosts("mongodb://u:hunter2@h:1/shop?tls=true")).isEqualTo("h:1");
+    assertThat(MongoUri.hosts("mongodb://h/shop?tlsCertificateKeyFilePassword=p@hunter2"))
+        .doesNotContain("hunter2");
+  }
+
+  @Test
   void readsTheDatabaseFromTheUri() {
     assertThat(MongoUri.database("mongodb://h1,h2:27018/shop")).contains("shop");
     assertThat(MongoUri.database("mongodb+srv://u:p%40@h/my%20db?x=/y")).contains("my db");
