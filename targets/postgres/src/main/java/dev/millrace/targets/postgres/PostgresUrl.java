@@ -48,15 +48,8 @@ record PostgresUrl(String jdbc, String shown, Properties properties) {
     UrlOptions options = new UrlOptions(tail);
     report(options, shown);
     properties.putAll(options.tls());
-    // Only the driver's own factory reads PKCS#12, and asks a program for the password.
-    if (!properties.getProperty("sslkey", "").matches("(?i).*\\.(p12|pfx)")
-        && !options.forDriver().contains("sslpasswordcallback=")) {
+    if (options.needOfAnotherFactory().isEmpty()) {
       properties.setProperty("sslfactory", PostgresSslFactory.class.getName());
-    } else if (PostgresSslFactory.OWN_OPTIONS.stream().anyMatch(properties::containsKey)) {
-      throw Failure.fatal(
-          "MR-CONFIG",
-          "the URL of %s has a key in PKCS#12 or sslpasswordcallback, which do not work with %s: use PEM files and sslpassword"
-              .formatted(shown, String.join(", ", PostgresSslFactory.OWN_OPTIONS)));
     }
     return new PostgresUrl("jdbc:" + shown + options.forDriver(), shown, properties);
   }

@@ -93,6 +93,7 @@ final class UrlOptions {
       }
     }
     checkTogether();
+    needOfAnotherFactory().ifPresent(this::checkBeside);
   }
 
   /** Empty, or a question mark and options. */
@@ -113,6 +114,20 @@ final class UrlOptions {
   /** Names of options, perhaps with a reason. */
   List<String> withoutEffect() {
     return withoutEffect;
+  }
+
+  /**
+   * What rules out {@link PostgresSslFactory}, in words. Only the driver's own factory reads
+   * PKCS#12, and asks a program for the password.
+   */
+  Optional<String> needOfAnotherFactory() {
+    if (tls.getProperty("sslkey", "").matches("(?i).*\\.(p12|pfx)")) {
+      return Optional.of("a key in PKCS#12");
+    }
+    return Stream.of("sslfactory", "sslpasswordcallback")
+        .filter(this::passesOn)
+        .findFirst()
+        .map("`%s`"::formatted);
   }
 
   /** For libpq, a plus is a plus. */
@@ -195,6 +210,26 @@ final class UrlOptions {
     if (!authorities.isEmpty() && MODES.indexOf(mode) < MODES.indexOf("require")) {
       withoutEffect.add("sslrootcert (add sslmode=verify-full to check the server)");
     }
+  }
+
+  /** Other factories ignore these options, and the driver's takes "system" for a file's name. */
+  private void checkBeside(String need) {
+    List<String> lost = new ArrayList<>(PostgresSslFactory.OWN_OPTIONS);
+    lost.removeIf(name -> !tls.containsKey(name));
+    if (PostgresSslFactory.SYSTEM.equals(tls.getProperty("sslrootcert"))
+        && !passesOn("sslfactory")) {
+      lost.add("sslrootcert=system");
+    }
+    for (String option : lost) {
+      problems.add(
+          new Problem(
+              "`%s` with %s".formatted(option, need),
+              "only one of them; PEM files and `sslpassword` work with all options"));
+    }
+  }
+
+  private boolean passesOn(String name) {
+    return forDriver().matches(".*[?&]" + name + "=.*");
   }
 
   /** Without letter case and separators. */

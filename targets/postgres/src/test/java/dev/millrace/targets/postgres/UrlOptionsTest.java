@@ -28,6 +28,10 @@ class UrlOptionsTest {
     "sslrootcert=system&sslmode=require, sslmode=verify-full",
     "sslcertmode=require, allow",
     "sslcrldir=hunter2, `sslcrl`",
+    "sslfactory=org.postgresql.ssl.LibPQFactory&sslcrl=hunter2, `sslcrl` with `sslfactory`",
+    "sslkey=hunter2.p12&ssl_min_protocol_version=TLSv1.3, PKCS#12",
+    "sslkey=hunter2.p12&sslrootcert=system, PKCS#12",
+    "sslpasswordcallback=a.B&sslcertmode=disable, `sslpasswordcallback`",
     "requiressl=1, `"
   })
   void refusesWhatCouldWeakenTheConnection(String options, String expected) {
@@ -35,6 +39,15 @@ class UrlOptionsTest {
         .singleElement()
         .satisfies(problem -> assertThat(problem.toString()).contains(expected))
         .satisfies(problem -> assertThat(problem.toString()).doesNotContain("hunter2"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "sslmode=verify-full&sslrootcert=ca.pem&sslkey=me.p12",
+    "sslrootcert=system&sslfactory=org.postgresql.ssl.DefaultJavaSSLFactory"
+  })
+  void takesWhatAFactoryOfTheDriverHonors(String options) {
+    assertThat(of(options).problems()).isEmpty();
   }
 
   @Test
