@@ -36,7 +36,9 @@ final class AuditTable {
       select.setString(1, pipeline);
       try (ResultSet row = select.executeQuery()) {
         while (row.next()) {
-          texts.put(new Namespace(row.getString(1), row.getString(2)), row.getString(3));
+          texts.put(
+              new Namespace(dialect.original(row.getString(1)), dialect.original(row.getString(2))),
+              row.getString(3));
         }
       }
     }
@@ -61,8 +63,8 @@ final class AuditTable {
             """;
     try (PreparedStatement write = prepare(connection, sql)) {
       write.setString(1, pipeline);
-      write.setString(2, collection.database());
-      write.setString(3, collection.collection());
+      write.setString(2, dialect.storable(collection.database()));
+      write.setString(3, dialect.storable(collection.collection()));
       if (json != null) {
         write.setString(4, dialect.storable(json));
       }

@@ -69,7 +69,12 @@ final class SuspendedTables extends Suspensions {
             .formatted(table());
     return dialect.exists(connection, NAME)
         && !Queries.rows(
-                connection, sql, it -> it, pipeline, collection.database(), collection.collection())
+                connection,
+                sql,
+                it -> it,
+                pipeline,
+                dialect.storable(collection.database()),
+                dialect.storable(collection.collection()))
             .isEmpty();
   }
 

@@ -2,6 +2,8 @@ package dev.millrace.targets.postgres;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.millrace.checkpoint.AuditStore;
+import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.deadletters.DeadLetter;
 import dev.millrace.deadletters.DeadLetterFilter;
 import dev.millrace.deadletters.DeadLetterStore;
@@ -16,6 +18,7 @@ import dev.millrace.sink.Parcel;
 import dev.millrace.sink.Sink;
 import dev.millrace.table.ColumnOptions;
 import dev.millrace.table.TableOptions;
+import dev.millrace.table.TableView;
 import dev.millrace.testing.Changes;
 import dev.millrace.testing.NeedsServers;
 import java.sql.Connection;
@@ -94,6 +97,16 @@ class PostgresEncodingTest {
                 BsonDocument.parse(
                     Objects.requireNonNull(box.find(letter.address()).orElseThrow().document())));
       }
+    }
+    Namespace tea = new Namespace("shop", "čaj");
+    try (TableView view = config.tables("p").orElseThrow();
+        CheckpointStore store = config.positions("p")) {
+      assertThat(view.isBehind(tea)).isFalse();
+      AuditStore audit = (AuditStore) store;
+      audit.saveAudit(TERM, tea, "{}");
+      assertThat(audit.readAudit()).containsOnlyKeys(tea);
+      audit.saveAudit(TERM, tea, null);
+      assertThat(audit.readAudit()).isEmpty();
     }
   }
 
