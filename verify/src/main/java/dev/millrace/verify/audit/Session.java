@@ -82,7 +82,7 @@ final class Session {
     Optional<ComparedCollection> next = schedule.next(ledger, Instant.now());
     if (next.isEmpty()) {
       context.pace().pause(IDLE);
-    } else if (!attempt(next.get(), () -> new Turn(context, next.get()).take())) {
+    } else if (!attempt(next.get(), () -> turn(next.get()))) {
       return false;
     }
     return since(opened).compareTo(LIFETIME) < 0;
@@ -157,17 +157,31 @@ final class Session {
     }
     new Repair(context, collection).review();
     reviewed.put(collection.namespace(), System.nanoTime());
+    // A review reads only a few rows, so it does not show that a turn which failed would work.
+    if (!schedule.isDue(ledger.of(collection.namespace()), Instant.now())) {
+      succeeded(collection.namespace());
+    }
     return true;
+  }
+
+  private boolean turn(ComparedCollection collection) throws InterruptedException {
+    boolean isTaken = new Turn(context, collection).take();
+    if (isTaken) {
+      succeeded(collection.namespace());
+    }
+    return isTaken;
+  }
+
+  private void succeeded(Namespace name) {
+    schedule.succeeded(name);
+    ledger.error(name, Optional.empty());
   }
 
   /** Returns false after an error, which may have broken a connection. */
   private boolean attempt(ComparedCollection collection, Work work) throws InterruptedException {
     Namespace name = collection.namespace();
     try {
-      if (work.run()) {
-        schedule.succeeded(name);
-        ledger.error(name, Optional.empty());
-      } else {
+      if (!work.run()) {
         // Until the checkpoint shows what has happened, the other collections get the turns.
         schedule.failed(name, Instant.now());
         listed = listed.map(it -> new Listed(Map.of(), it.at()));
