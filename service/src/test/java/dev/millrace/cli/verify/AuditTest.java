@@ -161,9 +161,14 @@ class AuditTest {
     orders.insertOne(order(-5));
     orders.deleteMany(Filters.gt("_id", 250));
     orders.updateOne(Filters.eq("_id", 8), Updates.set("n", 7));
-    awaitVerdict("orders", "undecided");
-    assertThat(collection("orders").path("summary").asString())
-        .startsWith("no difference except 1 dead letter, checked");
+    // On a busy machine, a pass may first leave other rows undecided.
+    await()
+        .untilAsserted(() -> {
+          JsonNode seen = collection("orders");
+          assertThat(seen.path("verdict").asString("")).isEqualTo("undecided");
+          assertThat(seen.path("summary").asString(""))
+              .startsWith("no difference except 1 dead letter, checked");
+        });
     sql("DROP TRIGGER picky");
     assertThat(command("deadletters", "replay", "--all").code()).isZero();
 
