@@ -161,7 +161,7 @@ final class Documents {
         rows.write(fitting, moving ? Set.of() : rows.there(fitting), moving);
         rows.note(fitting);
       } catch (RejectedDocumentException e) {
-        if (e.isDuplicate() ? moving : !isCausedByObsoleteIndex()) {
+        if (e.isDuplicate() ? moving : !mayBeCausedByObsoleteIndex()) {
           refuse(e);
         }
         moving |= e.isDuplicate();
@@ -180,7 +180,7 @@ final class Documents {
     }
 
     /** The source may have dropped an index, and then accepted a document that it would reject. */
-    private boolean isCausedByObsoleteIndex() {
+    private boolean mayBeCausedByObsoleteIndex() {
       boolean dropped = !indexesChecked && collections.dropObsoleteIndexes(source);
       indexesChecked = true;
       return dropped;

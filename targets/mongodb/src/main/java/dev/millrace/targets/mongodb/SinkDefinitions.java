@@ -119,18 +119,18 @@ final class SinkDefinitions implements AutoCloseable {
         });
   }
 
-  /** Drops the pipeline's indexes that the source no longer has; returns whether there were any. */
-  boolean dropObsoleteIndexes(Namespace name, Namespace at) {
+  /** Drops the pipeline's indexes that the source no longer has. */
+  void dropObsoleteIndexes(Namespace name, Namespace at) {
     Optional<Definition> present = writer.catalog().read(at);
     Optional<Definition> wanted = source.wantedCollection(name, writer.catalog());
     if (present.isEmpty() || wanted.isEmpty()) {
-      return false;
+      return;
     }
     List<DefinitionStep> drops =
         writer.plan(wanted.get(), present.get(), DefinitionPlan.Phase.REPLICATING).steps().stream()
             .filter(DefinitionStep.DropIndex.class::isInstance)
             .toList();
-    return writer.apply(present.get(), drops).size() < drops.size();
+    writer.apply(present.get(), drops);
   }
 
   /** Frees a name that one of the pipeline's views or time series has; returns whether it did. */

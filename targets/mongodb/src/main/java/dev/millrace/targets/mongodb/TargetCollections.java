@@ -152,9 +152,13 @@ final class TargetCollections {
         null);
   }
 
-  /** Drops the pipeline's indexes that the source has dropped; returns whether there were any. */
+  /**
+   * Drops the pipeline's indexes that the source has dropped. Returns whether one may be gone, also
+   * if it finds none: {@link DefinitionFollower} can have been faster.
+   */
   boolean dropObsoleteIndexes(Namespace source) {
-    return definitions.filter(it -> it.dropObsoleteIndexes(source, nameOf(source))).isPresent();
+    definitions.ifPresent(it -> it.dropObsoleteIndexes(source, nameOf(source)));
+    return definitions.isPresent();
   }
 
   /** Runs the command that renames this collection. */
