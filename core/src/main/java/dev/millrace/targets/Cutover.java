@@ -74,6 +74,12 @@ public interface Cutover extends AutoCloseable {
   List<String> gaps();
 
   /**
+   * Returns the target's collections that await a drop, a rename or the deletes after a snapshot.
+   * The stored position already covers these steps, so read it first.
+   */
+  List<Namespace> unfinished();
+
+  /**
    * Counts the documents in followed collections that have no change stream. Two equal results of
    * the same cut-over mean that no documents were added in between.
    */

@@ -9,6 +9,8 @@ import static org.awaitility.Awaitility.await;
 import com.mongodb.MongoNamespace;
 import dev.millrace.cli.Ran;
 import dev.millrace.lab.Lab;
+import dev.millrace.model.Checkpoint;
+import dev.millrace.model.CopyState;
 import dev.millrace.testing.NeedsServers;
 import java.nio.file.Path;
 import java.util.List;
@@ -51,6 +53,19 @@ class CutoverTest {
         .untilAsserted(() -> assertThat(indexes(move.target, collection)).containsOnlyKeys(names));
   }
 
+  /** A collection has its documents before the pipeline stores that its snapshot is complete. */
+  private void awaitSnapshots() {
+    await()
+        .until(() -> {
+          BsonDocument state = move.state();
+          if (!state.containsKey("checkpoint")) {
+            return false;
+          }
+          CopyState copy = Checkpoint.of(state.getDocument("checkpoint")).copy();
+          return copy.listed() && !copy.isAnyPending();
+        });
+  }
+
   private static Ran succeeded(Ran ran) {
     assertThat(ran.code()).as(ran.err()).isZero();
     return ran;
@@ -68,7 +83,7 @@ class CutoverTest {
     move.configure("", ALL);
     Relay relay = move.run();
     awaitDocuments("team");
-    awaitDocuments("legacy");
+    awaitSnapshots();
     await()
         .until(() -> options(move.target).keySet().containsAll(List.of("empty", "log", "visits")));
     assertThat(options(move.target).toString() + indexes(move.target, "users").values())
@@ -125,10 +140,14 @@ class CutoverTest {
     Relay relay = move.run();
     awaitDocuments("open");
     awaitDocuments("report");
+    awaitSnapshots();
+    // A running pipeline could create the index again between these commands.
+    relay.stop();
     move.inTarget(
         "{createIndexes: 'shops', indexes: [{name: 'mine', key: {mine: 1}}]}",
         "{dropIndexes: 'shops', index: 'b'}",
         "{createIndexes: 'shops', indexes: [{name: 'b', key: {b: -1}}]}");
+    relay.run();
     move.inSource(
         "{dropIndexes: 'shops', index: ['place', 'b']}",
         "{insert: 'shops', documents: [{_id: 2, place: 'unknown'}]}");
@@ -166,8 +185,7 @@ class CutoverTest {
     }
     move.configure("", "indexes: true,");
     Relay relay = move.run();
-    awaitDocuments("orders");
-    awaitDocuments("report");
+    awaitSnapshots();
     relay.stop();
     move.inSource(
         "{aggregate: 'report', pipeline: [{$set: {day: 2}}, {$out: 'report'}], cursor: {}}",
@@ -245,6 +263,48 @@ class CutoverTest {
   }
 
   @Test
+  void waitsForARenameThatFollowsTheLastStoredPosition() {
+    move.inSource("{insert: 'draft', documents: [{_id: 1}]}");
+    move.configure("", ALL);
+    move.run();
+    awaitSnapshots();
+    move.failPoint("alwaysOn", "failCommands: ['renameCollection'], closeConnection: true,");
+    move.source
+        .getCollection("draft")
+        .renameCollection(new MongoNamespace(move.source.getName(), "menu"));
+    await().until(() -> move.state().getArray("endings").toString().contains("rename"));
+
+    assertRefused(
+        move.cutover("--wait", "1ms"),
+        "MR-CUTOVER-BEHIND",
+        "still dropping, renaming or deleting old documents of "
+            + move.target.getName()
+            + ".draft");
+  }
+
+  @Test
+  void refusesAPipelineThatKeepsTheDocumentsOfDroppedCollections() {
+    move.configure("operations: [insert, update, replace, delete],", ALL);
+    Ran ran = move.cutover();
+    assertThat(ran.err()).contains("`source.operations`");
+    assertThat(ran.code()).isEqualTo(2);
+  }
+
+  @Test
+  void namesWhatAFilterAndAProjectionLeaveBehind() {
+    move.inSource("{insert: 'users', documents: [{_id: 1, note: 'a'}, {_id: 2}]}");
+    move.configure("filter: {$expr: {$eq: [$_id, 1]}}, projection: {note: 0},", ALL);
+    move.run();
+    awaitSnapshots();
+
+    assertThat(succeeded(move.cutover()).err())
+        .contains(
+            "not moved: documents that do not match `source.filter`",
+            "not moved: fields that `source.projection` leaves out");
+    assertThat(documents(move.target, "users")).containsExactly(BsonDocument.parse("{_id: 1}"));
+  }
+
+  @Test
   void keepsPrivateValuesOutOfDefinitionsAndTimeSeries() {
     move.inSource(
         "{create: 'users', validator: {email: {$ne: 'secret@x'}}}",
@@ -273,6 +333,7 @@ class CutoverTest {
             "index home",
             "index boss",
             "view ",
+            "not moved: the original values of private fields",
             "no way back");
     assertThat(done.out()).isEmpty();
     Map<String, BsonDocument> indexes = indexes(move.target, "users");

@@ -111,6 +111,13 @@ final class Move implements AutoCloseable {
     Stream.of(commands).forEach(command -> target.runCommand(BsonDocument.parse(command)));
   }
 
+  /** The pipeline's state in the target; empty before its first start. */
+  BsonDocument state() {
+    return documents(targetClient.getDatabase(own), "state").stream()
+        .findFirst()
+        .orElseGet(BsonDocument::new);
+  }
+
   /** Sets {@code failCommand} for this move's connections to the target. */
   void failPoint(String mode, String data) {
     targetClient

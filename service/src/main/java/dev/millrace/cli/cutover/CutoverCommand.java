@@ -10,9 +10,11 @@ import dev.millrace.cli.verify.Comparison;
 import dev.millrace.config.LogConfig;
 import dev.millrace.config.MillraceConfig;
 import dev.millrace.config.PipelineConfig;
+import dev.millrace.model.Operation;
 import dev.millrace.settings.Values;
 import dev.millrace.wiring.Wiring;
 import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -38,6 +40,9 @@ import picocli.CommandLine.Option;
       "  ./millrace cutover millrace.yaml > way-back.yaml"
     })
 public final class CutoverCommand implements Callable<Integer> {
+  private static final Set<Operation> REMOVING_COLLECTIONS =
+      Set.of(Operation.DROP, Operation.RENAME, Operation.DROP_DATABASE);
+
   private final Console console;
 
   @Mixin private ConfigOptions options = new ConfigOptions();
@@ -84,6 +89,12 @@ public final class CutoverCommand implements Callable<Integer> {
         .ifPresent(why -> {
           throw CommandFailure.usage(why);
         });
+    // Without these, the comparison accepts documents that the source no longer has.
+    if (!pipeline.source().operations().containsAll(REMOVING_COLLECTIONS)) {
+      throw CommandFailure.usage(
+          "pipeline %s does not replicate every drop and rename, so its target may have documents that the source has not. Remove `source.operations`, and run the pipeline again first"
+              .formatted(pipeline.name()));
+    }
     try (CutoverSteps steps = new CutoverSteps(new Wiring(config), pipeline, choices, console)) {
       if (dryRun) {
         steps.rehearse();

@@ -10,6 +10,7 @@ import dev.millrace.ha.SoloLeadership;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
+import dev.millrace.model.Namespace;
 import dev.millrace.targets.Cutover;
 import dev.millrace.wiring.Wiring;
 import java.time.Duration;
@@ -122,6 +123,13 @@ final class LastChanges implements AutoCloseable {
               .filter(it -> it.getValue().isPending())
               .map(it -> it.getKey().toString())
               .collect(Collectors.joining(", ", "snapshots are not complete: ", "")));
+    }
+    // The comparison would take their differences for changes that are still on their way.
+    List<Namespace> unfinished = cutover.unfinished();
+    if (!unfinished.isEmpty()) {
+      return Optional.of(
+          "the pipeline is still dropping, renaming or deleting old documents of "
+              + unfinished.getFirst());
     }
     return writes.since(checkpoint) instanceof SourceWrites.Seen.Some(String what)
         ? Optional.of("not delivered yet: " + what)

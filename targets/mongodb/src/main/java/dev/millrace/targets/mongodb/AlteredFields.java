@@ -3,6 +3,7 @@ package dev.millrace.targets.mongodb;
 import dev.millrace.model.Namespace;
 import dev.millrace.source.PrivateFields;
 import dev.millrace.source.Subset;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -28,6 +29,21 @@ public record AlteredFields(PrivateFields privateFields, Subset subset, boolean 
   /** Whether the target has exactly the documents of the source. */
   boolean isNone() {
     return privateFields.isNone() && subset.isAll();
+  }
+
+  /** Names what the target does not get of the source's documents. */
+  List<String> leftBehind() {
+    List<String> parts = new ArrayList<>();
+    if (subset.isFiltering()) {
+      parts.add("documents that do not match `source.filter`");
+    }
+    if (subset.isProjecting()) {
+      parts.add("fields that `source.projection` leaves out");
+    }
+    if (!privateFields.isNone()) {
+      parts.add("the original values of private fields");
+    }
+    return parts;
   }
 
   boolean isAltered(Namespace collection, String path) {

@@ -264,6 +264,24 @@ final class CollectionSteps {
                 .isPresent());
   }
 
+  /** The target collections whose recorded steps are not complete. */
+  static List<Namespace> open(BsonArray planned, TargetCollections collections, Catalog catalog) {
+    List<Namespace> open = new ArrayList<>();
+    for (BsonValue each : planned) {
+      BsonDocument step = each.asDocument();
+      Namespace at = namespace(step.getDocument("at"));
+      // Asks the catalog first, because a view or a time series may have taken the name.
+      if (catalog.listed(at).flatMap(Definition::uuid).equals(Optional.of(step.getBinary("uuid")))
+          && collections
+              .at(at)
+              .filter(it -> isOpen(step.getString("do").getValue(), it))
+              .isPresent()) {
+        open.add(at);
+      }
+    }
+    return open;
+  }
+
   /** A drop and a rename take the collection from its name. A sweep ends by dropping its ids. */
   private static boolean isOpen(String step, Held collection) {
     return step.equals("drop") || step.equals("rename") || collection.touched().isPresent();

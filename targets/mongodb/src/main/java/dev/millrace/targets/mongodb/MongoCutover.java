@@ -126,6 +126,15 @@ final class MongoCutover implements Cutover {
   }
 
   @Override
+  public List<Namespace> unfinished() {
+    return answering(() ->
+        CollectionSteps.open(
+            new StateDocument(target, MongoSink.states(config), pipeline).endings(),
+            new TargetCollections(target, names, config.database(), Optional.empty(), () -> {}),
+            catalog));
+  }
+
+  @Override
   public Map<Namespace, Long> countUnstreamed() {
     TimeSeriesCopy copy = timeSeries(line -> {});
     return allTimeSeries()
@@ -205,6 +214,7 @@ final class MongoCutover implements Cutover {
             }
           });
     }
+    config.altered().leftBehind().forEach(it -> review.notes().add(LEFT_BEHIND + it));
     NotMoved.list(source, moves.stream().map(Move::source).toList())
         .forEach(it -> review.notes().add(LEFT_BEHIND + it));
     return review;
