@@ -85,14 +85,15 @@ class MoveToShardsTest {
       }
 
       // The capped collection needs a rename, so the command stops there with half of its work
-      // done.
+      // done. Turning the fail point off waits for the whole block. If the kill comes too late, the
+      // error has ended the command at the same step.
       move.failPoint(
           "alwaysOn",
-          "failCommands: ['renameCollection'], blockConnection: true, blockTimeMS: 600000, errorCode: 8,");
+          "failCommands: ['renameCollection'], blockConnection: true, blockTimeMS: 15000, errorCode: 8,");
       Relay killed = move.program("cutover", move.file(), "--quiet-for", "1s");
       killed.start();
       killed.until(
-          "at the rename", true, () -> killed.said().contains("log: copy it within the target"));
+          "at the rename", false, () -> killed.said().contains("log: copy it within the target"));
       await()
           .until(() ->
               Move.options(move.target).keySet().stream()
