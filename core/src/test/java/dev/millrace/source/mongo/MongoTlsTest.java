@@ -67,6 +67,7 @@ class MongoTlsTest {
         .isInstanceOfSatisfying(
             MillraceException.class, e -> assertThat(e.failure().code()).isEqualTo("MR-TLS-FILE"))
         .hasMessageContaining("password for the key")
+        .hasMessageContaining("`tlsCertificateKeyFile`")
         .hasMessageNotContaining("hunter2");
   }
 

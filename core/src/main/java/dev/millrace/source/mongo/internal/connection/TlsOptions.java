@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 
 /**
@@ -130,10 +131,17 @@ final class TlsOptions {
           ? SSLContext.getDefault()
           : TlsContexts.client(trust, identity);
     } catch (TlsFileException e) {
-      throw e.failure("MongoDB");
+      throw e.failure("MongoDB (%s in the URI)".formatted(optionsWithFiles()));
     } catch (NoSuchAlgorithmException e) {
       throw TlsFileException.ofJavasStores(e).failure("MongoDB");
     }
+  }
+
+  private String optionsWithFiles() {
+    return Stream.of(AUTHORITIES, REVOCATIONS, IDENTITY)
+        .filter(name -> options.find(name).isPresent())
+        .map("`%s`"::formatted)
+        .collect(Collectors.joining(", "));
   }
 
   private Optional<Boolean> enabled(boolean hasFiles) {
