@@ -21,11 +21,10 @@ import org.bson.BsonTimestamp;
  * @param revision raised by every change: of two states of one position the higher holds
  * @param listed whether the collections that were there at the start are known
  * @param collections all that are known, by name
- * @param barrier no commit point lies before it: the latest of every chunk's read, the listing's,
- *     and every change of a collection that began or ended a copy; as the server's 64 bits. 0 where
- *     nothing was ever copied
+ * @param barrier the earliest cluster time that a commit point may have: that of the latest chunk,
+ *     listing, or event that began or ended a snapshot. 0 if nothing was ever copied
  * @param committed the last commit point; 0 before the first
- * @param consistent whether that still holds
+ * @param consistent whether the last commit point is still valid
  * @param edits what was changed while running
  */
 public record CopyState(
@@ -38,7 +37,7 @@ public record CopyState(
     boolean consistent,
     Edits edits) {
 
-  /** A barrier, be it the earliest, says that rows of names not known may be in the sink. */
+  /** The smallest barrier. Any barrier means that the target may have unlisted collections. */
   private static final long EARLIEST = 1;
 
   /** Of a pipeline that never copies. */
@@ -128,9 +127,9 @@ public record CopyState(
   }
 
   /**
-   * Whether a target lacks changes that count as delivered where this is its state.
+   * Whether a target with this state may have skipped changes that count as delivered.
    *
-   * @param suspended the collections that it leaves out
+   * @param suspended the collections whose changes the target skips
    */
   public boolean isMissingAny(Set<Namespace> suspended) {
     return suspended.stream()

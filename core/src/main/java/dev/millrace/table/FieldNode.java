@@ -27,13 +27,13 @@ final class FieldNode {
   /** Whether the fields of an object have columns instead of the object. */
   final boolean isFlattened;
 
-  /** Whether fields of an object have columns, or child tables. */
+  /** Whether to descend into the object: it is flattened, or a rule names a field inside it. */
   final boolean isOpened;
 
   /** Whether its elements are rows of a child table. */
   final boolean isChildTable;
 
-  /** The documents themselves. */
+  /** Creates the root, which stands for the whole document. */
   FieldNode(FieldRules rules) {
     this.rules = rules;
     this.parent = null;

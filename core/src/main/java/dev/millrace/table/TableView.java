@@ -33,6 +33,12 @@ public interface TableView extends AutoCloseable {
     BsonJson.document(document.bytes(), document.offset(), json(), out);
   }
 
+  /**
+   * Makes the next calls include the columns and child tables that a table has gained since this
+   * view first read it. Call it between comparisons.
+   */
+  default void forgetColumns(Namespace namespace) {}
+
   /** Whether the rows of a collection that was dropped are to stay. */
   boolean keepsDropped();
 

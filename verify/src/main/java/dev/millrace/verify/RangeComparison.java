@@ -74,6 +74,11 @@ public final class RangeComparison implements AutoCloseable {
     this.lookup = new Lookup(source);
   }
 
+  /** Includes the columns that the collection's table has gained in the next comparisons. */
+  public void forgetColumns(ComparedCollection collection) {
+    tables.forgetColumns(collection.namespace());
+  }
+
   /** Whether a row without a document counts as a difference. */
   public boolean findsExtraRows() {
     return extras;

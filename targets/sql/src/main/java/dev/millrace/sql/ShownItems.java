@@ -40,6 +40,13 @@ record ShownItems(String path, String table, List<FieldColumn> columns, Dialect 
     return all;
   }
 
+  /** Whether the other is the same child table, perhaps with more columns. */
+  boolean isPartOf(ShownItems other) {
+    return path.equals(other.path)
+        && table.equals(other.table)
+        && other.columns.containsAll(columns);
+  }
+
   /** The rows of these documents, by their ids, in the array's order. */
   Map<String, List<FieldValues.Fitted>> read(Connection connection, Collection<String> ids)
       throws SQLException {

@@ -71,17 +71,23 @@ public final class SqlTableView implements TableView {
       Layout layout,
       Optional<List<FieldColumn>> fields,
       List<ShownItems> children) {
-    /** Whether the other is the same table, perhaps with more columns for fields. */
+    /** Whether the other is the same table, perhaps with more columns and child tables. */
     boolean isPartOf(Found other) {
       return name.equals(other.name)
           && columns.equals(other.columns)
           && layout == other.layout
-          && other.fields.orElse(List.of()).containsAll(fields.orElse(List.of()));
+          && other.fields.orElse(List.of()).containsAll(fields.orElse(List.of()))
+          && children.stream().allMatch(it -> other.children.stream().anyMatch(it::isPartOf));
     }
   }
 
-  /** Each table as it was first read. Columns for fields that are added later are not compared. */
+  /** Each table as it was first read, so that a column added meanwhile disturbs no comparison. */
   private final Map<Namespace, Found> known = new HashMap<>();
+
+  @Override
+  public void forgetColumns(Namespace namespace) {
+    known.remove(namespace);
+  }
 
   @Override
   public JsonMode json() {

@@ -32,10 +32,10 @@ public final class TrialDatabase implements Database {
   }
 
   /**
-   * Tries something.
+   * Runs a trial in a transaction, rolls that back, and returns the trial's result.
    *
    * @param prepare comes first, in the place of {@link Database#prepare}
-   * @throws MillraceException as the trial threw it; else by what the database answered
+   * @throws MillraceException if the trial throws it, or the database reports an error
    */
   @SuppressWarnings("unchecked") // It is what the trial returned.
   public static <T> T in(Database database, Work<?> prepare, Function<Database, T> trial) {

@@ -10,6 +10,7 @@ import dev.millrace.table.ColumnOptions;
 import dev.millrace.table.ColumnRules;
 import dev.millrace.table.FieldRules;
 import dev.millrace.table.TableOptions;
+import dev.millrace.table.TableView;
 import java.util.List;
 import java.util.Map;
 import org.bson.BsonDocument;
@@ -66,6 +67,25 @@ public abstract class ChildTableCases extends ColumnFixture {
     execute("UPDATE orders__items SET price = 6 WHERE sku = 'x'");
     assertThatThrownBy(() -> assertSame(options(false, false), "a", BsonDocument.parse(document)))
         .isInstanceOf(AssertionError.class);
+  }
+
+  @Test
+  void areComparedByAViewThatIsOlderThanTheirColumns() {
+    open(options(false, false));
+    String first = "{_id: 'a', items: [{sku: 'x'}]}";
+    String mismatching = "{_id: 'c', n: 'many', items: [{sku: 'z', price: 'free'}]}";
+    deliver(order(first));
+    try (TableView view = place().view(options(false, false), "orders")) {
+      assertSame(view, "a", BsonDocument.parse(first));
+      deliver(order("{_id: 'b', n: 1, items: [{sku: 'y', price: 5}]}"));
+      deliver(order(mismatching));
+
+      assertThat(assertSame(view, "c", BsonDocument.parse(mismatching)))
+          .doesNotContain("_mismatches");
+      view.forgetColumns(ORDERS);
+      assertThat(assertSame(view, "c", BsonDocument.parse(mismatching)))
+          .contains("\"_mismatches\": [\"n\"]", "\"_mismatches\": [\"price\"]");
+    }
   }
 
   @Test

@@ -114,19 +114,27 @@ public abstract class ColumnFixture {
 
   /** Every value that the table has of a document is that of the document. */
   protected final void assertSame(TableOptions options, String key, BsonDocument document) {
-    List<String> shown = new ArrayList<>();
     try (TableView view = place().view(options, "orders")) {
-      view.rows(
-          ORDERS,
-          Set.of(key),
-          (any, row, version) -> {
-            shown.add(any);
-            JsonBuffer expected = new JsonBuffer();
-            view.spell(ORDERS, RawValue.of(document), expected);
-            assertThat(PlainValue.parse(new String(row, StandardCharsets.UTF_8)))
-                .isEqualTo(PlainValue.parse(expected.toString()));
-          });
+      assertSame(view, key, document);
     }
+  }
+
+  /** Returns the row as the view shows it. */
+  protected static String assertSame(TableView view, String key, BsonDocument document) {
+    List<String> shown = new ArrayList<>();
+    List<String> rows = new ArrayList<>();
+    view.rows(
+        ORDERS,
+        Set.of(key),
+        (any, row, version) -> {
+          shown.add(any);
+          rows.add(new String(row, StandardCharsets.UTF_8));
+          JsonBuffer expected = new JsonBuffer();
+          view.spell(ORDERS, RawValue.of(document), expected);
+          assertThat(PlainValue.parse(new String(row, StandardCharsets.UTF_8)))
+              .isEqualTo(PlainValue.parse(expected.toString()));
+        });
     assertThat(shown).containsExactly(key);
+    return rows.getFirst();
   }
 }

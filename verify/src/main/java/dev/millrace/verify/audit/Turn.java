@@ -54,6 +54,7 @@ final class Turn {
 
   /** Returns false if the collection is no longer the one that was listed. */
   boolean take() throws InterruptedException {
+    comparison.forgetColumns(collection);
     for (int i = 0; i < RANGES && !isAtEnd; i++) {
       context.pace().await();
       if (context.pipeline().isIncomplete(name) || !compareRange()) {

@@ -144,7 +144,7 @@ final class KafkaTableView implements TableView {
     Set<String> rejected = new HashSet<>();
     for (DeadLetter letter : clients.answering("reading dead letters from", this::allDeadLetters)) {
       if (letter.namespace().equals(namespace)) {
-        // The id of a long _id is a hash.
+        // For a long _id, letter.id() is only a hash, so prefer the key.
         rejected.add(letter.key().map(CanonicalKey::of).orElse(letter.id()));
       }
     }

@@ -93,7 +93,8 @@ final class TopicRecovery {
       topics.put(configured, TopicCatalog.Topic.of(now));
     } else {
       warnings.log(configured, was, now);
-      // What has expired stays due: the snapshot follows when the topic keeps its records.
+      // While the topic expires records, keep the old count. The loss then causes a snapshot as
+      // soon as expiry is turned off.
       long removed =
           now.has(TopicSettings::expires) ? was.removed() : Math.max(was.removed(), now.removed());
       topics.put(
