@@ -31,6 +31,7 @@ public record IdQuery(
     int mostBytes) {
   public static final int ANY_SIZE = 0;
 
+  private static final int WIRE_VERSION_OF_7_0 = 21;
   private static final String FOUND = "found";
   private static final byte[] FOUND_BYTES = FOUND.getBytes(StandardCharsets.US_ASCII);
 
@@ -56,7 +57,10 @@ public record IdQuery(
     };
   }
 
-  /** Whether a collection is stored in the order of {@code _id}; false if the user may not ask. */
+  /**
+   * Whether a collection is stored in the order of {@code _id}, and so is to be read id by id.
+   * False if the user may not ask, or if the server cannot do that safely.
+   */
   public static boolean isClustered(MongoClient client, Namespace namespace) {
     try {
       BsonDocument info =
@@ -66,11 +70,18 @@ public record IdQuery(
               .filter(new BsonDocument("name", new BsonString(namespace.collection())))
               .first();
       return info != null
+          && !lookupCanAbortMongos(client)
           && info.getDocument("options", new BsonDocument()).containsKey("clusteredIndex");
     } catch (MongoCommandException e) {
       MongoFailures.throwIfWorthRetrying(e);
       return false;
     }
+  }
+
+  /** mongos 6.0 aborts if an unsharded collection replaces a sharded one during a $lookup in it. */
+  private static boolean lookupCanAbortMongos(MongoClient client) {
+    return client.getClusterDescription().getServerDescriptions().stream()
+        .anyMatch(it -> it.isShardRouter() && it.getMaxWireVersion() < WIRE_VERSION_OF_7_0);
   }
 
   /** The command, without a read concern. Its reply has at most one document more than ids. */
