@@ -2,9 +2,13 @@ package dev.millrace.source.mongo;
 
 import static dev.millrace.source.mongo.Reading.doc;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
+import com.mongodb.MongoCommandException;
 import com.mongodb.MongoNamespace;
 import com.mongodb.client.ClientSession;
+import com.mongodb.client.MongoClient;
+import com.mongodb.client.MongoClients;
 import com.mongodb.client.MongoCollection;
 import com.mongodb.client.MongoDatabase;
 import com.mongodb.client.model.Updates;
@@ -27,6 +31,7 @@ import dev.millrace.source.PrivateFields;
 import dev.millrace.source.Source;
 import dev.millrace.source.Subset;
 import dev.millrace.source.mongo.Replica.Mode;
+import dev.millrace.source.mongo.internal.protocol.IdQuery;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.Patience;
 import java.util.EnumSet;
@@ -40,6 +45,8 @@ import org.awaitility.Awaitility;
 import org.bson.BsonBinary;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
+import org.bson.BsonString;
+import org.bson.BsonValue;
 import org.bson.Document;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -123,6 +130,41 @@ class ShardedSourceTest {
     try (Replica replica = new Replica(options, database)) {
       users.updateOne(user(1, "Berlin"), Updates.set("city", "Paris"));
       assertThat(replica.catchUp()).map(Reading::brief).contains("delete users 1");
+    }
+  }
+
+  /** A small batch size stops the query midway, as a slow shard does. */
+  @Test
+  void mongosSurvivesIfAClusteredCollectionIsReplacedDuringALookup() {
+    MongoCollection<BsonDocument> events = database.getCollection("events", BsonDocument.class);
+    database.runCommand(doc("{create: 'events', clusteredIndex: {key: {_id: 1}, unique: true}}"));
+    cluster.shardCollection(events.getNamespace(), "city", List.of("M"));
+    List<BsonDocument> documents =
+        IntStream.range(0, 20).mapToObj(id -> user(id, id < 10 ? "Bonn" : "Paris")).toList();
+    events.insertMany(documents);
+    Namespace namespace = new Namespace(name, "events");
+    BsonDocument query =
+        new IdQuery(
+                namespace,
+                documents.stream().map(it -> it.get("_id")).toList(),
+                doc("{}"),
+                doc("{}"))
+            .command(IdQuery.shouldReadOneByOne(cluster.client(), namespace));
+    query.getDocument("cursor", query).put("batchSize", new BsonInt32(1));
+
+    try (MongoClient router = MongoClients.create("mongodb://127.0.0.1:" + cluster.routerPort(0));
+        ClientSession session = router.startSession()) {
+      MongoDatabase through = router.getDatabase(name);
+      BsonValue cursor =
+          through.runCommand(session, query, BsonDocument.class).getDocument("cursor").get("id");
+      events.drop();
+      events.insertMany(documents);
+      BsonDocument more =
+          new BsonDocument("getMore", cursor).append("collection", new BsonString("events"));
+
+      assertThat(catchThrowable(() -> through.runCommand(session, more)))
+          .matches(it -> it == null || it instanceof MongoCommandException, "a reply of mongos");
+      assertThat(through.getCollection("events").countDocuments()).isEqualTo(20);
     }
   }
 

@@ -46,7 +46,7 @@ public final class CollectionReader {
   private final BsonDocument projection;
   private final @Nullable CollectionLookahead lookahead;
   private final @Nullable PrivateFieldRewriter privateFields;
-  private final Map<CollectionId, Boolean> clustered = new ConcurrentHashMap<>();
+  private final Map<CollectionId, Boolean> readsOneByOne = new ConcurrentHashMap<>();
 
   /**
    * @param lookahead null unless the source is a sharded cluster
@@ -157,7 +157,7 @@ public final class CollectionReader {
   private RawReply read(
       CollectionId collection, List<BsonValue> ids, BsonDocument concern, int mostBytes) {
     Namespace namespace = collection.namespace();
-    boolean oneByOne = ids.size() > 1 && isClustered(collection);
+    boolean oneByOne = ids.size() > 1 && shouldReadOneByOne(collection);
     BsonDocument command =
         query(namespace, ids, mostBytes).command(oneByOne).append("readConcern", concern);
     UUID uuid = collection.uuid();
@@ -179,15 +179,15 @@ public final class CollectionReader {
     return new IdQuery(namespace, ids, options.subset().filter(), projection, mostBytes);
   }
 
-  private boolean isClustered(CollectionId collection) {
-    if (clustered.size() >= MOST_REMEMBERED) {
-      clustered.clear();
+  private boolean shouldReadOneByOne(CollectionId collection) {
+    if (readsOneByOne.size() >= MOST_REMEMBERED) {
+      readsOneByOne.clear();
     }
     // Not computeIfAbsent, which would make other collections wait for this request.
-    Boolean known = clustered.get(collection);
+    Boolean known = readsOneByOne.get(collection);
     if (known == null) {
-      known = IdQuery.isClustered(client, collection.namespace());
-      clustered.put(collection, known);
+      known = IdQuery.shouldReadOneByOne(client, collection.namespace());
+      readsOneByOne.put(collection, known);
     }
     return known;
   }

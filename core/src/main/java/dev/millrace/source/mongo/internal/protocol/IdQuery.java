@@ -58,10 +58,10 @@ public record IdQuery(
   }
 
   /**
-   * Whether a collection is stored in the order of {@code _id}, and so is to be read id by id.
-   * False if the user may not ask, or if the server cannot do that safely.
+   * Whether to read a collection id by id, which a clustered one needs. False if the user may not
+   * ask, or if the server cannot do that safely.
    */
-  public static boolean isClustered(MongoClient client, Namespace namespace) {
+  public static boolean shouldReadOneByOne(MongoClient client, Namespace namespace) {
     try {
       BsonDocument info =
           client
@@ -85,14 +85,14 @@ public record IdQuery(
   }
 
   /** The command, without a read concern. Its reply has at most one document more than ids. */
-  public BsonDocument command(boolean clustered) {
+  public BsonDocument command(boolean oneByOne) {
     // One more, so that the server sees the end and closes the cursor.
     BsonInt32 batchSize = new BsonInt32(ids.size() + 1);
     BsonString collection = new BsonString(namespace.collection());
     BsonDocument these = new BsonDocument("_id", new BsonDocument("$in", new BsonArray(ids)));
     these.putAll(filter);
-    if (clustered || mostBytes != ANY_SIZE) {
-      BsonArray pipeline = clustered ? oneByOne(collection) : matching(these);
+    if (oneByOne || mostBytes != ANY_SIZE) {
+      BsonArray pipeline = oneByOne ? oneByOne(collection) : matching(these);
       if (mostBytes != ANY_SIZE) {
         pipeline.add(limiting());
       }

@@ -326,12 +326,13 @@ public final class MongoSnapshotSource implements CopySource {
         session -> {
           RawReply reply;
           try {
-            boolean clustered = wanted.ids().size() > 1 && IdQuery.isClustered(client, namespace);
+            boolean oneByOne =
+                wanted.ids().size() > 1 && IdQuery.shouldReadOneByOne(client, namespace);
             reply =
                 reads.run(
                     namespace.database(),
                     session,
-                    ReadCommands.byIds(wanted, subset, clustered, readTimeout.toMillis()));
+                    ReadCommands.byIds(wanted, subset, oneByOne, readTimeout.toMillis()));
           } catch (MongoCommandException e) {
             return refusal(namespace, wanted.at(), wanted.exact(), e);
           }
