@@ -13,9 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import org.bson.BsonArray;
-import org.bson.BsonInvalidOperationException;
-import org.bson.json.JsonParseException;
 import org.jspecify.annotations.Nullable;
 
 /** Puts the cells of documents into the columns of one table. */
@@ -120,7 +117,7 @@ public final class FieldValues {
     return fields;
   }
 
-  private static String array(List<String> names) {
+  static String array(List<String> names) {
     JsonBuffer json = new JsonBuffer(64).ascii('[');
     String separator = "";
     for (String name : names) {
@@ -163,30 +160,12 @@ public final class FieldValues {
         separator = ", ";
       }
     }
-    String mismatches = ofTheseColumns(row.mismatches());
+    String mismatches = row.mismatches();
     if (mismatches != null) {
       json.ascii(separator).quoted(TableShape.MISMATCHES).ascii(": ");
       json.raw(mismatches.getBytes(StandardCharsets.UTF_8));
     }
     json.ascii('}');
-  }
-
-  /** A stored row can list the field of a column that is newer than this list of columns. */
-  private @Nullable String ofTheseColumns(@Nullable String mismatches) {
-    if (mismatches == null) {
-      return null;
-    }
-    try {
-      List<String> fields =
-          BsonArray.parse(mismatches).stream()
-              .map(field -> field.asString().getValue())
-              .filter(places::containsKey)
-              .toList();
-      return fields.isEmpty() ? null : array(fields);
-    } catch (JsonParseException | BsonInvalidOperationException e) {
-      // Another program wrote it, and the comparison reports the row.
-      return mismatches;
-    }
   }
 
   private static void show(ColumnType type, Object value, JsonBuffer out) {

@@ -10,7 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.bson.BsonArray;
-import org.bson.BsonValue;
+import org.bson.BsonInvalidOperationException;
+import org.bson.json.JsonParseException;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the columns for fields back from rows. */
@@ -40,7 +41,28 @@ final class StoredCells {
     for (int i = 0; i < stored.length; i++) {
       stored[i] = dialect.columnValues().read(row, at + i, fields.get(i).type());
     }
-    return new FieldValues.Fitted(stored, row.getString(at + stored.length));
+    return new FieldValues.Fitted(stored, mismatchesOf(fields, row.getString(at + stored.length)));
+  }
+
+  /** A stored row can list the field of a column that is newer than this list of columns. */
+  private static @Nullable String mismatchesOf(List<FieldColumn> fields, @Nullable String stored) {
+    if (stored == null) {
+      return null;
+    }
+    try {
+      List<String> known =
+          fieldNames(stored).stream()
+              .filter(name -> fields.stream().anyMatch(column -> column.field().equals(name)))
+              .toList();
+      return known.isEmpty() ? null : FieldValues.array(known);
+    } catch (JsonParseException | BsonInvalidOperationException e) {
+      // Another program wrote it, and the comparison reports the row.
+      return stored;
+    }
+  }
+
+  private static List<String> fieldNames(String mismatches) {
+    return BsonArray.parse(mismatches).stream().map(name -> name.asString().getValue()).toList();
   }
 
   /** The cells that a row was made of; those whose values did not fit without them. */
@@ -66,8 +88,7 @@ final class StoredCells {
       }
     }
     if (held.mismatches() != null) {
-      for (BsonValue name : BsonArray.parse(held.mismatches())) {
-        String field = name.asString().getValue();
+      for (String field : fieldNames(held.mismatches())) {
         cells.add(new Cell(field, types.getOrDefault(field, ColumnType.TEXT), null));
       }
     }

@@ -74,7 +74,7 @@ final class CollectionWriter {
     if (target.write(in, at, "update", "updates", replacements) < replacements.size()) {
       throw Failure.fatal(
           "MR-MONGODB-SHARD-KEY",
-          "target collection %s has a shard key other than _id. Millrace requires the shard key _id, or a collection that is not sharded"
+          "the sharded target collection %s did not find a document by its _id. Upgrade the target to MongoDB 8.0, shard the collection by _id, or do not shard it"
               .formatted(at.at()));
     }
     if (target.write(in, at, "update", "updates", updates) < updates.size()) {
