@@ -6,6 +6,7 @@ import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
 import dev.millrace.table.TableView;
 import java.util.Arrays;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /** Converts source documents to the target's JSON, to compare them with rows. Not thread-safe. */
@@ -24,6 +25,10 @@ final class DocumentComparer {
     }
     // Equal bytes avoid parsing. That is the usual case if the target stores JSON as text.
     if (Arrays.equals(buffer.array(), 0, buffer.size(), row, 0, row.length)) {
+      return true;
+    }
+    OptionalLong expected = JsonFingerprint.of(buffer.array(), buffer.size());
+    if (expected.isPresent() && expected.equals(JsonFingerprint.of(row, row.length))) {
       return true;
     }
     return JsonValue.text(buffer.toByteArray()).equals(JsonValue.text(row));
