@@ -3,6 +3,7 @@ package dev.millrace.cli;
 import dev.millrace.cli.common.CommandFailure;
 import dev.millrace.cli.common.Console;
 import dev.millrace.cli.common.ExitCode;
+import dev.millrace.cli.common.HeapTrimmer;
 import dev.millrace.cli.common.OutOfMemoryExit;
 import dev.millrace.cli.common.Version;
 import dev.millrace.codes.Codes;
@@ -45,6 +46,7 @@ public final class Main implements Runnable {
     // PostgreSQL's driver translates its messages, which become parts of English sentences.
     Locale.setDefault(Locale.ENGLISH);
     OutOfMemoryExit.install();
+    HeapTrimmer.install();
     int code = execute(Console.system(), args);
     System.out.flush();
     System.exit(code);

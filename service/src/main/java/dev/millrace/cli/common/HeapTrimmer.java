@@ -1,0 +1,59 @@
+package dev.millrace.cli.common;
+
+import java.time.Duration;
+import java.util.function.LongSupplier;
+
+/**
+ * Keeps the heap near the size that Millrace needs. The serial collector enlarges its old
+ * generation instead of collecting it, so garbage alone would fill the launcher's default maximum,
+ * half of the machine.
+ */
+public final class HeapTrimmer {
+  /** The launcher sets it if it has chosen collector and heap size. */
+  private static final String ENABLED = "millrace.trim.heap";
+
+  private static final Duration CHECK_EVERY = Duration.ofMillis(500);
+
+  /** The heap may hold this multiple of the live data, so that full collections stay rare. */
+  private static final int ROOM = 3;
+
+  private final LongSupplier usedBytes;
+  private final Runnable fullCollection;
+  private final long initialBytes;
+  private long limitBytes;
+
+  HeapTrimmer(LongSupplier usedBytes, Runnable fullCollection, long initialBytes) {
+    this.usedBytes = usedBytes;
+    this.fullCollection = fullCollection;
+    this.initialBytes = initialBytes;
+    this.limitBytes = initialBytes;
+  }
+
+  /** Only a {@code main} method may call this. */
+  public static void install() {
+    if (Boolean.getBoolean(ENABLED)) {
+      Runtime jvm = Runtime.getRuntime();
+      HeapTrimmer trimmer =
+          new HeapTrimmer(() -> jvm.totalMemory() - jvm.freeMemory(), jvm::gc, jvm.totalMemory());
+      Thread.ofPlatform().daemon().name("millrace-heap").start(trimmer::run);
+    }
+  }
+
+  private void run() {
+    try {
+      while (true) {
+        Thread.sleep(CHECK_EVERY);
+        step();
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  void step() {
+    if (usedBytes.getAsLong() > limitBytes) {
+      fullCollection.run();
+      limitBytes = Math.max(initialBytes, ROOM * usedBytes.getAsLong());
+    }
+  }
+}
