@@ -12,6 +12,7 @@ import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.DisconnectException;
 import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.InvalidProducerEpochException;
+import org.apache.kafka.common.errors.InvalidTxnStateException;
 import org.apache.kafka.common.errors.InvalidTxnTimeoutException;
 import org.apache.kafka.common.errors.ProducerFencedException;
 import org.apache.kafka.common.errors.RecordBatchTooLargeException;
@@ -43,10 +44,14 @@ final class KafkaErrors {
     return Optional.empty();
   }
 
-  /** Whether another producer has the transactional id by now, or the transaction timed out. */
+  /**
+   * Whether another producer has the transactional id by now, or the transaction timed out. Some
+   * brokers of version 4 call a commit after that an invalid state (KAFKA-20785).
+   */
   static boolean isFenced(Throwable e) {
     return cause(e, ProducerFencedException.class).isPresent()
-        || cause(e, InvalidProducerEpochException.class).isPresent();
+        || cause(e, InvalidProducerEpochException.class).isPresent()
+        || cause(e, InvalidTxnStateException.class).isPresent();
   }
 
   /** Whether a record exceeds {@code max.message.bytes}, or {@code segment.bytes}. */
