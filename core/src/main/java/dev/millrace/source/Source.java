@@ -48,6 +48,12 @@ public interface Source extends AutoCloseable {
    */
   default void limitMemory(DoubleSupplier fraction) {}
 
+  /**
+   * Gives the source a call to make before it reads a document that exceeds its buffers. That call
+   * waits while other pipelines hold such documents. Called once, before the first {@link #poll}.
+   */
+  default void beforeLargeDocument(Runnable awaitRoom) {}
+
   @Override
   void close();
 }

@@ -27,11 +27,12 @@ final class Turns {
     this.nanoClock = nanoClock;
   }
 
+  /** Returns at once if the pipeline has a turn, as for a document that it has looked up. */
   synchronized void await(MemoryShare share) throws InterruptedException {
     Thread self = Thread.currentThread();
     waiting.add(self);
     try {
-      while (!self.equals(waiting.peek()) || !isOneFree()) {
+      while (!(isOneFree() && self.equals(waiting.peek())) && !beganAtNanos.containsKey(share)) {
         wait(CHECK_EXPIRY_MILLIS);
       }
       beganAtNanos.put(share, nanoClock.getAsLong());

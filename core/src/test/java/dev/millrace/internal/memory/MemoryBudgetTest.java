@@ -146,6 +146,18 @@ class MemoryBudgetTest {
   }
 
   @Test
+  void theBatchOfALookedUpDocumentUsesTheTurnOfItsLookup() throws Exception {
+    List<MemoryShare> all = join(2);
+    all.getFirst().awaitTurn();
+    FutureTask<MemoryShare> other = waitingForTurn(all.getLast());
+
+    all.getFirst().awaitTurn();
+    assertThat(other).isNotDone();
+    all.getFirst().endTurn();
+    assertThat(other.get()).isSameAs(all.getLast());
+  }
+
+  @Test
   void turnsAreGivenInOrderOfArrival() throws Exception {
     List<MemoryShare> all = join(3);
     all.get(0).awaitTurn();

@@ -250,9 +250,14 @@ public final class DeliverStage implements Stage {
     reportMemory();
     // The batch in flight may have a turn, and must not keep it while this one waits.
     awaitInFlight();
+    awaitTurn(memory);
+    hasTurn = true;
+  }
+
+  /** The source calls it too, before it reads a large document. Its batch then ends the turn. */
+  static void awaitTurn(MemoryShare memory) {
     try {
       memory.awaitTurn();
-      hasTurn = true;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw Failure.transientFailure(

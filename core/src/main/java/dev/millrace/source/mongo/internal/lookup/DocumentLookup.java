@@ -98,6 +98,11 @@ public final class DocumentLookup implements AutoCloseable {
     windows.limitMemory(fraction);
   }
 
+  /** Sets what to call before a document is read that alone exceeds that memory. */
+  public void beforeLargeDocument(Runnable awaitRoom) {
+    windows.beforeLargeDocument(awaitRoom);
+  }
+
   /** Registers a reply, in stream order, so that its documents can be looked up ahead. */
   public void wasRead(RawReply reply) {
     windows.add(reply);

@@ -27,6 +27,7 @@ final class LookupQueue implements AutoCloseable {
   private final ReadAhead replies = new ReadAhead();
   private final Deque<LookupWindow> windows = new ArrayDeque<>();
   private volatile DoubleSupplier memoryFraction = () -> 1;
+  private volatile Runnable awaitRoom = () -> {};
 
   /** The place at which the next window begins; {@link ReadAhead#NOWHERE} during a rest. */
   private long next = ReadAhead.NOWHERE;
@@ -48,6 +49,10 @@ final class LookupQueue implements AutoCloseable {
 
   void limitMemory(DoubleSupplier fraction) {
     memoryFraction = fraction;
+  }
+
+  void beforeLargeDocument(Runnable next) {
+    awaitRoom = next;
   }
 
   synchronized void add(RawReply reply) {
@@ -140,7 +145,7 @@ final class LookupQueue implements AutoCloseable {
 
   private void readNext() throws InterruptedException {
     Task task = awaitTask();
-    publish(reader.read(task.events(), task.budget(), task.limit()), task.generation());
+    publish(reader.read(task.events(), task.budget(), task.limit(), awaitRoom), task.generation());
   }
 
   private synchronized Task awaitTask() throws InterruptedException {

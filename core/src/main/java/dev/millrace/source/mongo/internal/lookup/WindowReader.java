@@ -89,12 +89,13 @@ final class WindowReader {
   /**
    * @param budget the bytes that the window may hold; its first document may be larger
    * @param limit the bytes that all windows may hold
+   * @param awaitRoom called before a document is read that exceeds the limit
    */
-  LookupWindow read(ReadAhead.Events events, long budget, long limit) {
+  LookupWindow read(ReadAhead.Events events, long budget, long limit, Runnable awaitRoom) {
     long from = events.place();
     Plan plan = plan(events, budget);
     boolean needsNoLimit =
-        plan.wanted.size() == 1 || (plan.collections.size() == 1 && limit >= REPLY_BYTES);
+        limit >= REPLY_BYTES && (plan.wanted.size() == 1 || plan.collections.size() == 1);
     double factor = (double) (budget - plan.keyBytes) / Math.max(1, plan.shareBytes);
     requests.forEach(
         List.copyOf(plan.collections.values()),
@@ -106,6 +107,9 @@ final class WindowReader {
               needsNoLimit ? IdQuery.ANY_SIZE : Math.clamp(mostBytes, 1, REPLY_BYTES / 2));
           inspect(each);
         });
+    if (!plan.wanted.isEmpty() && isLargerThan(limit, plan.wanted.getFirst())) {
+      awaitRoom.run();
+    }
     readLarge(plan, budget - plan.bytes());
     plan.collections.values().forEach(this::noteSizes);
     List<Wanted> answered =
@@ -200,6 +204,11 @@ final class WindowReader {
       lookup.storesPositions =
           positions.storesPositions(namespace, any == null ? null : any.toDocument());
     }
+  }
+
+  private static boolean isLargerThan(long bytes, Wanted wanted) {
+    return !wanted.lookup().answers(wanted.id())
+        && wanted.lookup().documents.sizeOf(wanted.id()).orElse(0) > bytes;
   }
 
   /** Reads the documents that were too large for their share, in the order of their events. */

@@ -262,6 +262,11 @@ public final class MongoSource implements Source {
   }
 
   @Override
+  public void beforeLargeDocument(Runnable awaitRoom) {
+    lookup.beforeLargeDocument(awaitRoom);
+  }
+
+  @Override
   public Batch poll(long waitMillis) {
     return transactions == null ? next(waitMillis) : nextWhole(transactions, waitMillis);
   }
