@@ -74,7 +74,8 @@ record PostgresDialect(String schema, ServerEncoding encoding) implements Dialec
       return name;
     }
     String hash = RowKey.sha256(name).substring(0, HASH_DIGITS);
-    int end = name.length();
+    int characters = Math.min(NAME_BYTES, name.codePointCount(0, name.length()));
+    int end = name.offsetByCodePoints(0, characters);
     while (bytes(name.substring(0, end)) > NAME_BYTES - HASH_DIGITS - 1) {
       end = name.offsetByCodePoints(end, -1);
     }
