@@ -13,6 +13,7 @@ import dev.millrace.lab.JetStreamImage;
 import dev.millrace.lab.Lab;
 import dev.millrace.lab.MongoImage;
 import dev.millrace.lab.MongoServers;
+import dev.millrace.lab.NatsClients;
 import dev.millrace.lab.NatsServer;
 import dev.millrace.lab.PostgresImage;
 import dev.millrace.lab.SinkImage;
@@ -102,7 +103,7 @@ class ShippedProgramTest {
     Path seed = Files.writeString(folder.resolve("user.nk"), new String(key.getSeed()));
     try (NatsServer nats = NatsServer.builder().nkey(new String(key.getPublicKey())).start()) {
       Options login =
-          Options.builder()
+          NatsClients.options()
               .server(nats.url())
               .authHandler(Nats.staticCredentials(null, key.getSeed()))
               .build();

@@ -7,7 +7,6 @@ import io.nats.client.JetStreamApiException;
 import io.nats.client.JetStreamStatusCheckedException;
 import io.nats.client.Message;
 import io.nats.client.Nats;
-import io.nats.client.Options;
 import io.nats.client.StreamContext;
 import io.nats.client.api.OrderedConsumerConfiguration;
 import io.nats.client.api.StreamState;
@@ -39,7 +38,7 @@ public final class JetStreamImage {
    */
   public static SinkImage read(String url, String stream)
       throws IOException, InterruptedException, JetStreamApiException {
-    Connection connection = Nats.connect(Options.builder().server(url).build());
+    Connection connection = Nats.connect(NatsClients.options().server(url).build());
     try {
       return read(connection, stream);
     } finally {

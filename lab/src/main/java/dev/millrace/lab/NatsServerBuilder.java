@@ -66,7 +66,7 @@ public final class NatsServerBuilder {
    */
   public NatsServerBuilder tls(Path certificate, Path key) {
     settings.append(
-        "tls { cert_file: %s, key_file: %s }\n"
+        "tls { cert_file: %s, key_file: %s, timeout: 60 }\n"
             .formatted(quote(certificate.toAbsolutePath()), quote(key.toAbsolutePath())));
     tls = true;
     return this;
@@ -93,7 +93,8 @@ public final class NatsServerBuilder {
           jetstream { store_dir: %s, %s }
           """
               .formatted(quote(folder.resolve("store")), jetStream);
-      String login = authorization.isEmpty() ? "" : "authorization { " + authorization + " }\n";
+      String login =
+          authorization.isEmpty() ? "" : "authorization { " + authorization + ", timeout: 60 }\n";
       NatsServer server =
           new NatsServer(
               natsServer,

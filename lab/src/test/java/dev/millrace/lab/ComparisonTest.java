@@ -11,7 +11,6 @@ import com.mongodb.client.MongoDatabase;
 import com.mongodb.client.model.changestream.FullDocument;
 import io.nats.client.Connection;
 import io.nats.client.JetStream;
-import io.nats.client.Nats;
 import io.nats.client.api.StreamConfiguration;
 import io.nats.client.impl.Headers;
 import io.nats.client.impl.NatsMessage;
@@ -99,7 +98,7 @@ class ComparisonTest {
   private void replay(NatsServer nats) throws Exception {
     MongoClient client = Lab.mongo().client();
     MongoDatabase database = client.getDatabase(name);
-    try (Connection connection = Nats.connect(nats.url());
+    try (Connection connection = NatsClients.connect(nats.url());
         MongoCursor<RawBsonDocument> stream =
             database
                 .watch()

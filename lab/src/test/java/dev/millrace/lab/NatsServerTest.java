@@ -39,7 +39,7 @@ class NatsServerTest {
   @Test
   void messagesSurviveAKill() throws Exception {
     try (NatsServer server = NatsServer.builder().maxPayload(2_000_000).start()) {
-      try (Connection connection = Nats.connect(server.url())) {
+      try (Connection connection = NatsClients.connect(server.url())) {
         assertThat(connection.getServerInfo().getMaxPayload()).isEqualTo(2_000_000);
         connection
             .jetStreamManagement()
@@ -51,7 +51,7 @@ class NatsServerTest {
       server.restart();
       assertThat(server.port()).isEqualTo(port);
       assertThat(server.atomicBatches()).isTrue();
-      try (Connection connection = Nats.connect(server.url())) {
+      try (Connection connection = NatsClients.connect(server.url())) {
         assertThat(connection.jetStreamManagement().getMessage("kept", 1).getData())
             .isEqualTo("one".getBytes(StandardCharsets.UTF_8));
       }
@@ -63,11 +63,14 @@ class NatsServerTest {
     try (NatsServer user = NatsServer.builder().user("me", "secret").start();
         NatsServer token = NatsServer.builder().token("t0ken").maxFileStore(1 << 20).start()) {
       for (NatsServer server : new NatsServer[] {user, token}) {
-        try (Connection connection = Nats.connect(server.url())) {
+        try (Connection connection = NatsClients.connect(server.url())) {
           assertThat(connection.getStatus()).isEqualTo(Connection.Status.CONNECTED);
         }
         Options plain =
-            Options.builder().server("nats://127.0.0.1:" + server.port()).maxReconnects(0).build();
+            NatsClients.options()
+                .server("nats://127.0.0.1:" + server.port())
+                .maxReconnects(0)
+                .build();
         assertThatThrownBy(() -> Nats.connect(plain)).hasMessageContaining("Auth");
       }
     }
@@ -85,7 +88,7 @@ class NatsServerTest {
     NKey user = NKey.createUser(null);
     try (NatsServer server = NatsServer.builder().nkey(new String(user.getPublicKey())).start()) {
       Options options =
-          Options.builder()
+          NatsClients.options()
               .server(server.url())
               .authHandler(Nats.staticCredentials(null, user.getSeed()))
               .build();
@@ -118,7 +121,7 @@ class NatsServerTest {
     context.init(null, trust.getTrustManagers(), null);
     try (NatsServer server = NatsServer.builder().tls(certificate, key).start();
         Connection connection =
-            Nats.connect(Options.builder().server(server.url()).sslContext(context).build())) {
+            Nats.connect(NatsClients.options().server(server.url()).sslContext(context).build())) {
       assertThat(server.url()).startsWith("tls://");
       assertThat(connection.getServerInfo().isTLSRequired()).isTrue();
     }

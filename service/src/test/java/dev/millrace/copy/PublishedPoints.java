@@ -1,9 +1,9 @@
 package dev.millrace.copy;
 
 import dev.millrace.lab.Lab;
+import dev.millrace.lab.NatsClients;
 import dev.millrace.testing.Patience;
 import io.nats.client.Connection;
-import io.nats.client.Nats;
 import io.nats.client.api.StreamInfo;
 import io.nats.client.api.StreamInfoOptions;
 import io.nats.client.api.Subject;
@@ -39,7 +39,7 @@ final class PublishedPoints {
               .getCollection("commits")
               .countDocuments();
       case JETSTREAM -> {
-        Connection connection = Nats.connect(Lab.nats().url());
+        Connection connection = NatsClients.connect(Lab.nats().url());
         try {
           StreamInfo info =
               connection

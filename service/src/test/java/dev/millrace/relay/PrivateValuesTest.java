@@ -7,10 +7,10 @@ import com.mongodb.client.MongoDatabase;
 import com.mongodb.client.model.Filters;
 import com.mongodb.client.model.Updates;
 import dev.millrace.lab.Lab;
+import dev.millrace.lab.NatsClients;
 import dev.millrace.lab.Ports;
 import io.nats.client.Connection;
 import io.nats.client.JetStreamManagement;
-import io.nats.client.Nats;
 import io.nats.client.api.MessageInfo;
 import io.nats.client.api.StreamConfiguration;
 import java.io.IOException;
@@ -156,7 +156,7 @@ class PrivateValuesTest extends RelayFixture {
     users.insertMany(List.of(user(1, "good"), user(2, "good"), user(3, "good")));
     orders.insertOne(
         BsonDocument.parse("{_id: 1, v: 'good', customer: 'canary', comment: 'canary'}"));
-    Connection nats = Nats.connect(nats().url());
+    Connection nats = NatsClients.connect(nats().url());
     try {
       JetStreamManagement streams = nats.jetStreamManagement();
       streams.addStream(

@@ -8,13 +8,13 @@ import com.mongodb.client.model.Updates;
 import com.mongodb.client.model.changestream.ChangeStreamDocument;
 import dev.millrace.lab.Comparison;
 import dev.millrace.lab.MongoServers;
+import dev.millrace.lab.NatsClients;
 import dev.millrace.lab.NatsServer;
 import dev.millrace.lab.Ports;
 import dev.millrace.lab.SinkImage;
 import dev.millrace.lab.Workload;
 import io.nats.client.Connection;
 import io.nats.client.JetStreamManagement;
-import io.nats.client.Nats;
 import io.nats.client.api.DiscardPolicy;
 import io.nats.client.api.StreamConfiguration;
 import io.nats.client.impl.Headers;
@@ -219,7 +219,7 @@ class RelayRefusalTest extends RelayFixture {
             .maxBytes(200_000)
             .discardPolicy(DiscardPolicy.New)
             .build();
-    Connection connection = keep(Nats.connect(nats().url()));
+    Connection connection = keep(NatsClients.connect(nats().url()));
     JetStreamManagement streams = connection.jetStreamManagement();
     streams.addStream(small);
     Relay relay = relay().inThisJvm();
@@ -245,7 +245,7 @@ class RelayRefusalTest extends RelayFixture {
     settle(relay);
     relay.stop();
     insert("a", 6, 10);
-    Connection connection = keep(Nats.connect(nats().url()));
+    Connection connection = keep(NatsClients.connect(nats().url()));
     connection.jetStreamManagement().deleteStream(stream);
     relay.start();
     assertStopped(relay, "MR-SINK-RESET");
@@ -327,7 +327,7 @@ class RelayRefusalTest extends RelayFixture {
   }
 
   private void publishAsTheConnectorDid(String token) throws Exception {
-    Connection connection = keep(Nats.connect(nats().url()));
+    Connection connection = keep(NatsClients.connect(nats().url()));
     connection
         .jetStreamManagement()
         .addStream(StreamConfiguration.builder().name(stream).subjects(stream + ".>").build());

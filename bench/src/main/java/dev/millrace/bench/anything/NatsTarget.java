@@ -2,10 +2,10 @@ package dev.millrace.bench.anything;
 
 import dev.millrace.lab.JetStreamImage;
 import dev.millrace.lab.Lab;
+import dev.millrace.lab.NatsClients;
 import dev.millrace.lab.SinkImage;
 import io.nats.client.Connection;
 import io.nats.client.JetStreamManagement;
-import io.nats.client.Nats;
 import io.nats.client.api.DiscardPolicy;
 import io.nats.client.api.MessageInfo;
 import io.nats.client.api.StreamConfiguration;
@@ -30,7 +30,7 @@ record NatsTarget(String stream) implements Target {
 
   @Override
   public List<String> everything() throws Exception {
-    Connection connection = Nats.connect(Lab.nats().url());
+    Connection connection = NatsClients.connect(Lab.nats().url());
     try {
       JetStreamManagement streams = connection.jetStreamManagement();
       List<String> messages = new ArrayList<>();
@@ -59,7 +59,7 @@ record NatsTarget(String stream) implements Target {
    * @param room negative for any number
    */
   void leaveRoom(int room) throws Exception {
-    Connection connection = Nats.connect(Lab.nats().url());
+    Connection connection = NatsClients.connect(Lab.nats().url());
     try {
       StreamInfo info = connection.jetStreamManagement().getStreamInfo(stream);
       connection

@@ -4,11 +4,11 @@ import dev.millrace.lab.DemoPlace;
 import dev.millrace.lab.DemoTarget;
 import dev.millrace.lab.DemoTargetType;
 import dev.millrace.lab.JetStreamImage;
+import dev.millrace.lab.NatsClients;
 import dev.millrace.lab.NatsServer;
 import dev.millrace.lab.SinkImage;
 import io.nats.client.Connection;
 import io.nats.client.JetStreamApiException;
-import io.nats.client.Nats;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -48,7 +48,7 @@ public final class NatsDemo implements DemoTargetType {
   }
 
   private static void delete(String url, String stream) throws IOException, InterruptedException {
-    Connection connection = Nats.connect(url);
+    Connection connection = NatsClients.connect(url);
     try {
       connection.jetStreamManagement().deleteStream(stream);
     } catch (JetStreamApiException gone) {

@@ -14,11 +14,11 @@ import dev.millrace.config.ConfigReader;
 import dev.millrace.config.ConfigResult;
 import dev.millrace.config.MillraceConfig;
 import dev.millrace.lab.Lab;
+import dev.millrace.lab.NatsClients;
 import dev.millrace.lab.Ports;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.Patience;
 import io.nats.client.Connection;
-import io.nats.client.Nats;
 import io.nats.client.api.StreamConfiguration;
 import java.io.IOException;
 import java.net.URI;
@@ -303,7 +303,7 @@ class DeadLettersCommandTest {
   void jetStreamTargetKeepsDeadLetters() throws Exception {
     String stream = Lab.freshName("letters");
     configure("{type: nats, url: \"%s\", stream: %s}".formatted(Lab.nats().url(), stream));
-    Connection nats = Nats.connect(Lab.nats().url());
+    Connection nats = NatsClients.connect(Lab.nats().url());
     try {
       var streams = nats.jetStreamManagement();
       StreamConfiguration.Builder settings =

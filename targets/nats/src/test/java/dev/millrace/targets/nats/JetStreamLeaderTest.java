@@ -3,6 +3,7 @@ package dev.millrace.targets.nats;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.json.JsonMode;
+import dev.millrace.lab.NatsClients;
 import dev.millrace.lab.NatsServer;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Term;
@@ -13,7 +14,6 @@ import dev.millrace.testing.Patience;
 import io.nats.client.Connection;
 import io.nats.client.Dispatcher;
 import io.nats.client.Message;
-import io.nats.client.Nats;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
@@ -39,7 +39,7 @@ class JetStreamLeaderTest {
   @BeforeEach
   void play() throws Exception {
     server = NatsServer.builder().settings("jetstream: disabled").start();
-    cluster = Nats.connect(server.url());
+    cluster = NatsClients.connect(server.url());
     Dispatcher answers = cluster.createDispatcher(this::answer);
     answers.subscribe("$JS.API.STREAM.INFO.shop");
     cluster.flush(Patience.LIMIT);

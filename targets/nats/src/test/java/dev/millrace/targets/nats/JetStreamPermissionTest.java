@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import dev.millrace.json.JsonMode;
 import dev.millrace.lab.Lab;
+import dev.millrace.lab.NatsClients;
 import dev.millrace.lab.NatsServer;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Failure;
@@ -82,7 +83,7 @@ class JetStreamPermissionTest {
   }
 
   private static Options options(String user) {
-    return Options.builder().server(server.url()).userInfo(user, "p").build();
+    return NatsClients.options().server(server.url()).userInfo(user, "p").build();
   }
 
   private StreamConfiguration.Builder settings() {

@@ -1,5 +1,6 @@
 package dev.millrace.targets.nats;
 
+import dev.millrace.lab.NatsClients;
 import dev.millrace.lab.NatsServer;
 import io.nats.client.Connection;
 import io.nats.client.ErrorListener;
@@ -25,7 +26,7 @@ final class StreamReader implements AutoCloseable {
 
   StreamReader(NatsServer server, String stream) throws Exception {
     this(
-        Options.builder().server(server.url()).errorListener(new ErrorListener() {}).build(),
+        NatsClients.options().server(server.url()).errorListener(new ErrorListener() {}).build(),
         stream);
   }
 
