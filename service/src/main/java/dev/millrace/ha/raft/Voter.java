@@ -33,6 +33,7 @@ import org.apache.ratis.security.TlsConf;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
 import org.apache.ratis.util.ExitUtils;
@@ -70,6 +71,9 @@ final class Voter implements AutoCloseable {
   /** A majority has the first entry at once, on a busy machine within a second or two. */
   private static final Duration READY_WITHIN = Duration.ofSeconds(4);
 
+  /** After so many looks without a working leader, the log itself may be the obstacle. */
+  private static final int MOST_STALLED = 15;
+
   /** How often a leader tries to reach whoever is gone, and how many times. */
   private static final String REACHES_AGAIN = "100ms," + Integer.MAX_VALUE;
 
@@ -105,6 +109,9 @@ final class Voter implements AutoCloseable {
 
   /** How often no leader was known in a row when it was looked. */
   private int leaderless;
+
+  /** The number of looks in a row at which this instance had applied no entry of its leader. */
+  private int stalled;
 
   /** Whether the server waits longer or shorter than the {@link #patience} is. */
   private boolean waitsOtherwise;
@@ -201,6 +208,10 @@ final class Voter implements AutoCloseable {
     RaftServerConfigKeys.setCloseThreshold(properties, of(Duration.ofDays(3_650)));
     RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, of(STANDS_AGAIN));
     RaftServerConfigKeys.Log.Appender.setRetryPolicy(properties, REACHES_AGAIN);
+    // If appends are chained, one failure fails all later ones, until the server restarts.
+    RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, false);
+    // A restarted instance then knows of no commit, and so accepts the vote of an empty log.
+    RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, false);
     RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SizeInBytes.valueOf("1MB"));
     RaftServerConfigKeys.Log.setPreallocatedSize(properties, SizeInBytes.valueOf("16KB"));
     RaftServerConfigKeys.Log.setWriteBufferSize(properties, SizeInBytes.valueOf("128KB"));
@@ -234,7 +245,7 @@ final class Voter implements AutoCloseable {
     boolean there = false;
     for (RaftGroupId one : server.getGroupIds()) {
       acquainted = true;
-      if (wanted.equals(Optional.of(one)) && knowsMembers(one)) {
+      if (wanted.equals(Optional.of(one)) && knowsMembers(one) && !mustDiscardLog(one)) {
         there = true;
       } else {
         lost();
@@ -341,6 +352,27 @@ final class Voter implements AutoCloseable {
   /** Whoever was killed before it heard of an election comes back without them. */
   private boolean knowsMembers(RaftGroupId in) throws IOException {
     return server.getDivision(in).getRaftConf().getPeer(self) != null;
+  }
+
+  /**
+   * Counts one look. Ratis ignores the vote of an empty log if the candidate has committed entries,
+   * and the empty log cannot win either. So a majority with one lost log elects no leader until the
+   * others are empty too. A follower that cannot append to its log recovers in the same way.
+   */
+  private boolean mustDiscardLog(RaftGroupId in) throws IOException {
+    RaftServer.Division division = server.getDivision(in);
+    TermIndex applied = division.getStateMachine().getLastAppliedTermIndex();
+    boolean isStalled =
+        division.getInfo().getLeaderId() == null
+            ? division.getRaftLog().getLastEntryTermIndex() != null
+            : applied == null || applied.getTerm() != division.getInfo().getCurrentTerm();
+    stalled = isStalled ? stalled + 1 : 0;
+    if (stalled < MOST_STALLED) {
+      return false;
+    }
+    stalled = 0;
+    LOG.info("cluster: no election succeeds; this instance discards its log of elections");
+    return true;
   }
 
   private static RaftGroup groupOf(Group group) {

@@ -31,11 +31,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManagerFactory;
+import org.apache.ratis.util.FileUtils;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -293,5 +295,27 @@ class RaftLeadershipTest {
     SSLContext context = SSLContext.getInstance("TLS");
     context.init(null, managers.getTrustManagers(), null);
     return context;
+  }
+
+  /** Ratis counts no vote of an empty log for a candidate that knows of a committed entry. */
+  @Test
+  void twoInstancesElectALeaderAlthoughOneHasLostItsLog() throws Exception {
+    List<Path> homes = Stream.of("a", "b", "c").map(folder::resolve).toList();
+    homes.forEach(home -> join(home, "h:0", Optional.empty()));
+    await()
+        .until(() -> {
+          leading().lead().leave();
+          return view(all.getFirst()).logPosition() > 0;
+        });
+    all.removeLast().close();
+    all.removeLast().close();
+    await().until(() -> view(all.getFirst()).leader().isEmpty());
+    try (InstanceFolder home = InstanceFolder.below(homes.get(1).resolve(cluster))) {
+      FileUtils.deleteFully(home.log());
+    }
+
+    join(homes.get(1), "h:1", 0, Optional.empty());
+
+    await().until(() -> leading().lead().prevails());
   }
 }
