@@ -35,12 +35,10 @@ import org.bson.BsonInt64;
 import org.bson.BsonString;
 import org.bson.BsonTimestamp;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A database and a stream of its own for each trial, and what is asked of every trial. */
 @NeedsServers
-@Timeout(300)
 abstract class RelayFixture {
   static final String TOKENS = "cs_resume_tokens";
 

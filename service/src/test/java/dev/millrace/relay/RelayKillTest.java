@@ -76,8 +76,8 @@ class RelayKillTest extends RelayFixture {
     for (int i = 1; i <= 2; i++) {
       relay.awaitEvents(EVENTS * i);
       assertThat(relay.terminate()).isEqualTo(143);
-      // The workload gives one field values of every type.
-      assertThat(relay.said().replace("WARN  MR-SQLITE-MISMATCH", ""))
+      // The workload gives one field, and _id, values of every type.
+      assertThat(relay.said().replaceAll("WARN  MR-SQLITE-(MISMATCH|JOIN)", ""))
           .doesNotContain("WARN", "ERROR")
           .endsWith("stopped\n");
       relay.start();

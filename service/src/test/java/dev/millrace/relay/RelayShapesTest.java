@@ -92,7 +92,7 @@ class RelayShapesTest extends RelayFixture {
     settle(relay);
     assertStreamIsRight();
     assertTableIsRight();
-    assertThat(relay.restarts()).isZero();
+    assertThat(relay.restarts()).as("%s", relay).isZero();
   }
 
   @Test
@@ -113,7 +113,7 @@ class RelayShapesTest extends RelayFixture {
     settle(relay);
     assertStreamIsRight(roomy, stream);
     assertTableIsRight();
-    assertThat(relay.restarts()).isZero();
+    assertThat(relay.restarts()).as("%s", relay).isZero();
 
     // And across a restart.
     collection("a").updateOne(large, Updates.set("text", "y".repeat(9 << 20)));

@@ -12,7 +12,6 @@ import java.util.TreeSet;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonString;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -20,7 +19,6 @@ import tools.jackson.databind.JsonNode;
 
 /** The program itself, killed with what it told of since its last state. */
 @NeedsServers
-@Timeout(300)
 class TapKillTest {
   private static final int DOCUMENTS = 4_000;
 

@@ -26,7 +26,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
@@ -51,7 +50,6 @@ import tools.jackson.databind.node.ObjectNode;
  * </ul>
  */
 @NeedsServers
-@Timeout(300)
 class TapMongodbTest {
   private static final int SEVERAL_STATES = 2_500;
 

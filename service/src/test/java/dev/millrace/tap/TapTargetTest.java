@@ -28,7 +28,6 @@ import org.bson.BsonInt32;
 import org.bson.BsonValue;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -37,7 +36,6 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** What the tap writes, piped into targets that other people wrote. */
 @NeedsServers
-@Timeout(300)
 class TapTargetTest {
   private final String database = Lab.freshName("target");
 

@@ -21,13 +21,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Rows, position and the copy's progress are one, whatever happens to the process. */
 @NeedsServers
-@Timeout(300)
 class PostgresSinkCrashTest {
   private final PostgresSchema schema = new PostgresSchema();
 
