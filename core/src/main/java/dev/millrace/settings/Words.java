@@ -23,7 +23,7 @@ public record Words<E extends Enum<E>>(List<E> constants) {
     return constants.stream().filter(c -> word(c).equals(plain)).findFirst();
   }
 
-  /** The word as this program spells it, whatever case it is written in. */
+  /** Returns the word in lower case, with {@code _} for each {@code -}. */
   public static String plain(String word) {
     return word.toLowerCase(Locale.ROOT).replace('-', '_');
   }

@@ -51,10 +51,10 @@ final class Catalog {
   private final StatementQueue queue;
   private final TableOptions config;
 
-  /** Of warnings before rows are deleted that another pipeline or a person wrote. */
+  /** The code suffix of the warning that Millrace will delete rows of another writer. */
   static final String OVER = "OVER";
 
-  /** Behind the name of a table, for the one with the rows that Millrace did not write. */
+  /** The name suffix of the table that keeps the rows which Millrace did not write. */
   private static final String BEFORE = "_before_millrace";
 
   /** Tables that a person made and filled, and that a collection has since this start. */
@@ -82,7 +82,7 @@ final class Catalog {
 
   private final LongAdder mismatches = new LongAdder();
 
-  /** Those of the open transaction, which may be repeated. */
+  /** The mismatches of the open transaction. They count after the commit, so a retry adds none. */
   private final Map<Namespace, Long> newMismatches = new HashMap<>();
 
   /** Least recently used first. */
@@ -384,7 +384,7 @@ final class Catalog {
     }
   }
 
-  /** What a table of ours has; the marks' column is added where they are wanted. */
+  /** Returns the table's optional columns. Adds {@code deleted_at} if soft deletes need it. */
   private OptionalColumns columns(String name) throws SQLException {
     OptionalColumns columns =
         dialect
@@ -686,8 +686,8 @@ final class Catalog {
   }
 
   /**
-   * The collections in whose tables somebody changed our columns since they were looked at. What a
-   * transaction made that was rolled back is none of that.
+   * The collections in whose tables somebody changed our columns since they were looked at. Ignores
+   * tables that do not exist, as after a rollback.
    */
   Set<Namespace> altered() throws SQLException {
     Set<Namespace> found = new LinkedHashSet<>();
@@ -711,7 +711,7 @@ final class Catalog {
         && !dialect.exists(connection, name.get());
   }
 
-  /** What the transaction made is there to stay: should it vanish, it is news again. */
+  /** Call it after a commit. If a recreated table is dropped again, that is reported again. */
   void committed() {
     newMismatches.values().forEach(mismatches::add);
     newMismatches.clear();

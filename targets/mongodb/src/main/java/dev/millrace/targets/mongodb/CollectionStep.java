@@ -11,7 +11,8 @@ sealed interface CollectionStep {
   record DropDatabase(String database) implements CollectionStep {}
 
   /**
-   * It is copied anew: what is written to it from here on is to be known at its {@link Sweep}.
+   * A new snapshot begins. The target records the documents that follow, so {@link Sweep} keeps
+   * them.
    *
    * @param since the cluster time that the copy begins from
    */
@@ -20,7 +21,7 @@ sealed interface CollectionStep {
   /**
    * Whatever was not written to since its {@link Reset} goes.
    *
-   * @param version dead letters of an earlier one are of documents that are gone
+   * @param version older dead letters belong to documents that do not exist
    */
   record Sweep(Namespace namespace, String version) implements CollectionStep {}
 }

@@ -3,8 +3,8 @@ package dev.millrace.targets.nats;
 import io.nats.client.impl.Headers;
 
 /**
- * Headers that are already bytes. The library's own are a map of lists per message, checked
- * character by character; of that it only asks here for what it writes.
+ * Headers that are already bytes. This avoids the client's map for each message, and its check of
+ * each character. It overrides only the methods that the client calls to publish.
  */
 final class WireHeaders extends Headers {
   private final byte[] bytes;

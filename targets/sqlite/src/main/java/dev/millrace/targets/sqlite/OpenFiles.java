@@ -25,7 +25,8 @@ final class OpenFiles {
   }
 
   /**
-   * After a commit: from then on, SQLite keeps the write-ahead log while the connection is open.
+   * Records the files of the write-ahead log. Call it after a commit, because SQLite then keeps
+   * them until the connection closes.
    */
   void rememberLog() {
     paths.forEach(this::remember);
