@@ -1,5 +1,6 @@
 package dev.millrace.table;
 
+import dev.millrace.table.internal.ExactValue;
 import dev.millrace.table.internal.FlattenedObject;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +23,7 @@ public record Cell(String field, ColumnType type, @Nullable Object value) {
           case null -> 0;
           case String text -> text.length();
           case Utf8Text text -> text.bytes().length;
+          case ExactValue exact -> OBJECT_BYTES + exact.text().length();
           case byte[] bytes -> bytes.length;
           case FlattenedObject object -> object.bytes();
           default -> Long.BYTES;

@@ -4,6 +4,7 @@ import dev.millrace.json.BsonBytes;
 import dev.millrace.json.JsonBuffer;
 import dev.millrace.json.PlainJson;
 import dev.millrace.model.Namespace;
+import dev.millrace.table.internal.ExactValue;
 import dev.millrace.table.internal.FlattenedObject;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -14,6 +15,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.bson.types.Decimal128;
 
 /** Reads the fields of documents for their columns. For one thread. */
 public final class CellReader {
@@ -33,6 +35,7 @@ public final class CellReader {
 
   private final ColumnRules rules;
   private final boolean hasOptionalCells;
+  private final boolean hasExactValues;
 
   /** The documents of each collection. */
   private final Map<Namespace, FieldNode> documents = new HashMap<>();
@@ -41,10 +44,11 @@ public final class CellReader {
   private final JsonBuffer buffer = new JsonBuffer();
 
   public CellReader(ColumnRules rules) {
-    this(rules, false);
+    this(rules, false, false);
   }
 
-  private CellReader(ColumnRules rules, boolean hasOptionalCells) {
+  private CellReader(ColumnRules rules, boolean hasOptionalCells, boolean hasExactValues) {
+    this.hasExactValues = hasExactValues;
     this.rules = rules;
     this.hasOptionalCells = hasOptionalCells;
   }
@@ -55,7 +59,12 @@ public final class CellReader {
    * object.
    */
   public static CellReader withOptionalCells(ColumnRules rules) {
-    return new CellReader(rules, true);
+    return new CellReader(rules, true, false);
+  }
+
+  /** As {@link #withOptionalCells}, with an {@link ExactValue} for doubles, decimals and dates. */
+  public static CellReader withExactValues(ColumnRules rules) {
+    return new CellReader(rules, true, true);
   }
 
   /** Whether each state of a document has to reach its table. */
@@ -202,7 +211,7 @@ public final class CellReader {
           new Cell(name, ColumnType.NUMBER, (long) BsonBytes.readInt32(bson, at));
       case BsonBytes.INT64 -> new Cell(name, ColumnType.NUMBER, BsonBytes.readInt64(bson, at));
       case BsonBytes.DOUBLE, BsonBytes.DECIMAL128 ->
-          new Cell(name, ColumnType.NUMBER, text(type, bson, at));
+          new Cell(name, ColumnType.NUMBER, fraction(type, bson, at));
       case BsonBytes.BOOLEAN ->
           new Cell(name, ColumnType.BOOLEAN, bson[at] == 0 ? "false" : "true");
       case BsonBytes.OBJECT_ID -> new Cell(name, ColumnType.OBJECT_ID, text(type, bson, at));
@@ -222,6 +231,18 @@ public final class CellReader {
     };
   }
 
+  private Object fraction(byte type, byte[] bson, int at) {
+    String text = text(type, bson, at);
+    if (!hasExactValues) {
+      return text;
+    }
+    long low = BsonBytes.readInt64(bson, at);
+    return type == BsonBytes.DOUBLE
+        ? new ExactValue(Double.longBitsToDouble(low), text)
+        : new ExactValue(
+            Decimal128.fromIEEE754BIDEncoding(BsonBytes.readInt64(bson, at + 8), low), text);
+  }
+
   /** As in JSON, without quotes. */
   private String text(byte type, byte[] bson, int at) {
     buffer.clear();
@@ -239,7 +260,10 @@ public final class CellReader {
     } else if (millis >= FIRST_MILLIS && millis <= LAST_MILLIS) {
       text = timeOfRareYear(millis);
     }
-    return new Cell(name, ColumnType.TIMESTAMP, text);
+    return new Cell(
+        name,
+        ColumnType.TIMESTAMP,
+        hasExactValues && text != null ? new ExactValue(Instant.ofEpochMilli(millis), text) : text);
   }
 
   /** With more digits of the year, or {@code BC} at the end, as PostgreSQL has it. */

@@ -69,15 +69,21 @@ public record ColumnRules(FieldRules usual, Map<String, FieldRules> named) {
     if (named.isEmpty()) {
       return usual;
     }
+    return longestMatch(named, namespace).orElse(usual);
+  }
+
+  /**
+   * Returns the value of the longest name or pattern that matches, with or without the database.
+   */
+  public static <T> Optional<T> longestMatch(Map<String, T> named, Namespace namespace) {
     return named.entrySet().stream()
         .filter(entry ->
             NamePattern.matches(entry.getKey(), namespace.collection())
                 || NamePattern.matches(entry.getKey(), namespace.toString()))
         .max(
-            Comparator.comparingInt((Map.Entry<String, FieldRules> it) -> it.getKey().length())
+            Comparator.comparingInt((Map.Entry<String, T> it) -> it.getKey().length())
                 .thenComparing(Map.Entry::getKey))
-        .map(Map.Entry::getValue)
-        .orElse(usual);
+        .map(Map.Entry::getValue);
   }
 
   /** Whether some collection has child tables or a history. */

@@ -11,7 +11,7 @@ public record RowFields(List<Cell> cells, List<Item> items) {
   public static final RowFields NONE = new RowFields(List.of(), List.of());
 
   /** About how much memory they take. */
-  long bytes() {
+  public long bytes() {
     long bytes = 0;
     for (Cell cell : cells) {
       bytes += cell.bytes();

@@ -6,8 +6,10 @@ import dev.millrace.json.JsonMode;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -24,8 +26,7 @@ public interface TableView extends AutoCloseable {
   JsonMode json();
 
   /**
-   * Appends JSON of the same value as that which {@link #rows} shows of the document's row: the
-   * document, and whatever else the row has of it.
+   * Appends the JSON value that {@link #rows} should report for this document, with its columns.
    *
    * @throws dev.millrace.json.MalformedBsonException for bytes that are not BSON
    */
@@ -69,9 +70,22 @@ public interface TableView extends AutoCloseable {
   /**
    * Shows the rows of these keys, in no order.
    *
-   * @param shown may be told all of them once more, from the first on
+   * @param shown receives each row; after a retry it may receive all rows again
    */
   void rows(Namespace namespace, Collection<String> keys, Shown shown);
+
+  /**
+   * Returns the keys of the rows that are known to equal these documents. A comparison calls {@link
+   * #rows} only for the others. Override it if reading single rows is expensive.
+   */
+  default Set<String> knownEqual(Namespace namespace, Map<String, RawValue> documents) {
+    return Set.of();
+  }
+
+  /** How long a change normally waits for its commit. A comparison waits that much longer. */
+  default Duration commitDelay() {
+    return Duration.ZERO;
+  }
 
   /** Is told of rows. */
   @FunctionalInterface

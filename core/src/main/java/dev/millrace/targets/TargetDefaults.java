@@ -9,6 +9,7 @@ import dev.millrace.table.TableUpgrade;
 import dev.millrace.table.TableView;
 import dev.millrace.targets.Target.Exclusive;
 import dev.millrace.targets.Target.Obstacle;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -66,6 +67,11 @@ public interface TargetDefaults {
   /** The reason why several instances of Millrace cannot share the target; empty if they can. */
   default Optional<Obstacle> againstSeveralInstances() {
     return Optional.empty();
+  }
+
+  /** The lag that is normal, because changes wait for a {@link dev.millrace.sink.BufferingSink}. */
+  default Duration commitDelay() {
+    return Duration.ZERO;
   }
 
   /** See {@link TransactionalTarget}. */

@@ -55,7 +55,10 @@ final class Running {
         new PipelinePlan(
             "simulated",
             world.sourceOf(instance),
-            () -> new SimSink(world, instance),
+            () ->
+                world.kind == SinkKind.BUFFERED_TABLE_WITH_STATE
+                    ? new SimSink.Buffering(world, instance)
+                    : new SimSink(world, instance),
             () -> world.store.open(instance),
             new StartFrom.Now(),
             EnumSet.allOf(Operation.class),

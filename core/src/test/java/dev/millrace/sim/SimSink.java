@@ -7,19 +7,23 @@ import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
 import dev.millrace.sim.SimSinkServer.Request;
+import dev.millrace.sink.BufferingSink;
 import dev.millrace.sink.Delivery;
 import dev.millrace.sink.Parcel;
 import dev.millrace.sink.Sink;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** One connection to the simulated sink, with everything that can go wrong with one. */
-final class SimSink implements Sink {
+class SimSink implements Sink {
   static final long ITEM_BYTES = 20;
 
   /** A log's unit holds so many, be it full before that. */
@@ -129,28 +133,68 @@ final class SimSink implements Sink {
 
     @Override
     public Delivery send(Checkpoint through) {
-      instance.sends(true);
-      world.baton.pause("send");
-      world.trace.say(() ->
-          world.who()
-              + " sends "
-              + items.size()
-              + " through "
-              + Trace.of(through.position())
-              + " "
-              + Auditor.describe(through.copy()));
-      world.witness.sends(instance, items);
-      Request request = new Request(List.copyOf(items), through, expected, world.who());
-      world.baton.pause("sent");
-      return () -> {
-        try {
-          check();
-          return await(request);
-        } finally {
-          instance.sends(false);
-        }
-      };
+      return write(items, through);
     }
+  }
+
+  /** Keeps the batches to itself, and sends them as one request at a commit. */
+  static final class Buffering extends SimSink implements BufferingSink {
+    private final List<Item> written = new ArrayList<>();
+    private final int full;
+    private @Nullable Checkpoint last;
+
+    Buffering(World world, Instance instance) {
+      super(world, instance);
+      this.full = 3 * world.parcelItems;
+    }
+
+    @Override
+    Delivery write(List<Item> items, Checkpoint through) {
+      written.addAll(items);
+      last = through;
+      return () -> through;
+    }
+
+    @Override
+    public Duration commitInterval() {
+      return Duration.ofMillis(300);
+    }
+
+    @Override
+    public boolean needsCommit() {
+      return written.size() >= full;
+    }
+
+    @Override
+    public Checkpoint commit() {
+      List<Item> items = List.copyOf(written);
+      written.clear();
+      return super.write(items, Objects.requireNonNull(last)).await();
+    }
+  }
+
+  Delivery write(List<Item> items, Checkpoint through) {
+    instance.sends(true);
+    world.baton.pause("send");
+    world.trace.say(() ->
+        world.who()
+            + " sends "
+            + items.size()
+            + " through "
+            + Trace.of(through.position())
+            + " "
+            + Auditor.describe(through.copy()));
+    world.witness.sends(instance, items);
+    Request request = new Request(List.copyOf(items), through, expected, world.who());
+    world.baton.pause("sent");
+    return () -> {
+      try {
+        check();
+        return await(request);
+      } finally {
+        instance.sends(false);
+      }
+    };
   }
 
   private void check() {

@@ -3,6 +3,7 @@ package dev.millrace.sim;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +38,8 @@ public final class Simulator {
     return trace.text() + "\n\n" + end;
   }
 
-  private static final List<SinkKind> KINDS = List.of(SinkKind.values());
+  private static final List<SinkKind> KINDS =
+      List.copyOf(EnumSet.complementOf(EnumSet.of(SinkKind.BUFFERED_TABLE_WITH_STATE)));
 
   private Simulator() {}
 
@@ -48,10 +50,18 @@ public final class Simulator {
     }
   }
 
-  /** Kinds of sink by turns; of one kind, where a fault can show there alone. */
+  /**
+   * Kinds of sink by turns, and the buffered one for negative seeds; of one kind, where a fault can
+   * show there alone.
+   */
   static SinkKind kindOf(long seed, Mutant mutant) {
     SinkKind only = mutant.onlyOn();
-    return only != null ? only : KINDS.get(Math.floorMod(seed, KINDS.size()));
+    if (only != null) {
+      return only;
+    }
+    return seed < 0
+        ? SinkKind.BUFFERED_TABLE_WITH_STATE
+        : KINDS.get(Math.floorMod(seed, KINDS.size()));
   }
 
   /** Runs one seed; empty when all was well. */
@@ -75,7 +85,7 @@ public final class Simulator {
     long until = System.nanoTime() + minutes * 60_000_000_000L;
     long seed = first;
     for (; System.nanoTime() < until; seed++) {
-      Optional<Found> found = run(seed, Mutant.NONE);
+      Optional<Found> found = run(seed % (KINDS.size() + 1) == 0 ? -seed : seed, Mutant.NONE);
       if (found.isPresent()) {
         throw new AssertionError(found.get().text(), found.get().fault());
       }

@@ -63,9 +63,16 @@ class SimulatorTest {
     assertThat(mutants).doesNotContainValue(0);
   }
 
+  @Test
+  void holdsEveryInvariantIfTheSinkCommitsSeveralBatchesTogether() {
+    assertThat(Simulator.failing(-SEEDS / 2, SEEDS / 2, 1))
+        .extracting(Simulator.Found::text)
+        .isEmpty();
+  }
+
   /** One seed again, with its trace. */
   @Test
-  @EnabledIfSystemProperty(named = "sim.seed", matches = "\\d+")
+  @EnabledIfSystemProperty(named = "sim.seed", matches = "-?\\d+")
   void replays() {
     long seed = Long.getLong("sim.seed", 1);
     Mutant mutant = Mutant.valueOf(System.getProperty("sim.mutant", "NONE"));

@@ -18,7 +18,9 @@ enum SinkKind {
    * A table with versions, tombstones and nothing else: no transactions, and of older writers only
    * what they begin from then on is refused: CrateDB.
    */
-  VERSIONED_TABLE(false, Fence.QUESTION, true);
+  VERSIONED_TABLE(false, Fence.QUESTION, true),
+  /** A table with state that commits several batches together: Iceberg. */
+  BUFFERED_TABLE_WITH_STATE(true, Fence.TERM, false);
 
   /** What shuts out older writers. */
   enum Fence {

@@ -77,20 +77,25 @@ public abstract class SinkContractTest extends ParcelContractTest {
     assertHolds(ORDERS, doc(3, "c"));
   }
 
+  /** A sink that compares no versions, and whose commits are slow, may use fewer. */
+  protected int operationsOfOneTransaction() {
+    return 300;
+  }
+
   @Test
   void appliesOneTransactionsOperationsInOrder() {
     Sink sink = started();
     source.begin();
     List<Change.Streamed> changes = new ArrayList<>();
     // Past 127 the index takes another byte in the token.
-    for (int i = 0; i < 300; i++) {
+    for (int i = 0; i < operationsOfOneTransaction(); i++) {
       changes.add(source.update(ORDERS, doc(1, "value " + i)));
     }
     source.commit();
     for (Change.Streamed change : changes) {
       deliver(sink, FIRST, change);
     }
-    assertHolds(ORDERS, doc(1, "value 299"));
+    assertHolds(ORDERS, doc(1, "value " + (changes.size() - 1)));
   }
 
   @Test

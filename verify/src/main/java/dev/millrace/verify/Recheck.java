@@ -69,7 +69,7 @@ final class Recheck {
     this.comparison = new HashComparison(parts.tables(), lookup, documents, extras);
     this.past = new PastStates(lookup, documents);
     this.progress = progress;
-    this.wait = wait;
+    this.wait = wait.plus(parts.tables().commitDelay());
   }
 
   /**

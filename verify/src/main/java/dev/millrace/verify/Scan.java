@@ -5,6 +5,7 @@ import dev.millrace.model.RawValue;
 import dev.millrace.source.CopySource.Outcome;
 import dev.millrace.source.CopySource.Row;
 import dev.millrace.table.TableView;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -87,8 +88,15 @@ final class Scan {
   /** Compares one page of documents with their rows. */
   void compare(Outcome.Rows page) {
     Map<String, Row> wanted = new LinkedHashMap<>();
+    Map<String, RawValue> contents = new HashMap<>();
     for (Row row : page.rows()) {
-      wanted.put(tables.key(row.id()), row);
+      String key = tables.key(row.id());
+      wanted.put(key, row);
+      contents.put(key, row.document());
+    }
+    for (String key : tables.knownEqual(namespace, contents)) {
+      wanted.remove(key);
+      pair(key);
     }
     Map<String, Boolean> same = new LinkedHashMap<>();
     tables.rows(
@@ -97,15 +105,19 @@ final class Scan {
         (key, json, version) -> {
           Row row = wanted.get(key);
           same.put(key, row != null && documents.isSame(namespace, row.document(), json));
-          if (RowIds.mayBeUnreadable(key) && paired.size() < MOST_PAIRED) {
-            paired.add(key);
-          }
+          pair(key);
         });
     wanted.forEach((key, row) -> {
       if (!same.getOrDefault(key, false)) {
         suspect(key, row.id());
       }
     });
+  }
+
+  private void pair(String key) {
+    if (RowIds.mayBeUnreadable(key) && paired.size() < MOST_PAIRED) {
+      paired.add(key);
+    }
   }
 
   private void suspect(String key, RawValue id) {

@@ -59,7 +59,7 @@ public final class SupervisedAudit implements AuditedPipeline {
     return new AuditSettings(
         audit.rate(),
         audit.interval(),
-        audit.maxLag(),
+        audit.maxLag().plus(pipeline.target().commitDelay()),
         audit.repair(),
         audit.maxDeletes(),
         pipeline.source().operations().containsAll(REMOVING_ROWS),

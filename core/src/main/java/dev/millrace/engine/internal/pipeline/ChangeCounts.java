@@ -37,6 +37,12 @@ final class ChangeCounts {
       }
     }
 
+    void addAll(Tally later) {
+      later.ended.forEach(this::end);
+      later.changes.forEach((collection, count) ->
+          changes.computeIfAbsent(collection, first -> new int[1])[0] += count[0]);
+    }
+
     private void end(Namespace collection) {
       changes.remove(collection);
       ended.add(collection);

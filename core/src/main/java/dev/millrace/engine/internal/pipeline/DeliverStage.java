@@ -7,13 +7,16 @@ import dev.millrace.ha.Leadership.Lead;
 import dev.millrace.internal.memory.MemoryShare;
 import dev.millrace.model.Change;
 import dev.millrace.model.Checkpoint;
+import dev.millrace.model.CopyState;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Position;
 import dev.millrace.model.RawValue;
+import dev.millrace.sink.BufferingSink;
 import dev.millrace.sink.Delivery;
 import dev.millrace.sink.Parcel;
 import dev.millrace.sink.Sink;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,12 +51,19 @@ public final class DeliverStage implements Stage {
   private final MetricsRecorder metrics;
   private final long transactionBytes;
   private final MemoryShare memory;
+  private final LongSupplier nanoClock;
 
   /** The newest checkpoint whose changes the target has stored. */
   private volatile Checkpoint acknowledged;
 
   /** Whether the target has stored any change or row since this start. */
   private volatile boolean delivered;
+
+  /** Whether the target has accepted any change or row since this start, committed or not. */
+  private boolean isWarm;
+
+  /** What a {@link BufferingSink} has written since its last commit. */
+  private @Nullable WrittenBatches uncommitted;
 
   private Parcel filling;
 
@@ -79,7 +89,12 @@ public final class DeliverStage implements Stage {
   private boolean finished;
 
   private record InFlight(
-      Delivery delivery, long covered, int counted, ChangeCounts.Tally tally, boolean hasTurn) {}
+      Delivery delivery,
+      long covered,
+      int counted,
+      long bytes,
+      ChangeCounts.Tally tally,
+      boolean hasTurn) {}
 
   DeliverStage(
       PipelineStart opened,
@@ -88,7 +103,9 @@ public final class DeliverStage implements Stage {
       SnapshotCoordinator coordinator,
       SaveStage saver,
       MetricsRecorder metrics,
-      PipelinePlan plan) {
+      PipelinePlan plan,
+      LongSupplier nanoClock) {
+    this.nanoClock = nanoClock;
     this.lead = opened.lead();
     this.sink = opened.sink();
     this.queue = queue;
@@ -107,6 +124,9 @@ public final class DeliverStage implements Stage {
   public Progress step() {
     if (finished) {
       return Progress.DONE;
+    }
+    if (isCommitDue()) {
+      commit();
     }
     fill();
     reportMemory();
@@ -128,6 +148,7 @@ public final class DeliverStage implements Stage {
       return Progress.WORKED;
     }
     if (failure != null) {
+      commit();
       throw failure;
     }
     if (unfinished) {
@@ -139,12 +160,11 @@ public final class DeliverStage implements Stage {
       send();
       return Progress.WORKED;
     }
-    if (now.position().compareTo(acknowledged.position()) > 0) {
-      acknowledged = acknowledged.at(now.position());
-      coordinator.durable().moved(acknowledged, sequencer.covered());
-      saver.idle(acknowledged, waitsForStream() || coordinator.waitsForStore());
+    boolean isDrained = queue.isDrained();
+    if (isDrained || coordinator.isFinished()) {
+      commit();
     }
-    metrics.applied(acknowledged.position());
+    reachWithoutBatch(now.position());
     if (coordinator.isFinished()) {
       finished = true;
       return Progress.DONE;
@@ -152,7 +172,23 @@ public final class DeliverStage implements Stage {
     if (sequencer.hasUnfinishedRun()) {
       return Progress.WORKED;
     }
-    return queue.isDrained() ? Progress.DONE : Progress.IDLE;
+    return isDrained ? Progress.DONE : Progress.IDLE;
+  }
+
+  /** Advances over a part of the stream that has no changes for the target. */
+  private void reachWithoutBatch(Position position) {
+    WrittenBatches written = uncommitted;
+    if (written == null && position.compareTo(acknowledged.position()) > 0) {
+      acknowledged = acknowledged.at(position);
+      coordinator.durable().moved(acknowledged, sequencer.covered());
+      saver.idle(acknowledged, waitsForStream() || coordinator.waitsForStore());
+    }
+    if (written == null) {
+      metrics.applied(acknowledged.position());
+    } else if (written.changes() == 0) {
+      // Only announcements wait for the commit, and they are no lag.
+      metrics.applied(position);
+    }
   }
 
   /** Waits for the rest of a transaction. On a stop, leaves all of it to the next start. */
@@ -161,6 +197,7 @@ public final class DeliverStage implements Stage {
       return Progress.IDLE;
     }
     filling = sink.newParcel();
+    commit();
     finished = true;
     return Progress.DONE;
   }
@@ -215,7 +252,7 @@ public final class DeliverStage implements Stage {
 
   private boolean isFull() {
     return filling.isFull()
-        || (!delivered && counted >= FIRST_CHANGES)
+        || (!isWarm && counted >= FIRST_CHANGES)
         || (memory.isReduced()
             && filling.changes() > 0
             && filling.bytes() >= memory.of(FULL_BYTES));
@@ -271,10 +308,12 @@ public final class DeliverStage implements Stage {
     if (sequencer.isInsideTransaction()) {
       metrics.inParts.increment();
     }
-    metrics.sending(counted, batch.bytes());
+    metrics.sending();
+    long bytes = batch.bytes();
     Checkpoint through = sequencer.checkpoint();
     sent = through;
-    inFlight = new InFlight(batch.send(through), sequencer.covered(), counted, tally, hasTurn);
+    inFlight =
+        new InFlight(batch.send(through), sequencer.covered(), counted, bytes, tally, hasTurn);
     hasTurn = false;
     counted = 0;
     tally = new ChangeCounts.Tally();
@@ -282,22 +321,58 @@ public final class DeliverStage implements Stage {
     transactionFrom = 0;
   }
 
-  /** Waits until the target has stored the batch in flight, if there is one. */
+  /** Waits until the target has accepted the batch in flight, if there is one. */
   private void awaitInFlight() {
     InFlight it = inFlight;
     if (it != null) {
       inFlight = null;
-      acknowledged = it.delivery().await();
+      Checkpoint through = it.delivery().await();
       if (it.hasTurn()) {
         memory.endTurn();
       }
-      sequencer.durable(acknowledged);
-      delivered |= it.counted() > 0;
-      coordinator.acknowledged(acknowledged, it.covered());
-      metrics.stored(it.tally());
-      metrics.delivered(acknowledged.position());
-      saver.delivered(acknowledged);
+      isWarm |= it.counted() > 0;
+      WrittenBatches batch =
+          new WrittenBatches(
+              through, it.covered(), it.counted(), it.bytes(), it.tally(), nanoClock.getAsLong());
+      if (sink instanceof BufferingSink) {
+        uncommitted = uncommitted == null ? batch : uncommitted.then(batch);
+      } else {
+        acknowledge(batch, through);
+      }
     }
+  }
+
+  private boolean isCommitDue() {
+    WrittenBatches written = uncommitted;
+    if (written == null || !(sink instanceof BufferingSink buffering)) {
+      return false;
+    }
+    CopyState progress = written.checkpoint().copy();
+    return buffering.needsCommit()
+        || nanoClock.getAsLong() - written.sinceNanos() >= buffering.commitInterval().toNanos()
+        || progress.consistent() != acknowledged.copy().consistent()
+        || coordinator.requests().waitsFor(progress);
+  }
+
+  /** Commits the batches that were sent to a {@link BufferingSink}, if there are any. */
+  private void commit() {
+    awaitInFlight();
+    WrittenBatches written = uncommitted;
+    if (written != null && sink instanceof BufferingSink buffering) {
+      lead.confirm();
+      acknowledge(written, buffering.commit());
+      uncommitted = null;
+    }
+  }
+
+  private void acknowledge(WrittenBatches batches, Checkpoint stored) {
+    acknowledged = stored;
+    sequencer.durable(stored);
+    delivered |= batches.changes() > 0;
+    coordinator.acknowledged(stored, batches.covered());
+    metrics.stored(batches);
+    metrics.delivered(stored.position());
+    saver.delivered(stored);
   }
 
   @Override
@@ -324,6 +399,9 @@ public final class DeliverStage implements Stage {
 
   /** Whether any change has left the queue, but is not acknowledged by the target. */
   boolean hasOpenWork() {
-    return inFlight != null || filling.changes() > 0 || sequencer.hasUnfinishedRun();
+    return inFlight != null
+        || uncommitted != null
+        || filling.changes() > 0
+        || sequencer.hasUnfinishedRun();
   }
 }

@@ -23,8 +23,7 @@ public final class MetricsRecorder {
   private final InstantSource clock;
   private final Lag lag;
   private final ChangeCounts byCollection = new ChangeCounts();
-  private volatile int changesInFlight;
-  private volatile long bytesInFlight;
+
   private volatile long savedAt;
   private volatile long historyLeft = -1;
   private volatile @Nullable Position delivered;
@@ -53,22 +52,20 @@ public final class MetricsRecorder {
     lag.answered(newest);
   }
 
-  void sending(int changes, long bytes) {
+  void sending() {
     lag.sending();
-    changesInFlight = changes;
-    bytesInFlight = bytes;
+  }
+
+  void stored(WrittenBatches stored) {
+    byCollection.add(stored.tally(), clock.instant());
+    events.add(stored.changes());
+    bytesOut.add(stored.bytes());
+    batches.increment();
   }
 
   void delivered(Position through) {
-    events.add(changesInFlight);
-    bytesOut.add(bytesInFlight);
-    batches.increment();
     delivered = through;
     lag.reached(through);
-  }
-
-  void stored(ChangeCounts.Tally batch) {
-    byCollection.add(batch, clock.instant());
   }
 
   /** Records that the target has everything that was read. */

@@ -83,7 +83,7 @@ record PipelineParts(
             context, queue, reads, durable, name -> copySource != null && copySource.follows(name));
     Sequencer sequencer = new Sequencer(opened.start(), queue, coordinator, plan.operations());
     DeliverStage deliverer =
-        new DeliverStage(opened, queue, sequencer, coordinator, saver, metrics, plan);
+        new DeliverStage(opened, queue, sequencer, coordinator, saver, metrics, plan, nanoClock);
     List<SnapshotReadStage> snapshotReaders = new ArrayList<>();
     if (copySource != null) {
       snapshotReaders.add(new SnapshotReadStage(copySource, reads, false));

@@ -3,6 +3,7 @@ package dev.millrace.engine.internal.snapshot;
 import dev.millrace.engine.CopyRequest;
 import dev.millrace.engine.internal.snapshot.ReadRequests.Request;
 import dev.millrace.model.CollectionCopy.Status;
+import dev.millrace.model.CopyState;
 import dev.millrace.model.CopyState.Edits;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
@@ -76,6 +77,11 @@ public final class OperatorRequests {
   /** Whether a restart with other collections is pending. No commit point may precede it. */
   boolean isScopeChanging() {
     return restart != null;
+  }
+
+  /** Whether storing this progress would complete a request. For the delivering thread. */
+  public boolean waitsFor(CopyState written) {
+    return !unstored.isEmpty() && unstored.getFirst().revision() <= written.revision();
   }
 
   /** Executes new requests, and completes those whose effect is stored. */

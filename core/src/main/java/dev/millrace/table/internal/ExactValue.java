@@ -1,0 +1,15 @@
+package dev.millrace.table.internal;
+
+/**
+ * The value of a cell, for a target that has binary types for numbers and times.
+ *
+ * @param value a {@link Double}, a {@link org.bson.types.Decimal128} or an {@link
+ *     java.time.Instant}
+ * @param text the same value for a column of text or JSON
+ */
+public record ExactValue(Object value, String text) {
+  @Override
+  public String toString() {
+    return text;
+  }
+}
