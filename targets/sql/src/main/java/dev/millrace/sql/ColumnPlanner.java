@@ -18,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,13 +41,13 @@ final class ColumnPlanner {
   private static final int NO_VALUE = 0;
   private static final int ALL_BUT_OBJECTS = 1;
 
-  private final Dialect dialect;
+  private final ColumnNames names;
   private final RecentSamples samples;
   private final CellReader reader;
-  private final ColumnWarnings warnings;
+  private final Consumer<String> warnings;
 
-  ColumnPlanner(Dialect dialect, ColumnOptions options, ColumnWarnings warnings) {
-    this.dialect = dialect;
+  ColumnPlanner(ColumnNames names, ColumnOptions options, Consumer<String> warnings) {
+    this.names = names;
     this.samples = new RecentSamples(options.declared()::sample, System::nanoTime);
     this.reader = CellReader.withOptionalCells(options.rules());
     this.warnings = warnings;
@@ -63,7 +64,7 @@ final class ColumnPlanner {
       return ColumnPlan.NONE;
     }
     if (table.room() == 0) {
-      warnings.tooManyFields(table);
+      warnOfTooManyFields(table);
       return ColumnPlan.NONE;
     }
     FieldSurvey survey = new FieldSurvey(table::isRequired);
@@ -76,6 +77,16 @@ final class ColumnPlanner {
   /** The next collection of this name has other documents. */
   void dropped(Namespace namespace) {
     samples.forget(namespace);
+  }
+
+  List<RawValue> sample(Namespace namespace) {
+    return samples.of(namespace);
+  }
+
+  private void warnOfTooManyFields(TableColumns table) {
+    warnings.accept(
+        "documents of %s have more than %d different fields, probably because values such as ids are used as names of fields. Table %s gets no more columns; the column `document` has all fields"
+            .formatted(table.namespace(), table.rules().maxColumns(), table.name()));
   }
 
   private boolean hasNewField(TableColumns table, List<List<Cell>> rows) {
@@ -97,8 +108,10 @@ final class ColumnPlanner {
         || table.isInside(table.maps(), field)) {
       return NO_VALUE;
     }
-    if (dialect.storable(field).getBytes(StandardCharsets.UTF_8).length > PATH_BYTES) {
-      warnings.nameTooLong(table, PATH_BYTES);
+    if (names.storable(field).getBytes(StandardCharsets.UTF_8).length > PATH_BYTES) {
+      warnings.accept(
+          "table %s gets no columns for fields whose names have more than %d bytes; the column `document` has all fields"
+              .formatted(table.name(), PATH_BYTES));
       return NO_VALUE;
     }
     return ALL_BUT_OBJECTS;
@@ -165,7 +178,7 @@ final class ColumnPlanner {
 
   private Set<String> mostUseful(TableColumns table, List<FieldSurvey.Field> fields) {
     if (fields.size() > table.room()) {
-      warnings.tooManyFields(table);
+      warnOfTooManyFields(table);
     }
     return fields.stream()
         .sorted(
@@ -189,7 +202,7 @@ final class ColumnPlanner {
       if (field.equals(FieldRules.ID_AS_TEXT) || room-- > 0) {
         fields.put(field, column.type());
       } else {
-        warnings.tooManyFields(table);
+        warnOfTooManyFields(table);
       }
     }
     Set<String> maps = new HashSet<>(other.maps());

@@ -111,7 +111,7 @@ final class ColumnSettings {
     return rules.types().get(path) == ColumnType.JSON;
   }
 
-  private static BsonDocument write(FieldRules rules) {
+  static BsonDocument write(FieldRules rules) {
     return new BsonDocument("flatten", new BsonInt32(rules.flatten()))
         .append("include", writeList(rules.include()))
         .append("exclude", writeList(rules.exclude()))

@@ -3,11 +3,10 @@ package dev.millrace.sql;
 import dev.millrace.table.ColumnType;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** How a database stores the values of fields in columns of their own. Has no state. */
-public interface ColumnValues {
+public interface ColumnValues extends ColumnStorage {
   /** The database's type, as a table's definition has it. */
   String definition(ColumnType type);
 
@@ -22,14 +21,9 @@ public interface ColumnValues {
    */
   @Nullable Object stored(ColumnType type, Object value);
 
-  /**
-   * How many columns, from the first on, a row has room for. It depends on the values alone, so
-   * that {@code verify} comes to the same result.
-   *
-   * @param stored by the columns' order, as {@link #stored} returns it
-   */
-  default int columnsWithRoom(List<FieldColumn> columns, @Nullable Object[] stored) {
-    return stored.length;
+  @Override
+  default @Nullable Object stored(FieldColumn column, Object value) {
+    return stored(column.type(), value);
   }
 
   /** What a query selects for {@link #read}. */

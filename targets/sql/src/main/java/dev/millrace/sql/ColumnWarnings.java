@@ -3,7 +3,6 @@ package dev.millrace.sql;
 import dev.millrace.model.Finding;
 import dev.millrace.model.Namespace;
 import dev.millrace.table.ColumnType;
-import dev.millrace.table.FieldRules;
 import java.sql.SQLException;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -106,18 +105,8 @@ final class ColumnWarnings {
             .formatted(table.name()));
   }
 
-  void tooManyFields(TableColumns table) {
-    warn(
-        dialect.code("FIELDS"),
-        "documents of %s have more than %d different fields, probably because values such as ids are used as names of fields. Table %s gets no more columns; the column `document` has all fields"
-            .formatted(table.namespace(), table.rules().maxColumns(), table.name()));
-  }
-
-  void nameTooLong(TableColumns table, int mostBytes) {
-    warn(
-        dialect.code("FIELDS"),
-        "table %s gets no columns for fields whose names have more than %d bytes; the column `document` has all fields"
-            .formatted(table.name(), mostBytes));
+  void fieldsWithoutColumns(String message) {
+    warn(dialect.code("FIELDS"), message);
   }
 
   void missing(TableColumns table, List<FieldColumn> columns) {
@@ -172,13 +161,7 @@ final class ColumnWarnings {
   }
 
   void idsDoNotJoin(TableColumns table) {
-    warn(
-        dialect.code("JOIN"),
-        "a join with column id of table %s misses some rows, because id has their `_id` in quotes or as JSON. Run `millrace snapshot` for %s: it adds column %s to join by"
-            .formatted(
-                table.name(),
-                table.namespace(),
-                table.column(FieldRules.ID).isPresent() ? "_id_text" : "_id"));
+    warn(dialect.code("JOIN"), TextIds.warning(table));
   }
 
   void privateValuesInDeletedRows(String table) {

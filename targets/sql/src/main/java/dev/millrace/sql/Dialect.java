@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** How one database wants said what all of them are told. Has no state. */
-public interface Dialect {
+public interface Dialect extends ColumnNames {
   /** The stable code of a problem: {@code TABLE} is {@code MR-SQLITE-TABLE}. */
   String code(String problem);
 
@@ -19,12 +19,6 @@ public interface Dialect {
 
   /** The statement that gives a table another name. */
   String renaming(String table, String name);
-
-  /** The name, or where the database takes none that long, one that stands for it alone. */
-  String fitting(String name);
-
-  /** Whether the database takes the two for one name. */
-  boolean isSameName(String one, String other);
 
   /** Whether the database keeps names like this for itself. */
   boolean isReserved(String name);
@@ -44,11 +38,6 @@ public interface Dialect {
   /** Lets a table without a primary key accept updates, if the database replicates it. */
   default void identifyRows(Connection connection, String table, boolean isNew)
       throws SQLException {}
-
-  /** The same JSON, or name, in characters that a column for text can store. */
-  default String storable(String text) {
-    return text;
-  }
 
   /** The name that {@link #storable} made this of. */
   default String original(String stored) {
@@ -131,6 +120,11 @@ public interface Dialect {
 
   /** How fields are stored in columns of their own. */
   ColumnValues columnValues();
+
+  @Override
+  default boolean isReservedColumn(String name) {
+    return columnValues().isReserved(name);
+  }
 
   /** Whether a table has a column. */
   boolean hasColumn(Connection connection, String table, String column) throws SQLException;

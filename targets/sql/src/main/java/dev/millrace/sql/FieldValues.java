@@ -19,14 +19,14 @@ import org.jspecify.annotations.Nullable;
 public final class FieldValues {
   private static final int NOWHERE = -1;
 
-  private final ColumnValues database;
+  private final ColumnStorage database;
   private final List<FieldColumn> columns;
   private final Map<String, Integer> places = new HashMap<>();
   private final FieldMemory memory = new FieldMemory(field -> places.getOrDefault(field, NOWHERE));
   private final Set<Problem> problems = new LinkedHashSet<>();
   private long misfits;
 
-  public FieldValues(ColumnValues database, List<FieldColumn> columns) {
+  public FieldValues(ColumnStorage database, List<FieldColumn> columns) {
     this.database = database;
     this.columns = columns;
     for (int i = 0; i < columns.size(); i++) {
@@ -42,7 +42,7 @@ public final class FieldValues {
   /**
    * What a row has in these columns.
    *
-   * @param stored by the columns' order, as {@link ColumnValues#stored} returns it
+   * @param stored by the columns' order, as {@link ColumnStorage#stored} returns it
    * @param mismatches the fields whose values did not fit, as a JSON array; null without any
    */
   @SuppressWarnings("ArrayRecordComponent") // never compared
@@ -64,6 +64,19 @@ public final class FieldValues {
     return taken;
   }
 
+  /** Returns the columns that became NULL for a value since the last call. */
+  public List<FieldColumn> takeMismatched() {
+    List<FieldColumn> mismatched = new ArrayList<>();
+    for (Problem problem : takeProblems()) {
+      if (problem instanceof NotStorable it) {
+        mismatched.add(it.column());
+      } else if (problem instanceof OtherType it && !it.column().type().accepts(it.found())) {
+        mismatched.add(it.column());
+      }
+    }
+    return mismatched;
+  }
+
   /** Without the fields that have no column. */
   public Fitted of(List<Cell> cells) {
     @Nullable Object[] stored = new Object[columns.size()];
@@ -79,7 +92,7 @@ public final class FieldValues {
         // Beside the columns of its fields, one that is no map is for values that are no objects.
         stored[place] =
             column.isMap() && column.type() == ColumnType.JSON
-                ? database.stored(ColumnType.JSON, object.json())
+                ? database.stored(column, object.json())
                 : null;
         continue;
       }
@@ -101,7 +114,7 @@ public final class FieldValues {
   private @Nullable Object stored(FieldColumn column, Cell cell) {
     ColumnType type = column.type();
     Object value = type.fitted(cell);
-    Object stored = value == null ? null : database.stored(type, value);
+    Object stored = value == null ? null : database.stored(column, value);
     if (stored == null && type.accepts(cell.type())) {
       problems.add(new NotStorable(column));
     } else if (cell.type() != type) {
@@ -132,7 +145,7 @@ public final class FieldValues {
    *
    * @param json ends with the document
    */
-  void show(Fitted row, JsonBuffer json) {
+  public void show(Fitted row, JsonBuffer json) {
     object(row, reopen(json, "$columns"));
     json.ascii('}');
   }

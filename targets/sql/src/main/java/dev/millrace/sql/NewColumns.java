@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -26,7 +27,7 @@ final class NewColumns {
       Set.of(
           "id", "document", "version", "deleted_at", TableShape.CHANGED_AT, TableShape.MISMATCHES);
 
-  private final Dialect dialect;
+  private final ColumnNames names;
   private final FieldRules rules;
   private final String prefix;
 
@@ -34,8 +35,8 @@ final class NewColumns {
    * @param prefix comes before the path of a field where the rules name it: of the array, with a
    *     dot, in a child table
    */
-  NewColumns(Dialect dialect, FieldRules rules, String prefix) {
-    this.dialect = dialect;
+  NewColumns(ColumnNames names, FieldRules rules, String prefix) {
+    this.names = names;
     this.rules = rules;
     this.prefix = prefix;
   }
@@ -61,10 +62,20 @@ final class NewColumns {
     return columns;
   }
 
+  /** As above, with the types that the collection's validator declares for top-level fields. */
+  List<FieldColumn> columns(
+      Map<String, ColumnType> fields,
+      Map<String, ColumnType> declared,
+      Collection<String> present) {
+    Map<String, ColumnType> types = new LinkedHashMap<>(fields);
+    declared.forEach((field, type) -> types.replace(FieldRules.escaped(field), type));
+    return columns(types, present);
+  }
+
   private boolean isTaken(String name, Set<String> taken) {
-    return dialect.columnValues().isReserved(name)
+    return names.isReservedColumn(name)
         || taken.contains(name)
-        || taken.stream().anyMatch(other -> dialect.isSameName(name, other));
+        || taken.stream().anyMatch(other -> names.isSameName(name, other));
   }
 
   /** The column for ids of another type has the first right to the field's name. */
@@ -74,7 +85,7 @@ final class NewColumns {
   }
 
   private String shortened(String name) {
-    return dialect.fitting(name).getBytes(StandardCharsets.UTF_8).length <= NAME_BYTES
+    return names.fitting(name).getBytes(StandardCharsets.UTF_8).length <= NAME_BYTES
         ? name
         : name.substring(0, name.offsetByCodePoints(0, SHORTENED))
             + "_"
@@ -82,13 +93,13 @@ final class NewColumns {
   }
 
   private String name(String field, String wanted, Set<String> taken) {
-    String name = dialect.fitting(wanted);
+    String name = names.fitting(wanted);
     if (isTaken(name, taken) && !wanted.isEmpty()) {
       // Such as id: easier to type than a hash.
-      name = dialect.fitting(wanted + "_");
+      name = names.fitting(wanted + "_");
     }
     for (int digits = HASH_DIGITS; isTaken(name, taken); digits++) {
-      name = dialect.fitting(wanted + "_" + RowKey.sha256(field).substring(0, digits));
+      name = names.fitting(wanted + "_" + RowKey.sha256(field).substring(0, digits));
     }
     return name;
   }

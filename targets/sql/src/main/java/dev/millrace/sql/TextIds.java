@@ -72,4 +72,12 @@ final class TextIds {
       case NUMBER, BOOLEAN, JSON -> List.of(TEXT, BINARY, DATE);
     };
   }
+
+  static String warning(TableColumns table) {
+    return "a join with column id of table %s misses some rows, because id has their `_id` in quotes or as JSON. Run `millrace snapshot` for %s: it adds column %s to join by"
+        .formatted(
+            table.name(),
+            table.namespace(),
+            table.column(FieldRules.ID).isPresent() ? "_id_text" : "_id");
+  }
 }

@@ -57,7 +57,7 @@ final class TypedTables {
     this.catalog = new ColumnCatalog(dialect, connection);
     this.names = names;
     this.warnings = warnings;
-    this.planner = new ColumnPlanner(dialect, options, warnings);
+    this.planner = new ColumnPlanner(dialect, options, warnings::fieldsWithoutColumns);
     this.review = new ColumnReview(dialect, connection, options, warnings);
   }
 
@@ -101,9 +101,9 @@ final class TypedTables {
    */
   private List<FieldColumn> columns(
       Namespace namespace, Map<String, ColumnType> fields, Collection<String> taken) {
-    Map<String, ColumnType> types = new LinkedHashMap<>(fields);
-    declared.of(namespace).forEach((field, type) -> types.replace(FieldRules.escaped(field), type));
-    return new NewColumns(dialect, rules(namespace), "").columns(types, taken);
+
+    return new NewColumns(dialect, rules(namespace), "")
+        .columns(fields, declared.of(namespace), taken);
   }
 
   private void make(String table, List<FieldColumn> columns) throws SQLException {

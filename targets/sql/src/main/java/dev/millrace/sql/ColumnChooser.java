@@ -1,0 +1,105 @@
+package dev.millrace.sql;
+
+import dev.millrace.model.Namespace;
+import dev.millrace.model.RawValue;
+import dev.millrace.table.Cell;
+import dev.millrace.table.ColumnOptions;
+import dev.millrace.table.ColumnType;
+import dev.millrace.table.FieldRules;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiConsumer;
+
+/**
+ * Gives fields columns by the rules of the SQL targets, for a target without SQL. For one thread.
+ */
+public final class ColumnChooser {
+  private final ColumnNames names;
+  private final ColumnOptions options;
+  private final BiConsumer<String, String> warnings;
+  private final ColumnPlanner planner;
+
+  /**
+   * How a table's columns must change.
+   *
+   * @param maps the fields, of old or added columns, that turn out to be maps
+   * @param needsSnapshot whether stored rows lack values for these columns
+   */
+  public record Choice(List<FieldColumn> added, Set<String> maps, boolean needsSnapshot) {
+    public boolean isEmpty() {
+      return added.isEmpty() && maps.isEmpty();
+    }
+  }
+
+  /**
+   * @param warnings receives the end of a code, such as {@code FIELDS}, and its message; repeatedly
+   */
+  public ColumnChooser(
+      ColumnNames names, ColumnOptions options, BiConsumer<String, String> warnings) {
+    this.names = names;
+    this.options = options;
+    this.warnings = warnings;
+    this.planner = new ColumnPlanner(names, options, message -> warnings.accept("FIELDS", message));
+  }
+
+  /**
+   * Chooses columns for the fields of these rows.
+   *
+   * @param known the columns for fields, with those that a person has dropped
+   * @param taken the names of all columns of the table
+   * @param rows by their keys
+   * @param replacesAll whether the table is empty, or a snapshot will replace all its rows
+   */
+  public Choice choose(
+      Namespace collection,
+      String table,
+      List<FieldColumn> known,
+      Set<String> taken,
+      Map<String, List<Cell>> rows,
+      boolean replacesAll) {
+    FieldRules rules = options.rules().of(collection);
+    List<ColumnCatalog.Entry> entries =
+        known.stream().map(it -> new ColumnCatalog.Entry(it, false, Optional.empty())).toList();
+    TableColumns columns = new TableColumns(collection, table, "", rules, entries, taken);
+    ColumnPlan plan = planner.plan(columns, List.copyOf(rows.values()), replacesAll);
+    Map<String, ColumnType> fields = new LinkedHashMap<>(plan.fields());
+    known.forEach(it -> fields.remove(it.field()));
+    boolean idsDoNotJoin = fields.isEmpty() && TextIds.areNeededFor(columns, rows.keySet());
+    if (idsDoNotJoin) {
+      warnings.accept("JOIN", TextIds.warning(columns));
+    }
+    List<FieldColumn> added =
+        fields.isEmpty()
+            ? List.of()
+            : new NewColumns(names, rules, "")
+                .columns(fields, options.declared().of(collection), taken);
+    return new Choice(
+        added,
+        plan.maps(),
+        !replacesAll && plan.maps().stream().anyMatch(columns::hasColumnsInside));
+  }
+
+  /** Whether a field is private, is inside a private one, or contains one. */
+  public boolean isPrivate(Namespace collection, String field) {
+    return options.declared().privatePaths(collection).stream()
+        .anyMatch(path -> FieldPaths.overlaps(field, path));
+  }
+
+  /** Returns the sample that {@link #choose} uses. */
+  public List<RawValue> sample(Namespace collection) {
+    return planner.sample(collection);
+  }
+
+  /** Forgets the sample, because the next collection of this name has other documents. */
+  public void dropped(Namespace collection) {
+    planner.dropped(collection);
+  }
+
+  /** Returns a text that changes with each setting that decides which fields have which columns. */
+  public static String describe(FieldRules rules) {
+    return ColumnSettings.write(rules).toJson();
+  }
+}
