@@ -191,7 +191,7 @@ public final class Binaries {
    * @throws ServerUnavailable when there is none
    */
   public Path kafka() {
-    return kafkaHome().orElseGet(() -> jars(KafkaJars.BROKER));
+    return kafkaHome().orElseGet(() -> jars(MavenJars.BROKER));
   }
 
   /**
@@ -201,7 +201,23 @@ public final class Binaries {
    * @throws ServerUnavailable when there is none
    */
   public Path kafkaConnect() {
-    return kafkaHome().orElseGet(() -> jars(KafkaJars.WORKER));
+    return kafkaHome().orElseGet(() -> jars(MavenJars.WORKER));
+  }
+
+  /** SeaweedFS: {@code WEED}, else conda-forge's, else one on {@code PATH}. */
+  Path seaweedFs() {
+    return host.programNamedBy("WEED")
+        .orElseGet(() ->
+            Host.fetchedOrInstalled(
+                () -> CondaPackage.SEAWEEDFS.program(host, "weed"),
+                host.onPath("weed"),
+                "SeaweedFS",
+                "put weed on PATH or set WEED to its path"));
+  }
+
+  /** The folder with these jars, from the cache or else fetched by Maven. */
+  public Path mavenJars(MavenJars wanted) throws IOException {
+    return wanted.fetch(host.tool("mvn"), host.cache());
   }
 
   private Optional<Path> kafkaHome() {
@@ -219,7 +235,7 @@ public final class Binaries {
     return Optional.of(jars);
   }
 
-  private Path jars(KafkaJars wanted) {
+  private Path jars(MavenJars wanted) {
     Path cached = wanted.folderIn(host.cache().folder());
     if (Files.isDirectory(cached)) {
       return cached;
@@ -230,7 +246,7 @@ public final class Binaries {
       throw new ServerUnavailable(
           ServerUnavailable.NOT_FOUND,
           "Found no Kafka. Set KAFKA_HOME to the folder of one of version %s or newer, or put mvn on PATH and let it reach a Maven repository (it failed: %s)."
-              .formatted(KafkaJars.VERSION, e.getMessage()),
+              .formatted(MavenJars.KAFKA, e.getMessage()),
           e);
     }
   }

@@ -51,7 +51,12 @@ public final class ConnectServer extends JavaServer {
    */
   public static ConnectServer start(
       String brokers, String pluginPath, String more, List<String> jvm) {
-    Path jars = Binaries.system().kafkaConnect();
+    return start(Binaries.system().kafkaConnect(), brokers, pluginPath, more, jvm);
+  }
+
+  /** As above, for the worker whose jars are in this folder. */
+  public static ConnectServer start(
+      Path jars, String brokers, String pluginPath, String more, List<String> jvm) {
     try {
       Path folder = ServerProcess.scratchFolder("millrace-connect-");
       // Another worker takes over at once, and the transaction of a killed one ends soon.

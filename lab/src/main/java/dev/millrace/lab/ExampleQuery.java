@@ -56,7 +56,8 @@ public final class ExampleQuery {
     return rows;
   }
 
-  private static String text(List<List<String>> rows) {
+  /** Aligns rows as a table. */
+  public static String text(List<List<String>> rows) {
     List<Integer> widths = new ArrayList<>(Collections.nCopies(rows.getFirst().size(), 0));
     for (List<String> row : rows) {
       for (int i = 0; i < row.size(); i++) {

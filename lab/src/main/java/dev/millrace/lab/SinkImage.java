@@ -71,7 +71,7 @@ public final class SinkImage {
    *
    * @param key what the row is known by
    */
-  void putPlain(MongoNamespace namespace, String key, String json) {
+  public void putPlain(MongoNamespace namespace, String key, String json) {
     plain.add(namespace);
     BsonDocument document = PlainValue.parse(json);
     put(namespace, PlainValue.id(key, document.get("_id", BsonNull.VALUE)), Digest.of(document));

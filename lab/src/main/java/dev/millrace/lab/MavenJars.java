@@ -7,43 +7,48 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The jars that one of Kafka's servers consists of, fetched by Maven. Pinned by version, and by one
+ * The jars that a server or a plugin consists of, fetched by Maven. Pinned by version, and by one
  * hash over all of them.
  *
  * @param name begins the name of the folder
  * @param artifacts as {@code group:artifact:version}; Maven adds what they need
  * @param sha256 SHA-256 of the lines {@code NAME SHA256} of all jars, in the order of their names
  */
-record KafkaJars(String name, List<String> artifacts, String sha256) {
-  static final String VERSION = "4.4.0";
+public record MavenJars(String name, List<String> artifacts, String sha256) {
+  static final String KAFKA = "4.4.0";
 
   /** Some 45 MB; with a binding for the log, for which Kafka brings none. */
-  static final KafkaJars BROKER =
-      new KafkaJars(
+  static final MavenJars BROKER =
+      new MavenJars(
           "kafka",
-          List.of("org.apache.kafka:kafka_2.13:" + VERSION, "org.slf4j:slf4j-simple:1.7.36"),
+          List.of("org.apache.kafka:kafka_2.13:" + KAFKA, "org.slf4j:slf4j-simple:1.7.36"),
           "2dc289ad803b1278e1a75602559263b7b1c23da25af19f57cde1bc70e1b460d2");
 
   /** A worker of Kafka Connect; its binding is the one whose levels the worker can change. */
-  static final KafkaJars WORKER =
-      new KafkaJars(
+  static final MavenJars WORKER =
+      new MavenJars(
           "kafka-connect",
           List.of(
-              "org.apache.kafka:connect-runtime:" + VERSION,
+              "org.apache.kafka:connect-runtime:" + KAFKA,
               "org.apache.logging.log4j:log4j-slf4j-impl:2.25.5"),
           "39d02cd1f8d984851a0cb8021e7a375e872d138e54f4be8334548b4dfd601331");
 
   private static final String COPY =
       "org.apache.maven.plugins:maven-dependency-plugin:3.10.0:copy-dependencies";
 
+  private String version() {
+    return artifacts.getFirst().split(":")[2];
+  }
+
   Path folderIn(Path cache) {
-    return cache.resolve("%s-%s-%s".formatted(name, VERSION, sha256.substring(0, 12)));
+    return cache.resolve("%s-%s-%s".formatted(name, version(), sha256.substring(0, 12)));
   }
 
   /**
@@ -56,7 +61,7 @@ record KafkaJars(String name, List<String> artifacts, String sha256) {
     Path folder = folderIn(cache.folder());
     cache.locked(() -> {
       if (!Files.isDirectory(folder)) {
-        cache.say("fetching %s %s".formatted(name, VERSION));
+        cache.say("fetching %s %s".formatted(name, version()));
         Path work = Files.createTempDirectory(cache.folder(), ".fetch-");
         try {
           Files.move(download(maven, work), folder, StandardCopyOption.ATOMIC_MOVE);
@@ -84,11 +89,12 @@ record KafkaJars(String name, List<String> artifacts, String sha256) {
         </project>
         """
             .formatted(
-                name, artifacts.stream().map(KafkaJars::dependency).collect(Collectors.joining())));
+                name, artifacts.stream().map(MavenJars::dependency).collect(Collectors.joining())));
     Path jars = work.resolve("jars");
     Processes.Result result =
         Processes.run(
-            List.of(
+            withOptions(
+                work,
                 maven.toString(),
                 "-B",
                 "-q",
@@ -112,9 +118,26 @@ record KafkaJars(String name, List<String> artifacts, String sha256) {
       throw new ServerUnavailable(
           ServerUnavailable.WRONG_CHECKSUM,
           "The jars fetched for %s %s have SHA-256 %s together, but %s is expected. They were deleted. Find out why your Maven repository serves other files."
-              .formatted(name, VERSION, found, sha256));
+              .formatted(name, version(), found, sha256));
     }
     return jars;
+  }
+
+  /** Kafka's POMs declare no repositories. Those that others declare are blocked. */
+  private List<String> withOptions(Path work, String... command) throws IOException {
+    List<String> all = new ArrayList<>(List.of(command));
+    if (!artifacts.getFirst().startsWith("org.apache.kafka:")) {
+      Path settings =
+          Files.writeString(
+              work.resolve("settings.xml"),
+              """
+              <settings><mirrors><mirror>
+                <id>central-alone</id><mirrorOf>*,!central</mirrorOf><url>file:///dev/null</url><blocked>true</blocked>
+              </mirror></mirrors></settings>
+              """);
+      all.addAll(List.of("--global-settings", settings.toString()));
+    }
+    return all;
   }
 
   private static String dependency(String artifact) {
