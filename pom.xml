@@ -22,6 +22,7 @@
     <module>config</module>
     <module>targets/sql</module>
     <module>targets/crate</module>
+    <module>targets/iceberg</module>
     <module>targets/kafka</module>
     <module>targets/mongodb</module>
     <module>targets/nats</module>

@@ -36,6 +36,11 @@
     <!-- The demo accepts the same URLs as this target, and reports the same errors. -->
     <dependency>
       <groupId>dev.millrace</groupId>
+      <artifactId>millrace-target-iceberg</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>dev.millrace</groupId>
       <artifactId>millrace-target-postgres</artifactId>
       <version>${project.version}</version>
     </dependency>

@@ -8,6 +8,7 @@ import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoCollection;
 import com.mongodb.client.model.Filters;
 import com.mongodb.client.model.Updates;
+import dev.millrace.demo.targets.IcebergImage;
 import dev.millrace.lab.Comparison;
 import dev.millrace.lab.JetStreamImage;
 import dev.millrace.lab.Lab;
@@ -16,6 +17,7 @@ import dev.millrace.lab.MongoServers;
 import dev.millrace.lab.NatsClients;
 import dev.millrace.lab.NatsServer;
 import dev.millrace.lab.PostgresImage;
+import dev.millrace.lab.S3Server;
 import dev.millrace.lab.SinkImage;
 import dev.millrace.lab.SqliteImage;
 import dev.millrace.model.Namespace;
@@ -40,7 +42,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -77,7 +81,7 @@ class ShippedProgramTest {
     assertThat(TargetTypes.all())
         .extracting(TargetType::name)
         .containsExactlyInAnyOrder(
-            "crate", "kafka", "mongodb", "nats", "postgres", "sqlite", "stdout");
+            "crate", "iceberg", "kafka", "mongodb", "nats", "postgres", "sqlite", "stdout");
   }
 
   @Test
@@ -86,6 +90,24 @@ class ShippedProgramTest {
     assertReplicates(
         "{type: postgres, url: '%s'}".formatted(Lab.postgres().uri(database)),
         () -> PostgresImage.read(Lab.postgres().url(database), "public"));
+  }
+
+  @Test
+  void writesToIcebergInS3() throws IOException {
+    try (S3Server s3 = S3Server.start()) {
+      Map<String, String> catalog = new HashMap<>(s3.icebergProperties());
+      catalog.put("uri", "jdbc:sqlite:" + folder.resolve("catalog.db"));
+      String sink =
+          "{type: iceberg, warehouse: '%s', catalog: %s, commit_interval: 100ms, index_folder: index}"
+              .formatted(S3Server.BUCKET, new Document(catalog).toJson());
+      assertReplicates(
+          sink,
+          () -> {
+            try (IcebergImage lake = IcebergImage.inS3(S3Server.BUCKET, catalog)) {
+              return lake.read();
+            }
+          });
+    }
   }
 
   @Test

@@ -49,7 +49,7 @@ class DemoTest {
 
   /** For long by {@code ./bench/soak anything}. */
   @ParameterizedTest
-  @CsvSource({"nats, 2", "sqlite, 2", "postgres, 1", "mongodb, 1", "kafka, 1"})
+  @CsvSource({"nats, 2", "sqlite, 2", "postgres, 1", "mongodb, 1", "kafka, 1", "iceberg, 2"})
   void noDocumentIsMissingAfterRepeatedKills(String sink, String kills) {
     assertZeros(
         "--sink",

@@ -1,0 +1,174 @@
+package dev.millrace.targets.iceberg;
+
+import dev.millrace.settings.Secret;
+import dev.millrace.settings.Setting;
+import dev.millrace.settings.Settings;
+import dev.millrace.settings.Values;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Where the tables of a pipeline are.
+ *
+ * @param warehouse a {@code file://} or {@code s3://} location, or a name that a REST catalog knows
+ */
+record CatalogSettings(Connection connection, String warehouse, String namespace) {
+  private static final String SQLITE = "jdbc:sqlite:";
+  static final String FILE = "file://";
+
+  enum Kind {
+    JDBC,
+    REST
+  }
+
+  /**
+   * How to reach the catalog.
+   *
+   * @param properties for Iceberg's library; any of them can be a secret
+   */
+  record Connection(Kind kind, Secret uri, String name, Map<String, Secret> properties) {}
+
+  private static final Setting<Kind> KIND =
+      Setting.choice("type", "", Kind.class).orElse(Kind.JDBC);
+  private static final Connection DEFAULT =
+      new Connection(Kind.JDBC, new Secret(""), "millrace", Map.of());
+
+  private static final Setting<String> WAREHOUSE =
+      Setting.secret(
+          "warehouse",
+          "a folder, `s3://bucket/path`, or the name that a REST catalog expects. Required, except with some REST catalogs.",
+          text ->
+              Optional.of(text).filter(it -> !it.isBlank() && !it.matches("\\w+://[^/]*:.*@.*")),
+          "a folder, s3://bucket/path without a login, or the name of a warehouse");
+
+  private static final Setting<Connection> CATALOG =
+      Setting.section(
+              "catalog",
+              "`type` (`jdbc` or `rest`), `uri`, and [further properties](#catalogs-and-storage).",
+              CatalogSettings::connection)
+          .orElse(DEFAULT, "a SQLite file in the warehouse");
+
+  private static final Setting<String> NAMESPACE =
+      Setting.value(
+              "namespace",
+              "the namespace of the tables, created if missing. Dots separate levels.",
+              text -> Optional.of(text).filter(it -> it.matches("[\\w-]+(\\.[\\w-]+)*")),
+              "a name of letters, digits, _ and -, or several with dots between them")
+          .defaultsTo("the pipeline's name");
+
+  static final List<Setting<?>> SETTINGS = List.of(WAREHOUSE, CATALOG, NAMESPACE);
+
+  static CatalogSettings in(Settings settings, String pipeline) {
+    Connection connection = settings.get(CATALOG);
+    String warehouse =
+        settings.find(WAREHOUSE).map(it -> location(it, connection.kind())).orElse("");
+    if (connection.kind() == Kind.JDBC) {
+      if (!settings.has(WAREHOUSE) || !warehouse.matches("(?s)|(file|s3a?)://.+")) {
+        settings.fault(
+            WAREHOUSE,
+            warehouse.isEmpty() ? "nothing" : "another kind of storage",
+            "a folder such as ./lake, or s3://bucket/path");
+      } else if (connection.uri().reveal().isEmpty() && warehouse.startsWith("s3")) {
+        settings.fault(
+            CATALOG,
+            "no uri",
+            "a catalog for the warehouse in S3, such as {type: rest, uri: \"https://…\"}");
+      }
+    }
+    return new CatalogSettings(
+        connection, warehouse, settings.find(NAMESPACE).orElse(pipeline.replace('-', '_')));
+  }
+
+  /** Tables store absolute locations, so that readers find the files from any folder. */
+  private static String location(String text, Kind kind) {
+    boolean isFolder =
+        text.matches("(file:|[./]).*") || (kind == Kind.JDBC && !text.contains("://"));
+    return isFolder
+        ? Values.path(text.replaceFirst("^file:(//)?", ""))
+            .map(it -> FILE + it.toAbsolutePath().normalize())
+            .orElse(text)
+        : text.replaceFirst("/+$", "");
+  }
+
+  private static Connection connection(Settings section) {
+    Kind kind = section.get(KIND);
+    String expected =
+        kind == Kind.REST
+            ? "an https:// or http:// address without a login; set `token` or `credential` for that"
+            : "jdbc:postgresql://host/database or jdbc:sqlite:file; set `jdbc.user` and `jdbc.password` for the login";
+    String pattern =
+        kind == Kind.REST ? "https?://[^@?\\s]+" : "jdbc:(sqlite:[^?]+|postgresql://[^@]+)";
+    String uri =
+        section
+            .secret("uri", text -> Optional.of(text).filter(it -> it.matches(pattern)), expected)
+            .orElse("");
+    if (kind == Kind.REST && !section.has("uri")) {
+      section.fault("uri", "nothing", expected);
+    }
+    String name = section.value("name", Optional::of, "a name").orElse(DEFAULT.name());
+    Map<String, Secret> properties = new HashMap<>();
+    for (String key : section.keys()) {
+      if (!Set.of("type", "uri", "name").contains(key)) {
+        section
+            .secret(key, Optional::of, "a single value")
+            .ifPresent(value -> properties.put(key, new Secret(value)));
+      }
+    }
+    return new Connection(kind, new Secret(uri), name, Map.copyOf(properties));
+  }
+
+  /** May contain a password. */
+  String uri() {
+    String given = connection.uri().reveal();
+    return given.isEmpty() ? SQLITE + folder().orElseThrow().resolve("catalog.db") : given;
+  }
+
+  /** The warehouse, if it is on this machine. */
+  Optional<Path> folder() {
+    return pathAfter(FILE, warehouse);
+  }
+
+  /** The catalog, if it is a SQLite file. */
+  Optional<Path> catalogFile() {
+    return pathAfter(SQLITE, uri());
+  }
+
+  private static Optional<Path> pathAfter(String prefix, String text) {
+    return text.startsWith(prefix)
+        ? Optional.of(Path.of(text.substring(prefix.length())).toAbsolutePath())
+        : Optional.empty();
+  }
+
+  /** Names the place in messages. */
+  String describe() {
+    return "namespace %s of the Iceberg catalog %s"
+        .formatted(namespace, uri().replaceFirst("(?s)\\?.*", ""));
+  }
+
+  /** Removes secrets from a message of a library or a server. */
+  String redact(String message) {
+    List<String> secrets = new ArrayList<>();
+    if (uri().contains("?")) {
+      secrets.add(uri().substring(uri().indexOf('?') + 1));
+    }
+    connection
+        .properties()
+        .forEach((key, value) -> {
+          if (key.matches("(?i).*(token|credential|secret|password|key|key-id)|header\\..*")) {
+            secrets.add(value.reveal());
+            // A credential is a client's id and its secret.
+            secrets.add(value.reveal().substring(value.reveal().indexOf(':') + 1));
+          }
+        });
+    return secrets.stream()
+        .filter(it -> !it.isEmpty())
+        .sorted(Comparator.comparingInt(String::length).reversed())
+        .reduce(message, (text, secret) -> text.replace(secret, "***"));
+  }
+}

@@ -1,0 +1,152 @@
+package dev.millrace.targets.iceberg;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.apache.iceberg.ContentFile;
+import org.apache.iceberg.ExpireSnapshots;
+import org.apache.iceberg.ManifestContent;
+import org.apache.iceberg.ManifestFile;
+import org.apache.iceberg.ManifestFiles;
+import org.apache.iceberg.ReachableFileUtil;
+import org.apache.iceberg.Snapshot;
+import org.apache.iceberg.Table;
+import org.apache.iceberg.TableProperties;
+import org.apache.iceberg.io.CloseableIterable;
+import org.apache.iceberg.io.FileInfo;
+import org.apache.iceberg.io.SupportsBulkOperations;
+import org.apache.iceberg.io.SupportsPrefixOperations;
+import org.apache.iceberg.util.PropertyUtil;
+import org.apache.iceberg.util.SnapshotUtil;
+
+/**
+ * Expires Iceberg snapshots and removes orphan files. It deletes no file that any snapshot can
+ * reach.
+ */
+final class Cleanup {
+  /** A younger file can belong to a commit that is under way. */
+  static final Duration ORPHAN_AGE = Duration.ofDays(1);
+
+  private Cleanup() {}
+
+  /** Users forbid it if other tables share the files. */
+  static boolean isAllowed(Table table) {
+    return PropertyUtil.propertyAsBoolean(table.properties(), TableProperties.GC_ENABLED, true);
+  }
+
+  /** Whether Millrace chose the table's location, so that no other table uses it. */
+  static boolean hasOwnFolder(Table table) {
+    return table.location().endsWith("-" + TableLabel.ID.of(table));
+  }
+
+  /**
+   * Expires the snapshots that were replaced longer ago than this, in steps of a quarter of that
+   * time. Their own age does not count: a query may just have begun on an old snapshot.
+   */
+  static void expireIfDue(Table table, Instant now, Duration keep) {
+    Instant limit = now.minus(keep);
+    List<Long> newestFirst = new ArrayList<>();
+    SnapshotUtil.currentAncestors(table).forEach(it -> newestFirst.add(it.timestampMillis()));
+    List<Long> old = newestFirst.stream().filter(it -> it <= limit.toEpochMilli()).toList();
+    if (old.size() > 1
+        && old.get(old.size() - 2) <= limit.minus(keep.dividedBy(4)).toEpochMilli()) {
+      expire(table, old.getFirst(), 1);
+    }
+  }
+
+  /**
+   * Finds the unused files itself, because one Puffin file holds the vectors of many data files.
+   */
+  static void expire(Table table, long olderThanMillis, int retained) {
+    if (!isAllowed(table)) {
+      return;
+    }
+    List<Snapshot> expired = new ArrayList<>();
+    table.snapshots().forEach(expired::add);
+    table
+        .expireSnapshots()
+        .expireOlderThan(olderThanMillis)
+        .retainLast(retained)
+        .cleanupLevel(ExpireSnapshots.CleanupLevel.NONE)
+        .commit();
+    table.refresh();
+    expired.removeIf(it -> table.snapshot(it.snapshotId()) != null);
+    if (!expired.isEmpty()) {
+      Set<String> seen = new HashSet<>();
+      newFiles(table, table.snapshots(), seen);
+      delete(table, newFiles(table, expired, seen));
+    }
+  }
+
+  /** Deletes old files that Millrace wrote for this table and never committed. */
+  static void removeOrphans(Table table, Instant now) {
+    if (!isAllowed(table) || !(table.io() instanceof SupportsPrefixOperations storage)) {
+      return;
+    }
+    List<String> candidates = new ArrayList<>();
+    for (FileInfo file : storage.listPrefix(table.location() + "/")) {
+      if (file.createdAtMillis() < now.minus(ORPHAN_AGE).toEpochMilli()
+          && isOwn(table, file.location())) {
+        candidates.add(file.location());
+      }
+    }
+    if (!candidates.isEmpty()) {
+      table.refresh();
+      Set<String> used = new HashSet<>();
+      ReachableFileUtil.metadataFileLocations(table, false).forEach(it -> used.add(name(it)));
+      newFiles(table, table.snapshots(), used);
+      delete(table, candidates.stream().filter(it -> !used.contains(name(it))).toList());
+    }
+  }
+
+  private static boolean isOwn(Table table, String location) {
+    return name(location).contains(ParquetFiles.marker(table))
+        || (hasOwnFolder(table) && location.matches(".*/metadata/[^/]+\\.(avro|metadata\\.json)"));
+  }
+
+  /**
+   * Returns the locations of the snapshots' files whose names were not seen yet, and adds the
+   * names.
+   */
+  private static List<String> newFiles(
+      Table table, Iterable<Snapshot> snapshots, Set<String> seen) {
+    List<String> locations = new ArrayList<>();
+    Consumer<String> found =
+        location -> {
+          if (seen.add(name(location))) {
+            locations.add(location);
+          }
+        };
+    for (Snapshot snapshot : snapshots) {
+      found.accept(snapshot.manifestListLocation());
+      for (ManifestFile manifest : snapshot.allManifests(table.io())) {
+        if (!seen.contains(name(manifest.path()))) {
+          found.accept(manifest.path());
+          CloseableIterable<? extends ContentFile<?>> files =
+              manifest.content() == ManifestContent.DATA
+                  ? ManifestFiles.read(manifest, table.io(), table.specs())
+                  : ManifestFiles.readDeleteManifest(manifest, table.io(), table.specs());
+          Unchecked.forEach(files, file -> found.accept(file.location()));
+        }
+      }
+    }
+    return locations;
+  }
+
+  /** Files are compared by name, because programs spell one location in several ways. */
+  private static String name(String location) {
+    return location.substring(location.lastIndexOf('/') + 1);
+  }
+
+  private static void delete(Table table, List<String> locations) {
+    if (table.io() instanceof SupportsBulkOperations storage) {
+      storage.deleteFiles(locations);
+    } else {
+      locations.forEach(table.io()::deleteFile);
+    }
+  }
+}

@@ -1,0 +1,346 @@
+package dev.millrace.targets.iceberg;
+
+import dev.millrace.model.Namespace;
+import dev.millrace.sql.FieldColumn;
+import dev.millrace.table.Cell;
+import dev.millrace.table.Row;
+import java.lang.ref.SoftReference;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+import org.apache.iceberg.ContentFileParser;
+import org.apache.iceberg.Table;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The table of one collection, with its uncommitted changes. The first file or commit creates it.
+ */
+final class CollectionTable {
+  /**
+   * What the tables of a pipeline share.
+   *
+   * @param isOccupied whether another table of the pipeline has this name until the next commit
+   * @param needsSnapshot receives a collection whose older rows lack values, and the reason
+   */
+  record Context(
+      IcebergTarget target,
+      Lake lake,
+      SchemaEvolution schemas,
+      Warnings warnings,
+      LongAdder mismatches,
+      Predicate<String> isOccupied,
+      BiConsumer<Namespace, String> needsSnapshot) {}
+
+  private final Context context;
+  private final RowBuffer buffer;
+  private final DataFileSequence files = new DataFileSequence();
+  private Namespace collection;
+  private String id;
+  private String commit;
+  private String settings;
+  private List<String> privatePaths;
+
+  /** The name after the next commit. */
+  private String name;
+
+  /** The name in the catalog; null if the table does not exist yet. */
+  private @Nullable String storedName;
+
+  /** The metadata of hundreds of tables may not fit the heap. */
+  private SoftReference<Table> loaded = new SoftReference<>(null);
+
+  private boolean changed;
+  private boolean beginsSnapshot;
+  private String sweep = "";
+
+  /** Whether the next rows are the first of a table or of a snapshot, so that the sample counts. */
+  private boolean expectsFirstRows;
+
+  CollectionTable(Context context, Contents.Entry entry) {
+    this.context = context;
+    this.buffer = new RowBuffer(context.target().tables().softDeletes());
+    this.collection = entry.collection();
+    this.id = entry.id();
+    this.commit = entry.commit();
+    this.settings = entry.settings();
+    this.privatePaths = entry.privatePaths();
+    this.name = entry.name();
+    this.storedName = entry.name();
+  }
+
+  static CollectionTable planned(Context context, Namespace collection, String name) {
+    CollectionTable table =
+        new CollectionTable(
+            context,
+            new Contents.Entry(
+                collection,
+                name,
+                IcebergNames.randomId(),
+                "",
+                context.target().rowSettings(collection),
+                List.of()));
+    table.storedName = null;
+    table.privatePaths = table.configuredPrivatePaths();
+    table.changed = true;
+    return table;
+  }
+
+  Namespace collection() {
+    return collection;
+  }
+
+  String id() {
+    return id;
+  }
+
+  String name() {
+    return name;
+  }
+
+  /** The table under its name in the catalog; empty if it does not exist yet. */
+  Optional<Contents.Entry> stored() {
+    return Optional.ofNullable(storedName).map(this::entry);
+  }
+
+  private Contents.Entry entry(String tableName) {
+    return new Contents.Entry(collection, tableName, id, commit, settings, privatePaths);
+  }
+
+  boolean isChanged() {
+    return changed;
+  }
+
+  boolean beginsSnapshot() {
+    return beginsSnapshot;
+  }
+
+  long bufferedBytes() {
+    return buffer.rowBytes();
+  }
+
+  DataFileSequence files() {
+    return files;
+  }
+
+  void put(String key, Row.Put row) {
+    buffer.put(key, row);
+    changed = true;
+  }
+
+  void delete(String key, String version) {
+    buffer.delete(key, version);
+    changed = true;
+  }
+
+  void rename(Namespace to, String nextName) {
+    collection = to;
+    name = nextName;
+    changed = true;
+  }
+
+  /** Accepts the table as it is, or its absence, because the snapshot replaces all rows. */
+  void beginSnapshot() {
+    Optional<Table> table = stored().flatMap(it -> context.lake().find(it.name(), id));
+    if (table.isPresent()) {
+      context.schemas().dropOutdatedColumns(table.get(), collection);
+    } else if (storedName != null) {
+      discard();
+      storedName = null;
+      id = IcebergNames.randomId();
+    }
+    loaded.clear();
+    commit = table.map(TableLabel.COMMIT::of).orElse("");
+    settings = context.target().rowSettings(collection);
+    beginsSnapshot = true;
+    expectsFirstRows = true;
+    changed = true;
+  }
+
+  /** Deletes the rows that are older than this version. */
+  void sweep(String version) {
+    sweep = version.compareTo(sweep) > 0 ? version : sweep;
+    privatePaths = configuredPrivatePaths();
+    changed = true;
+  }
+
+  private List<String> configuredPrivatePaths() {
+    return context.target().tables().columns().declared().privatePaths(collection);
+  }
+
+  /** Whether some rows are from before a field became private. */
+  boolean hasClearValues() {
+    return !privatePaths.containsAll(configuredPrivatePaths());
+  }
+
+  /** Reports if the rows were written with other settings than the collection has. */
+  void reviewSettings() {
+    if (!settings.equals(context.target().rowSettings(collection))) {
+      context.needsSnapshot().accept(collection, "its rows were written with other settings");
+    }
+    if (hasClearValues()) {
+      context
+          .warnings()
+          .warn(
+              "MR-ICEBERG-PRIVATE",
+              "table %s has clear values of private fields until a snapshot of %s completes and `keep_snapshots` has passed. Rows that `soft_deletes` or `on_drop: keep` has kept have them until you delete these rows"
+                  .formatted(name, collection));
+    }
+  }
+
+  /** Writes the buffered rows to data files. The last file stays open. */
+  void flush() {
+    Map<String, Row.Put> rows = buffer.takeRows();
+    if (rows.isEmpty()) {
+      return;
+    }
+    Table table = table();
+    addColumns(table, rows);
+    context.schemas().partition(table, collection);
+    RowFormat format = new RowFormat(table);
+    files.write(
+        table,
+        format,
+        rows.entrySet().stream().map(it -> format.record(it.getKey(), it.getValue())).toList());
+    reportEmptyColumns(format);
+  }
+
+  private void addColumns(Table table, Map<String, Row.Put> rows) {
+    Map<String, List<Cell>> cells = LinkedHashMap.newLinkedHashMap(rows.size());
+    rows.forEach((key, row) -> cells.put(key, row.fields().cells()));
+    RowFormat format = new RowFormat(table);
+    boolean isEmpty =
+        format.columns().isEmpty()
+            && table.properties().getOrDefault(TableLabel.CHECKSUM.key(), "0").equals("0")
+            && files.isEmpty();
+    SchemaEvolution.Plan plan =
+        context
+            .schemas()
+            .plan(
+                collection,
+                name,
+                format.columns().stream().map(format::describe).toList(),
+                SchemaEvolution.takenNames(table),
+                cells,
+                expectsFirstRows || isEmpty);
+    expectsFirstRows = false;
+    if (!plan.choice().isEmpty()) {
+      context.schemas().apply(table, collection, plan);
+    }
+    if (plan.choice().needsSnapshot()
+        || (!beginsSnapshot && !TableLabel.UNFILLED.of(table).isEmpty())) {
+      context.needsSnapshot().accept(collection, "a flattened object is a map");
+    }
+  }
+
+  private void reportEmptyColumns(RowFormat format) {
+    context.mismatches().add(format.values().mismatches());
+    for (FieldColumn column : format.values().takeMismatched()) {
+      context
+          .warnings()
+          .warn(
+              "MR-ICEBERG-MISMATCH",
+              "column %s of table %s is NULL in the rows that list its field in `_mismatches`, because type %s cannot hold their values. `document` has them. To change the column, set `types` in `sink.collections`, or `numbers` in `sink.layout`"
+                  .formatted(column.name(), name, format.schema().findType(column.name())));
+    }
+    for (RowFormat.Column column : format.columns()) {
+      if (!format.exists(column)) {
+        context
+            .warnings()
+            .warn(
+                "MR-ICEBERG-COLUMNS",
+                "field %s is only in `document` of table %s, because another program dropped its column. Run `millrace snapshot` to restore it, or list the field in `exclude`"
+                    .formatted(column.field(), name));
+      }
+    }
+  }
+
+  private Table table() {
+    Table table = loaded.get();
+    if (table == null) {
+      table =
+          storedName == null
+              ? create()
+              : context.lake().find(storedName, id).orElseThrow(() -> TableException.missing(name));
+      context.schemas().addDeletedAt(table);
+      loaded = new SoftReference<>(table);
+    }
+    return table;
+  }
+
+  private Table create() {
+    Lake lake = context.lake();
+    String free = context.isOccupied().test(name) ? IcebergNames.temporary(id) : name;
+    Table table =
+        lake.find(free)
+            .map(it -> takeOver(free, it))
+            .orElseGet(() ->
+                lake.create(
+                    free, id, RowFormat.OWN_COLUMNS, context.target().lake().formatVersion()));
+    storedName = free;
+    return table;
+  }
+
+  /** Uses the empty table that an earlier start has created, if this one could not drop it. */
+  private Table takeOver(String tableName, Table table) {
+    boolean isOwn = context.lake().isOwn(tableName, table);
+    if (isOwn && TableLabel.COLLECTION.of(table).equals(collection.toString())) {
+      throw IcebergFailures.retry(
+          "the pipeline's state does not list its table %s; the next start takes it back"
+              .formatted(tableName));
+    }
+    if (!isOwn || table.currentSnapshot() != null) {
+      throw TableException.foreign(tableName);
+    }
+    id = TableLabel.ID.of(table);
+    context.schemas().dropOutdatedColumns(table, collection);
+    return table;
+  }
+
+  /** Completes the data files, and returns the table's part of a commit. */
+  PendingCommit.TableChange prepare(String commitId) {
+    flush();
+    Table table = table();
+    List<String> written =
+        files.finish().stream()
+            .map(it -> ContentFileParser.toJson(it, table.specs().get(it.specId())))
+            .toList();
+    String previous = commit;
+    commit = commitId;
+    PendingCommit.TableChange change =
+        new PendingCommit.TableChange(
+            entry(name),
+            previous,
+            beginsSnapshot,
+            context.target().tables().softDeletes(),
+            written,
+            buffer.takeDeletes(),
+            sweep);
+    discard();
+    return change;
+  }
+
+  /** The table as the next commit leaves it; empty if it could not be created. */
+  Optional<Contents.Entry> next() {
+    return stored().map(it -> entry(name));
+  }
+
+  /** Continues after a commit that had the expected result. */
+  void committed() {
+    storedName = name;
+  }
+
+  /** Forgets the uncommitted changes of rows. */
+  void discard() {
+    buffer.takeRows();
+    buffer.takeDeletes();
+    files.close();
+    loaded.clear();
+    sweep = "";
+    beginsSnapshot = false;
+    changed = false;
+  }
+}

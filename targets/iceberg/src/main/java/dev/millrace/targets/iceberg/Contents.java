@@ -1,0 +1,115 @@
+package dev.millrace.targets.iceberg;
+
+import dev.millrace.deadletters.DeadLetter;
+import dev.millrace.deadletters.DeadLetterId;
+import dev.millrace.model.CollectionCopy;
+import dev.millrace.model.CommitPoint;
+import dev.millrace.model.CopyState;
+import dev.millrace.model.Namespace;
+import dev.millrace.table.DocumentKey;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** What a pipeline's tables hold as of one commit, and what they lack. */
+record Contents(
+    List<Entry> tables,
+    List<Suspended> suspended,
+    List<Rejected> deadLetters,
+    @Nullable CommitPoint commitPoint) {
+  static final Contents EMPTY = new Contents(List.of(), List.of(), List.of(), null);
+
+  /**
+   * The table of one collection.
+   *
+   * @param id its {@link TableLabel#ID}
+   * @param commit the {@link TableLabel#COMMIT} that it must have
+   * @param settings the {@link IcebergTarget#rowSettings} at the start of its last snapshot
+   * @param privatePaths the fields that are private in all its current rows
+   */
+  record Entry(
+      Namespace collection,
+      String name,
+      String id,
+      String commit,
+      String settings,
+      List<String> privatePaths) {}
+
+  /** A collection whose changes are left out since this cluster time. */
+  record Suspended(Namespace collection, String reason, long time) {}
+
+  /** A dead letter. It has no document, because Iceberg accepts each one that is valid BSON. */
+  record Rejected(Namespace collection, String id, String version, String code, String reason) {
+    static Rejected of(DeadLetter it) {
+      return new Rejected(it.namespace(), it.id(), it.version(), it.code(), it.reason());
+    }
+
+    DeadLetterId address() {
+      return new DeadLetterId(collection, id);
+    }
+
+    DeadLetter toDeadLetter() {
+      return DeadLetter.ofRow(address(), DocumentKey.of(id, null), version, code, reason, null);
+    }
+  }
+
+  Optional<Entry> table(Namespace collection) {
+    return tables.stream().filter(it -> it.collection().equals(collection)).findFirst();
+  }
+
+  Set<Namespace> suspendedCollections() {
+    return suspended.stream().map(Suspended::collection).collect(Collectors.toSet());
+  }
+
+  Contents withTable(Namespace collection, Optional<Entry> table) {
+    return new Contents(
+        Stream.concat(
+                tables.stream().filter(it -> !it.collection().equals(collection)), table.stream())
+            .toList(),
+        suspended,
+        deadLetters,
+        commitPoint);
+  }
+
+  Contents with(Suspended added) {
+    return new Contents(
+        tables,
+        Stream.concat(
+                suspended.stream().filter(it -> !it.collection().equals(added.collection())),
+                Stream.of(added))
+            .toList(),
+        deadLetters,
+        commitPoint);
+  }
+
+  Contents without(Set<Rejected> discarded) {
+    return new Contents(
+        tables,
+        suspended,
+        deadLetters.stream().filter(it -> !discarded.contains(it)).toList(),
+        commitPoint);
+  }
+
+  /**
+   * Withdraws the commit point if a collection is incomplete, which the engine may report later.
+   */
+  Contents checkedAgainst(CopyState snapshots) {
+    boolean isIncomplete =
+        snapshots.isMissingAny(suspendedCollections())
+            || snapshots.collections().values().stream().anyMatch(CollectionCopy::isPending);
+    return commitPoint == null || !commitPoint.consistent() || !isIncomplete
+        ? this
+        : new Contents(
+            tables,
+            suspended,
+            deadLetters,
+            new CommitPoint(
+                commitPoint.time(),
+                false,
+                "a collection needs a snapshot",
+                commitPoint.excluded()));
+  }
+}

@@ -1,0 +1,129 @@
+package dev.millrace.targets.iceberg;
+
+import dev.millrace.json.CanonicalKey;
+import dev.millrace.model.Change;
+import dev.millrace.model.Finding;
+import dev.millrace.model.MillraceException;
+import dev.millrace.model.Namespace;
+import dev.millrace.targets.Trial;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.StringJoiner;
+import java.util.stream.Collectors;
+import org.apache.iceberg.Table;
+
+/**
+ * Tests catalog, storage and table names for {@code millrace check}. It removes what it creates.
+ */
+final class IcebergCheck {
+  private IcebergCheck() {}
+
+  static List<Finding> run(IcebergTarget target, Trial trial) {
+    List<Finding> findings = new ArrayList<>();
+    unwritable(target.lake().indexFolder(), "MR-ICEBERG-INDEX", "index_folder")
+        .ifPresent(findings::add);
+    target
+        .catalog()
+        .folder()
+        .flatMap(it -> unwritable(it, "MR-ICEBERG-ACCESS", "warehouse"))
+        .ifPresent(findings::add);
+    if (!findings.isEmpty()) {
+      return findings;
+    }
+    try (Lake lake = new Lake(target.catalog(), trial.pipeline())) {
+      findings.add(lake.call(() -> tryWriting(target, lake)));
+      findings.addAll(lake.call(() -> newTables(target, lake, trial.documents())));
+    } catch (MillraceException e) {
+      findings.add(Finding.fault(e.failure()));
+    }
+    return findings;
+  }
+
+  private static Optional<Finding> unwritable(Path folder, String code, String setting) {
+    Path existing = folder.toAbsolutePath();
+    while (!Files.exists(existing)) {
+      existing = Objects.requireNonNull(existing.getParent());
+    }
+    return Files.isDirectory(existing) && Files.isWritable(existing)
+        ? Optional.empty()
+        : Optional.of(
+            Finding.fault(
+                code,
+                "Millrace cannot write to the folder %s. Give its user access, or set another `sink.%s`"
+                    .formatted(folder, setting)));
+  }
+
+  private static Finding tryWriting(IcebergTarget target, Lake lake) {
+    if (lake.isUncreated() && target.catalog().folder().isPresent()) {
+      return Finding.ok("the first start creates " + target.catalog().describe());
+    }
+    boolean hadNamespace = lake.hasNamespace();
+    String id = IcebergNames.randomId();
+    String name = IcebergNames.OWN + "check_" + id;
+    Table table = lake.create(name, id, RowFormat.OWN_COLUMNS, target.lake().formatVersion());
+    try {
+      // A REST catalog writes the first file itself. This commit needs Millrace's own access.
+      table.newAppend().commit();
+      Snapshots.files(table);
+    } finally {
+      lake.drop(name, id);
+      if (!hadNamespace && lake.tableNames().isEmpty()) {
+        lake.dropEmptyNamespace();
+      }
+    }
+    return Finding.ok(
+        "Millrace can create, write and drop tables of format version %d in %s"
+            .formatted(target.lake().formatVersion(), target.catalog().describe()));
+  }
+
+  private static List<Finding> newTables(
+      IcebergTarget target, Lake lake, List<Change.Read> documents) {
+    Contents contents = LakeState.in(lake).read().contents();
+    Set<String> taken =
+        contents.tables().stream()
+            .map(Contents.Entry::name)
+            .collect(Collectors.toCollection(HashSet::new));
+    SchemaEvolution schemas = new SchemaEvolution(target, new Warnings());
+    List<Finding> findings = new ArrayList<>();
+    contents
+        .suspended()
+        .forEach(it ->
+            findings.add(
+                Finding.warning(
+                    TableException.CODE,
+                    "collection %s is suspended: %s".formatted(it.collection(), it.reason()))));
+    for (Change.Read document : documents) {
+      Namespace collection = document.namespace();
+      if (contents.table(collection).isPresent()) {
+        continue;
+      }
+      String name = IcebergNames.table(target.tables().name(), collection, taken::contains);
+      taken.add(name);
+      if (lake.find(name).filter(it -> !lake.isOwn(name, it)).isPresent()) {
+        findings.add(Finding.fault(lake.failures().of(TableException.foreign(name)).failure()));
+        continue;
+      }
+      StringJoiner columns = new StringJoiner(", ").add("id (string)");
+      schemas
+          .plan(
+              collection,
+              name,
+              List.of(),
+              Set.of(),
+              Map.of(
+                  CanonicalKey.of(document.id()), schemas.cells(collection, document.document())),
+              true)
+          .types()
+          .forEach((column, type) -> columns.add("%s (%s)".formatted(column, type)));
+      findings.add(Finding.ok("table %s will get columns: %s".formatted(name, columns)));
+    }
+    return findings;
+  }
+}

@@ -1,0 +1,87 @@
+package dev.millrace.targets.iceberg;
+
+import dev.millrace.checkpoint.AuditStore;
+import dev.millrace.checkpoint.CheckpointStore;
+import dev.millrace.model.Checkpoint;
+import dev.millrace.model.Namespace;
+import dev.millrace.model.Term;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import org.bson.BsonTimestamp;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The term and the checkpoint in the state table, which the pipeline's sink writes too. */
+final class IcebergCheckpointStore implements CheckpointStore, AuditStore {
+  private static final Logger LOG = LoggerFactory.getLogger(IcebergCheckpointStore.class);
+
+  private final Lake lake;
+  private final ValueTable<LakeState> state;
+  private final AuditTable audit;
+
+  IcebergCheckpointStore(Lake lake) {
+    this.lake = lake;
+    this.state = LakeState.in(lake);
+    this.audit = new AuditTable(lake);
+  }
+
+  private LakeState update(UnaryOperator<LakeState> change) {
+    return lake.call(() -> state.update(change));
+  }
+
+  @Override
+  public Begun begin(Owner owner) {
+    LakeState begun = update(it -> it.ownedBy(it.term() + 1, owner));
+    return new Begun(new Term(begun.term()), begun.parsedCheckpoint());
+  }
+
+  @Override
+  public Begun resume(Term term) {
+    return new Begun(term, lake.call(state::read).requireTerm(term).parsedCheckpoint());
+  }
+
+  @Override
+  public Optional<BsonTimestamp> save(Checkpoint checkpoint) {
+    update(it -> it.requireTerm(checkpoint.term()).advancedTo(checkpoint));
+    return Optional.empty();
+  }
+
+  @Override
+  public Optional<Stored> read() {
+    return Optional.of(lake.call(state::read))
+        .filter(it -> it.term() > 0)
+        .map(it ->
+            new Stored(
+                new Term(it.term()), it.parsedCheckpoint(), Optional.ofNullable(it.owner())));
+  }
+
+  @Override
+  public void release(Term term) {
+    update(it -> it.term() == term.number() ? it.ownedBy(it.term(), null) : it);
+  }
+
+  @Override
+  public Map<Namespace, String> readAudit() {
+    return lake.call(audit::read);
+  }
+
+  @Override
+  public void saveAudit(Term term, Namespace collection, @Nullable String text) {
+    lake.call(() -> {
+      state.read().requireTerm(term);
+      audit.put(collection, text);
+      return true;
+    });
+  }
+
+  @Override
+  public void close() {
+    try (lake) {
+      audit.flush();
+    } catch (RuntimeException e) {
+      LOG.debug("the audit will repeat its last ranges: {}", lake.failures().reason(e));
+    }
+  }
+}

@@ -1,0 +1,84 @@
+package dev.millrace.targets.iceberg;
+
+import dev.millrace.codes.Code;
+import dev.millrace.codes.CodeSection;
+import dev.millrace.codes.Reaction;
+import java.util.List;
+
+/** The codes of Apache Iceberg as a target. */
+public final class IcebergCodes implements CodeSection {
+  @Override
+  public String title() {
+    return "Apache Iceberg";
+  }
+
+  @Override
+  public List<Code> codes() {
+    return List.of(
+        new Code(
+            "MR-ICEBERG-UNAVAILABLE",
+            Reaction.RETRIES,
+            "The catalog or the storage failed, or the result of a commit is unknown.",
+            "Nothing, unless it lasts. Then fix the cause in the message."),
+        new Code(
+            "MR-ICEBERG-ACCESS",
+            Reaction.STOPS_AT_FIRST_START,
+            "The catalog or the storage refuses the login or the request, or the bucket does not exist.",
+            "Correct `sink.warehouse` or the credentials in `sink.catalog`, or grant the permission."),
+        new Code(
+            "MR-ICEBERG-INDEX",
+            Reaction.RETRIES,
+            "The local index of rows cannot be used. Millrace rebuilds a damaged one.",
+            "Free disk space, or set `sink.index_folder` to a writable folder."),
+        new Code(
+            "MR-ICEBERG-TABLE",
+            Reaction.SNAPSHOTS,
+            "A table rejects writes or is not Millrace's; or another program dropped it, changed its rows or rolled it back. Its collection is suspended until a new snapshot begins.",
+            "Follow the message. If you drop a damaged table, Millrace creates and fills it again."),
+        new Code(
+            "MR-ICEBERG-CHANGED",
+            Reaction.CONTINUES,
+            "Another program changed the rows of a table. Millrace takes no snapshot, because that would delete the rows that the settings keep.",
+            "Run `millrace verify --repair`."),
+        new Code(
+            "MR-ICEBERG-LETTERS",
+            Reaction.STOPS,
+            "The pipeline has more than 10,000 dead letters.",
+            "Correct the documents in MongoDB, and run `millrace deadletters discard` and `millrace restart`."),
+        new Code(
+            "MR-ICEBERG-MISMATCH",
+            Reaction.CONTINUES,
+            "A column is NULL in some rows, because it cannot hold their values exactly. `document` has the values.",
+            "Set another type: `types` in `sink.collections`, or `numbers` in `sink.layout`."),
+        new Code(
+            "MR-ICEBERG-COLUMNS",
+            Reaction.CONTINUES,
+            "Older rows lack values, because the settings changed or a column was dropped.",
+            "If `millrace status` shows no new snapshot, run `millrace snapshot`."),
+        new Code(
+            "MR-ICEBERG-FIELDS",
+            Reaction.CONTINUES,
+            "Some fields get no columns: there are too many, or their names are too long.",
+            "Read them from `document`, or raise `max_columns`."),
+        new Code(
+            "MR-ICEBERG-JOIN",
+            Reaction.CONTINUES,
+            "A join with `id` misses rows, such as those whose `_id` is text of digits.",
+            "Run `millrace snapshot`, and join by the column that the message names."),
+        new Code(
+            "MR-ICEBERG-PARTITION",
+            Reaction.CONTINUES,
+            "A table has no column that suits `partition_by`. Millrace keeps its present partitioning.",
+            "Correct `partition_by` in `sink.layout`. It names columns, not fields."),
+        new Code(
+            "MR-ICEBERG-PRIVATE",
+            Reaction.CONTINUES,
+            "A table has files from before a field became private.",
+            "Let a snapshot complete, and wait for `keep_snapshots`. Delete the rows that `soft_deletes` or `on_drop: keep` has kept."),
+        new Code(
+            "MR-ICEBERG-MAINTENANCE",
+            Reaction.CONTINUES,
+            "Compaction or the removal of unused files failed. Millrace tries again.",
+            "Allow Millrace to list and delete files, or set `maintenance: false` if the catalog maintains the tables."));
+  }
+}

@@ -1,0 +1,80 @@
+package dev.millrace.targets.iceberg;
+
+import dev.millrace.deadletters.DeadLetter;
+import dev.millrace.deadletters.DeadLetterFilter;
+import dev.millrace.deadletters.DeadLetterId;
+import dev.millrace.deadletters.DeadLetterStore;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Lists and discards the dead letters in a pipeline's state table. */
+final class IcebergDeadLetterStore implements DeadLetterStore {
+  private static final Comparator<DeadLetterId> ORDER =
+      Comparator.comparing(DeadLetterId::namespace).thenComparing(DeadLetterId::id);
+
+  private final Lake lake;
+  private final ValueTable<LakeState> state;
+
+  IcebergDeadLetterStore(Lake lake) {
+    this.lake = lake;
+    this.state = LakeState.in(lake);
+  }
+
+  private Stream<DeadLetter> all() {
+    return lake.call(state::read).contents().deadLetters().stream()
+        .map(Contents.Rejected::toDeadLetter)
+        .sorted(Comparator.comparing(DeadLetter::address, ORDER));
+  }
+
+  @Override
+  public long count(DeadLetterFilter which) {
+    return all().filter(it -> which.has(it.address())).count();
+  }
+
+  @Override
+  public List<DeadLetter> page(DeadLetterFilter which, Optional<DeadLetterId> after, int limit) {
+    return all()
+        .filter(it ->
+            which.has(it.address())
+                && (after.isEmpty() || ORDER.compare(it.address(), after.get()) > 0))
+        .limit(limit)
+        .toList();
+  }
+
+  @Override
+  public List<DeadLetter> newest(int limit) {
+    return all().sorted(Comparator.comparing(DeadLetter::version).reversed()).limit(limit).toList();
+  }
+
+  @Override
+  public Optional<DeadLetter> find(DeadLetterId address) {
+    return all().filter(it -> it.address().equals(address)).findFirst();
+  }
+
+  @Override
+  public int discard(List<DeadLetter> letters) {
+    Set<Contents.Rejected> discarded =
+        letters.stream().map(Contents.Rejected::of).collect(Collectors.toSet());
+    AtomicInteger before = new AtomicInteger();
+    LakeState after =
+        lake.call(() ->
+            state.update(it -> {
+              before.set(it.contents().deadLetters().size());
+              PendingCommit pending = it.pending();
+              return it.with(
+                  it.contents().without(discarded),
+                  pending == null ? null : pending.without(discarded));
+            }));
+    return before.get() - after.contents().deadLetters().size();
+  }
+
+  @Override
+  public void close() {
+    lake.close();
+  }
+}

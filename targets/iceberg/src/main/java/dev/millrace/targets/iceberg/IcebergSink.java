@@ -1,0 +1,200 @@
+package dev.millrace.targets.iceberg;
+
+import dev.millrace.json.JsonBuffer;
+import dev.millrace.model.Checkpoint;
+import dev.millrace.model.Failure;
+import dev.millrace.model.MillraceException;
+import dev.millrace.model.Namespace;
+import dev.millrace.model.Term;
+import dev.millrace.sink.BufferingSink;
+import dev.millrace.sink.Parcel;
+import dev.millrace.sink.SuspendingSink;
+import dev.millrace.sink.TableSink;
+import dev.millrace.sink.WrittenBeside;
+import dev.millrace.table.TableParcel;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Future;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs a {@link LakeWriter} on a thread of its own: batches, commits and maintenance take turns. It
+ * asks for no retries of dead letters, because invalid BSON stays invalid until it changes.
+ */
+final class IcebergSink implements BufferingSink, TableSink, SuspendingSink {
+  /** Usually enough to unlock the index, which spares the next start from building another one. */
+  private static final Duration CLOSE_WITHIN = Duration.ofSeconds(2);
+
+  private final IcebergTarget target;
+  private final Lake lake;
+  private final LakeWriter writer;
+  private final TableParcel.Form form;
+  private final JsonBuffer json = new JsonBuffer();
+  private final BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
+  private final Queue<Future<?>> unfinished = new ConcurrentLinkedQueue<>();
+  private final Thread thread;
+  private volatile boolean closed;
+  private volatile boolean hasSentBatch;
+
+  /** After an error, the writer's state is undefined until the next fence. */
+  private volatile @Nullable MillraceException failure;
+
+  IcebergSink(IcebergTarget target, String pipeline, InstantSource clock) {
+    this.target = target;
+    this.lake = new Lake(target.catalog(), pipeline);
+    this.writer = new LakeWriter(target, lake, clock);
+    this.form = target.form();
+    this.thread =
+        Thread.ofPlatform().daemon().name("millrace-" + pipeline + "-iceberg").start(this::run);
+  }
+
+  private void run() {
+    try (lake;
+        writer) {
+      while (!closed) {
+        Runnable task =
+            tasks.poll(Math.max(1_000, commitInterval().toMillis()), TimeUnit.MILLISECONDS);
+        if (task != null) {
+          task.run();
+        } else {
+          maintain();
+        }
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } finally {
+      cancelAll();
+    }
+  }
+
+  private <T> Future<T> submit(Supplier<T> work) {
+    CompletableFuture<T> result = new CompletableFuture<>();
+    unfinished.add(result);
+    tasks.add(() -> {
+      try {
+        MillraceException earlier = failure;
+        if (earlier != null) {
+          throw earlier;
+        }
+        result.complete(lake.call(work));
+      } catch (MillraceException e) {
+        failure = e;
+        result.completeExceptionally(e);
+      } catch (LinkageError e) {
+        // A catalog property can name a class whose library is not shipped.
+        failure = Failure.fault(e);
+        result.completeExceptionally(failure);
+      }
+      unfinished.removeIf(Future::isDone);
+    });
+    if (closed) {
+      cancelAll();
+    }
+    return result;
+  }
+
+  private static <T> T resultOf(Future<T> result) {
+    return WrittenBeside.await(
+        result, "Iceberg", e -> IcebergFailures.retry("the connection to Iceberg was closed"));
+  }
+
+  /** Queues a turn of maintenance. The next batch reports its error. */
+  Future<Boolean> maintain() {
+    return submit(() -> {
+      writer.maintain();
+      return true;
+    });
+  }
+
+  @Override
+  public Optional<Checkpoint> fence(Term term, Optional<Checkpoint> stored) {
+    tasks.add(() -> failure = null);
+    return resultOf(submit(() -> writer.fence(term, stored)));
+  }
+
+  @Override
+  public Parcel newParcel() {
+    return new TableParcel(
+        form,
+        json,
+        (steps, through) -> {
+          hasSentBatch = true;
+          Future<Checkpoint> written =
+              submit(() -> {
+                writer.write(steps, through);
+                return through;
+              });
+          return () -> resultOf(written);
+        });
+  }
+
+  @Override
+  public Checkpoint commit() {
+    Checkpoint committed = resultOf(submit(writer::commit));
+    maintain();
+    return committed;
+  }
+
+  @Override
+  public Duration commitInterval() {
+    return target.lake().commitInterval();
+  }
+
+  @Override
+  public boolean needsCommit() {
+    return writer.needsCommit();
+  }
+
+  /** The first batch makes the writer compare the tables with the settings. */
+  @Override
+  public boolean needsParcel() {
+    return !hasSentBatch || writer.needsCommit() || failure != null;
+  }
+
+  @Override
+  public Set<Namespace> collections() {
+    return resultOf(submit(writer::collections));
+  }
+
+  @Override
+  public Map<Namespace, String> suspended() {
+    return writer.suspended();
+  }
+
+  @Override
+  public long deadLetters() {
+    return writer.deadLetters();
+  }
+
+  @Override
+  public long mismatches() {
+    return writer.mismatches();
+  }
+
+  private void cancelAll() {
+    closed = true;
+    unfinished.forEach(it -> it.cancel(false));
+  }
+
+  @Override
+  public void close() {
+    cancelAll();
+    thread.interrupt();
+    target.tables().columns().declared().close();
+    try {
+      thread.join(CLOSE_WITHIN);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

@@ -1,0 +1,241 @@
+package dev.millrace.targets.iceberg;
+
+import dev.millrace.json.JsonBuffer;
+import dev.millrace.json.JsonMode;
+import dev.millrace.json.MalformedBsonException;
+import dev.millrace.model.Namespace;
+import dev.millrace.model.RawValue;
+import dev.millrace.table.CellReader;
+import dev.millrace.table.Row;
+import dev.millrace.table.RowFields;
+import dev.millrace.table.RowVersion;
+import dev.millrace.table.TableParcel;
+import dev.millrace.table.TableView;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.iceberg.DeleteFile;
+import org.apache.iceberg.FileScanTask;
+import org.apache.iceberg.Table;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the tables for {@code verify} and the audit. Parquet cannot read single rows cheaply, so an
+ * index of its own keeps a hash of each whole row. It reads each data file once, and later only the
+ * rows that seem to differ.
+ */
+final class IcebergTableView implements TableView {
+  private final IcebergTarget target;
+  private final Lake lake;
+  private final ValueTable<LakeState> state;
+  private final IndexFile indexFile;
+  private final TableParcel.Form form;
+  private final JsonBuffer json = new JsonBuffer();
+
+  /** The columns that documents are converted to: those of the last read of their table. */
+  private final Map<Namespace, Optional<RowFormat>> formats = new HashMap<>();
+
+  private final Set<String> checkedTables = new HashSet<>();
+
+  private record Opened(Table table, RowFormat format, RowIndex index) {}
+
+  IcebergTableView(IcebergTarget target, String pipeline) {
+    this.target = target;
+    this.lake = new Lake(target.catalog(), pipeline);
+    this.state = LakeState.in(lake);
+    this.indexFile = new IndexFile(target.indexFolder(pipeline), "verify");
+    this.form = target.form();
+  }
+
+  private Contents contents() {
+    return lake.call(state::read).contents();
+  }
+
+  private Optional<Table> table(Namespace collection) {
+    return contents().table(collection).flatMap(it -> lake.find(it.name(), it.id()));
+  }
+
+  /** Runs a query on the current snapshot; empty if the collection has no table. */
+  private <T> Optional<T> query(Namespace collection, Function<Opened, T> query) {
+    return lake.call(() ->
+        table(collection)
+            .map(table -> {
+              RowFormat format = new RowFormat(table);
+              formats.put(collection, Optional.of(format));
+              if (checkedTables.isEmpty()) {
+                RowIndex.retain(indexFile, contents().tables());
+              }
+              if (!checkedTables.contains(TableLabel.ID.of(table))) {
+                requireFiles(table);
+                checkedTables.add(TableLabel.ID.of(table));
+              }
+              String columns =
+                  new TreeMap<>(format.schema().idToName())
+                      .entrySet().stream().map(it -> it + ",").collect(Collectors.joining());
+              RowHasher hasher =
+                  new RowHasher(format.schema(), columns, row -> RowHasher.hash(format.show(row)));
+              return query.apply(new Opened(table, format, RowIndex.of(indexFile, table, hasher)));
+            }));
+  }
+
+  /**
+   * The index would hide that a file was deleted after it was read, as by a bucket's lifecycle
+   * rule.
+   */
+  private static void requireFiles(Table table) {
+    Snapshots.files(table).values().stream()
+        .flatMap(task ->
+            Stream.concat(
+                Stream.of(task.file().location()),
+                task.deletes().stream().map(DeleteFile::location)))
+        .distinct()
+        .filter(it -> !table.io().newInputFile(it).exists())
+        .findFirst()
+        .ifPresent(missing -> {
+          throw new TableException(
+              "file %s of table %s does not exist. Restore it, or drop the table to have it created again"
+                  .formatted(missing, table.name()));
+        });
+  }
+
+  @Override
+  public JsonMode json() {
+    return target.json();
+  }
+
+  @Override
+  public void spell(Namespace namespace, RawValue document, JsonBuffer out) {
+    out.raw(expected(namespace, document));
+  }
+
+  private byte[] expected(Namespace collection, RawValue document) {
+    json.clear();
+    form.json().write(document.bytes(), document.offset(), json);
+    CellReader cells = form.cells();
+    Row.Put row =
+        new Row.Put(
+            RowVersion.afterAll(0),
+            json.toByteArray(),
+            cells == null
+                ? RowFields.NONE
+                : cells.read(collection, document.bytes(), document.offset()));
+    return formats
+        .computeIfAbsent(collection, it -> lake.call(() -> table(it).map(RowFormat::new)))
+        .map(it -> it.show(it.record("", row)))
+        .orElse(row.json());
+  }
+
+  @Override
+  public void forgetColumns(Namespace namespace) {
+    formats.remove(namespace);
+  }
+
+  @Override
+  public Duration commitDelay() {
+    return target.commitDelay();
+  }
+
+  @Override
+  public boolean keepsDropped() {
+    return target.tables().keepOnDrop();
+  }
+
+  @Override
+  public String key(RawValue id) {
+    return form.key().apply(id);
+  }
+
+  @Override
+  public Set<Namespace> collections() {
+    return contents().tables().stream().map(Contents.Entry::collection).collect(Collectors.toSet());
+  }
+
+  @Override
+  public List<String> keys(Namespace namespace, @Nullable String after, int most) {
+    return query(namespace, it -> it.index().ids(after, most)).orElse(List.of());
+  }
+
+  @Override
+  public OptionalLong count(Namespace namespace, long most) {
+    return OptionalLong.of(query(namespace, it -> it.index().count(most)).orElse(0L));
+  }
+
+  @Override
+  public Set<String> knownEqual(Namespace namespace, Map<String, RawValue> documents) {
+    Map<String, Long> hashes =
+        query(namespace, it -> it.index().hashes(documents.keySet())).orElse(Map.of());
+    return documents.entrySet().stream()
+        .filter(it -> hasHash(namespace, it.getValue(), hashes.get(it.getKey())))
+        .map(Map.Entry::getKey)
+        .collect(Collectors.toSet());
+  }
+
+  private boolean hasHash(Namespace collection, RawValue document, @Nullable Long hash) {
+    try {
+      return hash != null && hash == RowHasher.hash(expected(collection, document));
+    } catch (MalformedBsonException e) {
+      return false;
+    }
+  }
+
+  @Override
+  public void rows(Namespace namespace, Collection<String> keys, Shown shown) {
+    if (keys.isEmpty()) {
+      return;
+    }
+    query(
+        namespace,
+        it -> {
+          Map<String, FileScanTask> files = Snapshots.files(it.table());
+          Set<String> seen = new HashSet<>();
+          it.index()
+              .find(keys)
+              .forEach((location, positions) ->
+                  ParquetFiles.readAt(
+                      it.table(),
+                      Objects.requireNonNull(files.get(location)).file(),
+                      it.format().schema(),
+                      positions,
+                      (row, position) -> {
+                        String key = String.valueOf(row.getField(RowFormat.ID));
+                        // Two rows with one id equal no document.
+                        shown.row(
+                            key,
+                            seen.add(key) ? it.format().show(row) : null,
+                            (String) row.getField(RowFormat.VERSION));
+                      }));
+          return seen;
+        });
+  }
+
+  @Override
+  public Set<String> deadLetters(Namespace namespace, Collection<String> keys) {
+    return contents().deadLetters().stream()
+        .filter(it -> it.collection().equals(namespace))
+        .map(Contents.Rejected::id)
+        .filter(Set.copyOf(keys)::contains)
+        .collect(Collectors.toSet());
+  }
+
+  @Override
+  public boolean isBehind(Namespace namespace) {
+    return contents().suspendedCollections().contains(namespace);
+  }
+
+  @Override
+  public void close() {
+    indexFile.close();
+    lake.close();
+  }
+}

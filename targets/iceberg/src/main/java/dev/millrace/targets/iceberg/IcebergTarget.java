@@ -1,0 +1,155 @@
+package dev.millrace.targets.iceberg;
+
+import dev.millrace.checkpoint.CheckpointStore;
+import dev.millrace.deadletters.DeadLetterStore;
+import dev.millrace.deadletters.MisfitPolicy;
+import dev.millrace.json.CanonicalKey;
+import dev.millrace.json.JsonMode;
+import dev.millrace.model.Finding;
+import dev.millrace.model.Namespace;
+import dev.millrace.model.Probe;
+import dev.millrace.sink.Sink;
+import dev.millrace.sql.ColumnChooser;
+import dev.millrace.table.CellReader;
+import dev.millrace.table.ColumnOptions;
+import dev.millrace.table.DeclaredTypes;
+import dev.millrace.table.DocumentJson;
+import dev.millrace.table.TableOptions;
+import dev.millrace.table.TableParcel;
+import dev.millrace.table.TableView;
+import dev.millrace.targets.DeadLetterTarget;
+import dev.millrace.targets.TransactionalTarget;
+import dev.millrace.targets.Trial;
+import dev.millrace.targets.VerifiableTarget;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** One namespace of an Iceberg catalog. */
+record IcebergTarget(CatalogSettings catalog, LakeOptions lake, TableOptions tables)
+    implements TransactionalTarget, DeadLetterTarget, VerifiableTarget {
+  @Override
+  public String type() {
+    return IcebergType.NAME;
+  }
+
+  @Override
+  public Sink open(String pipeline) {
+    return new IcebergSink(this, pipeline, InstantSource.system());
+  }
+
+  @Override
+  public Sink open(String pipeline, DeclaredTypes types) {
+    return with(types).open(pipeline);
+  }
+
+  @Override
+  public List<Finding> check(Trial trial) {
+    return IcebergCheck.run(this, trial);
+  }
+
+  @Override
+  public List<Finding> check(Trial trial, DeclaredTypes types) {
+    return with(types).check(trial);
+  }
+
+  private IcebergTarget with(DeclaredTypes types) {
+    return new IcebergTarget(catalog, lake, tables.with(types));
+  }
+
+  @Override
+  public Probe probe() {
+    return new CatalogProbe(catalog);
+  }
+
+  @Override
+  public CheckpointStore positions(String pipeline) {
+    return new IcebergCheckpointStore(new Lake(catalog, pipeline));
+  }
+
+  @Override
+  public Optional<DeadLetterStore> deadLetters(String pipeline) {
+    return Optional.of(new IcebergDeadLetterStore(new Lake(catalog, pipeline)));
+  }
+
+  @Override
+  public Optional<TableView> tables(String pipeline) {
+    return Optional.of(new IcebergTableView(this, pipeline));
+  }
+
+  @Override
+  public boolean canBeAudited() {
+    return true;
+  }
+
+  @Override
+  public Duration commitDelay() {
+    return lake.commitInterval();
+  }
+
+  @Override
+  public boolean takesOneCollection() {
+    return !tables.name().isOfEachCollection();
+  }
+
+  @Override
+  public Optional<Obstacle> againstSeveralInstances() {
+    return catalog.catalogFile().map(file -> Obstacle.LOCAL_FILE);
+  }
+
+  @Override
+  public Map<String, Set<String>> namedCollections() {
+    return Map.of(
+        "sink.collections",
+        tables.columns().rules().named().keySet(),
+        "sink.layout",
+        lake.layouts().keySet());
+  }
+
+  /** Whether tables have rows without documents on purpose. A snapshot would delete them. */
+  boolean keepsRowsOfDeletedDocuments() {
+    return tables.keepOnDrop() || tables.columns().declared().omitsDeletes();
+  }
+
+  boolean hasTypedColumns() {
+    return !tables.columns().chosen().equals(Optional.of(ColumnOptions.Choice.NONE));
+  }
+
+  /** The format of the column {@code document}. */
+  JsonMode json() {
+    return hasTypedColumns() && tables.columns().plainJson() ? JsonMode.PLAIN : tables.json();
+  }
+
+  /** Returns a new converter from documents to rows, for one thread. */
+  TableParcel.Form form() {
+    return new TableParcel.Form(
+        DocumentJson.extended(json()),
+        tables.softDeletes(),
+        tables.misfits() == MisfitPolicy.DEAD_LETTER,
+        CanonicalKey::of,
+        hasTypedColumns() ? CellReader.withExactValues(tables.columns().rules()) : null);
+  }
+
+  /** Returns a text that changes with each setting that would give a document another row. */
+  String rowSettings(Namespace collection) {
+    String columns =
+        hasTypedColumns()
+            ? ColumnChooser.describe(tables.columns().rules().of(collection))
+                + lake.layout(collection).numbers()
+            : "";
+    return IcebergNames.hash(json() + columns);
+  }
+
+  /** The folder for the indexes of one pipeline. */
+  Path indexFolder(String pipeline) {
+    return lake.indexFolder()
+        .resolve(
+            IcebergNames.table(pipeline)
+                + "-"
+                + IcebergNames.hash(catalog.describe() + catalog.warehouse() + pipeline));
+  }
+}

@@ -1,0 +1,52 @@
+package dev.millrace.targets.iceberg;
+
+import dev.millrace.settings.Setting;
+import dev.millrace.settings.Settings;
+import dev.millrace.table.ColumnOptions;
+import dev.millrace.table.TableOptions;
+import dev.millrace.targets.Target;
+import dev.millrace.targets.TargetContext;
+import dev.millrace.targets.TargetType;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Apache Iceberg tables. */
+public final class IcebergType implements TargetType {
+  static final String NAME = "iceberg";
+
+  @Override
+  public String name() {
+    return NAME;
+  }
+
+  @Override
+  public String title() {
+    return "Apache Iceberg";
+  }
+
+  @Override
+  public List<Setting<?>> settings() {
+    return Stream.of(
+            CatalogSettings.SETTINGS,
+            LakeOptions.SETTINGS,
+            ColumnOptions.SETTINGS,
+            TableOptions.SETTINGS)
+        .flatMap(List::stream)
+        .toList();
+  }
+
+  @Override
+  public Target configure(Settings settings, TargetContext pipeline) {
+    ColumnOptions columns = ColumnOptions.in(settings);
+    if (columns.rules().hasRelatedTables()) {
+      settings.fault(
+          "collections",
+          "child_tables or history",
+          "neither, because Iceberg tables do not have them; arrays are JSON columns");
+    }
+    return new IcebergTarget(
+        CatalogSettings.in(settings, pipeline.pipeline()),
+        LakeOptions.in(settings),
+        TableOptions.in(settings).with(columns));
+  }
+}

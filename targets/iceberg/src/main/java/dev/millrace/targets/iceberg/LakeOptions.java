@@ -1,0 +1,109 @@
+package dev.millrace.targets.iceberg;
+
+import dev.millrace.model.Namespace;
+import dev.millrace.settings.Setting;
+import dev.millrace.settings.Settings;
+import dev.millrace.settings.Values;
+import dev.millrace.table.ColumnRules;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * How Iceberg tables are written and maintained.
+ *
+ * @param layouts by names and patterns of collections
+ */
+record LakeOptions(
+    int formatVersion,
+    Duration commitInterval,
+    long commitBytes,
+    boolean maintenance,
+    Duration keepSnapshots,
+    Path indexFolder,
+    Map<String, TableLayout> layouts) {
+
+  private static final Setting<Integer> FORMAT_VERSION =
+      Setting.number(
+              "format_version",
+              "for new tables. 3 uses deletion vectors, 2 position deletes: see [readers](#readers).",
+              2,
+              3)
+          .orElse(3);
+
+  /** Far below the age at which an uncommitted file counts as an orphan. */
+  private static final Duration LONGEST_INTERVAL = Duration.ofHours(1);
+
+  private static final Setting<Duration> COMMIT_INTERVAL =
+      Setting.value(
+              "commit_interval",
+              "how long a change waits for its commit, at most `1h`.",
+              text ->
+                  Values.duration(text)
+                      .filter(it -> it.isPositive() && it.compareTo(LONGEST_INTERVAL) <= 0),
+              "a duration such as 30s or 5m, above 0 and at most 1h")
+          .orElse(Duration.ofSeconds(30), "30s");
+
+  private static final Setting<Long> COMMIT_SIZE =
+      Setting.bytes(
+              "commit_size",
+              "Millrace commits earlier when the waiting documents have this size as JSON.")
+          .orElse(512L << 20, "512MiB");
+
+  private static final Setting<Boolean> MAINTENANCE =
+      Setting.truth(
+              "maintenance",
+              "`false` leaves [compaction, expiry and orphan files](#maintenance) to another service.")
+          .orElse(true);
+
+  private static final Setting<Duration> KEEP_SNAPSHOTS =
+      Setting.duration(
+              "keep_snapshots",
+              "how long a replaced Iceberg snapshot stays readable. It must exceed your longest query.")
+          .orElse(Duration.ofHours(2), "2h");
+
+  private static final Setting<Path> INDEX_FOLDER =
+      Setting.path("index_folder", "a local folder for the [index of rows](#the-index).")
+          .defaultsTo("~/.cache/millrace/iceberg");
+
+  private static final Setting<Map<String, TableLayout>> LAYOUT =
+      Setting.section(
+          "layout",
+          "[`partition_by` and `numbers`](#partitions-and-numbers) of single collections, by name or pattern.",
+          TableLayout::allIn);
+
+  static final List<Setting<?>> SETTINGS =
+      List.of(
+          FORMAT_VERSION,
+          COMMIT_INTERVAL,
+          COMMIT_SIZE,
+          MAINTENANCE,
+          KEEP_SNAPSHOTS,
+          INDEX_FOLDER,
+          LAYOUT);
+
+  static LakeOptions in(Settings settings) {
+    return new LakeOptions(
+        settings.get(FORMAT_VERSION),
+        settings.get(COMMIT_INTERVAL),
+        settings.get(COMMIT_SIZE),
+        settings.get(MAINTENANCE),
+        settings.get(KEEP_SNAPSHOTS),
+        settings.find(INDEX_FOLDER).orElseGet(LakeOptions::defaultIndexFolder),
+        settings.find(LAYOUT).orElse(Map.of()));
+  }
+
+  private static Path defaultIndexFolder() {
+    return Optional.ofNullable(System.getenv("XDG_CACHE_HOME"))
+        .flatMap(Values::path)
+        .orElseGet(() -> Path.of(System.getProperty("user.home"), ".cache"))
+        .resolve("millrace")
+        .resolve("iceberg");
+  }
+
+  TableLayout layout(Namespace collection) {
+    return ColumnRules.longestMatch(layouts, collection).orElse(TableLayout.DEFAULT);
+  }
+}

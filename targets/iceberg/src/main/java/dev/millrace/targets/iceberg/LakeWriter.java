@@ -1,0 +1,389 @@
+package dev.millrace.targets.iceberg;
+
+import dev.millrace.model.Checkpoint;
+import dev.millrace.model.CommitPoint;
+import dev.millrace.model.CopyState;
+import dev.millrace.model.Namespace;
+import dev.millrace.model.Term;
+import dev.millrace.sink.internal.Suspensions;
+import dev.millrace.table.DataMark;
+import dev.millrace.table.Row;
+import dev.millrace.table.RowVersion;
+import dev.millrace.table.TableStep;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.iceberg.Table;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Collects the steps of batches for the tables, and commits them. Any thread may ask for counts,
+ * suspensions and needs; all other methods belong to the sink's writing thread.
+ */
+final class LakeWriter implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(LakeWriter.class);
+
+  // A commit lists its deletes and files in the state table, which is written from memory.
+  private static final long MOST_DELETE_BYTES = 4L << 20;
+  private static final int MOST_FILES = 2_000;
+
+  private final IcebergTarget target;
+  private final Lake lake;
+  private final IndexFile index;
+  private final TableCommitter committer;
+  private final CommitProtocol protocol;
+  private final TableSet tables;
+  private final WriteMemory memory;
+  private final Maintenance maintenance;
+  private final Warnings warnings = new Warnings();
+  private final Suspensions suspensions = new Suspensions();
+  private final DeadLetters letters = new DeadLetters();
+  private final LongAdder mismatches = new LongAdder();
+  private DataMark mark = DataMark.of(Optional.empty());
+  private @Nullable CommitPoint commitPoint;
+
+  /** That of the last batch, or of the start; null at the pipeline's first start. */
+  private @Nullable Checkpoint checkpoint;
+
+  private boolean hasReviewedSettings;
+  private boolean hasPendingCommit;
+  private long documentBytes;
+  private long deleteBytes;
+  private volatile boolean needsCommit;
+
+  LakeWriter(IcebergTarget target, Lake lake, InstantSource clock) {
+    this.target = target;
+    this.lake = lake;
+    this.index = new IndexFile(target.indexFolder(lake.pipeline()), "writer");
+    this.committer = new TableCommitter(target, index, warnings);
+    this.protocol = new CommitProtocol(lake, committer);
+    this.tables = new TableSet(target, lake, warnings, mismatches, this::requestSnapshot);
+    this.memory = new WriteMemory(target.lake(), this::guarded);
+    this.maintenance = new Maintenance(target.lake(), lake, warnings, clock);
+  }
+
+  Optional<Checkpoint> fence(Term term, Optional<Checkpoint> stored) {
+    LakeState state = protocol.fence(term);
+    PendingCommit pending = state.pending();
+    hasPendingCommit = pending != null;
+    if (pending != null) {
+      state =
+          state
+              .with(pending.contents(), pending)
+              .advancedTo(Checkpoint.ofJson(pending.checkpoint()));
+    }
+    Optional<Checkpoint> own = state.parsedCheckpoint();
+    Optional<Checkpoint> resumed = DataMark.holding(own, stored, target.catalog().describe());
+    mark = DataMark.of(own);
+    checkpoint = resumed.orElse(null);
+    continueFrom(state.contents());
+    if (hasPendingCommit) {
+      return resumed;
+    }
+    List<CollectionTable> recovered = tables.recoverUnlisted(protocol::read);
+    RowIndex.retain(index, tables.entries());
+    if (resumed.isPresent()) {
+      if (resumed.get().copy().active()) {
+        recovered.stream()
+            .filter(it -> !isArchive(it))
+            .forEach(it ->
+                suspend(
+                    it.collection(),
+                    "the pipeline's state is older than table %s, so it needs a new snapshot"
+                        .formatted(it.name())));
+      }
+      tables.all().forEach(this::inspect);
+      // The next start would find the same, so the engine may know it before it is stored.
+      suspensions.restore(suspensions.all());
+    }
+    return resumed;
+  }
+
+  private void continueFrom(Contents contents) {
+    tables.restore(contents.tables());
+    letters.continueFrom(contents.deadLetters());
+    commitPoint = contents.commitPoint();
+    contents.suspended().stream()
+        .filter(it -> !suspensions.contains(it.collection()))
+        .forEach(it -> logSuspension(it.collection(), it.reason()));
+    suspensions.restore(
+        contents.suspended().stream()
+            .collect(
+                Collectors.toMap(
+                    Contents.Suspended::collection,
+                    it -> new Suspensions.Suspension(it.reason(), it.time()))));
+    memory.committed();
+    documentBytes = 0;
+    deleteBytes = 0;
+    needsCommit = false;
+  }
+
+  /**
+   * Returns the table if it is intact. Suspends its collection if another program has changed it.
+   */
+  private Optional<Table> inspect(CollectionTable table) {
+    if (suspensions.contains(table.collection()) || table.beginsSnapshot()) {
+      return Optional.empty();
+    }
+    try {
+      return table
+          .stored()
+          .map(entry -> {
+            Table found =
+                lake.find(entry.name(), entry.id())
+                    .orElseThrow(() -> TableException.missing(entry.name()));
+            committer.checkUnchanged(found, entry.commit());
+            return found;
+          });
+    } catch (RuntimeException e) {
+      if (!isArchive(table)) {
+        failed(table, e);
+      }
+      return Optional.empty();
+    }
+  }
+
+  /**
+   * Whether the table keeps the rows of a dropped collection. A suspension would delete them all.
+   */
+  private boolean isArchive(CollectionTable table) {
+    CopyState snapshots = checkpoint().copy();
+    return target.keepsRowsOfDeletedDocuments()
+        && snapshots.listed()
+        && !table.isChanged()
+        && !snapshots.collections().containsKey(table.collection());
+  }
+
+  void write(List<TableStep> steps, Checkpoint through) {
+    checkpoint = through;
+    if (!hasReviewedSettings) {
+      // Only a batch's checkpoint shows whether this start takes snapshots.
+      hasReviewedSettings = true;
+      if (hasPendingCommit) {
+        continueFrom(protocol.completePending(through.copy()));
+        hasPendingCommit = false;
+      }
+      tables.all().forEach(CollectionTable::reviewSettings);
+    }
+    steps.forEach(this::apply);
+    List<CollectionTable> all = tables.all();
+    memory.limit(all);
+    requireRepairable();
+    if (documentBytes >= target.lake().commitBytes()
+        || deleteBytes >= MOST_DELETE_BYTES
+        || all.stream().mapToInt(it -> it.files().finishedFiles()).sum() >= MOST_FILES) {
+      needsCommit = true;
+    }
+  }
+
+  private void apply(TableStep step) {
+    switch (step) {
+      case TableStep.Rows rows ->
+          rows.byNamespace()
+              .forEach((name, byId) -> unlessSuspended(name, table -> add(table, byId)));
+      case TableStep.Create create -> unlessSuspended(create.namespace(), table -> {});
+      case TableStep.Drop drop -> drop(drop.namespace(), drop.version());
+      case TableStep.DropDatabase drop ->
+          Stream.concat(tables.collections().stream(), suspensions.all().keySet().stream())
+              .filter(it -> it.database().equals(drop.database()))
+              .forEach(it -> drop(it, drop.version()));
+      case TableStep.Rename rename -> {
+        tables.rename(rename.from(), rename.to(), rename.version());
+        suspensions.renamed(rename.from(), rename.to());
+        letters.renamed(letters.open(), rename.from(), rename.to());
+        tables.find(rename.to()).ifPresent(CollectionTable::reviewSettings);
+      }
+      case TableStep.Reset reset -> {
+        suspensions.snapshotBegins(reset.namespace(), RowVersion.time(reset.version()));
+        unlessSuspended(reset.namespace(), CollectionTable::beginSnapshot);
+      }
+      case TableStep.Sweep sweep ->
+          unlessSuspended(
+              sweep.namespace(),
+              table -> {
+                table.sweep(sweep.version());
+                letters.swept(letters.open(), sweep.namespace(), sweep.version());
+              });
+      case TableStep.Commit commit -> commitPoint = commit.point();
+    }
+  }
+
+  private void add(CollectionTable table, Map<String, Row> rows) {
+    letters.accepted(letters.open(), table.collection(), rows.keySet());
+    rows.forEach((id, row) -> {
+      switch (row) {
+        case Row.Put put -> put(table, id, put);
+        case Row.Gone gone -> delete(table, id, gone.version());
+        case Row.Marked marked -> {
+          put(table, id, new Row.Put(marked.version(), marked.json(), marked.fields()));
+          delete(table, id, marked.version());
+        }
+        case Row.Misfit it -> {
+          warnings.warn(
+              it.code(),
+              "a document of %s is not valid BSON, and becomes a dead letter. Run `millrace deadletters list`"
+                  .formatted(table.collection()));
+          letters.rejected(
+              letters.open(),
+              List.of(
+                  new Contents.Rejected(
+                          table.collection(), id, it.version(), it.code(), it.reason())
+                      .toDeadLetter()),
+              retry -> false);
+        }
+      }
+    });
+  }
+
+  private void put(CollectionTable table, String id, Row.Put row) {
+    table.put(id, row);
+    documentBytes += row.json().length;
+  }
+
+  private void delete(CollectionTable table, String id, String version) {
+    table.delete(id, version);
+    deleteBytes += id.length() + version.length();
+  }
+
+  private void drop(Namespace collection, String version) {
+    letters.dropped(letters.open(), collection);
+    if (tables.drop(collection, version) || target.tables().keepOnDrop()) {
+      suspensions.end(collection);
+    }
+  }
+
+  Checkpoint commit() {
+    String id = IcebergNames.randomId();
+    List<PendingCommit.TableChange> changes = new ArrayList<>();
+    tables.all().stream()
+        .filter(CollectionTable::isChanged)
+        .forEach(table -> guarded(table, () -> changes.add(table.prepare(id))));
+    requireRepairable();
+    mark = mark.next();
+    Checkpoint through = checkpoint().marked(mark.text());
+    List<Contents.Suspended> suspended =
+        suspensions.all().entrySet().stream()
+            .map(it ->
+                new Contents.Suspended(it.getKey(), it.getValue().reason(), it.getValue().time()))
+            .toList();
+    Contents contents =
+        new Contents(
+            tables.entries(), suspended, List.copyOf(letters.open().values()), commitPoint);
+    continueFrom(
+        protocol.commit(
+            new PendingCommit(
+                id, through.toJson(), contents, tables.drops(), tables.renames(), changes)));
+    RowIndex.retain(index, tables.entries());
+    return through;
+  }
+
+  /** Takes one turn of {@link Maintenance}, and notices dead letters that a user has discarded. */
+  void maintain() {
+    if (checkpoint == null || hasPendingCommit) {
+      return;
+    }
+    if (protocol.read().contents().deadLetters().size() != letters.count()) {
+      needsCommit = true;
+    }
+    // Compaction would move clear values into files that outlast the snapshot.
+    boolean takesSnapshot = checkpoint.copy().isAnyPending();
+    maintenance.run(
+        tables.all().stream().filter(it -> !(takesSnapshot && it.hasClearValues())).toList(),
+        this::inspect);
+  }
+
+  private void unlessSuspended(Namespace collection, Consumer<CollectionTable> work) {
+    if (!suspensions.contains(collection)) {
+      CollectionTable table = tables.getOrPlan(collection);
+      guarded(table, () -> work.accept(table));
+    }
+  }
+
+  private void guarded(CollectionTable table, Runnable work) {
+    try {
+      work.run();
+    } catch (RuntimeException e) {
+      failed(table, e);
+    }
+  }
+
+  private void failed(CollectionTable table, RuntimeException e) {
+    suspend(
+        table.collection(),
+        lake.failures().suspension(e, table.name(), checkpoint().copy().active()));
+    table.discard();
+  }
+
+  private void suspend(Namespace collection, String reason) {
+    logSuspension(collection, reason);
+    suspensions.suspend(collection, reason, checkpoint());
+    needsCommit = true;
+  }
+
+  private static void logSuspension(Namespace collection, String reason) {
+    LOG.warn("{}: collection {} is suspended: {}", TableException.CODE, collection, reason);
+  }
+
+  /**
+   * A snapshot deletes rows without documents, so the user decides if the settings keep such rows.
+   */
+  private void requestSnapshot(Namespace collection, String reason) {
+    warnings.warn(
+        "MR-ICEBERG-COLUMNS",
+        "older rows of the table of %s can lack values until a new snapshot completes, because %s. If `millrace status` shows no such snapshot, run `millrace snapshot`, which also deletes the rows whose documents no longer exist"
+            .formatted(collection, reason));
+    if (checkpoint().copy().active()
+        && !target.keepsRowsOfDeletedDocuments()
+        && !suspensions.contains(collection)) {
+      suspensions.suspend(
+          collection, "its table needs a new snapshot, because " + reason, checkpoint());
+      needsCommit = true;
+    }
+  }
+
+  private void requireRepairable() {
+    if (suspensions.cannotBeRepaired(checkpoint())) {
+      throw IcebergFailures.withoutSnapshots(suspensions.all().values().iterator().next().reason());
+    }
+  }
+
+  private Checkpoint checkpoint() {
+    return Objects.requireNonNull(checkpoint);
+  }
+
+  Set<Namespace> collections() {
+    return tables.collections();
+  }
+
+  boolean needsCommit() {
+    return needsCommit;
+  }
+
+  Map<Namespace, String> suspended() {
+    return suspensions.reasons();
+  }
+
+  long deadLetters() {
+    return letters.count();
+  }
+
+  long mismatches() {
+    return mismatches.sum();
+  }
+
+  @Override
+  public void close() {
+    index.close();
+    tables.all().forEach(CollectionTable::discard);
+  }
+}

@@ -1,0 +1,82 @@
+package dev.millrace.targets.iceberg;
+
+import dev.millrace.model.MillraceException;
+import org.apache.iceberg.Snapshot;
+import org.apache.iceberg.Table;
+
+/** Commits to single tables beside other programs, and notices if one of them has changed rows. */
+final class TableCommitter {
+  private static final int ATTEMPTS = 10;
+
+  private final IcebergTarget target;
+  private final IndexFile file;
+  private final Warnings warnings;
+
+  TableCommitter(IcebergTarget target, IndexFile file, Warnings warnings) {
+    this.target = target;
+    this.file = file;
+    this.warnings = warnings;
+  }
+
+  /**
+   * Does nothing if the table has the change. Starts again if another program commits meanwhile.
+   */
+  void apply(Table table, PendingCommit.TableChange change) {
+    for (int attempt = 1; !TableLabel.COMMIT.of(table).equals(change.table().commit()); attempt++) {
+      long base = Snapshots.currentId(table);
+      try {
+        requireCommit(table, change.previousCommit());
+        RowIndex index = index(table);
+        if (!change.beginsSnapshot()) {
+          checkRows(table, index);
+        }
+        file.inTransaction(() -> new TableCommit(table, index, change).commitAfter(base));
+        return;
+      } catch (RuntimeException e) {
+        if (e instanceof MillraceException || !Snapshots.hasMovedFrom(table, base)) {
+          throw e;
+        }
+        if (attempt == ATTEMPTS) {
+          throw IcebergFailures.retry(
+              "other programs commit to table %s all the time".formatted(change.table().name()));
+        }
+      }
+    }
+  }
+
+  /** Checks that the table has exactly the rows that this commit left in it, in whatever files. */
+  void checkUnchanged(Table table, String commit) {
+    requireCommit(table, commit);
+    Snapshot current = table.currentSnapshot();
+    if (!commit.equals(current == null ? "" : current.summary().get(TableLabel.COMMIT.key()))) {
+      checkRows(table, index(table));
+    }
+  }
+
+  private RowIndex index(Table table) {
+    return RowIndex.of(file, table, RowHasher.ofVersions(table));
+  }
+
+  private static void requireCommit(Table table, String commit) {
+    if (!TableLabel.COMMIT.of(table).equals(commit)) {
+      throw TableException.changed(TableLabel.NAME.of(table));
+    }
+  }
+
+  private void checkRows(Table table, RowIndex index) {
+    if (table
+        .properties()
+        .getOrDefault(TableLabel.CHECKSUM.key(), "0")
+        .equals(Long.toString(index.checksum()))) {
+      return;
+    }
+    String name = TableLabel.NAME.of(table);
+    if (!target.keepsRowsOfDeletedDocuments()) {
+      throw TableException.changed(name);
+    }
+    warnings.warn(
+        "MR-ICEBERG-CHANGED",
+        "table %s can differ from %s, because another program rolled it back or changed its rows (Iceberg snapshot %d). Run `millrace verify --repair`. A new snapshot would delete the rows that `on_drop: keep` or `operations` keep"
+            .formatted(name, TableLabel.COLLECTION.of(table), Snapshots.currentId(table)));
+  }
+}

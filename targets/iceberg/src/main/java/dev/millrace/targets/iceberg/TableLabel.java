@@ -1,0 +1,37 @@
+package dev.millrace.targets.iceberg;
+
+import java.util.Locale;
+import org.apache.iceberg.Table;
+
+/**
+ * The properties that Millrace gives its tables. Unlike a snapshot's summary, they survive expiry.
+ */
+enum TableLabel {
+  PIPELINE,
+  /** Random, and part of the name of each data file. */
+  ID,
+  /** The name that Millrace gave the table. */
+  NAME,
+  COLLECTION,
+  /** Which field each column holds; see {@link RowFormat}. */
+  COLUMNS,
+  /**
+   * Set with a column that older rows lack, so that a crash cannot lose the need for a snapshot.
+   */
+  UNFILLED,
+  /**
+   * The id of the last {@link PendingCommit} that was applied. Snapshots have it in their summary.
+   */
+  COMMIT,
+  /** The {@link RowIndex#checksum} after that commit. */
+  CHECKSUM;
+
+  String key() {
+    return "millrace." + name().toLowerCase(Locale.ROOT);
+  }
+
+  /** Returns the value; empty if the table has none. */
+  String of(Table table) {
+    return table.properties().getOrDefault(key(), "");
+  }
+}

@@ -1,0 +1,215 @@
+package dev.millrace.targets.iceberg;
+
+import dev.millrace.model.MillraceException;
+import dev.millrace.model.Namespace;
+import dev.millrace.table.TableOptions;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
+import org.apache.iceberg.Table;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Which collection has which table, including the drops and renames that wait for the next commit.
+ */
+final class TableSet {
+  private static final Logger LOG = LoggerFactory.getLogger(TableSet.class);
+
+  /** Is in the name of a table that a rename has replaced, before the table's id. */
+  private static final String REPLACED = "_replaced_";
+
+  private final CollectionTable.Context context;
+  private final TableOptions options;
+  private final Map<Namespace, CollectionTable> tables = new TreeMap<>();
+  private final List<Contents.Entry> dropped = new ArrayList<>();
+
+  /**
+   * Replaced tables whose rows the settings keep. They belong to no collection after the commit.
+   */
+  private final List<CollectionTable> retired = new ArrayList<>();
+
+  TableSet(
+      IcebergTarget target,
+      Lake lake,
+      Warnings warnings,
+      LongAdder mismatches,
+      BiConsumer<Namespace, String> needsSnapshot) {
+    this.options = target.tables();
+    this.context =
+        new CollectionTable.Context(
+            target,
+            lake,
+            new SchemaEvolution(target, warnings),
+            warnings,
+            mismatches,
+            this::isOccupied,
+            needsSnapshot);
+  }
+
+  /** Continues from the result of a commit. */
+  void restore(List<Contents.Entry> entries) {
+    Map<Namespace, CollectionTable> before = new HashMap<>(tables);
+    tables.clear();
+    dropped.clear();
+    retired.clear();
+    for (Contents.Entry entry : entries) {
+      CollectionTable table = before.get(entry.collection());
+      if (table == null || !table.next().equals(Optional.of(entry))) {
+        table = new CollectionTable(context, entry);
+      }
+      table.committed();
+      tables.put(entry.collection(), table);
+    }
+  }
+
+  /**
+   * Finds tables of this pipeline that its state does not list. It drops empty ones, which a crash
+   * has left. It takes the others back, because the state was lost or rolled back.
+   *
+   * @param requireFence fails if a newer writer exists, whose new tables are unlisted too
+   * @return the tables that it has taken back
+   */
+  List<CollectionTable> recoverUnlisted(Runnable requireFence) {
+    Lake lake = context.lake();
+    Set<String> names = new TreeSet<>(lake.tableNames());
+    tables.values().forEach(it -> names.remove(it.name()));
+    names.removeIf(
+        it -> it.startsWith(IcebergNames.OWN) && !it.startsWith(IcebergNames.temporary("")));
+    List<CollectionTable> recovered = new ArrayList<>();
+    for (String name : names) {
+      try {
+        lake.find(name)
+            .filter(it -> lake.isOwn(name, it))
+            .ifPresent(table -> {
+              requireFence.run();
+              recover(name, table).ifPresent(recovered::add);
+            });
+      } catch (MillraceException e) {
+        throw e;
+      } catch (RuntimeException e) {
+        // It is probably a table of another team. If a collection needs its name, that is reported.
+        LOG.debug("cannot read table {}: {}", name, lake.failures().reason(e));
+      }
+    }
+    return recovered;
+  }
+
+  private Optional<CollectionTable> recover(String name, Table table) {
+    String id = TableLabel.ID.of(table);
+    String label = TableLabel.COLLECTION.of(table);
+    if (label.isEmpty() && table.currentSnapshot() == null) {
+      context.lake().drop(name, id);
+    }
+    if (label.isEmpty()
+        || name.endsWith(REPLACED + id)
+        || tables.containsKey(Namespace.parse(label))) {
+      return Optional.empty();
+    }
+    Namespace collection = Namespace.parse(label);
+    tables.put(
+        collection,
+        new CollectionTable(
+            context,
+            new Contents.Entry(
+                collection,
+                name,
+                id,
+                TableLabel.COMMIT.of(table),
+                context.target().rowSettings(collection),
+                List.of())));
+    return find(collection);
+  }
+
+  Set<Namespace> collections() {
+    return Set.copyOf(tables.keySet());
+  }
+
+  /** With the retired tables. */
+  List<CollectionTable> all() {
+    return Stream.concat(tables.values().stream(), retired.stream()).toList();
+  }
+
+  Optional<CollectionTable> find(Namespace collection) {
+    return Optional.ofNullable(tables.get(collection));
+  }
+
+  CollectionTable getOrPlan(Namespace collection) {
+    return tables.computeIfAbsent(
+        collection, it -> CollectionTable.planned(context, it, freeName(it)));
+  }
+
+  private String freeName(Namespace collection) {
+    return IcebergNames.table(
+        options.name(),
+        collection,
+        name -> tables.values().stream().anyMatch(it -> it.name().equals(name)));
+  }
+
+  private boolean isOccupied(String name) {
+    return Stream.concat(dropped.stream(), all().stream().flatMap(it -> it.stored().stream()))
+        .anyMatch(it -> it.name().equals(name));
+  }
+
+  /** Returns false if the settings keep the table. */
+  boolean drop(Namespace collection, String version) {
+    context.schemas().dropped(collection);
+    CollectionTable table = tables.get(collection);
+    if (table == null) {
+      return true;
+    }
+    if (options.keepOnDrop()) {
+      return false;
+    }
+    if (options.softDeletes()) {
+      table.sweep(version);
+      return false;
+    }
+    tables.remove(collection);
+    table.discard();
+    table.stored().ifPresent(dropped::add);
+    return true;
+  }
+
+  void rename(Namespace from, Namespace to, String version) {
+    drop(to, version);
+    context.schemas().dropped(from);
+    CollectionTable moving = tables.remove(from);
+    if (moving == null) {
+      return;
+    }
+    CollectionTable kept = tables.remove(to);
+    if (kept != null) {
+      kept.rename(to, kept.name() + REPLACED + kept.id());
+      retired.add(kept);
+    }
+    moving.rename(to, freeName(to));
+    tables.put(to, moving);
+  }
+
+  List<Contents.Entry> entries() {
+    return tables.values().stream().flatMap(it -> it.next().stream()).toList();
+  }
+
+  List<Contents.Entry> drops() {
+    return List.copyOf(dropped);
+  }
+
+  List<PendingCommit.Rename> renames() {
+    return all().stream()
+        .flatMap(table ->
+            table.stored().stream()
+                .filter(it -> !it.name().equals(table.name()))
+                .map(it ->
+                    new PendingCommit.Rename(it.collection(), it.id(), it.name(), table.name())))
+        .toList();
+  }
+}

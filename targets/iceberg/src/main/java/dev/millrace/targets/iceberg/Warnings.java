@@ -1,0 +1,25 @@
+package dev.millrace.targets.iceberg;
+
+import java.util.HashSet;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Logs each warning once after a start. For one thread. */
+final class Warnings {
+  private static final Logger LOG = LoggerFactory.getLogger(Warnings.class);
+
+  /** Messages can name files, so their number has no limit. */
+  private static final int MOST_REMEMBERED = 10_000;
+
+  private final Set<String> logged = new HashSet<>();
+
+  void warn(String code, String message) {
+    if (logged.size() == MOST_REMEMBERED) {
+      logged.clear();
+    }
+    if (logged.add(message)) {
+      LOG.warn("{}: {}", code, message);
+    }
+  }
+}

@@ -1,0 +1,14 @@
+/**
+ * Apache Iceberg as a target. docs/ARCHITECTURE.md explains why a commit happens exactly once. Read
+ * in this order:
+ *
+ * <ol>
+ *   <li>{@code IcebergSink} and {@code LakeWriter} turn batches into data files.
+ *   <li>{@code CommitProtocol} stores a {@code PendingCommit}, and applies it to the tables.
+ *   <li>{@code TableCommit} replaces the rows of one table, which it finds in the {@code RowIndex}.
+ *   <li>{@code Maintenance} compacts tables and removes unused files.
+ * </ol>
+ *
+ * <p>The classes for settings name no type of Iceberg, so other pipelines never load its libraries.
+ */
+package dev.millrace.targets.iceberg;

@@ -1,0 +1,83 @@
+package dev.millrace.targets.iceberg;
+
+import dev.millrace.model.Change;
+import dev.millrace.model.Checkpoint;
+import dev.millrace.model.Namespace;
+import dev.millrace.model.Term;
+import dev.millrace.sink.Delivery;
+import dev.millrace.sink.Parcel;
+import dev.millrace.sink.Sink;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** Commits each batch and waits for the maintenance, as the contract suites expect of a sink. */
+record CommittingSink(IcebergSink sink) implements Sink {
+  @Override
+  public Parcel newParcel() {
+    Parcel batch = sink.newParcel();
+    return new Parcel() {
+      @Override
+      public void add(Change change) {
+        batch.add(change);
+      }
+
+      @Override
+      public int changes() {
+        return batch.changes();
+      }
+
+      @Override
+      public long bytes() {
+        return batch.bytes();
+      }
+
+      @Override
+      public boolean isFull() {
+        return batch.isFull();
+      }
+
+      @Override
+      public Delivery send(Checkpoint through) {
+        Delivery written = batch.send(through);
+        return () -> {
+          written.await();
+          Checkpoint committed = sink.commit();
+          // Its turn comes after the maintenance.
+          sink.collections();
+          return committed;
+        };
+      }
+    };
+  }
+
+  @Override
+  public Optional<Checkpoint> fence(Term term, Optional<Checkpoint> stored) {
+    return sink.fence(term, stored);
+  }
+
+  @Override
+  public boolean keepsCheckpoint() {
+    return sink.keepsCheckpoint();
+  }
+
+  @Override
+  public Set<Namespace> collections() {
+    return sink.collections();
+  }
+
+  @Override
+  public Map<Namespace, String> suspended() {
+    return sink.suspended();
+  }
+
+  @Override
+  public long deadLetters() {
+    return sink.deadLetters();
+  }
+
+  @Override
+  public void close() {
+    sink.close();
+  }
+}

@@ -1,0 +1,91 @@
+package dev.millrace.targets.iceberg;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.millrace.checkpoint.CheckpointStore;
+import dev.millrace.model.Namespace;
+import dev.millrace.model.Term;
+import dev.millrace.testing.CheckpointStoreContractTest;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.apache.iceberg.Table;
+import org.apache.iceberg.data.GenericRecord;
+import org.apache.iceberg.data.Record;
+import org.apache.iceberg.expressions.Expressions;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class IcebergCheckpointStoreTest extends CheckpointStoreContractTest {
+  @TempDir Path folder;
+
+  @Override
+  protected CheckpointStore openStore(String pipeline) {
+    return new TestLake(folder).target("").positions(pipeline);
+  }
+
+  @Override
+  protected void writeNewerFormat(String pipeline) {
+    try (TestLake lake = new TestLake(folder)) {
+      Table state = lake.table("millrace_state_" + pipeline);
+      Record row = GenericRecord.create(state.schema()).copy("document", "{\"format\": 2}");
+      state
+          .newOverwrite()
+          .overwriteByRowFilter(Expressions.alwaysTrue())
+          .addFile(TestLake.foreignFile(state, List.of(row)))
+          .commit();
+    }
+  }
+
+  @Override
+  protected boolean isAnythingThere() {
+    return Files.exists(folder.resolve("lake"));
+  }
+
+  @Test
+  void storesTheProgressOfTheAuditAtTheLatestWhenItCloses() {
+    Namespace first = new Namespace("shop", "a.b");
+    Namespace second = new Namespace("shop", "c");
+    try (IcebergCheckpointStore store = (IcebergCheckpointStore) open()) {
+      Term term = store.begin(OWNER).term();
+      store.saveAudit(term, second, "old");
+      store.saveAudit(term, first, "new");
+      store.saveAudit(term, second, null);
+    }
+    assertThat(((IcebergCheckpointStore) open()).readAudit()).isEqualTo(Map.of(first, "new"));
+  }
+
+  /** A renamed component of a record would change what is stored. */
+  @Test
+  void readsAndWritesTheFirstFormat() {
+    String collection = "{'database':'d','collection':'c'}";
+    String table =
+        "{'collection':%s,'name':'c','id':'1','commit':'2','settings':'3','private_paths':['p']}"
+            .formatted(collection);
+    String contents =
+        """
+        {'tables':[%1$s],'suspended':[{'collection':%2$s,'reason':'r','time':4}],\
+        'dead_letters':[{'collection':%2$s,'id':'5','version':'6','code':'7','reason':'r'}],\
+        'commit_point':{'time':8,'consistent':true,'reason':'','excluded':[]}}\
+        """
+            .formatted(table, collection);
+    String state =
+        """
+        {'term':1,'owner':{'instance':'i','address':'a'},'writer':'w','checkpoint':'','contents':%1$s,\
+        'pending':{'id':'9','checkpoint':'','contents':%1$s,'drops':[%2$s],\
+        'renames':[{'collection':%3$s,'table_id':'1','from':'a','to':'b'}],\
+        'changes':[{'table':%2$s,'previous_commit':'0','begins_snapshot':true,'soft_deletes':true,\
+        'files':['f'],'deletes':{'5':'6'},'sweep':'s'}]},'format':1}\
+        """
+            .formatted(contents, table, collection)
+            .replace('\'', '"');
+    String columns =
+        "{'columns':[{'id':6,'field':'f','type':'TEXT','map':true,'settings':'s'}],'format':1}"
+            .replace('\'', '"');
+
+    assertThat(StoredJson.write(StoredJson.read(state, LakeState.class, ""))).isEqualTo(state);
+    assertThat(StoredJson.write(StoredJson.read(columns, RowFormat.Columns.class, "")))
+        .isEqualTo(columns);
+  }
+}

@@ -1,0 +1,66 @@
+package dev.millrace.targets.iceberg;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.millrace.model.Namespace;
+import dev.millrace.sink.Sink;
+import dev.millrace.testing.SuspendedCollectionContractTest;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.io.TempDir;
+
+class IcebergSuspensionTest extends SuspendedCollectionContractTest {
+  @TempDir Path folder;
+  private TestLake lake;
+
+  @Override
+  protected Sink open() {
+    if (lake == null) {
+      lake = new TestLake(folder);
+    }
+    return lake.open("");
+  }
+
+  @AfterEach
+  void close() {
+    lake.close();
+  }
+
+  @Override
+  protected List<String> documents(Namespace namespace) {
+    return lake.values(namespace.collection());
+  }
+
+  @Override
+  protected void breakOrders() {
+    lake.table("orders").updateSchema().renameColumn("document", "other").commit();
+  }
+
+  @Override
+  protected void repairOrders() {
+    lake.table("orders").updateSchema().renameColumn("other", "document").commit();
+  }
+
+  @Override
+  protected String reason() {
+    return "lacks column document";
+  }
+
+  @Override
+  protected String takeNameOfSales() {
+    lake.lake().catalog().createTable(lake.lake().identifier("sales"), RowFormat.OWN_COLUMNS);
+    return "this pipeline did not create it";
+  }
+
+  @Override
+  protected void freeNameOfSales() {
+    assertThat(lake.table("sales").snapshots()).isEmpty();
+    lake.lake().catalog().dropTable(lake.lake().identifier("sales"));
+  }
+
+  @Override
+  protected String code() {
+    return "MR-ICEBERG-TABLE";
+  }
+}
