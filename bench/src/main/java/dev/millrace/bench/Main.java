@@ -11,6 +11,7 @@ import dev.millrace.bench.benchmarks.KafkaBench;
 import dev.millrace.bench.benchmarks.SqlBench;
 import dev.millrace.bench.benchmarks.StreamBench;
 import dev.millrace.bench.benchmarks.TapBench;
+import dev.millrace.bench.iceberg.IcebergBench;
 import dev.millrace.bench.report.Report;
 import dev.millrace.bench.rounds.Child;
 import dev.millrace.bench.setup.UsageException;
@@ -45,6 +46,7 @@ public final class Main {
         case "collections" -> print(CollectionsBench.main(rest(args)));
         case "distance" -> print(DistanceBench.main(rest(args)));
         case "audit" -> print(AuditBench.main(rest(args)));
+        case "iceberg" -> print(IcebergBench.main(rest(args)));
         case "sql" -> print(SqlBench.main(rest(args)));
         // Called by repro/session-timeout.
         case "session-timeout" -> SessionTimeout.main(rest(args));
@@ -63,6 +65,7 @@ public final class Main {
                   CollectionsBench.USAGE,
                   DistanceBench.usage(),
                   AuditBench.USAGE,
+                  IcebergBench.USAGE,
                   SqlBench.usage(),
                   KafkaBench.USAGE,
                   TapBench.USAGE,

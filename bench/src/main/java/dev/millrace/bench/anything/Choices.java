@@ -17,7 +17,8 @@ public record Choices(
   static final List<String> VERSIONS = List.of("6.0", "7.0", "8.0", "8.3");
   static final List<String> TOPOLOGIES =
       List.of("replica-set", "shards", "secondaries", "shard-secondaries");
-  static final List<String> SINKS = List.of("postgres", "sqlite", "nats", "mongodb", "kafka");
+  static final List<String> SINKS =
+      List.of("postgres", "sqlite", "nats", "mongodb", "kafka", "iceberg");
 
   /**
    * @throws IllegalArgumentException with the values that are possible

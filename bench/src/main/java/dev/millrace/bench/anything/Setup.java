@@ -48,12 +48,14 @@ record Setup(String mongodb, String topology, String sink, Set<Setup.Feature> fe
     String sink = Objects.requireNonNullElse(fixed.sink(), Step.any(Choices.SINKS, random));
     Set<Feature> features = EnumSet.range(Feature.FILTER, Feature.HISTORY);
     features.removeIf(feature -> random.nextInt(3) > (feature == Feature.PRIVATE_FIELDS ? 1 : 0));
-    if (!sink.equals("postgres") && !sink.equals("sqlite")) {
+    if (sink.equals("iceberg")) {
+      features.removeAll(EnumSet.of(Feature.NO_COLUMNS, Feature.CHILD_TABLES, Feature.HISTORY));
+    } else if (!sink.equals("postgres") && !sink.equals("sqlite")) {
       features.removeAll(EnumSet.range(Feature.NO_COLUMNS, Feature.HISTORY));
     } else if (!Collections.disjoint(features, EnumSet.range(Feature.FLATTEN, Feature.HISTORY))) {
       features.remove(Feature.NO_COLUMNS);
     }
-    if (fixed.audit() && List.of("postgres", "sqlite", "mongodb").contains(sink)) {
+    if (fixed.audit() && List.of("postgres", "sqlite", "mongodb", "iceberg").contains(sink)) {
       features.add(Feature.AUDIT);
     }
     Setup setup = new Setup(mongodb, topology, sink, features);

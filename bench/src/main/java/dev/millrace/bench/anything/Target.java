@@ -19,6 +19,7 @@ interface Target {
     return switch (setup.sink()) {
       case "postgres" -> new PostgresTarget(name);
       case "sqlite" -> new SqliteTarget(folder.resolve("target.db"));
+      case "iceberg" -> new IcebergTarget(folder, name);
       case "nats" -> new NatsTarget(name);
       case "mongodb" -> new MongoTarget(name);
       default -> new KafkaTarget(name);

@@ -52,6 +52,21 @@ final class TargetSteps {
               duringWrites(
                   "reject some documents of %s",
                   MongoTarget.class, validator("{n: {$mod: [2, 0]}}"), validator("{}")));
+      case "iceberg" ->
+          List.of(
+              step(
+                  "drop the table of %s",
+                  IcebergTarget.class, (target, turn) -> target.drop(turn.name())),
+              step(
+                  "roll back the table of %s",
+                  IcebergTarget.class, (target, turn) -> target.rollBack(turn.name())),
+              step(
+                  "expire the snapshots of the table of %s",
+                  IcebergTarget.class, (target, turn) -> target.expire(turn.name())),
+              step(
+                  "delete the index of rows",
+                  IcebergTarget.class,
+                  (target, turn) -> target.deleteIndex()));
       case "nats" ->
           List.of(
               duringWrites(

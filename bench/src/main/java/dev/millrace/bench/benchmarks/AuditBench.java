@@ -2,7 +2,6 @@ package dev.millrace.bench.benchmarks;
 
 import dev.millrace.bench.process.ComparedPipeline;
 import dev.millrace.bench.process.ComparedPipeline.Running;
-import dev.millrace.bench.process.Cost;
 import dev.millrace.bench.report.Bar;
 import dev.millrace.bench.report.Report;
 import dev.millrace.bench.report.Results;
@@ -106,9 +105,9 @@ public final class AuditBench {
     String verify = "verify-" + target;
     String ofFewer = verify + "-" + SMALL;
     small.snapshot();
-    rounds.add(ofFewer, 1, run(documents, small.verify()), results);
-    rounds.add(snapshot, 1, run(TIMES * documents, large.snapshot()), results);
-    rounds.add(verify, 1, run(TIMES * documents, large.verify()), results);
+    rounds.add(ofFewer, 1, small.verify().toRun(documents), results);
+    rounds.add(snapshot, 1, large.snapshot().toRun(TIMES * documents), results);
+    rounds.add(verify, 1, large.verify().toRun(TIMES * documents), results);
     report.ratioBar("`verify` of %s ÷ a snapshot into it".formatted(target), verify, snapshot, 1);
     double memory = results.mostMebibytes(verify, "rss");
     double forFewer = results.mostMebibytes(ofFewer, "rss");
@@ -119,12 +118,6 @@ public final class AuditBench {
                 FLAT,
                 " ×")
             .comparing(memory, forFewer, " MiB"));
-  }
-
-  private static BsonDocument run(long events, Cost cost) {
-    return new BsonDocument("events", new BsonInt64(events))
-        .append("seconds", new BsonDouble(cost.seconds()))
-        .append("rss", new BsonInt64(cost.bytes()));
   }
 
   private void delivery(MongoServers mongo, PostgresServer postgres, ComparedPipeline pipeline)

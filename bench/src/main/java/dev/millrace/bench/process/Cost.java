@@ -2,6 +2,9 @@ package dev.millrace.bench.process;
 
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
+import org.bson.BsonDocument;
+import org.bson.BsonDouble;
+import org.bson.BsonInt64;
 
 /**
  * What a whole process took.
@@ -10,7 +13,7 @@ import java.util.concurrent.TimeUnit;
  */
 public record Cost(double seconds, long bytes) {
   /** Runs a program to its end, which must be a success. */
-  static Cost of(Program program) throws IOException, InterruptedException {
+  public static Cost of(Program program) throws IOException, InterruptedException {
     long start = System.nanoTime();
     Process process = program.start();
     long bytes = 0;
@@ -21,5 +24,15 @@ public record Cost(double seconds, long bytes) {
       throw new IOException("Millrace failed:\n" + program.said());
     }
     return new Cost((System.nanoTime() - start) / 1e9, bytes);
+  }
+
+  /**
+   * Returns this as the result of a run that handled so many events. Unknown memory is left out.
+   */
+  public BsonDocument toRun(long events) {
+    BsonDocument run =
+        new BsonDocument("events", new BsonInt64(events))
+            .append("seconds", new BsonDouble(seconds));
+    return bytes == 0 ? run : run.append("rss", new BsonInt64(bytes));
   }
 }

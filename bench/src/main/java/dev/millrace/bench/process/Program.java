@@ -77,6 +77,13 @@ public final class Program {
     return List.of(home().resolve("millrace").toString(), "run");
   }
 
+  /** For a program that the launcher starts. */
+  public Program withHeap(int mebibytes) {
+    Map<String, String> all = new TreeMap<>(environment);
+    all.put("JAVA_OPTS", "-Xmx" + mebibytes + "m");
+    return new Program(command, all, log);
+  }
+
   public static boolean hasLauncher() {
     return Files.isExecutable(home().resolve("millrace"));
   }

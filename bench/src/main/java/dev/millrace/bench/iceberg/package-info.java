@@ -1,0 +1,2 @@
+/** The benchmark of the Iceberg target, with its peers. */
+package dev.millrace.bench.iceberg;
