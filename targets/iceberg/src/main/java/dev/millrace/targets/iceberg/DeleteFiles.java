@@ -57,7 +57,9 @@ final class DeleteFiles {
   /** Writes one delete file, or one vector, for each data file. */
   static List<DeleteFile> write(Table table, List<Deleted> all) {
     if (TableUtil.formatVersion(table) < 3) {
-      return all.stream().map(it -> Unchecked.get(() -> writePositions(table, it))).toList();
+      return all.stream()
+          .map(it -> WithoutHadoopDefaults.build(() -> writePositions(table, it)))
+          .toList();
     }
     DVFileWriter writer =
         new BaseDVFileWriter(ParquetFiles.newFiles(table, FileFormat.PUFFIN), location -> null);

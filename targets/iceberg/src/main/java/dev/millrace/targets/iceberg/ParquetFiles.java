@@ -40,6 +40,10 @@ final class ParquetFiles {
           "1",
           TableProperties.PARQUET_ROW_GROUP_CHECK_MAX_RECORD_COUNT,
           "8",
+          TableProperties.PARQUET_DICT_ENCODING_ENABLED_COLUMN_PREFIX + RowFormat.ID,
+          "false",
+          TableProperties.PARQUET_DICT_ENCODING_ENABLED_COLUMN_PREFIX + RowFormat.DOCUMENT,
+          "false",
           TableProperties.PARQUET_COLUMN_STATS_ENABLED_PREFIX + RowFormat.DOCUMENT,
           "false",
           TableProperties.METRICS_MODE_COLUMN_CONF_PREFIX + RowFormat.DOCUMENT,
@@ -70,7 +74,7 @@ final class ParquetFiles {
   /** The partition is no part of the file's path, because its values are users' text. */
   static DataWriter<Record> newWriter(
       Table table, Schema schema, PartitionSpec spec, @Nullable StructLike partition) {
-    return Unchecked.get(() ->
+    return WithoutHadoopDefaults.build(() ->
         Parquet.writeData(newFiles(table, FileFormat.PARQUET).newOutputFile())
             .forTable(table)
             .schema(schema)
