@@ -49,6 +49,17 @@ final class DebeziumToIceberg {
               "org.xerial:sqlite-jdbc:3.54.1.0"),
           "a4d16a944db73cbe042826b9e65419a638e50e4c7ca6dd6830884bec254417ab");
 
+  /** An idle sink task answers its coordinator only as often as the worker flushes offsets. */
+  private static final String WORKER_SETTINGS =
+      """
+      plugin.discovery=hybrid_warn
+      exactly.once.source.support=disabled
+      offset.flush.interval.ms=500
+      producer.batch.size=1000000
+      producer.compression.type=lz4
+      session.timeout.ms=30000
+      """;
+
   private DebeziumToIceberg() {}
 
   /**
@@ -70,7 +81,7 @@ final class DebeziumToIceberg {
                 Binaries.system().mavenJars(WORKER),
                 kafka.address(),
                 plugins + "," + ConnectorFiles.debeziumFolder(),
-                "plugin.discovery=hybrid_warn\nexactly.once.source.support=disabled\nproducer.batch.size=1000000\nproducer.compression.type=lz4\nsession.timeout.ms=30000\n",
+                WORKER_SETTINGS,
                 JVM)) {
       String topic = "peer." + database + ".orders";
       try (Admin admin = Admin.create(Map.of("bootstrap.servers", kafka.address()))) {
