@@ -13,14 +13,15 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A loopback port in front of a server, for faults of the link between them: {@link #cut} and
- * {@link #stall}, ended by {@link #heal}; and for distance: {@link #delay} and {@link #roundTrips}.
- * Thread-safe.
+ * {@link #stall}, ended by {@link #heal}; and for distance: {@link #delay}, {@link #throttle} and
+ * {@link #roundTrips}. Thread-safe.
  */
 public final class TcpProxy implements AutoCloseable {
   private static final int BUFFER_BYTES = 64 * 1024;
@@ -43,6 +44,7 @@ public final class TcpProxy implements AutoCloseable {
   private final AtomicLong bytesUntilStall = new AtomicLong(Long.MAX_VALUE);
   private final RoundTrips roundTrips = new RoundTrips();
   private volatile Duration oneWay = Duration.ZERO;
+  private volatile long nanosPerByte;
   private volatile @Nullable Lockstep lockstep;
   private volatile Link link = Link.CUT;
   private @Nullable ServerSocket listener;
@@ -79,6 +81,11 @@ public final class TcpProxy implements AutoCloseable {
   /** Adds this time to each round trip, half in each direction, on open connections too. */
   public void delay(Duration roundTrip) {
     oneWay = roundTrip.dividedBy(2);
+  }
+
+  /** Limits each direction of each connection to this rate, on open connections too. */
+  public void throttle(int bytesPerSecond) {
+    nanosPerByte = TimeUnit.SECONDS.toNanos(1) / bytesPerSecond;
   }
 
   /** The round trips that clients have made through this proxy. */
@@ -229,6 +236,7 @@ public final class TcpProxy implements AutoCloseable {
       OutputStream out = to.getOutputStream();
       DelayLine.Receiver receiver =
           (bytes, count) -> {
+            TimeUnit.NANOSECONDS.sleep(count * nanosPerByte);
             awaitOpen();
             whenArriving.run();
             out.write(bytes, 0, count);

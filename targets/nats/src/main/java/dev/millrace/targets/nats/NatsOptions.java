@@ -33,7 +33,7 @@ final class NatsOptions {
 
   private NatsOptions() {}
 
-  static Options of(NatsTarget config, String name, ErrorListener listener) {
+  static Options of(NatsTarget config, String name, ErrorListener listener, LinkTraffic traffic) {
     Options.Builder builder =
         new Options.Builder()
             .noRandomize()
@@ -46,6 +46,7 @@ final class NatsOptions {
             .pingInterval(PING_INTERVAL)
             // Subjects are made of encoded tokens.
             .subjectValidationType(Options.SubjectValidationType.None)
+            .statisticsCollector(traffic)
             .errorListener(listener);
     logIn(builder, config.login());
     if (config.tls().isPresent() || isTls(config.servers())) {

@@ -29,8 +29,6 @@ import org.jspecify.annotations.Nullable;
  * #close}.
  */
 final class NatsSession implements AutoCloseable {
-  private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(5);
-
   /** After so long without a reply it is looked whether one can still come. */
   private static final Duration LOOK_AFTER = Duration.ofMillis(400);
 
@@ -41,6 +39,7 @@ final class NatsSession implements AutoCloseable {
   private final Connection connection;
   private final String stream;
   private final Troubles troubles;
+  private final LinkTraffic traffic;
   private final String where;
   private final String inbox;
   private final Subscription replies;
@@ -49,10 +48,12 @@ final class NatsSession implements AutoCloseable {
   /** As the stream last told; null while it never did. */
   private @Nullable StreamLeader leader;
 
-  private NatsSession(Connection connection, String stream, Troubles troubles, String where) {
+  private NatsSession(
+      Connection connection, String stream, Troubles troubles, LinkTraffic traffic, String where) {
     this.connection = connection;
     this.stream = stream;
     this.troubles = troubles;
+    this.traffic = traffic;
     this.where = where;
     this.inbox = connection.createInbox() + ".";
     this.replies = connection.subscribe(inbox + ">");
@@ -64,7 +65,8 @@ final class NatsSession implements AutoCloseable {
    */
   static NatsSession open(NatsTarget config, String name) {
     Troubles troubles = new Troubles();
-    Options options = NatsOptions.of(config, name, troubles);
+    LinkTraffic traffic = new LinkTraffic(System::nanoTime);
+    Options options = NatsOptions.of(config, name, troubles, traffic);
     String where = NatsOptions.where(config);
     Connection connection;
     try {
@@ -83,7 +85,7 @@ final class NatsSession implements AutoCloseable {
           "MR-NATS-UNREACHABLE", "interrupted while connecting to NATS", e);
     }
     try {
-      return new NatsSession(connection, config.stream(), troubles, where);
+      return new NatsSession(connection, config.stream(), troubles, traffic, where);
     } catch (IllegalStateException e) {
       throw Failure.transientFailure(
           "MR-NATS-UNREACHABLE",
@@ -125,7 +127,8 @@ final class NatsSession implements AutoCloseable {
 
   /** A number for {@link #publishInBatch}. */
   long takeNumber() {
-    return ++number;
+    traffic.requestBegins(++number);
+    return number;
   }
 
   /**
@@ -144,8 +147,7 @@ final class NatsSession implements AutoCloseable {
 
   /** Publishes; the reply will carry the number returned. */
   long publishForReply(String subject, @Nullable Headers headers, byte[] body) {
-    number++;
-    send(subject, inbox + number, headers, body);
+    send(subject, inbox + takeNumber(), headers, body);
     return number;
   }
 
@@ -157,17 +159,23 @@ final class NatsSession implements AutoCloseable {
    */
   Reply read(String call, String body) {
     long first = nextNumber();
-    long deadline = System.nanoTime() + REPLY_TIMEOUT.toNanos();
+    LinkTraffic.Wait wait = traffic.beginWait();
+    boolean isArriving = false;
     while (true) {
-      publishForReply(API + call, null, body.getBytes(StandardCharsets.UTF_8));
+      // To repeat the call would send a large reply over the link once more.
+      if (!isArriving) {
+        publishForReply(API + call, null, body.getBytes(StandardCharsets.UTF_8));
+      }
+      long received = traffic.bytesReceived();
       Reply reply = pollFrom(first);
-      boolean isLate = System.nanoTime() - deadline >= 0;
+      isArriving = reply == null && traffic.bytesReceived() > received;
+      boolean isLate = wait.isOver();
       if (reply != null && (isLate || !isWithoutLeader(reply))) {
         return understood(reply);
       }
       refuseIfForbidden(API + call);
       if (isLate) {
-        throw silent();
+        throw silent(wait);
       }
       if (reply != null) {
         // Nothing comes, but time passes.
@@ -179,15 +187,15 @@ final class NatsSession implements AutoCloseable {
   /** As {@link #read}, but said once only. */
   Reply change(String call, String body) {
     long wanted = publishForReply(API + call, null, body.getBytes(StandardCharsets.UTF_8));
-    long deadline = System.nanoTime() + REPLY_TIMEOUT.toNanos();
+    LinkTraffic.Wait wait = traffic.beginWait();
     while (true) {
       Reply reply = pollFrom(wanted);
       if (reply != null) {
         return understood(reply);
       }
       refuseIfForbidden(API + call);
-      if (System.nanoTime() - deadline >= 0) {
-        throw silent();
+      if (wait.isOver()) {
+        throw silent(wait);
       }
     }
   }
@@ -206,10 +214,11 @@ final class NatsSession implements AutoCloseable {
    */
   boolean mayPublish(String subject, @Nullable Headers headers, String body) {
     publishForReply(subject, headers, body.getBytes(StandardCharsets.UTF_8));
+    LinkTraffic.Wait wait = traffic.beginWait();
     try {
-      connection.flush(REPLY_TIMEOUT);
+      connection.flush(wait.limit());
     } catch (TimeoutException e) {
-      throw silent();
+      throw silent(wait);
     } catch (InterruptedException e) {
       throw interrupted(e);
     }
@@ -272,19 +281,19 @@ final class NatsSession implements AutoCloseable {
   /**
    * Waits for the replies to publishes or requests with successive numbers.
    *
-   * @throws MillraceException when none comes for five seconds, when the connection is gone, or
-   *     when the stream has another leader, to which nobody gave what the former one had
+   * @throws MillraceException when none comes in time, when the connection is gone, or when the
+   *     stream has another leader, to which nobody gave what the former one had
    */
   List<Reply> repliesFrom(long first, int count) {
     @Nullable Reply[] replies = new Reply[count];
     int missing = count;
-    long deadline = System.nanoTime() + REPLY_TIMEOUT.toNanos();
+    LinkTraffic.Wait wait = traffic.beginWait();
     while (missing > 0) {
       Reply reply = poll(LOOK_AFTER);
       if (reply == null) {
         refuseIfForbidden(stream + ".");
-        if (System.nanoTime() - deadline >= 0) {
-          throw silent();
+        if (wait.isOver()) {
+          throw silent(wait);
         }
         publishForReply(API + "STREAM.INFO." + stream, null, new byte[0]);
       } else if (reply.number() >= first + count) {
@@ -292,7 +301,7 @@ final class NatsSession implements AutoCloseable {
       } else if (reply.number() >= first) {
         replies[(int) (reply.number() - first)] = reply;
         missing--;
-        deadline = System.nanoTime() + REPLY_TIMEOUT.toNanos();
+        wait = traffic.beginWait();
       }
     }
     return List.of(replies);
@@ -328,7 +337,9 @@ final class NatsSession implements AutoCloseable {
     String subject = message.getSubject();
     int control = subject.indexOf('.', inbox.length());
     int numberEnd = control < 0 ? subject.length() : control;
-    return reply(Long.parseLong(subject, inbox.length(), numberEnd, 10), message);
+    long answered = Long.parseLong(subject, inbox.length(), numberEnd, 10);
+    traffic.answered(answered);
+    return reply(answered, message);
   }
 
   private void refuseIfForbidden(String subject) {
@@ -349,11 +360,11 @@ final class NatsSession implements AutoCloseable {
         && error.contains("\"" + subject);
   }
 
-  private MillraceException silent() {
+  private MillraceException silent(LinkTraffic.Wait wait) {
     return Failure.transientFailure(
         "MR-NATS-UNREACHABLE",
         "NATS at %s did not reply within %d s%s; Millrace connects again"
-            .formatted(where, REPLY_TIMEOUT.toSeconds(), troubles.last()),
+            .formatted(where, wait.limit().toSeconds(), troubles.last()),
         null);
   }
 
@@ -380,10 +391,12 @@ final class NatsSession implements AutoCloseable {
 
   private void send(
       String subject, @Nullable String replyTo, @Nullable Headers headers, byte[] body) {
+    long payloadBytes = body.length + (headers == null ? 0L : headers.serializedLength());
+    traffic.sent(subject.length() + payloadBytes);
     try {
       connection.publish(subject, replyTo, headers, body);
     } catch (IllegalArgumentException e) {
-      if (body.length + (headers == null ? 0L : headers.serializedLength()) <= maxPayload()) {
+      if (payloadBytes <= maxPayload()) {
         throw e;
       }
       throw Failure.transientFailure(

@@ -80,8 +80,12 @@ abstract class JetStreamFixture {
   }
 
   NatsTarget config(NatsServer at, MisfitPolicy misfits) {
+    return config(at.url(), misfits);
+  }
+
+  NatsTarget config(String url, MisfitPolicy misfits) {
     return new NatsTarget(
-        List.of(new Secret(at.url())),
+        List.of(new Secret(url)),
         stream,
         new NatsLogin.None(),
         Optional.empty(),

@@ -1,0 +1,86 @@
+package dev.millrace.targets.nats;
+
+import io.nats.client.impl.NoOpStatistics;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+
+/**
+ * Counts the bytes of one connection, to tell a slow link from a server that hangs. With a fixed
+ * timeout, a batch that needs longer to arrive would fail again at each attempt.
+ *
+ * <p>The client's reader calls {@link #registerRead}; all other methods are for the session's
+ * thread.
+ */
+final class LinkTraffic extends NoOpStatistics {
+  /** How long the server may take for a reply, without the time of the transfer. */
+  private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(5);
+
+  /**
+   * 4 Mbit/s, the slowest link that must work. A lower rate delays the notice of a hanging server.
+   */
+  private static final long NANOS_PER_BYTE = 2_000;
+
+  private record Request(long number, long bytesSentEarlier) {}
+
+  private final LongSupplier nanoClock;
+  private final Queue<Request> unanswered = new ArrayDeque<>();
+  private final AtomicLong bytesReceived = new AtomicLong();
+  private long bytesSent;
+  private long bytesConfirmed;
+
+  LinkTraffic(LongSupplier nanoClock) {
+    this.nanoClock = nanoClock;
+  }
+
+  @Override
+  public void registerRead(long bytes) {
+    bytesReceived.addAndGet(bytes);
+  }
+
+  /** Includes the parts of a message that is still arriving. */
+  long bytesReceived() {
+    return bytesReceived.get();
+  }
+
+  void requestBegins(long number) {
+    unanswered.add(new Request(number, bytesSent));
+  }
+
+  void sent(long bytes) {
+    bytesSent += bytes;
+  }
+
+  /**
+   * Confirms only the bytes of earlier requests, because a fast batch gets replies before its end.
+   */
+  void answered(long number) {
+    while (!unanswered.isEmpty() && unanswered.element().number() <= number) {
+      bytesConfirmed = unanswered.remove().bytesSentEarlier();
+    }
+  }
+
+  Wait beginWait() {
+    return new Wait();
+  }
+
+  /**
+   * The wait for one reply. Unconfirmed bytes extend it, and so do the bytes that arrive meanwhile.
+   */
+  final class Wait {
+    private final long beganNanos = nanoClock.getAsLong();
+    private final long bytesUnconfirmed = bytesSent - bytesConfirmed;
+    private final long bytesReceivedEarlier = bytesReceived();
+
+    Duration limit() {
+      long bytes = bytesUnconfirmed + bytesReceived() - bytesReceivedEarlier;
+      return REPLY_TIMEOUT.plusNanos(bytes * NANOS_PER_BYTE);
+    }
+
+    boolean isOver() {
+      return nanoClock.getAsLong() - beganNanos >= limit().toNanos();
+    }
+  }
+}
