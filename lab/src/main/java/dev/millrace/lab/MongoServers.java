@@ -191,14 +191,25 @@ public final class MongoServers implements MongoDeployment {
     return client;
   }
 
-  /** The node that says it is the writable primary, or -1 when none does at the moment. */
+  /** The node that is the writable primary and serves all clients, or -1 if there is none. */
   public int primaryIndex() {
     for (int i = 0; i < nodes.size(); i++) {
-      if (is(nodes.get(i).hello(), "isWritablePrimary")) {
+      BsonDocument hello = nodes.get(i).hello();
+      if (is(hello, "isWritablePrimary") && hasSigningKeys(hello)) {
         return i;
       }
     }
     return -1;
+  }
+
+  /**
+   * With authentication, a node can read the keys that sign cluster times only some time after its
+   * election. Until then it sends no cluster time, and rejects clients that send one with error
+   * 211, which drivers do not retry. A shard has no keys until it has joined its cluster.
+   */
+  private boolean hasSigningKeys(@Nullable BsonDocument hello) {
+    boolean signs = auth && kind == Kind.REPLICA_SET && setName.equals(SET_NAME);
+    return !signs || (hello != null && hello.containsKey("$clusterTime"));
   }
 
   /**

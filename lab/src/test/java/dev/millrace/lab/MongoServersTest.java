@@ -8,6 +8,8 @@ import com.mongodb.MongoException;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
 import com.mongodb.client.MongoCollection;
+import com.mongodb.client.MongoDatabase;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.bson.BsonDocument;
@@ -15,6 +17,7 @@ import org.bson.BsonInt32;
 import org.bson.Document;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class MongoServersTest {
   @BeforeAll
@@ -90,6 +93,38 @@ class MongoServersTest {
             .isInstanceOfSatisfying(
                 MongoException.class, e -> assertThat(e.getCode()).isEqualTo(13));
       }
+    }
+  }
+
+  /** The fail point keeps the server in the moment between its election and its first snapshot. */
+  @Test
+  void aRestartedNodeIsNotPrimaryUntilItAcceptsTheClientsOfItsLastStart(@TempDir Path folder)
+      throws IOException {
+    Path settings = Files.writeString(folder.resolve("mongod.yaml"), "setParameter: {}");
+    try (MongoServers servers =
+        MongoServers.builder().auth().arguments("--config", settings.toString()).start()) {
+      MongoCollection<Document> collection =
+          servers.client().getDatabase("test").getCollection("c");
+      collection.insertOne(new Document());
+      Files.writeString(
+          settings, "setParameter: {failpoint.disableSnapshotting: '{mode: \"alwaysOn\"}'}");
+      servers.kill(0);
+      servers.restart(0);
+      try (MongoClient newClient = MongoClients.create(servers.uri())) {
+        MongoDatabase admin = newClient.getDatabase("admin");
+        // The driver waits for the election.
+        admin.runCommand(new Document("ping", 1));
+        assertThatThrownBy(() -> collection.insertOne(new Document()))
+            .isInstanceOfSatisfying(
+                MongoException.class, e -> assertThat(e.getCode()).isEqualTo(211));
+        assertThat(servers.primaryIndex()).isEqualTo(-1);
+        admin.runCommand(
+            Document.parse("{configureFailPoint: 'disableSnapshotting', mode: 'off'}"));
+        admin.runCommand(Document.parse("{appendOplogNote: 1, data: {}}"));
+      }
+      servers.awaitPrimary();
+      collection.insertOne(new Document());
+      assertThat(collection.countDocuments()).isEqualTo(2);
     }
   }
 
