@@ -40,7 +40,7 @@ class MongoFailuresTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {91, 134, 262, 365, 402, 462, 11600, 13436})
+  @ValueSource(ints = {91, 94, 134, 203, 210, 211, 262, 365, 402, 462, 11600, 13436})
   void retriesWhatTheServerCallsTransient(int code) {
     assertThat(ofCode(code)).isInstanceOf(Failure.Transient.class);
     assertThat(ofCode(code).code()).isEqualTo("MR-SOURCE-UNAVAILABLE");
@@ -80,7 +80,31 @@ class MongoFailuresTest {
     assertThat(ofCode(8000).message()).contains("It, no", "lacks a privilege", "M10");
   }
 
-  /** A login that breaks off, then a password that is no longer right. */
+  private static Failure ofLogin(int code) {
+    BsonDocument reply = doc("{ok: 0, errmsg: 'no', codeName: 'It'}");
+    reply.append("code", new BsonInt32(code));
+    MongoCommandException refused = new MongoCommandException(reply, new ServerAddress());
+    MongoCredential user = MongoCredential.createCredential("u", "admin", new char[] {'p'});
+    return MongoFailures.of(new MongoSecurityException(user, "login", refused), "trying").failure();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, 11, 13, 17, 18, 73, 214, 334, 8000})
+  void blamesTheCredentialsIfTheServerRejectsThem(int code) {
+    assertThat(ofLogin(code).code()).isEqualTo("MR-SOURCE-CREDENTIALS");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 91, 94, 203, 211, 987_654})
+  void retriesALoginThatFailsForAnotherReason(int code) {
+    assertThat(ofLogin(code)).isInstanceOf(Failure.Transient.class);
+    assertThat(ofLogin(code).message()).contains("error " + code, "It, no");
+  }
+
+  /**
+   * A login that breaks off, one at a server without its signing keys, then a password that is no
+   * longer right.
+   */
   @Test
   @NeedsServers
   void tellsABrokenLoginFromAWrongPassword() {
@@ -105,6 +129,13 @@ class MongoFailuresTest {
       servers.failPointOff("failCommand");
       assertThat(broken).isInstanceOf(Failure.Transient.class);
       assertThat(broken.code()).isEqualTo("MR-SOURCE-UNAVAILABLE");
+      servers.failPoint(
+          "failCommand",
+          new BsonString("alwaysOn"),
+          doc("{failCommands: ['saslStart', 'saslContinue'], errorCode: 211}"));
+      Failure tooEarly = failureOf(opener);
+      servers.failPointOff("failCommand");
+      assertThat(tooEarly.code()).isEqualTo("MR-SOURCE-UNAVAILABLE");
       servers.runOnPrimary(
           new BsonDocument("updateUser", new BsonString(MongoServers.ROOT_USER))
               .append("pwd", new BsonString("another")));

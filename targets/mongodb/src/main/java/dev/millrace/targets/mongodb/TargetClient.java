@@ -291,14 +291,17 @@ final class TargetClient implements AutoCloseable {
         && !MongoFailures.isRefusedByAtlas(e)) {
       return Failure.transientFailure(code, failure.message(), e);
     }
-    return code.equals("MR-MONGODB-CREDENTIALS")
-        ? Failure.fatal(
-            code, "%s failed: %s".formatted(doing, HandshakeFailures.login(e, "the target")), e)
-        : Failure.transientFailure(
-            "MR-MONGODB-REFUSED",
-            "%s failed: MongoDB returned error code %d (%s)"
-                .formatted(doing, e.getCode(), withoutValues(e)),
-            e);
+    if (code.equals("MR-MONGODB-CREDENTIALS")) {
+      return Failure.fatal(
+          code, "%s failed: %s".formatted(doing, HandshakeFailures.login(e, "the target")), e);
+    }
+    // The driver wraps the server's answer to a login.
+    MongoException answer = e.getCause() instanceof MongoCommandException wrapped ? wrapped : e;
+    return Failure.transientFailure(
+        "MR-MONGODB-REFUSED",
+        "%s failed: MongoDB returned error code %d (%s)"
+            .formatted(doing, answer.getCode(), withoutValues(answer)),
+        e);
   }
 
   /** Reads the message, because Atlas uses one error code for everything that it refuses. */

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.mongodb.MongoCommandException;
+import com.mongodb.MongoCredential;
+import com.mongodb.MongoSecurityException;
 import com.mongodb.ServerAddress;
 import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoClient;
@@ -295,6 +297,24 @@ class MongoTargetTest {
     Failure failure =
         TargetClient.failure(new MongoCommandException(reply, new ServerAddress()), "writing")
             .failure();
+    assertThat(failure.code()).isEqualTo(code);
+    assertThat(failure.message()).contains(words);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "18, MR-MONGODB-CREDENTIALS, rejected the user name or the password",
+    "211, MR-MONGODB-UNAVAILABLE, error 211",
+    "987654, MR-MONGODB-REFUSED, error code 987654 (no)"
+  })
+  void saysWhyALoginFailed(int serverCode, String code, String words) {
+    BsonDocument reply = BsonDocument.parse("{ok: 0, errmsg: 'no', code: " + serverCode + "}");
+    MongoSecurityException login =
+        new MongoSecurityException(
+            MongoCredential.createCredential("u", "admin", new char[] {'p'}),
+            "login",
+            new MongoCommandException(reply, new ServerAddress()));
+    Failure failure = TargetClient.failure(login, "writing").failure();
     assertThat(failure.code()).isEqualTo(code);
     assertThat(failure.message()).contains(words);
   }

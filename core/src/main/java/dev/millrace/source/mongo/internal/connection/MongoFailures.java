@@ -60,6 +60,11 @@ public final class MongoFailures {
           11602,
           13435,
           13436,
+          // A server that has just started, and lacks its role or the keys that sign cluster times.
+          94,
+          203,
+          210,
+          211,
           // The majority is late.
           64,
           79,
@@ -156,6 +161,19 @@ public final class MongoFailures {
           272, // MigrationConflict: the database or a chunk has moved since
           72); // InvalidOptions: ahead of the server's clock, as after an election
 
+  /** The errors of a login that are about the login. Any other one can fail any command. */
+  private static final Set<Integer> LOGIN_REJECTED =
+      Set.of(
+          2, // BadValue: a name or a mechanism
+          11, // UserNotFound
+          UNAUTHORIZED,
+          17, // ProtocolError
+          AUTHENTICATION_FAILED,
+          73, // InvalidNamespace: authSource
+          214, // AuthenticationRestrictionUnmet
+          334, // MechanismUnavailable
+          ATLAS_REFUSED);
+
   private static final Set<Integer> BAD_TOKEN = Set.of(9, 14, 15, 260, 40647, 50811);
 
   private MongoFailures() {}
@@ -238,10 +256,8 @@ public final class MongoFailures {
   /** Distinguishes wrong credentials from other errors during a login. */
   private static MillraceException ofLogin(MongoSecurityException e, String doing) {
     return switch (e.getCause()) {
-      case MongoCommandException refused
-          when refused.getErrorCode() != AUTHENTICATION_FAILED && isTransient(refused) ->
-          ofCode(refused.getErrorCode(), refused, doing);
-      case MongoCommandException refused -> wrongCredentials(e);
+      case MongoCommandException refused when LOGIN_REJECTED.contains(refused.getErrorCode()) ->
+          wrongCredentials(e);
       case MongoException broken when !HandshakeFailures.lacksCloudIdentity(e) -> of(broken, doing);
       case null, default -> wrongCredentials(e);
     };
