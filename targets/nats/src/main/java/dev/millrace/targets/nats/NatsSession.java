@@ -281,8 +281,8 @@ final class NatsSession implements AutoCloseable {
   /**
    * Waits for the replies to publishes or requests with successive numbers.
    *
-   * @throws MillraceException when none comes in time, when the connection is gone, or when the
-   *     stream has another leader, to which nobody gave what the former one had
+   * @throws MillraceException if no reply comes in time, if the connection is lost, or if the
+   *     stream has a new leader, which never received these messages
    */
   List<Reply> repliesFrom(long first, int count) {
     @Nullable Reply[] replies = new Reply[count];
