@@ -50,6 +50,11 @@ public interface CopySource extends AutoCloseable {
     return list(ClusterTime.NONE).collections().keySet();
   }
 
+  /** The names of the shards; empty if the source is not sharded, or they cannot be read. */
+  default Set<String> shards() {
+    return Set.of();
+  }
+
   /**
    * Finds keys that split a range into parts of about equal size.
    *

@@ -103,6 +103,11 @@ record HookedOpener(Hooks hooks, SourceOpener inner) implements SourceOpener {
     }
 
     @Override
+    public Set<String> shards() {
+      return inner.shards();
+    }
+
+    @Override
     public List<BsonValue> cuts(Namespace namespace, Span span, int parts) {
       hooks.aliveOrThrow();
       return inner.cuts(namespace, span, parts);

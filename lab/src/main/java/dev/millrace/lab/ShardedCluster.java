@@ -16,6 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.bson.BsonDocument;
@@ -131,9 +132,15 @@ public final class ShardedCluster implements MongoDeployment {
   }
 
   /** Starts one more shard and adds it to the cluster; returns its number. */
-  public synchronized int addShard() {
+  public int addShard() {
+    return addShard(empty -> {});
+  }
+
+  /** As {@link #addShard()}, for a replica set that gets data before it joins. */
+  public synchronized int addShard(Consumer<MongoServers> fill) {
     int shard = shardCount();
     startShard(shard);
+    fill.accept(shard(shard));
     register(shard);
     return shard;
   }

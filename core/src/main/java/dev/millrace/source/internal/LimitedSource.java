@@ -179,6 +179,11 @@ final class LimitedSource implements CopySource {
   }
 
   @Override
+  public Set<String> shards() {
+    return source.shards();
+  }
+
+  @Override
   public Optional<Long> oldest() {
     return source.oldest();
   }

@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>Found in the first listing, or unknown when its first event arrives: gets a snapshot.
+ *   <li>Found in a later listing: waits for its event, and gets a snapshot if there is none.
  *   <li>Created: needs no snapshot, unless it may have documents that no event reports.
  *   <li>Dropped: its snapshot is cancelled. If that snapshot already reads a newer collection of
  *       the same name, it starts again.
@@ -44,6 +45,7 @@ final class SnapshotCatalog {
   private final Announcements announcements;
   private final CommitPoints commits;
   private final Predicate<Namespace> followed;
+  private final UnreportedCollections unreported;
 
   /**
    * Whether an earlier start took snapshots, so that the target may have rows of any collection.
@@ -60,6 +62,7 @@ final class SnapshotCatalog {
     this.announcements = context.announcements();
     this.commits = commits;
     this.followed = followed;
+    this.unreported = new UnreportedCollections(context);
     this.copiedBefore = progress.barrier() != ClusterTime.NONE;
     // Do not wait for a listing: they could be added again before it, with changes missed.
     List.copyOf(progress.all()).stream()
@@ -69,9 +72,16 @@ final class SnapshotCatalog {
 
   /** Returns whether a listing is needed, and clears the request for it. */
   boolean takeListingWanted() {
-    boolean wanted = listingWanted || progress.pending().stream().anyMatch(this::isToBeLookedUp);
+    boolean wanted =
+        listingWanted
+            || progress.pending().stream().anyMatch(this::isToBeLookedUp)
+            || unreported.needsListing();
     listingWanted = false;
     return wanted;
+  }
+
+  void wantListing() {
+    listingWanted = true;
   }
 
   /** Whether a listing could now decide if this collection exists. */
@@ -90,6 +100,7 @@ final class SnapshotCatalog {
     if (!progress.isListed()) {
       context.sink().askAhead(newIn(listing));
     }
+    unreported.keepOnly(listing.collections().keySet());
     List<CollectionSnapshot> before = new ArrayList<>(progress.all());
     listing
         .collections()
@@ -145,8 +156,7 @@ final class SnapshotCatalog {
   private void copyable(Namespace name, Entry.Copyable entry, long time) {
     CollectionSnapshot it = progress.find(name);
     if (it == null) {
-      // The stream reports collections that were created after the first listing.
-      if (!progress.isListed()) {
+      if (!progress.isListed() || unreported.sighted(name, entry.uuid(), time)) {
         begin(name, entry, copiedBefore);
       }
       return;
@@ -322,6 +332,7 @@ final class SnapshotCatalog {
   void afterEvent(Change.Streamed change) {
     Namespace name = change.namespace();
     Event event = change.event();
+    unreported.reported(name);
     switch (change) {
       case Change.Created created -> created(created);
       case Change.Dropped dropped -> {

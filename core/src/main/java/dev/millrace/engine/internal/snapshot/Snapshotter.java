@@ -15,6 +15,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -41,6 +42,7 @@ final class Snapshotter {
   private final SnapshotCatalog catalog;
   private final ReadRequests reads;
   private final Prefetch prefetch;
+  private final ShardPoll shardPoll;
 
   private Listing listing = Listing.UNKNOWN;
   private boolean forcingAdvance;
@@ -51,6 +53,9 @@ final class Snapshotter {
     REQUESTED,
     KNOWN
   }
+
+  /** The shards are read first, so the listing has the collections of all of them. */
+  private record Listed(Set<String> shards, CopySource.Listing collections) {}
 
   Snapshotter(SnapshotContext context, SnapshotCatalog catalog, ReadRequests reads) {
     this.rules = context.rules();
@@ -63,6 +68,7 @@ final class Snapshotter {
     this.catalog = catalog;
     this.reads = reads;
     this.prefetch = new Prefetch(context, reads);
+    this.shardPoll = new ShardPoll(reads, nanoClock, catalog::wantListing);
     this.forcedAt = nanoClock.getAsLong() - FORCE_ADVANCE_EVERY;
   }
 
@@ -81,8 +87,11 @@ final class Snapshotter {
       Map<Namespace, UUID> copied = progress.copied();
       reads.submit(
           new Request<>(
-              source -> source.list(after, copied), this::listed, Snapshotter::restartPipeline));
+              source -> new Listed(source.shards(), source.list(after, copied)),
+              this::listed,
+              Snapshotter::restartPipeline));
     }
+    shardPoll.advance();
     if (progress.isListed()) {
       finishCompleteSnapshots();
       prefetch.advance();
@@ -139,9 +148,10 @@ final class Snapshotter {
     }
   }
 
-  private void listed(CopySource.Listing it) {
+  private void listed(Listed it) {
     listing = Listing.KNOWN;
-    catalog.listed(it);
+    shardPoll.listed(it.shards());
+    catalog.listed(it.collections());
   }
 
   private static void restartPipeline(MillraceException failure) {

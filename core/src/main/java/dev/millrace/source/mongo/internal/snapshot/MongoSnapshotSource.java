@@ -30,6 +30,7 @@ import dev.millrace.source.mongo.internal.protocol.ReadCommands;
 import dev.millrace.source.mongo.internal.protocol.ReplyRows;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -187,6 +188,25 @@ public final class MongoSnapshotSource implements CopySource {
                     new PositionCollections(reads, scope, true),
                     ClusterTime.NONE)
                 .names());
+  }
+
+  @Override
+  public Set<String> shards() {
+    return isSharded() ? call("listing the shards", this::shardNames) : Set.of();
+  }
+
+  private Set<String> shardNames(ClientSession session) {
+    try {
+      return client
+          .getDatabase("config")
+          .getCollection("shards")
+          .distinct(session, "_id", String.class)
+          .maxTime(CONFIRM.toMillis(), TimeUnit.MILLISECONDS)
+          .into(new HashSet<>());
+    } catch (MongoCommandException notAllowed) {
+      MongoFailures.throwIfWorthRetrying(notAllowed);
+      return Set.of();
+    }
   }
 
   private Listing listing(ClientSession session, long after, Map<Namespace, UUID> copied) {

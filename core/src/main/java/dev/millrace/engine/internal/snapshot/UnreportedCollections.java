@@ -1,0 +1,61 @@
+package dev.millrace.engine.internal.snapshot;
+
+import dev.millrace.model.ClusterTime;
+import dev.millrace.model.Namespace;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+
+/**
+ * Finds collections that appear without an event, as those of a replica set that becomes a shard.
+ *
+ * <p>A listing alone proves nothing, because it is ahead of the stream. So a collection counts as
+ * unreported only if the stream passes that listing without an event about it, and a second listing
+ * still shows it.
+ */
+final class UnreportedCollections {
+  private record Sighting(UUID uuid, long time) {}
+
+  private final SnapshotProgress progress;
+  private final Watermarks watermarks;
+  private final Map<Namespace, Sighting> sightings = new HashMap<>();
+
+  UnreportedCollections(SnapshotContext context) {
+    this.progress = context.progress();
+    this.watermarks = context.watermarks();
+  }
+
+  /** Records that a listing shows an unknown collection, and returns whether it is unreported. */
+  boolean sighted(Namespace name, UUID uuid, long listedAt) {
+    Sighting first = sightings.get(name);
+    if (first == null || !first.uuid().equals(uuid)) {
+      sightings.put(name, new Sighting(uuid, listedAt));
+      return false;
+    }
+    return isPassed(first);
+  }
+
+  /** Forgets the collections that a listing lacks. */
+  void keepOnly(Set<Namespace> listed) {
+    sightings.keySet().retainAll(listed);
+  }
+
+  /** Records an event about a whole collection. A listing under way may be older than it. */
+  void reported(Namespace name) {
+    sightings.remove(name);
+  }
+
+  /** Whether a second listing could decide about a collection. */
+  boolean needsListing() {
+    if (sightings.isEmpty()) {
+      return false;
+    }
+    sightings.keySet().removeIf(name -> progress.find(name) != null);
+    return sightings.values().stream().anyMatch(this::isPassed);
+  }
+
+  private boolean isPassed(Sighting it) {
+    return ClusterTime.isAfter(watermarks.frontier(), it.time());
+  }
+}
