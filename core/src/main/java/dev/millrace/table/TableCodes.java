@@ -29,6 +29,11 @@ public final class TableCodes implements CodeSection {
                 + " backup. Millrace resumes from the tables.",
             "Nothing."),
         new Code(
+            "MR-SINK-LEFTOVER",
+            Reaction.CONTINUES,
+            "The target has documents of a collection that the source does not have, and no stored progress shows that this pipeline wrote them. They stay until the source has such a collection.",
+            "If no other pipeline writes them, delete their table or topic."),
+        new Code(
             "MR-SINK-PATCH",
             Reaction.STOPS,
             "An update has no complete document, but the target needs one.",

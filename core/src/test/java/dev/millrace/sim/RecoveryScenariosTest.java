@@ -268,6 +268,27 @@ class RecoveryScenariosTest {
         });
   }
 
+  /** A listing has an entry for a view, and for a configured name without a collection. */
+  @ParameterizedTest
+  @EnumSource
+  void removesTheRowsOfACollectionThatBecameAViewWhileHistoryWasLost(SinkKind kind) {
+    Scenario.play(
+        kind,
+        s -> {
+          s.given(A, 0);
+          s.given(World.VIEW, 0, 1);
+          s.start();
+          s.untilCommitted();
+          s.kill();
+          s.drop(World.VIEW);
+          s.loseHistory();
+          assertThat(s.inSink(World.VIEW, 0)).isNotNull();
+          s.start();
+          s.settle();
+          assertThat(s.inSink(World.VIEW, 0)).isNull();
+        });
+  }
+
   @ParameterizedTest
   @EnumSource
   void keepsACollectionThatIsCreatedAgainAfterHistoryWasLost(SinkKind kind) {

@@ -18,6 +18,8 @@ import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Decides from listings and events when the snapshot of a collection begins or is cancelled.
@@ -32,10 +34,12 @@ import org.jspecify.annotations.Nullable;
  *   <li>Missing or replaced during its snapshot: waits for the event that explains this. Without
  *       such an event, it gets a new snapshot, or its rows are removed if it no longer exists.
  *   <li>No longer followed: its rows stay. If it is followed again, a snapshot replaces them.
- *   <li>Found only in the target: its rows stay until the source has such a collection.
+ *   <li>Found only in the target: its rows stay, with a warning, until the source has it.
  * </ul>
  */
 final class SnapshotCatalog {
+  private static final Logger LOG = LoggerFactory.getLogger(SnapshotCatalog.class);
+
   static final String NO_STREAM =
       "a view or a time-series collection, and MongoDB has no change streams for these";
 
@@ -113,7 +117,7 @@ final class SnapshotCatalog {
     for (CollectionSnapshot each : before) {
       if (!followed.test(each.namespace)) {
         leave(each);
-      } else if (!listing.collections().containsKey(each.namespace)) {
+      } else if (!(listing.collections().get(each.namespace) instanceof Entry.Copyable)) {
         absent(each, listing.time());
       }
     }
@@ -143,6 +147,10 @@ final class SnapshotCatalog {
 
   private void notCopyable(Namespace name, String reason) {
     CollectionSnapshot it = progress.find(name);
+    if (it != null && (it.copy().isPending() || it.copy().status() == Status.LEFT)) {
+      // The target may have rows of an earlier collection with this name: that one is absent.
+      return;
+    }
     if (it == null || it.copy().uuid() == null) {
       Generation none = it == null ? Generation.NONE : it.copy().generation();
       if (it == null || it.copy().status() != Status.NOT_COPYABLE) {
@@ -188,6 +196,11 @@ final class SnapshotCatalog {
   private void absent(CollectionSnapshot it, long time) {
     if (it.copy().isFound()) {
       // The rows may belong to another pipeline that writes to the same target.
+      if (!progress.isListed()) {
+        LOG.warn(
+            "MR-SINK-LEFTOVER: old documents of {} stay in the target, although the source has no such collection, because Millrace has no record of writing them. If no other pipeline writes them, delete their table or topic",
+            it.namespace);
+      }
       return;
     }
     if (it.copy().status() == Status.LEFT) {

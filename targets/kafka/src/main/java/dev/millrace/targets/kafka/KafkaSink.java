@@ -224,6 +224,21 @@ final class KafkaSink implements DeadLetterSink, SuspendingSink {
     return true;
   }
 
+  /**
+   * After the state was lost, only the names of the topics show where documents may be. Events are
+   * a history, so old ones are not wrong.
+   */
+  @Override
+  public Set<Namespace> collections() {
+    if (!isLossReported || config.value() != ValueForm.DOCUMENT) {
+      return Set.of();
+    }
+    return clients.answering("listing the topics of", topics::names).stream()
+        .filter(topic -> !config.isOwn(topic))
+        .flatMap(topic -> config.topics().collectionsOf(topic).stream())
+        .collect(Collectors.toSet());
+  }
+
   /** True only if all change events share one topic. Another topic needs its own snapshot. */
   @Override
   public boolean movesRenamed() {

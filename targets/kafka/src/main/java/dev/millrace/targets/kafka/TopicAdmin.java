@@ -99,6 +99,11 @@ final class TopicAdmin {
     return true;
   }
 
+  /** The names of all topics that the user may describe. */
+  Set<String> names() throws ExecutionException, InterruptedException {
+    return admin.listTopics().names().get();
+  }
+
   boolean exists(String topic) throws ExecutionException, InterruptedException {
     return describe(topic).isPresent();
   }
@@ -193,7 +198,7 @@ final class TopicAdmin {
   private boolean collides(String name, Throwable refusal)
       throws ExecutionException, InterruptedException {
     return refusal instanceof InvalidTopicException
-        || admin.listTopics().names().get().stream().anyMatch(it -> TopicNames.collide(it, name));
+        || names().stream().anyMatch(it -> TopicNames.collide(it, name));
   }
 
   /** Creates the topic, or returns why the controller does not. */

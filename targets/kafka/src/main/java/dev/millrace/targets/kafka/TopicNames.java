@@ -2,7 +2,10 @@ package dev.millrace.targets.kafka;
 
 import dev.millrace.model.Namespace;
 import dev.millrace.table.RowKey;
+import java.util.HashSet;
 import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -20,6 +23,7 @@ public record TopicNames(String template, boolean severalDatabases) {
 
   private static final Pattern ILLEGAL = Pattern.compile("[^a-zA-Z0-9._-]");
   private static final int MOST_CHARACTERS = 249;
+  private static final int MOST_DATABASE_CHARACTERS = 64;
   private static final int HASH_CHARACTERS = 8;
 
   /** Empty for a text that cannot become the name of a topic. */
@@ -48,6 +52,32 @@ public record TopicNames(String template, boolean severalDatabases) {
         template
             .replace(DATABASE, namespace.database())
             .replace(COLLECTION, namespace.collection()));
+  }
+
+  /**
+   * The collections that {@link #of} would give this topic. Empty if the template lacks the
+   * database or the collection, because the name then does not show them.
+   */
+  Set<Namespace> collectionsOf(String topic) {
+    Set<Namespace> found = new HashSet<>();
+    if (!template.contains(DATABASE) || !template.contains(COLLECTION)) {
+      return found;
+    }
+    // Names may contain the separator, so try each length of the database's name.
+    for (int length = 1; length < Math.min(topic.length(), MOST_DATABASE_CHARACTERS); length++) {
+      String pattern =
+          template
+              .replace(".", "\\.")
+              .replaceFirst(Pattern.quote(DATABASE), "(?<database>[^.]{" + length + "})")
+              .replaceFirst(Pattern.quote(COLLECTION), "(?<collection>.+)")
+              .replace(DATABASE, "\\k<database>")
+              .replace(COLLECTION, "\\k<collection>");
+      Matcher name = Pattern.compile(pattern).matcher(topic);
+      if (name.matches()) {
+        found.add(new Namespace(name.group("database"), name.group("collection")));
+      }
+    }
+    return found;
   }
 
   /**

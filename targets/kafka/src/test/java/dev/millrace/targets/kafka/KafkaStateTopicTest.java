@@ -81,6 +81,20 @@ class KafkaStateTopicTest extends PipelineFixture {
   }
 
   @Test
+  void findsTheCollectionsOfItsTopicsAfterTheStateWasLost() throws Exception {
+    start();
+    deliver(inserts(1));
+    assertThat(sink.collections()).isEmpty();
+    stop();
+    administrator.delete(state);
+    assertThat(failure(this::start).code()).isEqualTo("MR-SINK-RESET");
+    assertThat(sink.fence(term, Optional.empty())).isEmpty();
+    assertThat(sink.collections())
+        .contains(users)
+        .doesNotContain(items, new Namespace("millrace", database));
+  }
+
+  @Test
   void keepsItsTermAndReportsATopicThatWasDeletedBetweenTwoAttempts() throws Exception {
     start();
     deliver(inserts(1));
