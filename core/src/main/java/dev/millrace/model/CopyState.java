@@ -92,7 +92,10 @@ public record CopyState(
   public CopyState lost() {
     Map<Namespace, CollectionCopy> anew = new TreeMap<>();
     collections.forEach((name, copy) -> {
-      if (copy.status() != CollectionCopy.Status.NOT_COPYABLE
+      if (copy.isFound()) {
+        // Nothing else records that the target has these rows.
+        anew.put(name, copy);
+      } else if (copy.status() != CollectionCopy.Status.NOT_COPYABLE
           && copy.status() != CollectionCopy.Status.LEFT) {
         anew.put(name, CollectionCopy.pending(null, copy.generation(), true));
       }

@@ -37,9 +37,9 @@ class LeftoverCollectionsTest {
 
   private final Logger logger = (Logger) LoggerFactory.getLogger(SnapshotCatalog.class);
   private final ListAppender<ILoggingEvent> log = new ListAppender<>();
+  private final CopyState afterLoss = CopyState.over(Set.of(OLD, FOREIGN)).lost();
   private final Checkpoint start =
-      new Checkpoint(
-          Fakes.position(0), new Term(1), "", "", "", CopyState.over(Set.of(OLD, FOREIGN)));
+      new Checkpoint(Fakes.position(0), new Term(1), "", "", "", afterLoss);
   private final SnapshotContext context =
       SnapshotContext.of(
           CopyPlan.none(),
