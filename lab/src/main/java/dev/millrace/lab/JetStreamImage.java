@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * of them counted.
  */
 public final class JetStreamImage {
-  private static final Duration SILENCE_DEADLINE = Duration.ofSeconds(30);
+  private static final Duration SILENCE_DEADLINE = Duration.ofMinutes(2);
   private static final int BATCH = 500;
   private static final Set<String> MARKS = Set.of("$reset", "$swept");
 
@@ -49,7 +49,7 @@ public final class JetStreamImage {
   /**
    * Reads a stream in order, from its first message to the one that is the last when called.
    *
-   * @throws IOException when the server falls silent for half a minute
+   * @throws IOException when the server falls silent for two minutes
    * @throws JetStreamApiException when there is no such stream
    * @throws IllegalArgumentException when a message is no change event; names its sequence
    */

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  * ends it and removes its data; so do the end and the sudden death of this JVM. Thread-safe.
  */
 public final class PostgresServer extends LocalServer {
-  private static final Duration INITIALIZED_WITHIN = Duration.ofSeconds(60);
+  private static final Duration INITIALIZED_WITHIN = Duration.ofMinutes(3);
   private static final Duration STOPPED_WITHIN = Duration.ofSeconds(30);
   private static final String USER = "postgres";
   private static final String DATABASE = "postgres";
