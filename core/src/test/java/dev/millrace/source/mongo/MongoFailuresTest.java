@@ -32,11 +32,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which errors of a server pass, and which need a person. */
 class MongoFailuresTest {
-  private static Failure ofCode(int code) {
+  private static MongoCommandException refusal(int code) {
     BsonDocument reply = doc("{ok: 0, errmsg: 'no', codeName: 'It'}");
     reply.append("code", new BsonInt32(code));
-    return MongoFailures.of(new MongoCommandException(reply, new ServerAddress()), "trying")
-        .failure();
+    return new MongoCommandException(reply, new ServerAddress());
+  }
+
+  private static Failure ofCode(int code) {
+    return MongoFailures.of(refusal(code), "trying").failure();
   }
 
   @ParameterizedTest
@@ -81,11 +84,9 @@ class MongoFailuresTest {
   }
 
   private static Failure ofLogin(int code) {
-    BsonDocument reply = doc("{ok: 0, errmsg: 'no', codeName: 'It'}");
-    reply.append("code", new BsonInt32(code));
-    MongoCommandException refused = new MongoCommandException(reply, new ServerAddress());
     MongoCredential user = MongoCredential.createCredential("u", "admin", new char[] {'p'});
-    return MongoFailures.of(new MongoSecurityException(user, "login", refused), "trying").failure();
+    return MongoFailures.of(new MongoSecurityException(user, "login", refusal(code)), "trying")
+        .failure();
   }
 
   @ParameterizedTest

@@ -6,24 +6,16 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import dev.millrace.engine.CopyPlan;
 import dev.millrace.engine.Fakes;
-import dev.millrace.internal.memory.MemoryShare;
 import dev.millrace.model.Change;
-import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CopyState;
-import dev.millrace.model.Event;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Operation;
-import dev.millrace.model.RawValue;
-import dev.millrace.model.Term;
 import dev.millrace.source.CopySource.Entry;
 import dev.millrace.source.CopySource.Listing;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
-import org.bson.BsonBinary;
-import org.bson.BsonDocument;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -38,21 +30,9 @@ class LeftoverCollectionsTest {
   private final Logger logger = (Logger) LoggerFactory.getLogger(SnapshotCatalog.class);
   private final ListAppender<ILoggingEvent> log = new ListAppender<>();
   private final CopyState afterLoss = CopyState.over(Set.of(OLD, FOREIGN)).lost();
-  private final Checkpoint start =
-      new Checkpoint(Fakes.position(0), new Term(1), "", "", "", afterLoss);
-  private final SnapshotContext context =
-      SnapshotContext.of(
-          CopyPlan.none(),
-          MemoryShare.unlimited(),
-          start,
-          new SinkTraits(new Fakes.Remembering().open(), true),
-          new SnapshotRules(),
-          () -> 0);
-  private final SnapshotCatalog catalog =
-      new SnapshotCatalog(
-          context,
-          new CommitPoints(context, new DurableState(context.sink(), start, () -> null)),
-          OLD::equals);
+  private final CatalogFixture fixture = CatalogFixture.startingFrom(afterLoss, OLD::equals);
+  private final SnapshotContext context = fixture.context();
+  private final SnapshotCatalog catalog = fixture.catalog();
 
   private Level level;
 
@@ -85,11 +65,8 @@ class LeftoverCollectionsTest {
         .contains("MR-SINK-LEFTOVER", "leftover.old");
     assertThat(context.announcements().isEmpty()).isTrue();
 
-    RawValue raw = RawValue.of(new BsonDocument("collectionUUID", new BsonBinary(new UUID(0, 1))));
-    RawValue token = RawValue.of(Fakes.position(3).token());
     catalog.afterEvent(
-        new Change.Created(
-            new Event(raw, Operation.CREATE, OLD, token, Fakes.position(3).clusterTime(), false)));
+        new Change.Created(CatalogFixture.event(Operation.CREATE, OLD, new UUID(0, 1), 3)));
     assertThat(context.progress().pending())
         .singleElement()
         .matches(it -> it.copy().replaces(), "ends with a sweep");

@@ -2,18 +2,14 @@ package dev.millrace.engine.internal.snapshot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.millrace.engine.CopyPlan;
 import dev.millrace.engine.Fakes;
-import dev.millrace.internal.memory.MemoryShare;
 import dev.millrace.json.CanonicalKey;
 import dev.millrace.model.Change;
-import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Generation;
 import dev.millrace.model.KeyRange;
 import dev.millrace.model.RawValue;
-import dev.millrace.model.Term;
 import dev.millrace.source.CopySource.Outcome;
 import java.util.List;
 import java.util.Map;
@@ -28,9 +24,11 @@ class SnapshotterTest {
 
   private static final UUID UUID_OF_IT = new UUID(0, 1);
 
-  private final SnapshotContext context = context();
+  private final CatalogFixture fixture = CatalogFixture.startingFrom(copying(), any -> true);
+  private final SnapshotContext context = fixture.context();
   private final CollectionSnapshot collection = context.progress().pending().iterator().next();
-  private final Snapshotter snapshotter = snapshotter(context);
+  private final Snapshotter snapshotter =
+      new Snapshotter(context, fixture.catalog(), new ReadRequests(() -> {}));
 
   /** One collection in two ranges. */
   private static CopyState copying() {
@@ -44,24 +42,6 @@ class SnapshotterTest {
                 0);
     return new CopyState(
         true, 1, true, Map.of(Fakes.NAMESPACE, copy), 0, 0, false, CopyState.Edits.NONE);
-  }
-
-  private static SnapshotContext context() {
-    return SnapshotContext.of(
-        CopyPlan.none(),
-        MemoryShare.unlimited(),
-        new Checkpoint(Fakes.position(0), Term.NONE, "", "", "", copying()),
-        new SinkTraits(new Fakes.Remembering().open(), true),
-        new SnapshotRules(),
-        System::nanoTime);
-  }
-
-  private static Snapshotter snapshotter(SnapshotContext context) {
-    Checkpoint start = new Checkpoint(Fakes.position(0), new Term(1), "", "", "", copying());
-    CommitPoints commits =
-        new CommitPoints(context, new DurableState(context.sink(), start, () -> null));
-    return new Snapshotter(
-        context, new SnapshotCatalog(context, commits, any -> true), new ReadRequests(() -> {}));
   }
 
   /** A window of a range, opened now and read. */

@@ -2,23 +2,16 @@ package dev.millrace.engine.internal.snapshot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.millrace.engine.CopyPlan;
 import dev.millrace.engine.Fakes;
-import dev.millrace.internal.memory.MemoryShare;
 import dev.millrace.model.Change;
-import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Event;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Operation;
-import dev.millrace.model.RawValue;
-import dev.millrace.model.Term;
 import dev.millrace.source.CopySource.Entry;
 import dev.millrace.source.CopySource.Listing;
 import java.util.Map;
 import java.util.UUID;
-import org.bson.BsonBinary;
-import org.bson.BsonDocument;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -27,21 +20,9 @@ class UnreportedCollectionsTest {
   private static final Namespace USERS = Fakes.NAMESPACE;
   private static final UUID FIRST = new UUID(0, 1);
 
-  private final Checkpoint start =
-      new Checkpoint(Fakes.position(0), new Term(1), "", "", "", CopyState.NEW);
-  private final SnapshotContext context =
-      SnapshotContext.of(
-          CopyPlan.none(),
-          MemoryShare.unlimited(),
-          start,
-          new SinkTraits(new Fakes.Remembering().open(), true),
-          new SnapshotRules(),
-          () -> 0);
-  private final SnapshotCatalog catalog =
-      new SnapshotCatalog(
-          context,
-          new CommitPoints(context, new DurableState(context.sink(), start, () -> null)),
-          any -> true);
+  private final CatalogFixture fixture = CatalogFixture.startingFrom(CopyState.NEW, any -> true);
+  private final SnapshotContext context = fixture.context();
+  private final SnapshotCatalog catalog = fixture.catalog();
 
   @BeforeEach
   void listNothing() {
@@ -62,9 +43,7 @@ class UnreportedCollectionsTest {
   }
 
   private static Event event(Operation operation, int tick) {
-    RawValue raw = RawValue.of(new BsonDocument("collectionUUID", new BsonBinary(FIRST)));
-    RawValue token = RawValue.of(Fakes.position(tick).token());
-    return new Event(raw, operation, USERS, token, time(tick), false);
+    return CatalogFixture.event(operation, USERS, FIRST, tick);
   }
 
   private boolean getsSnapshot() {
