@@ -233,10 +233,11 @@ final class KafkaSink implements DeadLetterSink, SuspendingSink {
     if (!isLossReported || config.value() != ValueForm.DOCUMENT) {
       return Set.of();
     }
-    return clients.answering("listing the topics of", topics::names).stream()
-        .filter(topic -> !config.isOwn(topic))
-        .flatMap(topic -> config.topics().collectionsOf(topic).stream())
-        .collect(Collectors.toSet());
+    List<String> names =
+        clients.answering("listing the topics of", topics::names).stream()
+            .filter(topic -> !config.isOwn(topic))
+            .toList();
+    return config.topics().collectionsOf(names);
   }
 
   /** True only if all change events share one topic. Another topic needs its own snapshot. */

@@ -2,6 +2,7 @@ package dev.millrace.targets.kafka;
 
 import dev.millrace.model.Namespace;
 import dev.millrace.table.RowKey;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
@@ -55,16 +56,16 @@ public record TopicNames(String template, boolean severalDatabases) {
   }
 
   /**
-   * The collections that {@link #of} would give this topic. Empty if the template lacks the
+   * The collections that {@link #of} would give these topics. Empty if the template lacks the
    * database or the collection, because the name then does not show them.
    */
-  Set<Namespace> collectionsOf(String topic) {
+  Set<Namespace> collectionsOf(Collection<String> topics) {
     Set<Namespace> found = new HashSet<>();
     if (!template.contains(DATABASE) || !template.contains(COLLECTION)) {
       return found;
     }
     // Names may contain the separator, so try each length of the database's name.
-    for (int length = 1; length < Math.min(topic.length(), MOST_DATABASE_CHARACTERS); length++) {
+    for (int length = 1; length < MOST_DATABASE_CHARACTERS; length++) {
       String pattern =
           template
               .replace(".", "\\.")
@@ -72,10 +73,11 @@ public record TopicNames(String template, boolean severalDatabases) {
               .replaceFirst(Pattern.quote(COLLECTION), "(?<collection>.+)")
               .replace(DATABASE, "\\k<database>")
               .replace(COLLECTION, "\\k<collection>");
-      Matcher name = Pattern.compile(pattern).matcher(topic);
-      if (name.matches()) {
-        found.add(new Namespace(name.group("database"), name.group("collection")));
-      }
+      topics.stream()
+          .map(Pattern.compile(pattern)::matcher)
+          .filter(Matcher::matches)
+          .forEach(
+              name -> found.add(new Namespace(name.group("database"), name.group("collection"))));
     }
     return found;
   }

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class TopicNamesTest {
   private static Set<Namespace> collectionsOf(String template, String topic) {
-    return new TopicNames(template, false).collectionsOf(topic);
+    return new TopicNames(template, false).collectionsOf(Set.of(topic));
   }
 
   @Test
