@@ -36,6 +36,17 @@ record ChangeAnswer(int status, String code, String message) {
         "accepted, but not saved yet: `millrace status` shows when it takes effect; if Millrace stops before that, repeat the request");
   }
 
+  static ChangeAnswer notReadYet() {
+    return new ChangeAnswer(ACCEPTED, "", "the target has not answered yet: repeat the request");
+  }
+
+  static ChangeAnswer noRequest() {
+    return new ChangeAnswer(
+        NOT_FOUND,
+        RequestBody.FAULT,
+        "this instance does not know the request, for example because it was restarted: send the request again");
+  }
+
   static ChangeAnswer noPipeline(String name) {
     return new ChangeAnswer(NOT_FOUND, "MR-PIPELINE", "there is no pipeline named " + name);
   }

@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -20,10 +19,12 @@ final class ChangePaths {
   private final List<PipelineHandle> watched;
   private final ControlOptions control;
   private final WriteGuard guard;
+  private final SlowRequests requests;
 
-  ChangePaths(List<PipelineHandle> watched, ControlOptions control) {
+  ChangePaths(List<PipelineHandle> watched, ControlOptions control, SlowRequests requests) {
     this.watched = watched;
     this.control = control;
+    this.requests = requests;
     this.guard = new WriteGuard(control.token());
   }
 
@@ -113,22 +114,6 @@ final class ChangePaths {
   }
 
   private void answer(Context context, Supplier<CompletableFuture<String>> work) {
-    context.future(() ->
-        begun(work)
-            .thenApply(ChangeAnswer::done)
-            // Of a copy: what was asked goes on, whoever still waits for it.
-            .copy()
-            .completeOnTimeout(
-                ChangeAnswer.accepted(), control.patience().toMillis(), TimeUnit.MILLISECONDS)
-            .exceptionally(ChangeAnswer::of)
-            .thenAccept(answer -> Json.answer(context, answer)));
-  }
-
-  private static CompletableFuture<String> begun(Supplier<CompletableFuture<String>> work) {
-    try {
-      return work.get();
-    } catch (RuntimeException e) {
-      return CompletableFuture.failedFuture(e);
-    }
+    requests.answer(context, () -> work.get().thenApply(ChangeAnswer::done));
   }
 }

@@ -33,6 +33,7 @@ public final class ControlServer implements AutoCloseable {
   private final Instance instance;
   private final List<PipelineHandle> watched;
   private volatile Health health;
+  private final SlowRequests requests;
   private final ChangePaths writes;
   private final DeadLetterPaths letters;
   private final AuditPaths audits;
@@ -54,9 +55,10 @@ public final class ControlServer implements AutoCloseable {
     this.instance = instance;
     this.watched = watched;
     this.health = new Health(probes, System::nanoTime);
-    this.writes = new ChangePaths(this.watched, control);
+    this.requests = new SlowRequests(control.patience());
+    this.writes = new ChangePaths(this.watched, control, requests);
     DocumentGuard documents = new DocumentGuard(control.token(), listener.isOnLoopback());
-    this.letters = new DeadLetterPaths(this.watched, control.patience(), documents);
+    this.letters = new DeadLetterPaths(this.watched, requests, documents);
     this.audits = new AuditPaths(this.watched, documents);
     this.figures = new FigureHistory(this.watched, control.state());
     this.pages = new PagePaths(this.watched, figures, control.verifications());
@@ -109,6 +111,7 @@ public final class ControlServer implements AutoCloseable {
     config.routes.get("/api/instance", context -> Json.answer(context, Views.instance(instance)));
     config.routes.get("/api/cluster", context -> Json.answer(context, Views.cluster(instance)));
     writes.addTo(config.routes);
+    requests.addTo(config.routes);
     letters.addTo(config.routes);
     audits.addTo(config.routes);
     pages.addTo(config.routes);

@@ -8,7 +8,6 @@ import dev.millrace.deadletters.DeadLetterStore;
 import dev.millrace.engine.CopyRequest;
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
-import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,9 +16,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,16 +30,16 @@ final class DeadLetterPaths implements AutoCloseable {
   private static final Set<String> KEYS = Set.of("collection", "id", "all", "after", "limit");
 
   private final List<PipelineHandle> watched;
-  private final Duration patience;
+  private final SlowRequests requests;
   private final DocumentGuard guard;
   private final ExecutorService threads =
       Executors.newFixedThreadPool(
           THREADS, Thread.ofPlatform().daemon().name("millrace-letters-", 1).factory());
 
-  DeadLetterPaths(List<PipelineHandle> watched, Duration patience, DocumentGuard guard) {
+  DeadLetterPaths(List<PipelineHandle> watched, SlowRequests requests, DocumentGuard guard) {
     this.guard = guard;
     this.watched = watched;
-    this.patience = patience;
+    this.requests = requests;
   }
 
   void addTo(RoutesConfig routes) {
@@ -151,26 +148,7 @@ final class DeadLetterPaths implements AutoCloseable {
       Json.answer(context, ChangeAnswer.noPipeline(name));
       return;
     }
-    context.future(() ->
-        begun(() -> work.apply(context, pipeline.get()))
-            .copy()
-            .completeOnTimeout(ChangeAnswer.accepted(), patience.toMillis(), TimeUnit.MILLISECONDS)
-            .exceptionally(ChangeAnswer::of)
-            .thenAccept(answer -> {
-              if (answer instanceof ChangeAnswer told) {
-                Json.answer(context, told);
-              } else {
-                Json.answer(context, answer);
-              }
-            }));
-  }
-
-  private static CompletableFuture<Object> begun(Supplier<CompletableFuture<Object>> work) {
-    try {
-      return work.get();
-    } catch (RuntimeException e) {
-      return CompletableFuture.failedFuture(e);
-    }
+    requests.answer(context, () -> work.apply(context, pipeline.get()));
   }
 
   @Override

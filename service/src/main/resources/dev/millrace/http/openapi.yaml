@@ -73,6 +73,15 @@ paths:
         "200": {$ref: "#/components/responses/done"}
         "202": {$ref: "#/components/responses/accepted"}
         default: {$ref: "#/components/responses/refused"}
+  /api/requests/{id}/wait:
+    parameters: [{name: id, in: path, required: true, schema: {type: string}, description: "`request` of a 202"}]
+    post:
+      summary: Waits again for a change that was answered with 202, and returns its result
+      security: [{token: []}]
+      responses:
+        "200": {$ref: "#/components/responses/done"}
+        "202": {$ref: "#/components/responses/accepted"}
+        default: {$ref: "#/components/responses/refused"}
   /api/pipelines:
     get:
       summary: State, lag and position of each pipeline
@@ -242,7 +251,11 @@ components:
     token: {type: http, scheme: bearer}
   responses:
     done: {description: done and stored}
-    accepted: {description: accepted, but not complete within 30 seconds}
+    accepted:
+      description: accepted, but not complete within 30 seconds
+      content:
+        application/json:
+          schema: {type: object, properties: {message: {type: string}, request: {type: string}}}
     refused:
       description: not done; the message says why (413 if the body is larger than 1 MiB)
       content:

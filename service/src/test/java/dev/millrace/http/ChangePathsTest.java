@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.json.JsonMapper;
 
 class ChangePathsTest {
   private static final String TOKEN = "hunter2-hunter2";
@@ -196,6 +197,44 @@ class ChangePathsTest {
     assertThat(answer.statusCode()).isEqualTo(202);
     assertThat(answer.body()).startsWith("{\"message\":\"accepted");
     assertThat(later).isNotDone();
+  }
+
+  @Test
+  void returnsTheResultOfASlowRequestWithoutRepeatingIt() throws Exception {
+    restartServer(Optional.of(new Secret(TOKEN)), Duration.ofMillis(1));
+    pipeline.answer = new CompletableFuture<>();
+    String wait = waitPath(ask("snapshot", "{}"));
+    assertThat(waitPath(post(wait, "", "Bearer " + TOKEN))).isEqualTo(wait);
+
+    pipeline.answer.completeExceptionally(Failure.fatal("MR-NOT-RUNNING", "it does not run"));
+
+    assertThat(post(wait, "", "").statusCode()).isEqualTo(401);
+    HttpResponse<String> result = post(wait, "", "Bearer " + TOKEN);
+    assertThat(result.statusCode()).isEqualTo(409);
+    assertThat(result.body()).contains("MR-NOT-RUNNING");
+    assertThat(pipeline.asked).hasSize(1);
+  }
+
+  @Test
+  void forgetsTheSlowRequestThatWasUnusedForLongest() throws Exception {
+    restartServer(Optional.of(new Secret(TOKEN)), Duration.ofMillis(1));
+    pipeline.answer = new CompletableFuture<>();
+    String awaited = waitPath(ask("snapshot", "{}"));
+    String abandoned = waitPath(ask("snapshot", "{}"));
+    post(awaited, "", "Bearer " + TOKEN);
+    for (int i = 1; i < SlowRequests.MOST_KEPT; i++) {
+      ask("snapshot", "{}");
+    }
+    pipeline.answer.complete(null);
+
+    assertThat(post(awaited, "", "Bearer " + TOKEN).statusCode()).isEqualTo(200);
+    assertThat(post(abandoned, "", "Bearer " + TOKEN).statusCode()).isEqualTo(404);
+  }
+
+  private static String waitPath(HttpResponse<String> accepted) {
+    assertThat(accepted.statusCode()).isEqualTo(202);
+    return "api/requests/%s/wait"
+        .formatted(JsonMapper.shared().readTree(accepted.body()).path("request").asString());
   }
 
   @Test

@@ -3,6 +3,9 @@ package dev.millrace.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.millrace.cli.Main;
+import dev.millrace.cli.common.Console;
+import dev.millrace.cli.common.ExitCode;
 import dev.millrace.config.HttpConfig;
 import dev.millrace.deadletters.DeadLetter;
 import dev.millrace.deadletters.DeadLetterFilter;
@@ -14,7 +17,9 @@ import dev.millrace.model.Namespace;
 import dev.millrace.settings.Secret;
 import dev.millrace.table.DocumentKey;
 import dev.millrace.testing.Patience;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
@@ -23,6 +28,9 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -30,11 +38,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
 import org.bson.BsonInt32;
 import org.bson.BsonString;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -54,17 +64,21 @@ class DeadLetterPathsTest {
   @BeforeEach
   void start() {
     pipeline.letters = Optional.of(new Kept());
-    server =
-        ControlServer.start(
-            listener,
-            new Instance("me", "1.2.3", Instant.EPOCH, listener.address()),
-            List.of(pipeline),
-            Map.of(),
-            new ControlOptions(Optional.of(new Secret(TOKEN)), new FakeReload(), Patience.LIMIT));
+    serve(listener, Optional.of(new Secret(TOKEN)), Patience.LIMIT);
     for (String id : List.of("1", "2", "{\"$sha256\":\"00\"}")) {
       letters.add(letter("orders", id));
     }
     letters.add(letter("users", "1"));
+  }
+
+  private void serve(Listener at, Optional<Secret> token, Duration patience) {
+    server =
+        ControlServer.start(
+            at,
+            new Instance("me", "1.2.3", Instant.EPOCH, at.address()),
+            List.of(pipeline),
+            Map.of(),
+            new ControlOptions(token, new FakeReload(), patience));
   }
 
   @AfterEach
@@ -141,13 +155,7 @@ class DeadLetterPathsTest {
     letters.add(withDocument());
     server.close();
     try (Listener open = Listener.bind(new HttpConfig("127.0.0.1", 0))) {
-      server =
-          ControlServer.start(
-              open,
-              new Instance("me", "1.2.3", Instant.EPOCH, open.address()),
-              List.of(pipeline),
-              Map.of(),
-              new ControlOptions(Optional.empty(), new FakeReload(), Patience.LIMIT));
+      serve(open, Optional.empty(), Patience.LIMIT);
       assertThat(document(open, "Host: localhost:3000")).contains("XX01");
       assertThat(document(open, "Host: [::1]")).contains("XX01");
       assertThat(document(open, "Host: 127.0.0.1.example"))
@@ -223,6 +231,40 @@ class DeadLetterPathsTest {
         .containsExactly(
             new CopyRequest.Renew(new Namespace("shop", "orders"), List.of(new BsonInt32(2))),
             new CopyRequest.Renew(new Namespace("shop", "users"), List.of(new BsonInt32(1))));
+  }
+
+  @Test
+  void theCommandReplaysEveryPageOnceIfTheTargetIsSlow(@TempDir Path folder) throws Exception {
+    letters.clear();
+    IntStream.range(0, 1_200).forEach(id -> letters.add(letter("orders", Integer.toString(id))));
+    pipeline.answer = new CompletableFuture<>();
+    server.close();
+    try (Listener slow = Listener.bind(new HttpConfig("127.0.0.1", 0))) {
+      serve(slow, Optional.of(new Secret(TOKEN)), Duration.ofMillis(10));
+      Path file =
+          Files.writeString(
+              folder.resolve("millrace.yaml"),
+              """
+              http: {port: %d, token: %s}
+              pipelines: [{name: p, source: {uri: "mongodb://127.0.0.1:1/shop"}, sink: {type: stdout}}]
+              """
+                  .formatted(URI.create(slow.url()).getPort(), TOKEN));
+      ByteArrayOutputStream printed = new ByteArrayOutputStream();
+      PrintStream out = new PrintStream(printed, true, StandardCharsets.UTF_8);
+      Console console = new Console(Map.of(), out, out);
+      CompletableFuture<Integer> exit =
+          CompletableFuture.supplyAsync(
+              () -> Main.execute(console, "deadletters", "replay", "--all", "-f", file.toString()));
+      await().until(() -> printed.size() > 0 && !pipeline.asked.isEmpty());
+      letters.removeIf(letter -> letter.id().equals("0"));
+      pipeline.answer.complete(null);
+
+      assertThat(exit.get()).isEqualTo(ExitCode.FAILED);
+      assertThat(printed.toString(StandardCharsets.UTF_8))
+          .startsWith("waiting for the target; 0 replayed so far")
+          .contains("1,200 replayed: 1 accepted, 1,199 still rejected");
+      assertThat(pipeline.asked).hasSize(2);
+    }
   }
 
   @Test

@@ -6,6 +6,7 @@ import dev.millrace.client.RunningInstance;
 import dev.millrace.client.RunningInstance.Response;
 import dev.millrace.config.MillraceConfig;
 import dev.millrace.config.PipelineConfig;
+import java.time.Duration;
 import java.util.Map;
 
 /** Sends requests to the instance that runs a configuration, or to the leader of its cluster. */
@@ -29,6 +30,22 @@ public final class InstanceRequests {
     if (response.isRefusal()) {
       throw new CommandFailure(
           ExitCode.ofHttp(response.status()), response.code(), response.message());
+    }
+    return response;
+  }
+
+  /**
+   * Waits for the result of a request that the instance is still working on.
+   *
+   * @return a pending response after the limit, or from an older instance that keeps no results
+   * @throws CommandFailure as {@link #ask}
+   */
+  public static Response awaitResult(MillraceConfig config, Response pending, Duration limit) {
+    long began = System.nanoTime();
+    String id = pending.body().path("request").asString("");
+    Response response = pending;
+    while (response.isPending() && !id.isEmpty() && System.nanoTime() - began < limit.toNanos()) {
+      response = ask(config, "/api/requests/" + id + "/wait", Map.of());
     }
     return response;
   }

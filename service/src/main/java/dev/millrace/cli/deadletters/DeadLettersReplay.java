@@ -12,6 +12,7 @@ import dev.millrace.config.LogConfig;
 import dev.millrace.config.MillraceConfig;
 import dev.millrace.config.PipelineConfig;
 import dev.millrace.deadletters.DeadLetterStore;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +30,7 @@ import tools.jackson.databind.JsonNode;
     },
     exitCodeList = {
       ExitCode.L0,
-      "1:the target still rejects a document, or the running instance refused",
+      "1:the target still rejects a document or is too slow, or the running instance refused",
       ExitCode.L2_ASKED,
       ExitCode.L4_ASKED
     },
@@ -42,6 +43,7 @@ import tools.jackson.databind.JsonNode;
     })
 final class DeadLettersReplay implements Callable<Integer> {
   private static final int SHOWN = 20;
+  private static final Duration PAGE_WITHIN = Duration.ofMinutes(10);
 
   private final Console console;
   @Mixin private ConfigFileOptions options = new ConfigFileOptions();
@@ -69,7 +71,17 @@ final class DeadLettersReplay implements Callable<Integer> {
     while (true) {
       Response response = InstanceRequests.ask(config, path, body);
       if (response.isPending()) {
-        console.out().println(response.message());
+        console
+            .err()
+            .println("waiting for the target; %,d replayed so far".formatted(tally.replayed));
+        response = InstanceRequests.awaitResult(config, response, PAGE_WITHIN);
+      }
+      if (response.isPending()) {
+        console
+            .out()
+            .println(
+                "the replay is incomplete, because the target is too slow: %,d replayed, up to %,d are under way, and the others were not sent. Check `millrace status`, then repeat the command"
+                    .formatted(tally.replayed, DeadLetterStore.PAGE));
         return ExitCode.FAILED;
       }
       tally.add(response.body());

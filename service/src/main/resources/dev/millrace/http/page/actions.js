@@ -54,11 +54,18 @@ export const askForToken = async (address, isAccepted) => {
   if (token !== null && await getWithKnownToken(address, token).then(isAccepted, () => false)) sessionStorage.setItem(TOKEN_KEY, token);
 };
 
+/** Waits for the result, also if the instance needs longer than it keeps one request open. */
+const complete = async (address, request, token) => {
+  let answer = await send(address, token, { method: "POST", body: JSON.stringify(request) });
+  while (answer.status === 202) answer = await send(`api/requests/${answer.body.request}/wait`, token, { method: "POST" });
+  return answer;
+};
+
 /** An answer about dead letters covers a thousand at most, so this repeats the request and adds up. */
 const post = async (address, request, token) => {
   const sum = {};
   for (let after; ;) {
-    const { status, body } = await send(address, token, { method: "POST", body: JSON.stringify({ ...request, after }) });
+    const { status, body } = await complete(address, { ...request, after }, token);
     for (const key of ["replayed", "ended", "discarded"]) if (key in body) sum[key] = (sum[key] ?? 0) + body[key];
     if (status !== 200 || !body.next) return { status, message: body.message, ...sum };
     after = body.next;
@@ -74,7 +81,7 @@ const describe = answer => {
     : "discarded" in answer ? [answer.discarded ? "good" : "quiet", count(answer.discarded) + " discarded"]
     : ["good", undefined];
   if (answer.status === 200) return [tone, text ?? answer.message];
-  return [answer.status === 202 ? "warn" : "bad", [text, answer.message].filter(Boolean).join(", then: ")];
+  return ["bad", [text, answer.message].filter(Boolean).join(", then: ")];
 };
 
 /** A row of buttons, which ends with the result of the last one that was used. */

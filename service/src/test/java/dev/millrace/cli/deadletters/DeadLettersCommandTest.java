@@ -32,7 +32,6 @@ import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -258,13 +257,7 @@ class DeadLettersCommandTest {
               "MR-USAGE: this permanently deletes 1,200 dead letters: add --yes to confirm\n");
       assertThat(execute("replay", "--collection", "docs", "--id", "7").out())
           .startsWith("1 replayed: 0 accepted, 1 still rejected\n");
-      // On a busy machine, a page can take longer than the instance lets a request wait.
-      Ran done =
-          await()
-              .atMost(Duration.ofMinutes(5))
-              .until(
-                  () -> execute("replay", "--collection", database + ".docs"),
-                  ran -> !ran.out().startsWith("accepted, but not saved yet"));
+      Ran done = execute("replay", "--collection", database + ".docs");
       assertThat(done.out())
           .as(done.err())
           .startsWith("1,200 replayed: 0 accepted, 1,200 still rejected\n");

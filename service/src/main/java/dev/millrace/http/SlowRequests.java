@@ -1,0 +1,98 @@
+package dev.millrace.http;
+
+import io.javalin.config.RoutesConfig;
+import io.javalin.http.Context;
+import io.javalin.http.HandlerType;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/**
+ * Answers requests that wait for a pipeline or a target, without holding a thread. Proxies end
+ * requests that take long, so a slow change gets 202 and an id, with which the caller waits again.
+ * Thread-safe.
+ */
+final class SlowRequests {
+  /** Callers need not return for a result, so only those that were used last are kept. */
+  static final int MOST_KEPT = 64;
+
+  private final Duration patience;
+  private final LinkedHashMap<String, CompletableFuture<Object>> kept = new LinkedHashMap<>();
+
+  SlowRequests(Duration patience) {
+    this.patience = patience;
+  }
+
+  void addTo(RoutesConfig routes) {
+    routes.post("/api/requests/{id}/wait", this::waitAgain);
+  }
+
+  /**
+   * Starts the work, which continues whether or not the caller waits for it.
+   *
+   * @param work ends with a {@link ChangeAnswer}, or with a value to send as JSON
+   */
+  void answer(Context context, Supplier<? extends CompletableFuture<?>> work) {
+    context.future(() -> waitFor(context, UUID.randomUUID().toString(), start(work)));
+  }
+
+  private static CompletableFuture<Object> start(Supplier<? extends CompletableFuture<?>> work) {
+    try {
+      return work.get().<Object>thenApply(result -> result).exceptionally(ChangeAnswer::of);
+    } catch (RuntimeException e) {
+      return CompletableFuture.completedFuture(ChangeAnswer.of(e));
+    }
+  }
+
+  private void waitAgain(Context context) {
+    String id = context.pathParam("id");
+    find(id)
+        .ifPresentOrElse(
+            work -> context.future(() -> waitFor(context, id, work)),
+            () -> Json.answer(context, ChangeAnswer.noRequest()));
+  }
+
+  private CompletableFuture<Void> waitFor(
+      Context context, String id, CompletableFuture<Object> work) {
+    return work.thenApply(Optional::of)
+        .completeOnTimeout(Optional.empty(), patience.toMillis(), TimeUnit.MILLISECONDS)
+        .thenAccept(result -> {
+          if (result.isEmpty()) {
+            answerUnfinished(context, id, work);
+          } else if (result.get() instanceof ChangeAnswer answer) {
+            Json.answer(context, answer);
+          } else {
+            Json.answer(context, result.get());
+          }
+        });
+  }
+
+  private void answerUnfinished(Context context, String id, CompletableFuture<Object> work) {
+    if (!context.method().equals(HandlerType.POST)) {
+      // Reads need no token, so they must not displace the results of changes.
+      Json.answer(context, ChangeAnswer.notReadYet());
+      return;
+    }
+    keep(id, work);
+    ChangeAnswer accepted = ChangeAnswer.accepted();
+    Map<String, String> view = accepted.view();
+    view.put("request", id);
+    Json.answer(context.status(accepted.status()), view);
+  }
+
+  private synchronized void keep(String id, CompletableFuture<Object> work) {
+    kept.putLast(id, work);
+    if (kept.size() > MOST_KEPT) {
+      kept.pollFirstEntry();
+    }
+  }
+
+  private synchronized Optional<CompletableFuture<Object>> find(String id) {
+    return Optional.ofNullable(kept.get(id));
+  }
+}
