@@ -1,10 +1,13 @@
 package dev.millrace.embedded;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.mongodb.client.MongoClient;
+import dev.millrace.lab.Binaries;
 import dev.millrace.lab.ShardedCluster;
+import dev.millrace.lab.Version;
 import dev.millrace.model.Namespace;
 import dev.millrace.testing.NeedsServers;
 import org.bson.BsonDocument;
@@ -14,19 +17,25 @@ import org.junit.jupiter.api.Test;
 /** A replica set that becomes a shard brings its databases along, and no event reports them. */
 @NeedsServers
 class AddedShardTest {
+  private static final Version ADDS_ONLY_EMPTY_SHARDS = new Version(8, 3, 0);
+
   @Test
   void deliversTheCollectionsOfANewShardWhileRunningAndAfterAStop() {
     DocumentStore running = new DocumentStore();
     DocumentStore stopped = new DocumentStore();
     try (ShardedCluster cluster = ShardedCluster.builder().shards(1).start()) {
       insertUser(cluster.client(), "shop");
+      if (Binaries.version(Binaries.system().mongod()).isAtLeast(ADDS_ONLY_EMPTY_SHARDS)) {
+        assertThatThrownBy(() -> addFilledShard(cluster)).hasMessageContaining("not empty");
+        return;
+      }
       try (Replication live = start(cluster, "running", running)) {
         try (Replication earlier = start(cluster, "stopped", stopped)) {
           awaitUser(live, running, "shop");
           awaitUser(earlier, stopped, "shop");
         }
 
-        cluster.addShard(set -> insertUser(set.client(), "legacy"));
+        addFilledShard(cluster);
 
         try (Replication resumed = start(cluster, "stopped", stopped)) {
           awaitUser(live, running, "legacy");
@@ -34,6 +43,10 @@ class AddedShardTest {
         }
       }
     }
+  }
+
+  private static void addFilledShard(ShardedCluster cluster) {
+    cluster.addShard(set -> insertUser(set.client(), "legacy"));
   }
 
   private static void insertUser(MongoClient client, String database) {
