@@ -27,7 +27,9 @@ import org.jspecify.annotations.Nullable;
 
 /** How to connect, in the library's terms: logins, TLS, and no reconnecting of its own. */
 final class NatsOptions {
-  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
+  /** For TCP, TLS and the login together. The first handshake of a busy JVM takes seconds. */
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
+
   private static final Duration PING_INTERVAL = Duration.ofSeconds(10);
   private static final Pattern USER_INFO = Pattern.compile("//[^@/\\s]*@");
 

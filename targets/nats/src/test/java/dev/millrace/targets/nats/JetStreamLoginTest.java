@@ -8,6 +8,7 @@ import dev.millrace.lab.Binaries;
 import dev.millrace.lab.Lab;
 import dev.millrace.lab.NatsServer;
 import dev.millrace.lab.PemFiles;
+import dev.millrace.lab.TcpProxy;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Finding;
 import dev.millrace.model.Term;
@@ -61,7 +62,7 @@ class JetStreamLoginTest {
   @Test
   void reportsASubjectThatTheUserMayNotPublishTo() {
     String users =
-        "authorization { users: [{user: me, password: secret, permissions: {publish: {allow: [%s]}}}] }";
+        "authorization { users: [{user: me, password: secret, permissions: {publish: {allow: [%s]}}}], timeout: 60 }";
     String usual = "\"$SYS.REQ.USER.INFO\", \"$JS.API.>\"";
     NatsLogin login = new NatsLogin.UserPassword("me", new Secret("secret"));
     try (NatsServer server = NatsServer.builder().settings(users.formatted(usual)).start()) {
@@ -138,7 +139,7 @@ class JetStreamLoginTest {
     PemFiles ours = PemFiles.make(folder, "server", "ip:127.0.0.1");
     PemFiles client = PemFiles.make(folder, "client", "dns:client");
     String settings =
-        "tls { cert_file: \"%s\", key_file: \"%s\", ca_file: \"%s\", verify: true }"
+        "tls { cert_file: \"%s\", key_file: \"%s\", ca_file: \"%s\", verify: true, timeout: 60 }"
             .formatted(ours.certificate(), ours.key(), client.certificate());
     try (NatsServer server = NatsServer.builder().settings(settings).start()) {
       String url = "tls://127.0.0.1:" + server.port();
@@ -179,6 +180,19 @@ class JetStreamLoginTest {
             assertThat(finding.code()).isEqualTo("MR-NATS-UNREACHABLE");
             assertThat(finding.message()).contains("127.0.0.1 found", "another host name");
           });
+    }
+  }
+
+  @Test
+  void connectsIfTheHandshakeTakesSeconds() {
+    try (NatsServer server = NatsServer.builder().start();
+        TcpProxy link = TcpProxy.to("127.0.0.1", server.port())) {
+      link.delay(Duration.ofMillis(1_500));
+      NatsTarget distant = config("nats://" + link.address(), new NatsLogin.None());
+      try (JetStreamSink sink = JetStreamSink.open(distant, "test")) {
+        link.delay(Duration.ZERO);
+        assertThat(sink.fence(FIRST, Optional.empty())).isEmpty();
+      }
     }
   }
 
