@@ -174,4 +174,18 @@ class TargetConfigTest extends ConfigFixture {
 
     assertThat(pipeline.source().database()).contains("shop");
   }
+
+  @Test
+  void clusterWithCrateDbNeedsSoftDeletes() throws IOException {
+    String file =
+        """
+        cluster: {size: 3}
+        pipelines:
+          - name: a
+            source: {uri: "mongodb://h/x"}
+            sink: {type: crate, url: "http://h:4200", soft_deletes: %s}
+        """;
+    assertThat(faults(file.formatted(false))).singleElement().asString().contains("soft_deletes");
+    assertThat(valid(file.formatted(true), Map.of()).cluster()).isPresent();
+  }
 }
