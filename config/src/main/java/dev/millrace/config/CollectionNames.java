@@ -43,6 +43,19 @@ public final class CollectionNames {
         .toList();
   }
 
+  /**
+   * What the name in a rule can mean: in database {@code shop}, {@code shop.*} is also {@code *}.
+   */
+  static Stream<String> meanings(String name, Optional<String> database) {
+    return Stream.of(withoutDatabase(name, database), name).filter(it -> !it.isEmpty()).distinct();
+  }
+
+  /** What {@link #isSound} accepts, for a setting that has no default. */
+  static String expected(boolean deployment) {
+    return (deployment ? "names as database.collection" : "collection names")
+        + ", in which * matches any text";
+  }
+
   static String withoutDatabase(String name, Optional<String> database) {
     return database
         .filter(it -> name.startsWith(it + "."))

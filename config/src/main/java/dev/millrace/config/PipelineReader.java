@@ -96,11 +96,18 @@ final class PipelineReader {
             false,
             name -> Optional.of(name).filter(n -> CollectionNames.isSound(n, deployment)),
             deployment ? CollectionNames.IN_DEPLOYMENT : CollectionNames.IN_DATABASE);
+    List<String> exclude =
+        source.list(
+            "exclude",
+            false,
+            name -> Optional.of(name).filter(n -> CollectionNames.isSound(n, deployment)),
+            CollectionNames.expected(deployment));
     SourceConfig read =
         new SourceConfig(
             new Secret(uri),
             database,
             collections,
+            exclude,
             new SubsetReader(source).read(),
             operations(source),
             Words.of(FullDocument.class).in(source, "full_document").orElse(FullDocument.LOOKUP),
@@ -110,6 +117,13 @@ final class PipelineReader {
                 .read(),
             SourceLoadReader.secondaries(source),
             SourceLoadReader.scanLimit(source));
+    List<String> wanted = collections.isEmpty() ? List.of(deployment ? "*.*" : "*") : collections;
+    if (wanted.stream().allMatch(read::excludes)) {
+      source.fault(
+          "exclude",
+          "names that exclude every collection of the pipeline",
+          "names that leave at least one");
+    }
     source.finish();
     return read;
   }

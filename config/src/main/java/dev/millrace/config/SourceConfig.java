@@ -1,6 +1,7 @@
 package dev.millrace.config;
 
 import dev.millrace.model.NamePattern;
+import dev.millrace.model.Namespace;
 import dev.millrace.model.Operation;
 import dev.millrace.settings.Secret;
 import dev.millrace.source.FullDocument;
@@ -10,9 +11,11 @@ import dev.millrace.source.ScanLimit;
 import dev.millrace.source.Secondaries;
 import dev.millrace.source.StartFrom;
 import dev.millrace.source.Subset;
+import dev.millrace.source.mongo.Scope;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * What is followed, and how.
@@ -21,6 +24,7 @@ import java.util.Set;
  * @param database the one database that is followed; empty follows the deployment
  * @param collections names and patterns with {@code *}, as {@code database.collection} where the
  *     deployment is followed; empty means all
+ * @param exclude names and patterns that are left out, even if {@code collections} has them
  * @param subset which documents of them, and what of those
  * @param operations those that are delivered
  * @param start where a pipeline without a stored position begins
@@ -32,6 +36,7 @@ public record SourceConfig(
     Secret uri,
     Optional<String> database,
     List<String> collections,
+    List<String> exclude,
     Subset subset,
     Set<Operation> operations,
     FullDocument fullDocument,
@@ -42,6 +47,7 @@ public record SourceConfig(
     ScanLimit scanLimit) {
   public SourceConfig {
     collections = List.copyOf(collections);
+    exclude = List.copyOf(exclude);
     operations = Set.copyOf(operations);
   }
 
@@ -59,6 +65,7 @@ public record SourceConfig(
         uri,
         database,
         collections,
+        List.of(),
         subset,
         operations,
         fullDocument,
@@ -77,6 +84,7 @@ public record SourceConfig(
             uri,
             database,
             collections,
+            exclude,
             subset,
             operations,
             FullDocument.LOOKUP,
@@ -92,6 +100,7 @@ public record SourceConfig(
         uri,
         database,
         collections,
+        exclude,
         subset,
         operations,
         fullDocument,
@@ -110,12 +119,32 @@ public record SourceConfig(
   /** For people: {@code shop: orders_*, users}. */
   public String summary() {
     String what = collections.isEmpty() ? "all collections" : String.join(", ", collections);
-    return database.orElse("all databases") + ": " + what;
+    return database.orElse("all databases")
+        + ": "
+        + what
+        + (exclude.isEmpty() ? "" : " except " + String.join(", ", exclude));
   }
 
   /** The {@link #collections} as they are matched. */
   public List<String> patterns() {
     return CollectionNames.withAndWithoutDatabase(collections, database);
+  }
+
+  /** Whether {@link #exclude} leaves out this name, or all that this pattern matches. */
+  public boolean excludes(String name) {
+    return NamePattern.matchesAny(exclusions(), name);
+  }
+
+  private Set<String> exclusions() {
+    return exclude.stream()
+        .flatMap(name -> CollectionNames.meanings(name, database))
+        .collect(Collectors.toSet());
+  }
+
+  /** The collections that are followed, without Millrace's own. */
+  public Scope scope(Set<Namespace> own) {
+    return new Scope(
+        database.orElse(null), patterns(), own, Set.of(), exclusions(), !exclude.isEmpty());
   }
 
   /** Whether every change of a document reaches the target, so that it can equal the source. */

@@ -73,6 +73,13 @@ final class ChangePaths {
     if (request.names().isEmpty()) {
       throw RequestBody.fault("expected at least one collection name");
     }
+    for (String name : request.names()) {
+      if (request instanceof CopyRequest.Add && pipeline.config().source().excludes(name)) {
+        throw RequestBody.fault(
+            "%s cannot be added, because `source.exclude` matches it: change that setting, then run `millrace reload`"
+                .formatted(name));
+      }
+    }
     return request;
   }
 

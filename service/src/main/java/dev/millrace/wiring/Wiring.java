@@ -31,7 +31,6 @@ import dev.millrace.source.mongo.MongoPing;
 import dev.millrace.source.mongo.MongoSourceOpener;
 import dev.millrace.source.mongo.MongoSourceOptions;
 import dev.millrace.source.mongo.SchemaTypes;
-import dev.millrace.source.mongo.Scope;
 import dev.millrace.source.mongo.internal.connection.MongoFailures;
 import dev.millrace.table.TableUpgrade;
 import dev.millrace.table.TableView;
@@ -140,7 +139,7 @@ public final class Wiring {
     SourceConfig source = pipeline.source();
     return new MongoSourceOptions(
             source.uri().reveal(),
-            new Scope(source.database().orElse(null), source.patterns(), config.own()),
+            source.scope(config.own()),
             source.subset(),
             toldOf(pipeline),
             updates,

@@ -145,7 +145,15 @@ public record MongoSourceOptions(
   MongoSourceOptions leavingOut(Set<Namespace> others) {
     Set<Namespace> own = new HashSet<>(scope.own());
     own.addAll(others);
-    return with(new Scope(scope.database(), scope.patterns(), own, scope.removed()), range);
+    return with(
+        new Scope(
+            scope.database(),
+            scope.patterns(),
+            own,
+            scope.removed(),
+            scope.excluded(),
+            scope.excludesTemporary()),
+        range);
   }
 
   /** Returns a copy with another scope and range of {@code _id}s. */

@@ -104,6 +104,7 @@ public final class Preflight {
 
   private void unusedRules(UnusedRules unused, Map<String, Set<String>> namedByTarget) {
     findings.addAll(unused.ofSourcePatterns());
+    findings.addAll(unused.ofExclusions());
     findings.addAll(unused.ofAmbiguousNames());
     findings.addAll(unused.ofPrivateCollections());
     findings.addAll(unused.ofPrivateFields());

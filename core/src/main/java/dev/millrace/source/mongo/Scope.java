@@ -4,6 +4,7 @@ import dev.millrace.internal.Internal;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.NamePattern;
 import dev.millrace.model.Namespace;
+import dev.millrace.source.PrivateFields;
 import dev.millrace.source.mongo.internal.stream.CollectionChanges;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -24,10 +25,18 @@ import org.jspecify.annotations.Nullable;
  *     database.collection}
  * @param patterns names and patterns; empty means all
  * @param own Millrace's own collections, which are never followed
- * @param removed names and patterns to exclude
+ * @param removed names and patterns that an operator has removed, or that another reader follows
+ * @param excluded names and patterns that must not appear in the target, not even by a rename
+ * @param excludesTemporary whether that holds for the temporary collections of {@code $out} too.
+ *     Their names do not show which collection they will become, and so which rules apply.
  */
 public record Scope(
-    @Nullable String database, List<String> patterns, Set<Namespace> own, Set<String> removed) {
+    @Nullable String database,
+    List<String> patterns,
+    Set<Namespace> own,
+    Set<String> removed,
+    Set<String> excluded,
+    boolean excludesTemporary) {
 
   private static final Set<String> SYSTEM_DATABASES = Set.of("admin", "local", "config");
 
@@ -35,6 +44,13 @@ public record Scope(
     patterns = List.copyOf(new LinkedHashSet<>(patterns));
     own = Set.copyOf(own);
     removed = Set.copyOf(removed);
+    excluded = Set.copyOf(excluded);
+  }
+
+  /** Creates a scope without exclusions. */
+  public Scope(
+      @Nullable String database, List<String> patterns, Set<Namespace> own, Set<String> removed) {
+    this(database, patterns, own, removed, Set.of(), false);
   }
 
   /** With nothing left out. */
@@ -59,7 +75,7 @@ public record Scope(
     // A list that became empty would mean all.
     List<String> next = left.isEmpty() ? wanted : left;
     without.removeIf(name -> !next.isEmpty() && next.stream().noneMatch(p -> meets(p, name)));
-    return new Scope(database, next, own, without);
+    return new Scope(database, next, own, without, excluded, excludesTemporary);
   }
 
   /** Whether a collection may match both names or patterns. Two patterns are assumed to overlap. */
@@ -89,9 +105,30 @@ public record Scope(
         || (database != null && !database.equals(namespace.database()))) {
       return false;
     }
-    String name = database != null ? namespace.collection() : namespace.toString();
+    String name = spelled(namespace);
     return (patterns.isEmpty() || NamePattern.matchesAny(patterns, name))
-        && !NamePattern.matchesAny(removed, name);
+        && !NamePattern.matchesAny(removed, name)
+        && !excludes(namespace);
+  }
+
+  /** Whether this name must not appear in the target. */
+  @Internal
+  public boolean excludes(Namespace namespace) {
+    return NamePattern.matchesAny(excluded, spelled(namespace))
+        || (excludesTemporary && PrivateFields.isTemporary(namespace));
+  }
+
+  /** The removed and the excluded names and patterns, sorted. */
+  @Internal
+  public Set<String> leftOut() {
+    Set<String> all = new TreeSet<>(removed);
+    all.addAll(excluded);
+    return all;
+  }
+
+  /** A collection's name as the patterns have it. */
+  String spelled(Namespace namespace) {
+    return database != null ? namespace.collection() : namespace.toString();
   }
 
   /** Whether the drop of this database concerns the scope. */
@@ -102,6 +139,10 @@ public record Scope(
     }
     if (database != null) {
       return database.equals(name);
+    }
+    if (excluded.stream()
+        .anyMatch(it -> it.endsWith(".*") && NamePattern.matches(it, name + "."))) {
+      return false;
     }
     return patterns.isEmpty()
         || patterns.stream()
@@ -116,6 +157,7 @@ public record Scope(
     for (String pattern : patterns) {
       if (NamePattern.isPattern(pattern)
           || NamePattern.matchesAny(removed, pattern)
+          || NamePattern.matchesAny(excluded, pattern)
           || isSecondSpelling(pattern, patterns)) {
         continue;
       }
@@ -145,7 +187,7 @@ public record Scope(
     return (database == null ? "*" : database)
         + "/"
         + (patterns.isEmpty() ? "*" : String.join(",", new TreeSet<>(patterns)))
-        + (removed.isEmpty() ? "" : "/-" + String.join(",-", new TreeSet<>(removed)));
+        + (leftOut().isEmpty() ? "" : "/-" + String.join(",-", leftOut()));
   }
 
   /** A predicate on events for each of Millrace's own collections. */

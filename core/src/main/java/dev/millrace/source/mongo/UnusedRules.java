@@ -16,8 +16,10 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.bson.conversions.Bson;
@@ -65,6 +67,24 @@ final class UnusedRules {
                 scope.patterns().stream().filter(NamePattern::isPattern).toList(),
                 this::matches)
             .map(why -> Finding.warning("MR-SOURCE-ABSENT", why)));
+  }
+
+  /** Reports exclusions that match neither a collection nor a view. */
+  List<Finding> ofExclusions() {
+    Set<String> patterns = scope.excluded();
+    if (patterns.isEmpty()) {
+      return List.of();
+    }
+    return ifAllowed(() -> {
+      List<Namespace> all = list(database -> !Scope.isOfTheSystem(database), Filters.empty());
+      List<String> unused =
+          patterns.stream()
+              .filter(pattern -> !scope.isSecondSpelling(pattern, patterns))
+              .filter(pattern -> all.stream().noneMatch(name -> matches(pattern, name)))
+              .toList();
+      return unmatched("source.exclude", unused, this::matches)
+          .map(why -> Finding.warning("MR-SOURCE-ABSENT", why));
+    });
   }
 
   /**
@@ -141,24 +161,20 @@ final class UnusedRules {
     Optional<String> meant =
         pattern.startsWith(prefix + "*")
             ? Optional.of(pattern.substring(prefix.length()))
-            : Nearest.to(pattern, existing().stream().map(this::spelled).toList());
+            : Nearest.to(pattern, existing().stream().map(scope::spelled).toList());
     return meant
         .map("did you mean %s?"::formatted)
         .orElse("correct it, unless the collection is created later");
   }
 
   private boolean matches(String pattern, Namespace name) {
-    return NamePattern.matches(pattern, spelled(name));
-  }
-
-  private String spelled(Namespace name) {
-    return scope.isDeployment() ? name.toString() : name.collection();
+    return NamePattern.matches(pattern, scope.spelled(name));
   }
 
   private boolean isInNoDocument(Field field) {
     List<Namespace> places =
         existing().stream()
-            .filter(name -> scope.includes(name) && field.isIn(spelled(name)))
+            .filter(name -> scope.includes(name) && field.isIn(scope.spelled(name)))
             .toList();
     Bson hasField = Filters.exists(field.path().replaceFirst("\\.\\*$", ""));
     return places.size() <= MOST_COLLECTIONS
@@ -187,22 +203,26 @@ final class UnusedRules {
 
   private List<Namespace> existing() {
     if (existing == null) {
-      String only = scope.database();
-      List<Namespace> names = new ArrayList<>();
-      for (String database :
-          only != null ? List.of(only) : client.listDatabaseNames().into(new ArrayList<>())) {
-        if (scope.includesDatabase(database)) {
-          client
-              .getDatabase(database)
-              .listCollectionNames()
-              .authorizedCollections(true)
-              .filter(Filters.eq("type", "collection"))
-              .map(name -> new Namespace(database, name))
-              .into(names);
-        }
-      }
-      existing = names;
+      existing = list(scope::includesDatabase, Filters.eq("type", "collection"));
     }
     return existing;
+  }
+
+  private List<Namespace> list(Predicate<String> databases, Bson kinds) {
+    String only = scope.database();
+    List<Namespace> names = new ArrayList<>();
+    for (String database :
+        only != null ? List.of(only) : client.listDatabaseNames().into(new ArrayList<>())) {
+      if (databases.test(database)) {
+        client
+            .getDatabase(database)
+            .listCollectionNames()
+            .authorizedCollections(true)
+            .filter(kinds)
+            .map(name -> new Namespace(database, name))
+            .into(names);
+      }
+    }
+    return names;
   }
 }

@@ -80,6 +80,12 @@ public final class Reading {
     return this;
   }
 
+  Reading excluding(String... patterns) {
+    scope =
+        new Scope(scope.database(), scope.patterns(), Set.of(), Set.of(), Set.of(patterns), true);
+    return this;
+  }
+
   Reading own(String collection) {
     scope = new Scope(database, scope.patterns(), Set.of(new Namespace(database, collection)));
     return this;

@@ -9,7 +9,6 @@ import dev.millrace.engine.PipelineState;
 import dev.millrace.http.Reload;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
-import dev.millrace.model.NamePattern;
 import dev.millrace.model.Namespace;
 import dev.millrace.source.ScanLimit;
 import dev.millrace.wiring.Wiring;
@@ -263,11 +262,7 @@ final class Reloader implements Reload {
   }
 
   private static boolean follows(PipelineConfig pipeline, Namespace name) {
-    List<String> patterns = pipeline.source().patterns();
-    Optional<String> database = pipeline.source().database();
-    String shown = database.isPresent() ? name.collection() : name.toString();
-    return database.map(name.database()::equals).orElse(true)
-        && (patterns.isEmpty() || NamePattern.matchesAny(patterns, shown));
+    return pipeline.source().scope(Set.of()).includes(name);
   }
 
   /**

@@ -111,7 +111,9 @@ final class SnapshotStatus {
     if (mine.isPresent()) {
       List<String> patterns = mine.get().source().patterns();
       Predicate<String> inFile =
-          name -> patterns.isEmpty() || NamePattern.matchesAny(patterns, name);
+          name ->
+              (patterns.isEmpty() || NamePattern.matchesAny(patterns, name))
+                  && !mine.get().source().excludes(name);
       told("added while running", edits.path("added"), inFile.negate(), "not in the file", lines);
       told("removed while running", edits.path("removed"), inFile, "still in the file", lines);
       String follows = mine.get().source().summary();

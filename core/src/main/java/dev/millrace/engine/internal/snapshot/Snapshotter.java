@@ -263,7 +263,7 @@ final class Snapshotter {
           SnapshotCatalog.NO_STREAM);
     } else if (contents == Change.Created.Contents.UNREPORTED && !progress.isActive()) {
       LOG.warn(
-          "MR-SOURCE-UNREPORTED: the target may differ from collection {}: it is a new capped collection or was moved to another shard, and MongoDB does not report the documents that it copies into such a collection. To deliver them, set `snapshot: initial`",
+          "MR-SOURCE-UNREPORTED: the target may differ from collection {}: it is a new capped collection, was moved to another shard, or was replaced by $out or by an excluded collection, and no change event has its documents. To deliver them, set `snapshot: initial`",
           created.namespace());
     }
   }

@@ -62,8 +62,8 @@ public final class NameFilter {
     if (isWorthIt(scope.patterns())) {
       names.append("$or", alternatives(scope.patterns().stream().flatMap(this::readings).toList()));
     }
-    if (isWorthIt(scope.removed())) {
-      names.append("$nor", alternatives(scope.removed()));
+    if (isWorthIt(scope.leftOut())) {
+      names.append("$nor", alternatives(scope.leftOut()));
     }
     return names;
   }

@@ -180,8 +180,11 @@ public final class ChangeDecoder {
     if (!scope.includes(from) && !scope.includes(to)) {
       return null;
     }
-    if (CollectionChanges.isBeingConverted(from)) {
+    if (CollectionChanges.isBeingConverted(from) || scope.excludes(from)) {
       return Change.Created.of(event, to, Contents.UNREPORTED);
+    }
+    if (scope.excludes(to)) {
+      return new Change.Dropped(f.as(Operation.DROP).without("to").event(Operation.DROP, from));
     }
     if (privateFields != null && scope.includes(from) && scope.includes(to)) {
       if (!privateFields.mayMove(from, to)) {
