@@ -132,6 +132,20 @@ public final class Supervisor implements AutoCloseable {
         : pipeline.request(request);
   }
 
+  /**
+   * Asks a running pipeline that takes snapshots to reach the time of its start, and to commit at
+   * once. Snapshots may still be pending then.
+   *
+   * @return completes when the target has stored all changes up to that time, and {@link #copy} is
+   *     not older than this call; fails with a {@link MillraceException} if this run ends first
+   */
+  public CompletableFuture<Void> catchUp() {
+    Pipeline pipeline = running;
+    return pipeline == null
+        ? CompletableFuture.failedFuture(OperatorRequests.ended())
+        : pipeline.catchUp();
+  }
+
   /** Sets the plan for the next start. It must have the same name. */
   public void replan(PipelinePlan next) {
     plan = next;

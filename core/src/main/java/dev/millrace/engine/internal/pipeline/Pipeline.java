@@ -92,7 +92,14 @@ public final class Pipeline implements AutoCloseable {
   }
 
   public CompletableFuture<Void> request(CopyRequest request) {
-    CompletableFuture<Void> answer = parts.coordinator().requests().ask(request);
+    return submitted(parts.coordinator().requests().ask(request));
+  }
+
+  public CompletableFuture<Void> catchUp() {
+    return submitted(parts.coordinator().requests().catchUp());
+  }
+
+  private CompletableFuture<Void> submitted(CompletableFuture<Void> answer) {
     parts.queue().wake();
     if (closing) {
       parts.coordinator().requests().close();

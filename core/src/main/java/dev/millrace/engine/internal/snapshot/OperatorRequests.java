@@ -41,6 +41,8 @@ public final class OperatorRequests {
   /** Requests that wait for the source to confirm that their collections exist. */
   private final Queue<Submission> awaitingListing = new ConcurrentLinkedQueue<>();
 
+  private final Queue<CompletableFuture<Void>> catchingUp = new ConcurrentLinkedQueue<>();
+
   private @Nullable Pending restart;
 
   private record Submission(CopyRequest request, CompletableFuture<Void> answer) {}
@@ -72,6 +74,23 @@ public final class OperatorRequests {
     CompletableFuture<Void> answer = new CompletableFuture<>();
     submitted.add(new Submission(request, answer));
     return answer;
+  }
+
+  /** See {@code Supervisor.catchUp}. */
+  public CompletableFuture<Void> catchUp() {
+    CompletableFuture<Void> answer = new CompletableFuture<>();
+    catchingUp.add(answer);
+    return answer;
+  }
+
+  boolean isCatchingUp() {
+    return !catchingUp.isEmpty();
+  }
+
+  /** Completes the oldest {@link #catchUp} as soon as all that was emitted is stored. */
+  void caughtUp() {
+    emitted(catchingUp.element());
+    catchingUp.remove();
   }
 
   /** Whether a restart with other collections is pending. No commit point may precede it. */
@@ -301,6 +320,7 @@ public final class OperatorRequests {
     for (Submission next = submitted.poll(); next != null; next = submitted.poll()) {
       next.answer().completeExceptionally(ended());
     }
+    catchingUp.forEach(answer -> answer.completeExceptionally(ended()));
     awaitingListing.forEach(each -> each.answer().completeExceptionally(ended()));
     unstored.forEach(pending -> pending.answer().completeExceptionally(ended()));
     refreshes.close();

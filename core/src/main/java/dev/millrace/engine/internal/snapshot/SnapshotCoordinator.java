@@ -4,6 +4,7 @@ import dev.millrace.engine.CopyPlan;
 import dev.millrace.engine.CopyRequest;
 import dev.millrace.engine.CopyView;
 import dev.millrace.model.Checkpoint;
+import dev.millrace.model.ClusterTime;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CollectionCopy.Status;
 import dev.millrace.model.Namespace;
@@ -117,6 +118,10 @@ public final class SnapshotCoordinator {
     }
     if (snapshotter.isSettled() && !requests.isScopeChanging()) {
       commits.advance(covered, now);
+      if (requests.isCatchingUp() && !ClusterTime.isAfter(context.watermarks().anchor(), covered)) {
+        updateView(now);
+        requests.caughtUp();
+      }
     }
     boolean waits = waitsForStream(covered);
     Long since = waitingSince;
@@ -139,6 +144,7 @@ public final class SnapshotCoordinator {
   public boolean waitsForStream(long covered) {
     return progress.isActive()
         && (snapshotter.waitsForStream()
+            || requests.isCatchingUp()
             || requests.refreshes().waitsForStream()
             || commits.waitsForStream(covered));
   }
