@@ -13,7 +13,26 @@ public final class Addresses {
 
   private static final Pattern AUTHORITY = Pattern.compile("^([a-z+:]+://)?[^/?#]*");
 
+  private static final Pattern SECRET_NAME =
+      Pattern.compile(
+          "(?i)pass|pwd|secret|token|credential|jaas|header\\.|key(-id)?$|MechanismProperties");
+
+  private static final Pattern OPTION_NAME = Pattern.compile("[?&;]([^?&;=]*)=");
+
   private Addresses() {}
+
+  /** Whether an address may contain a password or a token, in its login or in an option. */
+  public static boolean hasSecret(String address) {
+    String afterScheme = address.replaceFirst("^[a-z+:]+://", "");
+    int colon = afterScheme.indexOf(':');
+    return (colon >= 0 && colon < afterScheme.lastIndexOf('@'))
+        || OPTION_NAME.matcher(address).results().anyMatch(it -> isNameOfSecret(it.group(1)));
+  }
+
+  /** Whether an option or a property of this name may contain a secret. */
+  public static boolean isNameOfSecret(String name) {
+    return SECRET_NAME.matcher(name).find();
+  }
 
   /**
    * Whether a password seems to contain {@code /}, {@code ?} or {@code #}. Each of them ends the

@@ -4,6 +4,7 @@ import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.deadletters.DeadLetterStore;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Finding;
+import dev.millrace.model.Namespace;
 import dev.millrace.model.Probe;
 import dev.millrace.table.TableUpgrade;
 import dev.millrace.table.TableView;
@@ -13,6 +14,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** What Millrace assumes of a {@link Target} that implements only the required methods. */
 public interface TargetDefaults {
@@ -32,6 +34,23 @@ public interface TargetDefaults {
   /** Returns a warning if the first start of the pipeline would delete existing data. */
   default Optional<Finding> existingRows(String pipeline) {
     return Optional.empty();
+  }
+
+  /**
+   * Finds data that the pipeline did not write, and would replace or delete. Changes nothing. By
+   * default, a warning of {@link #existingRows} counts for each collection that is not recorded.
+   *
+   * @param collections those that the pipeline is about to write
+   * @param recorded those that its checkpoint lists as its own
+   * @return for each collection with such data, its place: {@code table users}
+   */
+  default Map<Namespace, String> foreignRows(
+      String pipeline, Set<Namespace> collections, Set<Namespace> recorded) {
+    return existingRows(pipeline).isEmpty()
+        ? Map.of()
+        : collections.stream()
+            .filter(it -> !recorded.contains(it))
+            .collect(Collectors.toMap(it -> it, Namespace::toString));
   }
 
   /** Whether the target needs the whole document of an update, not only the changed fields. */

@@ -3,6 +3,7 @@ package dev.millrace.targets;
 import dev.millrace.settings.Setting;
 import dev.millrace.settings.Settings;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A kind of target, such as a database. To add one, implement this and name the class in {@code
@@ -22,6 +23,23 @@ public interface TargetType {
   /** What people call it: {@code PostgreSQL}. */
   default String title() {
     return name();
+  }
+
+  /**
+   * Recognizes this type's addresses, for {@code millrace copy} and {@code millrace init}. It need
+   * not validate them, because {@link #configure} reads the result. Without this method, users
+   * write the type's name and a colon, and give each setting with {@code --set}.
+   *
+   * @param database the database of the source
+   * @return empty if the address is not one of this type
+   */
+  default Optional<TargetAddress> recognize(String address, String database) {
+    return Optional.empty();
+  }
+
+  /** An address of this type, for help and error messages. */
+  default String exampleAddress() {
+    return name() + ":";
   }
 
   /** Each key that {@code sink} may have beside {@code type}, in the order of the manual. */

@@ -1,8 +1,10 @@
 package dev.millrace.sql;
 
 import dev.millrace.model.Finding;
+import dev.millrace.model.Namespace;
 import dev.millrace.table.TableOptions;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -33,6 +35,15 @@ public final class ExistingRows {
                       "do not start the pipeline before you choose");
             });
     return found.map(text -> Finding.warning(dialect.code(Catalog.OVER), text));
+  }
+
+  /** See {@link dev.millrace.targets.TargetDefaults#foreignRows}. */
+  public static Map<Namespace, String> foreign(
+      Database database, TableOptions config, Set<Namespace> collections, Set<Namespace> recorded) {
+    return database.read(
+        "looking for existing rows in",
+        connection ->
+            new Catalog(database, connection, config).inventory().foreign(collections, recorded));
   }
 
   /**

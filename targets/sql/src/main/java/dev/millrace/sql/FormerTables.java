@@ -12,6 +12,8 @@ import java.util.Optional;
  * <p>Every method works inside the transaction that is open.
  */
 final class FormerTables {
+  private static final String NAME = "millrace_former_tables";
+
   private final Dialect dialect;
   private final Connection connection;
   private final String table;
@@ -19,7 +21,11 @@ final class FormerTables {
   FormerTables(Dialect dialect, Connection connection) {
     this.dialect = dialect;
     this.connection = connection;
-    this.table = dialect.quoted("millrace_former_tables");
+    this.table = dialect.quoted(NAME);
+  }
+
+  boolean isThere() throws SQLException {
+    return dialect.exists(connection, NAME);
   }
 
   void create() throws SQLException {

@@ -5,6 +5,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -87,6 +88,25 @@ final class TableInventory {
 
   private boolean isUnversioned(String table) throws SQLException {
     return dialect.columns(connection, table).filter(columns -> !columns.versioned()).isPresent();
+  }
+
+  /** The filled tables that these collections would take from another program or pipeline. */
+  Map<Namespace, String> foreign(Set<Namespace> collections, Set<Namespace> recorded)
+      throws SQLException {
+    Map<Namespace, String> known = names.isThere() ? names.known() : Map.of();
+    Map<Namespace, String> found = new HashMap<>();
+    StatementQueue.of(connection)
+        .together(
+            collections.stream()
+                .filter(it -> !(known.containsKey(it) && recorded.contains(it)))
+                .toList(),
+            each -> {
+              String table = known.containsKey(each) ? known.get(each) : names.expected(each);
+              if (hasRows(table)) {
+                found.put(each, "table " + table);
+              }
+            });
+    return found;
   }
 
   /** Those of these tables that {@link #hasRows} holds for. */

@@ -161,6 +161,17 @@ final class TableNames {
     return free(namespace, this::isTaken);
   }
 
+  /** As {@link #free}, also before a start has created the tables that record names. */
+  String expected(Namespace namespace) throws SQLException {
+    if (former.isThere()) {
+      return free(namespace);
+    }
+    String name = configured(namespace);
+    return dialect.isReserved(name) || dialect.isBlocked(connection, name)
+        ? dialect.fitting(namespace.toString())
+        : name;
+  }
+
   /** As {@link #free}, and that no view or table of a person with other columns has. */
   String freeOfOthers(Namespace namespace) throws SQLException {
     return free(

@@ -1,6 +1,7 @@
 package dev.millrace.targets.crate;
 
 import dev.millrace.model.Namespace;
+import dev.millrace.table.TableName;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -43,6 +44,25 @@ final class CatalogEntries {
     if (TableColumns.of(client, schema, NAME).isPresent()) {
       read();
     }
+  }
+
+  /**
+   * Returns an unused table name. Tries the configured one, then {@code database.collection}, then
+   * that with leading underscores.
+   */
+  String freeName(TableName configured, Namespace namespace) {
+    String name = TableNames.fitting(configured.of(namespace));
+    if (isTaken(name)) {
+      name = TableNames.fitting(namespace.toString());
+    }
+    while (isTaken(name)) {
+      name = TableNames.fitting("_" + name);
+    }
+    return name;
+  }
+
+  boolean isTaken(String name) {
+    return TableNames.isReserved(name) || hasTable(name);
   }
 
   private void read() {

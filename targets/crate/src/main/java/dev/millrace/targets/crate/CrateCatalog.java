@@ -3,6 +3,7 @@ package dev.millrace.targets.crate;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
+import dev.millrace.table.TableName;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -138,7 +139,7 @@ final class CrateCatalog {
         held.isPresent()
             && !config.tables().name().isOfEachCollection()
             && !held.get().equals(named)
-            && !isTaken(named);
+            && !entries.isTaken(named);
     if (!moves) {
       return held.orElseGet(() -> freeName(namespace));
     }
@@ -203,20 +204,10 @@ final class CrateCatalog {
         "MR-CRATE-TABLE-GONE", "table %s no longer exists".formatted(name), null);
   }
 
-  /**
-   * Returns an unused table name. Tries the configured one, then {@code database.collection}, then
-   * that with leading underscores.
-   */
   private String freeName(Namespace namespace) {
-    String name = TableNames.fitting(config.tables().name().of(namespace));
-    if (!isTaken(name)) {
-      return name;
-    }
-    name = TableNames.fitting(namespace.toString());
-    while (isTaken(name)) {
-      name = TableNames.fitting("_" + name);
-    }
-    if (config.tables().name().isConstant()) {
+    TableName configured = config.tables().name();
+    String name = entries.freeName(configured, namespace);
+    if (configured.isConstant() && !name.equals(TableNames.fitting(configured.template()))) {
       LOG.warn(
           "MR-CRATE-TABLE-NAME: collection {} is written to table {}, because the name {} is already in use",
           namespace,
@@ -224,10 +215,6 @@ final class CrateCatalog {
           config.tables().name().template());
     }
     return name;
-  }
-
-  private boolean isTaken(String name) {
-    return TableNames.isReserved(name) || entries.hasTable(name);
   }
 
   /** Lists the tables. A starting node returns an empty list instead of an error. */

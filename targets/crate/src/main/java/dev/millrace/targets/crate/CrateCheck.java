@@ -2,8 +2,13 @@ package dev.millrace.targets.crate;
 
 import dev.millrace.model.Finding;
 import dev.millrace.model.MillraceException;
+import dev.millrace.model.Namespace;
 import dev.millrace.table.TableName;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import tools.jackson.databind.JsonNode;
 
 /** Says in words whether a CrateDB sink would work, without making or changing anything. */
@@ -34,6 +39,37 @@ public final class CrateCheck {
     } catch (MillraceException e) {
       return List.of(Finding.fault(e.failure()));
     }
+  }
+
+  /** See {@link dev.millrace.targets.TargetDefaults#foreignRows}. */
+  static Map<Namespace, String> foreignRows(
+      CrateTarget config, Set<Namespace> collections, Set<Namespace> recorded) {
+    try (CrateClient client = new CrateClient(config)) {
+      CatalogEntries entries = new CatalogEntries(client, config.schema());
+      entries.look();
+      Map<Namespace, String> found = new HashMap<>();
+      for (Namespace collection : collections) {
+        Optional<String> known = entries.of(collection).map(CatalogEntry::table);
+        String table = known.orElseGet(() -> entries.freeName(config.tables().name(), collection));
+        boolean isOwn = known.isPresent() && recorded.contains(collection);
+        if (!isOwn && hasRows(client, config.schema(), table)) {
+          found.put(collection, "table " + table);
+        }
+      }
+      return found;
+    }
+  }
+
+  private static boolean hasRows(CrateClient client, String schema, String table) {
+    if (TableColumns.of(client, schema, table).isEmpty()) {
+      return false;
+    }
+    String quoted = CrateTable.quoted(schema, table);
+    client.runLong("refreshing", table, "REFRESH TABLE " + quoted);
+    return !client
+        .run("reading from", table, "SELECT 1 FROM %s LIMIT 1".formatted(quoted))
+        .rows()
+        .isEmpty();
   }
 
   private static List<Finding> sound(CrateTarget config, CrateClient client, String version) {

@@ -2,6 +2,7 @@ package dev.millrace.targets.crate;
 
 import dev.millrace.deadletters.DeadLetterStore;
 import dev.millrace.model.Finding;
+import dev.millrace.model.Namespace;
 import dev.millrace.model.Probe;
 import dev.millrace.settings.DatabaseLogin;
 import dev.millrace.sink.Sink;
@@ -13,7 +14,9 @@ import dev.millrace.targets.VerifiableTarget;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * A schema of a CrateDB cluster.
@@ -53,6 +56,12 @@ public record CrateTarget(
   @Override
   public List<Finding> check(Trial trial) {
     return CrateCheck.run(this);
+  }
+
+  @Override
+  public Map<Namespace, String> foreignRows(
+      String pipeline, Set<Namespace> collections, Set<Namespace> recorded) {
+    return CrateCheck.foreignRows(this, collections, recorded);
   }
 
   @Override

@@ -6,6 +6,7 @@ import dev.millrace.settings.Setting;
 import dev.millrace.settings.Settings;
 import dev.millrace.table.TableOptions;
 import dev.millrace.targets.Target;
+import dev.millrace.targets.TargetAddress;
 import dev.millrace.targets.TargetContext;
 import dev.millrace.targets.TargetType;
 import java.util.ArrayList;
@@ -59,6 +60,18 @@ public final class CrateType implements TargetType {
   @Override
   public String title() {
     return "CrateDB";
+  }
+
+  @Override
+  public Optional<TargetAddress> recognize(String address, String database) {
+    return Optional.of(address)
+        .filter(it -> it.matches("crate://.*|https?://.*:4200([/?].*)?"))
+        .map(it -> TargetAddress.of(URL.key(), it));
+  }
+
+  @Override
+  public String exampleAddress() {
+    return "crate://host:4200";
   }
 
   @Override

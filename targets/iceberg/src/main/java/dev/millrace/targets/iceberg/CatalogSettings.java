@@ -4,6 +4,7 @@ import dev.millrace.settings.Secret;
 import dev.millrace.settings.Setting;
 import dev.millrace.settings.Settings;
 import dev.millrace.settings.Values;
+import dev.millrace.targets.TargetAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -83,6 +84,11 @@ record CatalogSettings(Connection connection, String warehouse, String namespace
     }
     return new CatalogSettings(
         connection, warehouse, settings.find(NAMESPACE).orElse(pipeline.replace('-', '_')));
+  }
+
+  /** The address of a warehouse in a folder or in S3. */
+  static TargetAddress address(String warehouse) {
+    return TargetAddress.of(WAREHOUSE.key(), location(warehouse, Kind.JDBC));
   }
 
   /** Tables store absolute locations, so that readers find the files from any folder. */

@@ -5,9 +5,11 @@ import dev.millrace.settings.Settings;
 import dev.millrace.table.ColumnOptions;
 import dev.millrace.table.TableOptions;
 import dev.millrace.targets.Target;
+import dev.millrace.targets.TargetAddress;
 import dev.millrace.targets.TargetContext;
 import dev.millrace.targets.TargetType;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Apache Iceberg tables. */
@@ -22,6 +24,18 @@ public final class IcebergType implements TargetType {
   @Override
   public String title() {
     return "Apache Iceberg";
+  }
+
+  @Override
+  public Optional<TargetAddress> recognize(String address, String database) {
+    return Optional.of(address)
+        .filter(it -> it.matches("iceberg:.+"))
+        .map(it -> CatalogSettings.address(it.replaceFirst("^iceberg:(//)?", "")));
+  }
+
+  @Override
+  public String exampleAddress() {
+    return "iceberg:./lake";
   }
 
   @Override

@@ -7,8 +7,10 @@ import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.targets.Trial;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -47,6 +49,34 @@ final class KafkaCheck {
     } catch (MillraceException e) {
       return List.of(Finding.fault(e.failure()));
     }
+  }
+
+  /**
+   * The topics of these collections that have records, although the pipeline never wrote to them.
+   */
+  static Map<Namespace, String> foreignRecords(KafkaTarget config, List<Namespace> collections) {
+    Clients clients = new Clients(config, "millrace-check");
+    try (Admin admin = clients.admin();
+        TopicReader reader = new TopicReader(clients, admin)) {
+      return clients.answering(
+          "asking",
+          () -> new KafkaCheck(config, clients, admin).foreignTopics(collections, reader));
+    }
+  }
+
+  private Map<Namespace, String> foreignTopics(List<Namespace> collections, TopicReader reader)
+      throws ExecutionException, InterruptedException {
+    Set<String> own = state().catalog().topics().keySet();
+    Map<Namespace, String> found = new HashMap<>();
+    for (Namespace collection : collections) {
+      String topic = config.topics().of(collection);
+      if (!own.contains(topic)
+          && topics.exists(topic)
+          && !reader.all(topic).stream().allMatch(Span::isEmpty)) {
+        found.put(collection, "topic " + topic);
+      }
+    }
+    return found;
   }
 
   private List<Finding> findings(Trial trial) throws ExecutionException, InterruptedException {

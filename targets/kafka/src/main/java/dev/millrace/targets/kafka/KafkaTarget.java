@@ -5,6 +5,7 @@ import dev.millrace.deadletters.DeadLetterStore;
 import dev.millrace.deadletters.MisfitPolicy;
 import dev.millrace.json.JsonMode;
 import dev.millrace.model.Finding;
+import dev.millrace.model.Namespace;
 import dev.millrace.model.Probe;
 import dev.millrace.settings.Secret;
 import dev.millrace.sink.Sink;
@@ -16,6 +17,7 @@ import dev.millrace.targets.VerifiableTarget;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Topics of a Kafka cluster.
@@ -86,6 +88,13 @@ record KafkaTarget(
   @Override
   public List<Finding> check(Trial trial) {
     return KafkaCheck.check(this, trial);
+  }
+
+  @Override
+  public Map<Namespace, String> foreignRows(
+      String pipeline, Set<Namespace> collections, Set<Namespace> recorded) {
+    return KafkaCheck.foreignRecords(
+        this, collections.stream().filter(it -> !recorded.contains(it)).toList());
   }
 
   @Override

@@ -8,6 +8,7 @@ import dev.millrace.settings.Settings;
 import dev.millrace.settings.Values;
 import dev.millrace.table.TableOptions;
 import dev.millrace.targets.Target;
+import dev.millrace.targets.TargetAddress;
 import dev.millrace.targets.TargetContext;
 import dev.millrace.targets.TargetType;
 import java.util.List;
@@ -95,6 +96,19 @@ public final class KafkaType implements TargetType {
   @Override
   public String title() {
     return "Kafka";
+  }
+
+  @Override
+  public Optional<TargetAddress> recognize(String address, String database) {
+    // A login belongs in the clients' properties; an error about `servers` would show it.
+    return Optional.of(address)
+        .filter(it -> it.matches("kafka://[^@?/]+/?"))
+        .map(it -> TargetAddress.of(SERVERS.key(), it.replaceAll("^kafka://|/$", "")));
+  }
+
+  @Override
+  public String exampleAddress() {
+    return "kafka://host:9092";
   }
 
   @Override

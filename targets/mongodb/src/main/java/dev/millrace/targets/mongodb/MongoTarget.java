@@ -4,6 +4,7 @@ import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.deadletters.DeadLetterStore;
 import dev.millrace.deadletters.MisfitPolicy;
 import dev.millrace.model.Finding;
+import dev.millrace.model.Namespace;
 import dev.millrace.model.Probe;
 import dev.millrace.settings.Secret;
 import dev.millrace.sink.Sink;
@@ -78,6 +79,12 @@ public record MongoTarget(
   @Override
   public List<Finding> check(Trial trial) {
     return MongoTargetCheck.run(this, trial);
+  }
+
+  @Override
+  public Map<Namespace, String> foreignRows(
+      String pipeline, Set<Namespace> collections, Set<Namespace> recorded) {
+    return MongoTargetCheck.foreignDocuments(this, pipeline, collections);
   }
 
   @Override

@@ -13,10 +13,13 @@ import dev.millrace.targets.Cutover;
 import dev.millrace.targets.Trial;
 import dev.millrace.targets.mongodb.TargetCollections.Held;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
+import org.bson.BsonBinary;
 import org.bson.BsonDocument;
 
 /** Checks a MongoDB target for {@code millrace check}, and rolls back all writes. */
@@ -68,6 +71,28 @@ public final class MongoTargetCheck {
     check.undone(in -> check.insertInto(MongoSink.states(config), in));
     trial.documents().forEach(document -> check.write(document).ifPresent(findings::add));
     return findings;
+  }
+
+  /** The filled collections of the target that this pipeline has not written to. */
+  static Map<Namespace, String> foreignDocuments(
+      MongoTarget config, String pipeline, Set<Namespace> sources) {
+    try (TargetClient target = new TargetClient(config)) {
+      TargetCollections collections = new MongoTargetCheck(target, config).collections;
+      return target.answering(
+          "looking for existing documents in",
+          () -> {
+            Map<Namespace, BsonBinary> written =
+                new WrittenCollections(target, config.database(), pipeline).read();
+            Map<Namespace, String> found = new HashMap<>();
+            for (Namespace source : sources) {
+              collections
+                  .find(source)
+                  .filter(it -> !written.containsValue(it.uuid()) && !collections.isEmpty(it.at()))
+                  .ifPresent(it -> found.put(source, "collection " + it.at()));
+            }
+            return found;
+          });
+    }
   }
 
   private static boolean isSame(TargetClient target, ServerFacts facts, Secret source) {

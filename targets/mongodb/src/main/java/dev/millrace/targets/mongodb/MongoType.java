@@ -10,6 +10,7 @@ import dev.millrace.settings.Values;
 import dev.millrace.source.mongo.MongoUri;
 import dev.millrace.source.mongo.internal.connection.MongoLogins;
 import dev.millrace.targets.Target;
+import dev.millrace.targets.TargetAddress;
 import dev.millrace.targets.TargetContext;
 import dev.millrace.targets.TargetType;
 import java.util.LinkedHashMap;
@@ -67,6 +68,32 @@ public final class MongoType implements TargetType {
   @Override
   public String title() {
     return "another MongoDB";
+  }
+
+  @Override
+  public Optional<TargetAddress> recognize(String address, String database) {
+    if (!address.matches("mongodb(\\+srv)?://.*")) {
+      return Optional.empty();
+    }
+    TargetAddress server = TargetAddress.of(URI.key(), address);
+    if (MongoUri.fault(address).isPresent()) {
+      // What looks like its database may be a part of the password.
+      return Optional.of(server);
+    }
+    return MongoUri.database(address)
+        // In a path, admin only names the database of the login.
+        .filter(other -> !other.equals(database) && !other.equals("admin"))
+        .map(other ->
+            new TargetAddress(
+                Map.of(URI.key(), address, NAMESPACES.key() + "." + database, other),
+                server.secretKeys(),
+                "-to-" + other))
+        .or(() -> Optional.of(server));
+  }
+
+  @Override
+  public String exampleAddress() {
+    return "mongodb://host/database";
   }
 
   @Override

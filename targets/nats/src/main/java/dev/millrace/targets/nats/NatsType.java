@@ -8,6 +8,7 @@ import dev.millrace.settings.Settings;
 import dev.millrace.settings.Values;
 import dev.millrace.table.TableOptions;
 import dev.millrace.targets.Target;
+import dev.millrace.targets.TargetAddress;
 import dev.millrace.targets.TargetContext;
 import dev.millrace.targets.TargetType;
 import java.net.URI;
@@ -16,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -103,6 +105,21 @@ public final class NatsType implements TargetType {
   @Override
   public String title() {
     return "NATS JetStream";
+  }
+
+  @Override
+  public Optional<TargetAddress> recognize(String address, String database) {
+    if (SCHEMES.stream().noneMatch(scheme -> address.startsWith(scheme + "://"))) {
+      return Optional.empty();
+    }
+    // A login without a password is a token.
+    Set<String> secret = address.contains("@") ? Set.of(URL.key()) : Set.of();
+    return Optional.of(new TargetAddress(Map.of(URL.key(), address), secret, ""));
+  }
+
+  @Override
+  public String exampleAddress() {
+    return "nats://host:4222";
   }
 
   @Override

@@ -3,6 +3,7 @@ package dev.millrace.targets.postgres;
 import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.deadletters.DeadLetterStore;
 import dev.millrace.model.Finding;
+import dev.millrace.model.Namespace;
 import dev.millrace.model.Probe;
 import dev.millrace.settings.DatabaseLogin;
 import dev.millrace.settings.Secret;
@@ -66,6 +67,14 @@ public record PostgresTarget(
   public Optional<Finding> existingRows(String pipeline) {
     try (PostgresDatabase database = PostgresDatabase.open(this, pipeline)) {
       return ExistingRows.look(database, tables, pipeline);
+    }
+  }
+
+  @Override
+  public Map<Namespace, String> foreignRows(
+      String pipeline, Set<Namespace> collections, Set<Namespace> recorded) {
+    try (PostgresDatabase database = PostgresDatabase.open(this, pipeline)) {
+      return ExistingRows.foreign(database, tables, collections, recorded);
     }
   }
 

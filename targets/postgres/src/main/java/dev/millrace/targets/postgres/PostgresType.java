@@ -8,6 +8,7 @@ import dev.millrace.settings.Settings;
 import dev.millrace.table.ColumnOptions;
 import dev.millrace.table.TableOptions;
 import dev.millrace.targets.Target;
+import dev.millrace.targets.TargetAddress;
 import dev.millrace.targets.TargetContext;
 import dev.millrace.targets.TargetType;
 import java.net.URI;
@@ -43,6 +44,18 @@ public final class PostgresType implements TargetType {
   @Override
   public String title() {
     return "PostgreSQL";
+  }
+
+  @Override
+  public Optional<TargetAddress> recognize(String address, String database) {
+    return Optional.of(address)
+        .filter(it -> it.matches("(jdbc:)?postgres(ql)?://.*"))
+        .map(it -> TargetAddress.of(URL.key(), it));
+  }
+
+  @Override
+  public String exampleAddress() {
+    return "postgresql://user@host/database";
   }
 
   @Override

@@ -5,6 +5,7 @@ import dev.millrace.deadletters.DeadLetterStore;
 import dev.millrace.deadletters.NoDeadLetters;
 import dev.millrace.json.CanonicalKey;
 import dev.millrace.model.Finding;
+import dev.millrace.model.Namespace;
 import dev.millrace.model.Probe;
 import dev.millrace.sink.Sink;
 import dev.millrace.sql.ExistingRows;
@@ -81,6 +82,17 @@ public record SqliteTarget(Path file, TableOptions tables)
     }
     try (SqliteFile database = SqliteFile.openToRead(file)) {
       return ExistingRows.look(database, tables, pipeline);
+    }
+  }
+
+  @Override
+  public Map<Namespace, String> foreignRows(
+      String pipeline, Set<Namespace> collections, Set<Namespace> recorded) {
+    if (!Files.exists(file)) {
+      return Map.of();
+    }
+    try (SqliteFile database = SqliteFile.openToRead(file)) {
+      return ExistingRows.foreign(database, tables, collections, recorded);
     }
   }
 

@@ -2,14 +2,17 @@ package dev.millrace.targets.sqlite;
 
 import dev.millrace.settings.Setting;
 import dev.millrace.settings.Settings;
+import dev.millrace.settings.Values;
 import dev.millrace.table.ColumnOptions;
 import dev.millrace.table.TableOptions;
 import dev.millrace.targets.Target;
+import dev.millrace.targets.TargetAddress;
 import dev.millrace.targets.TargetContext;
 import dev.millrace.targets.TargetType;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** SQLite files. */
 public final class SqliteType implements TargetType {
@@ -26,6 +29,21 @@ public final class SqliteType implements TargetType {
   @Override
   public String title() {
     return "SQLite";
+  }
+
+  @Override
+  public Optional<TargetAddress> recognize(String address, String database) {
+    String file = address.replaceFirst("^(jdbc:)?sqlite:(//)?", "");
+    // A colon before the first slash ends the scheme of another target's address.
+    boolean isFile = !file.equals(address) || address.matches("(?i)(?![^/]*:).+\\.(db|sqlite)3?");
+    return Values.path(file)
+        .filter(any -> isFile)
+        .map(it -> TargetAddress.of(FILE.key(), it.toAbsolutePath().toString()));
+  }
+
+  @Override
+  public String exampleAddress() {
+    return "shop.db";
   }
 
   @Override

@@ -4,9 +4,11 @@ import dev.millrace.settings.Setting;
 import dev.millrace.settings.Settings;
 import dev.millrace.table.TableOptions;
 import dev.millrace.targets.Target;
+import dev.millrace.targets.TargetAddress;
 import dev.millrace.targets.TargetContext;
 import dev.millrace.targets.TargetType;
 import java.util.List;
+import java.util.Optional;
 
 /** Standard output. */
 public final class StdoutType implements TargetType {
@@ -20,6 +22,17 @@ public final class StdoutType implements TargetType {
   @Override
   public String title() {
     return "stdout";
+  }
+
+  @Override
+  public Optional<TargetAddress> recognize(String address, String database) {
+    return Optional.of(TargetAddress.DEFAULTS)
+        .filter(any -> address.equals("-") || address.equals(NAME));
+  }
+
+  @Override
+  public String exampleAddress() {
+    return "-";
   }
 
   @Override
