@@ -39,7 +39,10 @@ final class FileReader {
   }
 
   ConfigResult read(Path file) {
-    Optional<String> text = text(file);
+    return read(file, text(file));
+  }
+
+  ConfigResult read(Path file, Optional<String> text) {
     Section root =
         new Section("", text.map(it -> tree(file, it)).orElse(null), problems, references);
     if (!root.isPresent()) {

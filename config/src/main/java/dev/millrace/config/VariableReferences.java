@@ -26,6 +26,11 @@ final class VariableReferences {
     record Unset(String name) implements Resolved {}
   }
 
+  /** Returns a text that {@link #resolve} turns into this one. */
+  static String escape(String text) {
+    return REFERENCE.matcher(text).replaceAll(it -> Matcher.quoteReplacement("$" + it.group()));
+  }
+
   /** A doubled dollar stands for itself: {@code $${NAME}} is the text {@code ${NAME}}. */
   Resolved resolve(String text) {
     StringBuilder resolved = new StringBuilder();

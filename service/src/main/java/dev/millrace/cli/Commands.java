@@ -8,6 +8,8 @@ import dev.millrace.cli.control.ReloadCommand;
 import dev.millrace.cli.control.RestartCommand;
 import dev.millrace.cli.control.ResumeCommand;
 import dev.millrace.cli.control.SnapshotCommand;
+import dev.millrace.cli.copy.CopyCommand;
+import dev.millrace.cli.copy.InitCommand;
 import dev.millrace.cli.cutover.CutoverCommand;
 import dev.millrace.cli.deadletters.DeadLettersCommand;
 import dev.millrace.cli.lab.ConformanceCommand;
@@ -47,6 +49,8 @@ final class Commands {
 
   private static final List<Entry> BUILT_IN =
       List.of(
+          new Entry(Subject.REPLICATE, "copy", CopyCommand::line),
+          new Entry(Subject.REPLICATE, "init", InitCommand::line),
           new Entry(Subject.REPLICATE, "run", RunCommand::line),
           new Entry(Subject.REPLICATE, "tap", TapCommand::new),
           new Entry(Subject.INSPECT, "check", CheckCommand::new),

@@ -12,12 +12,16 @@ import java.util.Map;
 public record Ran(int code, String out, String err) {
   /** Without any environment variable. */
   public static Ran of(List<String> line) {
+    return with(Map.of(), line);
+  }
+
+  public static Ran with(Map<String, String> environment, List<String> line) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     ByteArrayOutputStream err = new ByteArrayOutputStream();
     int code =
         Main.execute(
             new Console(
-                Map.of(),
+                environment,
                 new PrintStream(out, true, StandardCharsets.UTF_8),
                 new PrintStream(err, true, StandardCharsets.UTF_8)),
             line.toArray(String[]::new));

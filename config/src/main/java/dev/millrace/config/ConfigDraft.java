@@ -1,0 +1,130 @@
+package dev.millrace.config;
+
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Writes the configuration file of one pipeline. Each secret becomes a reference to an environment
+ * variable.
+ *
+ * <p>A key is a path of up to three parts, such as {@code sink.tls.ca}. The third may contain dots.
+ */
+public final class ConfigDraft {
+  private static final int LEVELS = 3;
+  private static final Pattern PLAIN =
+      Pattern.compile("(?!(null|true|false|yes|no|on|off)$)[a-z][a-z0-9_.-]+");
+
+  private final Map<String, String> environment;
+  private final Map<String, String> missingVariables = new LinkedHashMap<>();
+  private final Node pipeline = new Node();
+
+  /** Has either a value, as YAML, or keys. */
+  private static final class Node {
+    final Map<String, Node> keys = new LinkedHashMap<>();
+    String value = "";
+  }
+
+  public ConfigDraft(Map<String, String> environment) {
+    this.environment = new TreeMap<>(environment);
+  }
+
+  public void set(String key, String value) {
+    put(key, literal(value));
+  }
+
+  /** Leaves out an empty list. */
+  public void set(String key, List<String> values) {
+    if (!values.isEmpty()) {
+      put(
+          key,
+          values.stream().map(ConfigDraft::literal).collect(Collectors.joining(", ", "[", "]")));
+    }
+  }
+
+  /**
+   * Refers to a variable that already has this value, or else to one that is not set.
+   *
+   * @param preferred the name for that variable, in any spelling
+   */
+  public void setSecret(String key, String value, String preferred) {
+    String wanted = preferred.toUpperCase(Locale.ROOT).replaceAll("\\W", "_");
+    String variable =
+        Stream.concat(Stream.of(wanted), environment.keySet().stream())
+            .filter(it -> it.matches("[A-Za-z]\\w*") && value.equals(environment.get(it)))
+            .findFirst()
+            .orElseGet(() -> unused(wanted));
+    if (environment.put(variable, value) == null) {
+      missingVariables.put(variable, key);
+    }
+    put(key, quoted("${" + variable + "}"));
+  }
+
+  private String unused(String variable) {
+    return environment.containsKey(variable) ? unused("MILLRACE_" + variable) : variable;
+  }
+
+  /** The variables that a user of the file must still set, each with its key. */
+  public Map<String, String> missingVariables() {
+    return Collections.unmodifiableMap(missingVariables);
+  }
+
+  /** The content of the file. */
+  public String text() {
+    return "pipelines:\n  - " + mapping(pipeline).indent(4).stripLeading();
+  }
+
+  /** Reads {@link #text} as a file is read when all its variables are set. */
+  public ConfigResult read() {
+    return new FileReader(environment).read(Path.of("the arguments"), Optional.of(text()));
+  }
+
+  private void put(String key, String yaml) {
+    Node node = pipeline;
+    for (String part : key.split("\\.", LEVELS)) {
+      node.value = "";
+      node = node.keys.computeIfAbsent(part, any -> new Node());
+    }
+    node.keys.clear();
+    node.value = " " + yaml;
+  }
+
+  private static String mapping(Node parent) {
+    StringBuilder text = new StringBuilder();
+    parent.keys.forEach((key, node) ->
+        text.append(quoted(key))
+            .append(':')
+            .append(node.value)
+            .append('\n')
+            .append(mapping(node).indent(2)));
+    return text.toString();
+  }
+
+  private static String literal(String value) {
+    return quoted(VariableReferences.escape(value));
+  }
+
+  private static String quoted(String text) {
+    return PLAIN.matcher(text).matches()
+        ? text
+        : text.codePoints()
+            .mapToObj(ConfigDraft::escaped)
+            .collect(Collectors.joining("", "\"", "\""));
+  }
+
+  private static String escaped(int character) {
+    if (character == '"' || character == '\\') {
+      return "\\" + Character.toString(character);
+    }
+    boolean isVisible = (character >= ' ' && character <= '~') || Character.isLetter(character);
+    return isVisible ? Character.toString(character) : "\\U%08X".formatted(character);
+  }
+}

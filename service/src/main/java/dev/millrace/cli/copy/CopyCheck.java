@@ -1,0 +1,180 @@
+package dev.millrace.cli.copy;
+
+import dev.millrace.checkpoint.CheckpointStore.Stored;
+import dev.millrace.cli.common.CommandFailure;
+import dev.millrace.cli.common.ExitCode;
+import dev.millrace.cli.common.PipelineOwners;
+import dev.millrace.config.CollectionNames;
+import dev.millrace.config.MillraceConfig;
+import dev.millrace.config.PipelineConfig;
+import dev.millrace.model.Checkpoint;
+import dev.millrace.model.CollectionCopy;
+import dev.millrace.model.CopyState;
+import dev.millrace.model.Finding;
+import dev.millrace.model.NamePattern;
+import dev.millrace.model.Namespace;
+import dev.millrace.source.CopySource;
+import dev.millrace.source.CopySource.Entry;
+import dev.millrace.wiring.Checks;
+import dev.millrace.wiring.Wiring;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/**
+ * Runs the checks of {@code millrace check}, and the stricter ones of {@code copy}. Moves no data.
+ */
+final class CopyCheck {
+  /** Warnings that the summary or the log repeats, or that matter only to a permanent service. */
+  private static final Set<String> NOT_SHOWN =
+      Set.of(
+          "MR-SOURCE-NO-STREAM", "MR-HISTORY-LOST", "MR-SOURCE-DIRECT", "MR-SOURCE-OPLOG-UNKNOWN");
+
+  private final MillraceConfig config;
+  private final PipelineConfig pipeline;
+  private final Wiring wiring;
+
+  /**
+   * @param before the snapshot progress of earlier runs
+   * @param overwritten the collections whose tables have rows of another writer
+   */
+  record Passed(CopyState before, Set<Namespace> overwritten, List<String> warnings) {}
+
+  CopyCheck(MillraceConfig config) {
+    this.config = config;
+    this.pipeline = config.pipelines().getFirst();
+    this.wiring = new Wiring(config);
+  }
+
+  /**
+   * @throws CommandFailure if the copy must not begin
+   */
+  Passed run(boolean overwrite) {
+    Checks checks = new Checks(config);
+    Checks.SourceCheck source = checks.source(pipeline);
+    refuseErrors(source.findings());
+    source.stored().ifPresent(this::refuseIfRunning);
+    Optional<Checkpoint> checkpoint = source.stored().flatMap(Stored::checkpoint);
+    checkpoint.ifPresent(this::refuseOtherDocuments);
+    Set<Namespace> collections = collections();
+    refuseErrors(checks.sink(pipeline, source));
+
+    CopyState before = checkpoint.map(Checkpoint::copy).orElse(CopyState.NONE);
+    Map<Namespace, String> foreign =
+        pipeline.target().foreignRows(pipeline.name(), collections, recordedIn(before));
+    if (!foreign.isEmpty() && !overwrite) {
+      throw refusal(
+          CopyCodes.OCCUPIED,
+          "this copy would replace or DELETE data that it did not write, in %s. To keep the data, choose another target, other names with --set, or --exclude these collections. To replace it, add --overwrite"
+              .formatted(String.join(", ", new TreeSet<>(foreign.values()))));
+    }
+    return new Passed(
+        before,
+        foreign.keySet(),
+        source.findings().stream()
+            .filter(it -> it.level() == Finding.Level.WARNING && !NOT_SHOWN.contains(it.code()))
+            .map(CopyCheck::line)
+            .toList());
+  }
+
+  private static Set<Namespace> recordedIn(CopyState state) {
+    return state.collections().entrySet().stream()
+        .filter(it ->
+            !it.getValue().isFound()
+                && it.getValue().status() != CollectionCopy.Status.NOT_COPYABLE)
+        .map(Map.Entry::getKey)
+        .collect(Collectors.toSet());
+  }
+
+  private void refuseErrors(List<Finding> findings) {
+    List<Finding> errors =
+        findings.stream().filter(it -> it.level() == Finding.Level.FAULT).toList();
+    if (errors.isEmpty()) {
+      return;
+    }
+    Finding first = errors.getFirst();
+    List<String> lines = new ArrayList<>(List.of(first.message()));
+    errors.stream().skip(1).map(CopyCheck::line).forEach(lines::add);
+    if (first.code().equals("MR-POSITION-FOREIGN")) {
+      lines.add(
+          "The target has a copy from another MongoDB. Choose another target. To replace that copy, add --pipeline with a new name, and --overwrite.");
+    }
+    if (lines.stream().anyMatch(it -> it.contains("`sink."))) {
+      lines.add("In this command, write a setting `sink.KEY` as --set KEY=VALUE.");
+    }
+    throw refusal(first.code(), String.join("\n", lines));
+  }
+
+  private void refuseIfRunning(Stored stored) {
+    if (new PipelineOwners(config.http()).isMoving(stored, pipeline.name())) {
+      throw new CommandFailure(
+          ExitCode.RUNNING,
+          "MR-RUNNING",
+          "another process already runs pipeline %s into this target (see %s): wait for its end, or stop it"
+              .formatted(pipeline.name(), stored.owner().orElseThrow().address()));
+    }
+  }
+
+  /** Without the rules of its file, a pipeline would replace masked values with the real ones. */
+  private void refuseOtherDocuments(Checkpoint stored) {
+    if (!stored.scope().isEmpty()
+        && !documentsOf(stored.scope())
+            .equals(documentsOf(wiring.scope(pipeline, CopyState.Edits.NONE)))) {
+      throw refusal(
+          CopyCodes.OCCUPIED,
+          "pipeline %s has filled this target from another database, or with a filter, a projection or private fields. Continue it with `millrace run` and its file, or add --pipeline with a new name"
+              .formatted(pipeline.name()));
+    }
+  }
+
+  /**
+   * A scope has the rules for documents and the database first, and the collections after a slash.
+   */
+  private static String documentsOf(String scope) {
+    return scope.split("/", 2)[0];
+  }
+
+  /** Lists the collections to copy. Unlike {@code run}, a copy does not wait for missing ones. */
+  private Set<Namespace> collections() {
+    Set<Namespace> found = new TreeSet<>();
+    try (CopySource source = wiring.source(pipeline).copying(CopyState.Edits.NONE)) {
+      source
+          .list(source.now())
+          .collections()
+          .forEach((name, entry) -> {
+            if (entry instanceof Entry.Copyable) {
+              found.add(name);
+            }
+          });
+    }
+    Optional<String> database = pipeline.source().database();
+    for (String wanted : pipeline.source().collections()) {
+      List<String> spellings = CollectionNames.withAndWithoutDatabase(List.of(wanted), database);
+      if (found.stream().noneMatch(it -> NamePattern.matchesAny(spellings, it.collection()))) {
+        throw refusal(
+            CopyCodes.NOTHING,
+            "database %s has no collection to copy that matches %s: correct --collections"
+                .formatted(database.orElseThrow(), wanted));
+      }
+    }
+    if (found.isEmpty()) {
+      throw refusal(
+          CopyCodes.NOTHING,
+          "database %s does not exist, or has only views, time series and excluded collections: correct its name or --exclude"
+              .formatted(database.orElseThrow()));
+    }
+    return found;
+  }
+
+  private static String line(Finding finding) {
+    return finding.code() + ": " + finding.message();
+  }
+
+  private static CommandFailure refusal(String code, String message) {
+    return new CommandFailure(ExitCode.FAILED, code, message + "\nNothing was copied.");
+  }
+}

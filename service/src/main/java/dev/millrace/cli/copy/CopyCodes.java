@@ -1,0 +1,38 @@
+package dev.millrace.cli.copy;
+
+import dev.millrace.codes.Code;
+import dev.millrace.codes.CodeSection;
+import dev.millrace.codes.Reaction;
+import java.util.List;
+
+/** The codes of {@code millrace copy}. */
+public final class CopyCodes implements CodeSection {
+  static final String NOTHING = "MR-COPY-NOTHING";
+  static final String OCCUPIED = "MR-COPY-OCCUPIED";
+  static final String INCOMPLETE = "MR-COPY-INCOMPLETE";
+
+  @Override
+  public String title() {
+    return "The copy command";
+  }
+
+  @Override
+  public List<Code> codes() {
+    return List.of(
+        new Code(
+            NOTHING,
+            Reaction.REFUSES,
+            "The database has no collection to copy, or a name in `--collections` matches none.",
+            "Correct the database, `--collections` or `--exclude`."),
+        new Code(
+            OCCUPIED,
+            Reaction.REFUSES,
+            "The target has data of another program, source or configuration, which `copy` would replace or delete.",
+            "Choose another target, or other names in it with `--set`. If you do not need that data, follow the message."),
+        new Code(
+            INCOMPLETE,
+            Reaction.REPORTS,
+            "Some documents or collections have not arrived. The summary names them, with the reasons.",
+            "Remove the cause, and run the same command again."));
+  }
+}

@@ -1,0 +1,103 @@
+package dev.millrace.cli.copy;
+
+import dev.millrace.checkpoint.CheckpointStore;
+import dev.millrace.config.MillraceConfig;
+import dev.millrace.config.PipelineConfig;
+import dev.millrace.deadletters.DeadLetter;
+import dev.millrace.deadletters.DeadLetterFilter;
+import dev.millrace.deadletters.DeadLetterId;
+import dev.millrace.deadletters.DeadLetterReplay;
+import dev.millrace.deadletters.DeadLetterStore;
+import dev.millrace.deadletters.NoDeadLetters;
+import dev.millrace.engine.CopyRequest;
+import dev.millrace.engine.CopyView;
+import dev.millrace.engine.Supervisor;
+import dev.millrace.model.Checkpoint;
+import dev.millrace.model.CollectionCopy;
+import dev.millrace.model.CopyState;
+import dev.millrace.model.Namespace;
+import dev.millrace.wiring.Wiring;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Takes a started pipeline to the point at which its target has all that the source had at the
+ * start.
+ */
+final class CopySteps {
+  private final Wiring wiring;
+  private final PipelineConfig config;
+  private final Supervisor pipeline;
+  private final CopyWatch watch;
+
+  CopySteps(MillraceConfig config, Supervisor pipeline, CopyWatch watch) {
+    this.wiring = new Wiring(config);
+    this.config = config.pipelines().getFirst();
+    this.pipeline = pipeline;
+    this.watch = watch;
+  }
+
+  CopySummary run(CopyCheck.Passed checked) {
+    watch.ask(pipeline::catchUp);
+    if (!checked.overwritten().isEmpty()) {
+      // A first snapshot can leave the rows that it finds. A repeated one always deletes them.
+      List<String> names = checked.overwritten().stream().map(Namespace::toString).toList();
+      watch.ask(() -> pipeline.request(new CopyRequest.Again(names)));
+    }
+    CopyView view = watch.awaitSnapshots();
+    Set<Namespace> withDeadLetters = withDeadLetters();
+    Map<Namespace, CopySummary.Rejected> rejected = new HashMap<>();
+    if (!withDeadLetters.isEmpty()) {
+      for (CopyView.Collection each : view.collections()) {
+        if (each.status() == CollectionCopy.Status.DONE
+            && withDeadLetters.contains(each.namespace())) {
+          replay(each.namespace(), rejected);
+        }
+      }
+      view = watch.awaitSnapshots();
+    }
+    return new CopySummary(
+        view, checked.before(), storedProgress(), pipeline.metrics().collections(), rejected);
+  }
+
+  private Set<Namespace> withDeadLetters() {
+    try (DeadLetterStore store =
+        config.target().deadLetters(config.name()).orElseGet(NoDeadLetters::new)) {
+      return store.countByCollection().keySet();
+    }
+  }
+
+  /** The user may have removed the cause since the last run, or a conflicting row has changed. */
+  private void replay(Namespace collection, Map<Namespace, CopySummary.Rejected> remaining) {
+    DeadLetterReplay replay =
+        new DeadLetterReplay(
+            () -> wiring.letters(config),
+            (name, ids) -> pipeline.request(new CopyRequest.Renew(name, ids)),
+            Thread::startVirtualThread);
+    DeadLetterFilter filter = new DeadLetterFilter(Set.of(collection), Optional.empty());
+    Optional<DeadLetterId> next = Optional.empty();
+    do {
+      Optional<DeadLetterId> after = next;
+      DeadLetterReplay.Outcome outcome =
+          watch.ask(() -> replay.portion(filter, after, DeadLetterStore.PAGE));
+      for (DeadLetter letter : outcome.remaining()) {
+        remaining.merge(
+            collection, new CopySummary.Rejected(1, letter), CopySummary.Rejected::plus);
+      }
+      next = outcome.next();
+    } while (next.isPresent());
+  }
+
+  private CopyState storedProgress() {
+    try (CheckpointStore store = wiring.store(config)) {
+      return store
+          .read()
+          .flatMap(CheckpointStore.Stored::checkpoint)
+          .map(Checkpoint::copy)
+          .orElse(CopyState.NONE);
+    }
+  }
+}

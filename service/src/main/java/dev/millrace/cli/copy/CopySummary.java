@@ -1,0 +1,126 @@
+package dev.millrace.cli.copy;
+
+import dev.millrace.cli.common.Table;
+import dev.millrace.deadletters.DeadLetter;
+import dev.millrace.engine.CollectionActivity;
+import dev.millrace.engine.CopyView;
+import dev.millrace.model.CollectionCopy;
+import dev.millrace.model.CopyState;
+import dev.millrace.model.Namespace;
+import dev.millrace.progress.Wording;
+import java.io.PrintStream;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * What one run has copied, and what the target lacks.
+ *
+ * @param before the stored snapshot progress before the run
+ * @param after the same after the run
+ */
+record CopySummary(
+    CopyView view,
+    CopyState before,
+    CopyState after,
+    Map<Namespace, CollectionActivity> activity,
+    Map<Namespace, Rejected> rejected) {
+
+  /** The dead letters of one collection. */
+  record Rejected(long count, DeadLetter example) {
+    Rejected plus(Rejected more) {
+      return new Rejected(count + more.count, example);
+    }
+  }
+
+  void print(Duration took, PrintStream out) {
+    List<List<String>> rows = new ArrayList<>();
+    rows.add(List.of("collection", "documents", "changes", "result"));
+    Map<Namespace, List<String>> byName = new TreeMap<>();
+    before
+        .collections()
+        .forEach((name, copy) -> {
+          if (copy.status() == CollectionCopy.Status.DONE) {
+            byName.put(name, List.of(name.collection(), "", "", fateOf(name)));
+          }
+        });
+    view.collections().forEach(it -> byName.put(it.namespace(), row(it)));
+    rows.addAll(byName.values());
+    Table.print(rows, out);
+    out.printf(
+        Locale.ROOT,
+        "Copied %s and %s in %.1f s.%s%n",
+        counted(view.collections().stream().mapToLong(this::documents).sum(), "document"),
+        counted(view.collections().stream().mapToLong(this::changes).sum(), "change"),
+        took.toMillis() / 1000.0,
+        gaps().isEmpty() ? " The target is up to date." : "");
+  }
+
+  private String fateOf(Namespace name) {
+    CollectionCopy now = after.collections().get(name);
+    return now != null && now.status() == CollectionCopy.Status.LEFT
+        ? "left out: its data stays in the target"
+        : "dropped or renamed in the source";
+  }
+
+  private List<String> row(CopyView.Collection it) {
+    String name = it.namespace().collection();
+    if (it.status() == CollectionCopy.Status.NOT_COPYABLE) {
+      return List.of(name, "", "", "skipped: " + it.reason());
+    }
+    return List.of(
+        name,
+        "%9s".formatted(Wording.number(documents(it))),
+        "%7s".formatted(Wording.number(changes(it))),
+        gapOf(it).isEmpty() ? "complete" : "INCOMPLETE");
+  }
+
+  /** Does not count the part of the snapshot that an earlier run has delivered. */
+  private long documents(CopyView.Collection it) {
+    CollectionCopy earlier = before.collections().get(it.namespace());
+    CollectionCopy now = after.collections().get(it.namespace());
+    return earlier != null && now != null && earlier.generation().equals(now.generation())
+        ? Math.max(0, it.copied() - earlier.copied())
+        : it.copied();
+  }
+
+  private long changes(CopyView.Collection it) {
+    CollectionActivity its = activity.get(it.namespace());
+    return its == null ? 0 : its.changes();
+  }
+
+  /** One line for each collection that has not arrived completely. */
+  List<String> gaps() {
+    List<String> gaps = new ArrayList<>();
+    for (CopyView.Collection each : view.collections()) {
+      gapOf(each).ifPresent(gap -> gaps.add(each.namespace().collection() + ": " + gap));
+    }
+    view.edits()
+        .removed()
+        .forEach(name ->
+            gaps.add(name + ": `millrace collections remove` has removed it from the pipeline"));
+    return gaps;
+  }
+
+  private Optional<String> gapOf(CopyView.Collection it) {
+    if (it.status().isPending() || it.suspended()) {
+      return Optional.of(it.paused() ? "`millrace pause` has paused its snapshot" : it.reason());
+    }
+    return Optional.ofNullable(rejected.get(it.namespace()))
+        .map(its ->
+            "the target rejected %s, such as _id %s: %s: %s"
+                .formatted(
+                    counted(its.count(), "document"),
+                    its.example().id(),
+                    its.example().code(),
+                    its.example().reason()));
+  }
+
+  private static String counted(long count, String noun) {
+    return Wording.number(count) + " " + noun + (count == 1 ? "" : "s");
+  }
+}

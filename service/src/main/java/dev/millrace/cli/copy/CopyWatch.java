@@ -1,0 +1,205 @@
+package dev.millrace.cli.copy;
+
+import dev.millrace.cli.common.CommandFailure;
+import dev.millrace.cli.common.ExitCode;
+import dev.millrace.cli.log.LineEncoder;
+import dev.millrace.engine.CopyView;
+import dev.millrace.engine.PipelineState;
+import dev.millrace.engine.Supervisor;
+import dev.millrace.model.CollectionCopy;
+import dev.millrace.model.Failure;
+import dev.millrace.model.MillraceException;
+import dev.millrace.progress.CollectionProgress;
+import dev.millrace.progress.ProgressBars;
+import dev.millrace.progress.ProgressDisplay;
+import dev.millrace.progress.ProgressLines;
+import dev.millrace.progress.SnapshotRates;
+import dev.millrace.progress.Wording;
+import java.io.PrintStream;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Waits for a pipeline. Meanwhile it shows the progress, and limits the time for retries. */
+final class CopyWatch implements AutoCloseable {
+  private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+  private static final long DRAW_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+  private static final long LONGEST_SILENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  private final Supervisor pipeline;
+  private final Optional<Duration> retryFor;
+  private final PrintStream err;
+  private final ProgressDisplay display;
+  private final SnapshotRates rates = new SnapshotRates();
+
+  private long drawnAt = System.nanoTime();
+  private long silentSince = System.nanoTime();
+
+  /** A count that changes whenever the copy comes closer to its end. */
+  private long progress;
+
+  /** The time of the first error since the last progress, in nanoseconds; null without one. */
+  private @Nullable Long failingSince;
+
+  /**
+   * @param retryFor empty to retry for ever
+   */
+  CopyWatch(Supervisor pipeline, Optional<Duration> retryFor, PrintStream err) {
+    this.pipeline = pipeline;
+    this.retryFor = retryFor;
+    this.err = err;
+    this.display =
+        Boolean.getBoolean("millrace.terminal")
+            ? ProgressBars.on(err, LineEncoder::lines)
+            : new ProgressLines(err::println);
+  }
+
+  /** Waits for the answer to a request, and repeats it if the pipeline restarts. */
+  <T> T ask(Supplier<CompletableFuture<T>> request) {
+    while (true) {
+      CompletableFuture<T> answer = request.get();
+      do {
+        pause();
+      } while (!answer.isDone());
+      try {
+        return answer.join();
+      } catch (CompletionException e) {
+        if (!(e.getCause() instanceof MillraceException cause)) {
+          throw e;
+        }
+        if (!cause.failure().code().equals("MR-NOT-RUNNING")) {
+          throw cause;
+        }
+      }
+    }
+  }
+
+  /** Waits until each snapshot is complete, or has been blocked for too long. */
+  CopyView awaitSnapshots() {
+    while (true) {
+      pause();
+      if (isSettled(pipeline.copy())) {
+        // The last batch can suspend a table, or ask for another snapshot.
+        CopyView view = ask(() -> pipeline.catchUp().thenApply(done -> pipeline.copy()));
+        if (isSettled(view)) {
+          return view;
+        }
+      }
+    }
+  }
+
+  private boolean isSettled(CopyView view) {
+    return view.listed()
+        && (unfinished(view).isEmpty()
+            ? view.commit().consistent()
+            : isBlocked(view) && isOutOfTime());
+  }
+
+  private static List<CopyView.Collection> unfinished(CopyView view) {
+    return view.collections().stream()
+        .filter(it -> it.status().isPending() || it.suspended())
+        .toList();
+  }
+
+  /** Whether only such snapshots remain as cannot continue. */
+  private static boolean isBlocked(CopyView view) {
+    List<CopyView.Collection> left = unfinished(view);
+    return !left.isEmpty()
+        && left.stream()
+            .allMatch(it ->
+                it.suspended() || it.paused() || it.status() == CollectionCopy.Status.UNREADABLE);
+  }
+
+  private boolean isOutOfTime() {
+    return failingSince != null
+        && retryFor.isPresent()
+        && Duration.ofNanos(System.nanoTime() - failingSince).compareTo(retryFor.get()) >= 0;
+  }
+
+  /** Lets a moment pass. Throws if the pipeline has ended, or has failed for too long. */
+  private void pause() {
+    LockSupport.parkNanos(POLL_NANOS);
+    CopyView view = pipeline.copy();
+    switch (pipeline.state()) {
+      case PipelineState.Stopped stopped -> throw new MillraceException(stopped.failure(), null);
+      case PipelineState.Ended ended ->
+          throw new CommandFailure(
+              ExitCode.FAILED, CopyCodes.INCOMPLETE, "the copy was stopped before its end");
+      case PipelineState.Retrying(Failure failure, Duration pause) -> {
+        noteError();
+        if (isOutOfTime()) {
+          throw new CommandFailure(
+              ExitCode.of(failure),
+              failure.code(),
+              failure.message()
+                  + "\nThe copy is incomplete, because this error lasted longer than --retry-for. The same command resumes it.");
+        }
+      }
+      case PipelineState.Running running -> noteProgress(view);
+      default -> {}
+    }
+    show(view);
+  }
+
+  private void noteProgress(CopyView view) {
+    // Changes of other collections do not help a snapshot.
+    long now =
+        unfinished(view).isEmpty()
+            ? pipeline.metrics().events()
+            : view.collections().stream().mapToLong(CopyView.Collection::copied).sum();
+    if (now != progress) {
+      progress = now;
+      failingSince = null;
+    }
+    if (isBlocked(view)) {
+      noteError();
+    }
+  }
+
+  private void noteError() {
+    if (failingSince == null) {
+      failingSince = System.nanoTime();
+    }
+  }
+
+  private void show(CopyView view) {
+    long now = System.nanoTime();
+    if (now - drawnAt < DRAW_NANOS) {
+      return;
+    }
+    drawnAt = now;
+    List<CollectionProgress> snapshots =
+        isBlocked(view) ? List.of() : rates.at(Map.of(pipeline.name(), view), now);
+    display.show(snapshots, now);
+    if (!snapshots.isEmpty()) {
+      silentSince = now;
+    } else if (now - silentSince >= LONGEST_SILENCE_NANOS) {
+      silentSince = now;
+      err.println(activity(view));
+    }
+  }
+
+  private String activity(CopyView view) {
+    if (!(pipeline.state() instanceof PipelineState.Running)) {
+      return "waiting for the source or the target to answer";
+    }
+    return view.waitingFor().isEmpty()
+        ? "applying changes: %s so far, %s behind the source"
+            .formatted(
+                Wording.number(pipeline.metrics().events()),
+                Wording.time(Math.max(0, pipeline.metrics().lagSeconds())))
+        : "waiting for " + view.waitingFor();
+  }
+
+  @Override
+  public void close() {
+    display.close();
+  }
+}

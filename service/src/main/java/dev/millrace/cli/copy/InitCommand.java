@@ -1,0 +1,82 @@
+package dev.millrace.cli.copy;
+
+import dev.millrace.cli.common.CommandFailure;
+import dev.millrace.cli.common.Console;
+import dev.millrace.cli.common.ExitCode;
+import dev.millrace.config.ConfigDraft;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.concurrent.Callable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+@Command(
+    name = "init",
+    description = {
+      "Writes a configuration file for a source and a target.",
+      "The file continues what `millrace copy` began with the same arguments. It refers to an environment variable for each value that contains a password. This command connects to no server, and replaces no file."
+    },
+    exitCodeList = {ExitCode.L0, "2:wrong arguments, or the file exists or cannot be written"},
+    footer = {"", "Example:", "  ./millrace init \"$MONGO_URI\" shop.db"})
+public final class InitCommand implements Callable<Integer> {
+  private final Console console;
+
+  @Mixin private PipelineArguments arguments = new PipelineArguments();
+
+  @Option(
+      names = {"-f", "--file"},
+      paramLabel = "FILE",
+      description = "The file to write. Default: millrace.yaml.")
+  private Path file = Path.of("millrace.yaml");
+
+  private InitCommand(Console console) {
+    this.console = console;
+  }
+
+  public static CommandLine line(Console console) {
+    return PipelineArguments.withAddressesInHelp(new InitCommand(console));
+  }
+
+  @Override
+  public Integer call() {
+    ConfigDraft draft = arguments.draft(console.environment());
+    write(draft.text());
+    PrintStream out = console.out();
+    out.printf("Wrote %s. Next:%n", file);
+    draft
+        .missingVariables()
+        .forEach((variable, key) ->
+            out.printf(
+                "  export %s='...'    # the whole value of %s, with its password%n",
+                variable, key));
+    out.println("  millrace check " + forShell(file.toString()));
+    out.println("  millrace run " + forShell(file.toString()));
+    return ExitCode.OK;
+  }
+
+  private void write(String text) {
+    try {
+      Files.writeString(file, text, StandardOpenOption.CREATE_NEW);
+    } catch (FileAlreadyExistsException e) {
+      throw CommandFailure.usage(
+          "%s already exists: remove it, or choose another file with -f FILE".formatted(file));
+    } catch (IOException e) {
+      String reason =
+          e instanceof NoSuchFileException ? "does not exist" : "is full or not writable";
+      throw CommandFailure.usage(
+          "cannot write %s, because its folder %s: choose another file with -f FILE"
+              .formatted(file, reason));
+    }
+  }
+
+  private static String forShell(String word) {
+    return word.matches("[\\w./-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
+  }
+}

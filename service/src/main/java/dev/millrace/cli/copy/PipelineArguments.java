@@ -1,0 +1,160 @@
+package dev.millrace.cli.copy;
+
+import dev.millrace.cli.common.CommandFailure;
+import dev.millrace.config.ConfigDraft;
+import dev.millrace.config.ConfigProblem;
+import dev.millrace.config.ConfigResult;
+import dev.millrace.config.MillraceConfig;
+import dev.millrace.settings.Addresses;
+import dev.millrace.source.mongo.MongoUri;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/**
+ * The arguments of {@code copy} and {@code init}. The same arguments always give the same pipeline.
+ */
+final class PipelineArguments {
+  @Parameters(
+      index = "0",
+      paramLabel = "SOURCE",
+      description = "Connection string of MongoDB, with the database in its path. Required.")
+  private String source = "";
+
+  @Parameters(
+      index = "1",
+      paramLabel = "TARGET",
+      description = "Address of the target; see below. Required.")
+  private String target = "";
+
+  @Option(
+      names = "--database",
+      paramLabel = "NAME",
+      description = "The database to copy. Default: the one in SOURCE.")
+  private @Nullable String database;
+
+  @Option(
+      names = "--collections",
+      paramLabel = "NAME",
+      split = ",",
+      description = "Only these collections; * matches any text. Default: all.")
+  private List<String> collections = new ArrayList<>();
+
+  @Option(
+      names = "--exclude",
+      paramLabel = "NAME",
+      split = ",",
+      description =
+          "Leave out these collections; * matches any text. Their existing tables stay. Default: none.")
+  private List<String> excluded = new ArrayList<>();
+
+  @Option(
+      names = "--set",
+      paramLabel = "KEY=VALUE",
+      description =
+          "A setting of the target, such as schema=mongo for `sink.schema`. Can be repeated. Default: none.")
+  private List<String> settings = new ArrayList<>();
+
+  @Option(
+      names = {"-p", "--pipeline"},
+      paramLabel = "NAME",
+      description =
+          "The name under which the resume position is stored. Default: made from the database's name.")
+  private @Nullable String name;
+
+  /** Returns the command, with the addresses of all targets in its help. */
+  static CommandLine withAddressesInHelp(Object command) {
+    CommandLine line = new CommandLine(command);
+    List<String> footer = new ArrayList<>(List.of("", "Addresses of targets:"));
+    footer.addAll(TargetChoice.examples());
+    footer.addAll(List.of(line.getCommandSpec().usageMessage().footer()));
+    line.getCommandSpec().usageMessage().footer(footer.toArray(String[]::new));
+    return line;
+  }
+
+  /**
+   * Returns a valid configuration, without connecting to a server. If the target cannot store the
+   * resume position, a local file does, so that the source is only read.
+   */
+  ConfigDraft draft(Map<String, String> environment) {
+    String copied = database();
+    TargetChoice choice = TargetChoice.of(target, copied);
+    for (String setting : settings) {
+      choice = choice.with(setting);
+    }
+    String pipeline = name != null ? name : pipelineName(copied + choice.address().nameSuffix());
+
+    ConfigDraft draft = new ConfigDraft(environment);
+    draft.set("name", pipeline);
+    if (Addresses.hasSecret(source)) {
+      draft.setSecret("source.uri", source, "MONGO_URI");
+    } else {
+      draft.set("source.uri", source);
+    }
+    draft.set("source.database", copied);
+    draft.set("source.collections", collections.stream().map(String::strip).toList());
+    draft.set(
+        "source.exclude",
+        excluded.stream().map(String::strip).filter(it -> !it.isEmpty()).toList());
+    choice.writeTo(draft);
+    if (!read(draft).pipelines().getFirst().target().storesPosition()) {
+      String file =
+          "%s-%s-%s.db".formatted(pipeline, choice.type().name(), hash(choice.identity()));
+      draft.set("checkpoint", "file:" + PositionFolders.permanent(environment).resolve(file));
+    }
+    return draft;
+  }
+
+  static MillraceConfig read(ConfigDraft draft) {
+    return switch (draft.read()) {
+      case ConfigResult.Valid valid -> valid.config();
+      case ConfigResult.Faulty faulty ->
+          throw CommandFailure.faults(
+              "the arguments",
+              faulty.problems().stream().map(PipelineArguments::asArgument).toList());
+    };
+  }
+
+  private static ConfigProblem asArgument(ConfigProblem problem) {
+    String argument =
+        problem
+            .key()
+            .replace("pipelines[0].", "")
+            .replaceFirst("^name$", "--pipeline")
+            .replaceFirst("^source\\.uri", "SOURCE")
+            .replaceFirst("^source\\.", "--")
+            .replaceFirst("^sink\\.", "TARGET, setting ");
+    return new ConfigProblem(argument, problem.found(), problem.expected());
+  }
+
+  private String database() {
+    Optional<String> problem = source.isEmpty() ? Optional.of("empty") : MongoUri.fault(source);
+    if (problem.isPresent()) {
+      throw CommandFailure.usage(
+          "SOURCE is %s; write %s".formatted(problem.get(), MongoUri.EXPECTED));
+    }
+    return Optional.ofNullable(database)
+        .or(() -> MongoUri.database(source))
+        .orElseThrow(() -> CommandFailure.usage("SOURCE names no database: add --database NAME"));
+  }
+
+  /** Resume positions are stored under the result, so this rule must never change. */
+  private static String pipelineName(String wanted) {
+    // MongoDB allows no two databases whose names differ only in case.
+    String lower = wanted.toLowerCase(Locale.ROOT);
+    String legal = lower.replaceAll("[^a-z0-9_-]", "_");
+    return legal.equals(lower) ? legal : legal + "-" + hash(lower);
+  }
+
+  private static String hash(String text) {
+    return UUID.nameUUIDFromBytes(text.getBytes(StandardCharsets.UTF_8)).toString().substring(0, 8);
+  }
+}

@@ -1,0 +1,86 @@
+package dev.millrace.cli.copy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.millrace.testing.NeedsServers;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+@NeedsServers
+@Timeout(300)
+class CopyCommandTest extends CopyFixture {
+  @Test
+  void secondRunBringsTheTargetUpToDate() throws SQLException {
+    source.createView("names", "users", List.of());
+    assertThat(copied())
+        .contains("6 documents and 0 changes")
+        .containsPattern("names +skipped: a view");
+    change(source);
+
+    assertThat(copied()).contains("0 documents and 3 changes").containsPattern("carts +dropped");
+
+    assertThat(sql("SELECT name FROM users ORDER BY id")).containsExactly("Edsger", "Grace");
+    assertThat(sql("SELECT name FROM sqlite_master")).doesNotContain("carts");
+    assertVerified();
+  }
+
+  @Test
+  void excludedCollectionKeepsItsTableAndCatchesUpLater() throws SQLException {
+    copied();
+    change(source);
+
+    assertThat(copied("--exclude", "users,c*")).containsPattern("users +left out");
+    assertThat(sql("SELECT name FROM users ORDER BY id")).containsExactly("Ada", "Linus");
+    assertThat(sql("SELECT name FROM carts")).hasSize(2);
+
+    copied();
+    assertThat(sql("SELECT name FROM users ORDER BY id")).containsExactly("Edsger", "Grace");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void replacesForeignRowsOnlyOnRequest(boolean postgres) throws SQLException {
+    if (postgres) {
+      usePostgres();
+    }
+    sql("CREATE TABLE users (id TEXT PRIMARY KEY, document TEXT, version TEXT)");
+    sql("INSERT INTO users VALUES ('mine', '{}', NULL)");
+
+    assertThat(failed(1)).contains(CopyCodes.OCCUPIED, "table users");
+    copied("--collections", "orders");
+    assertThat(failed(1)).contains("table users").doesNotContain("table orders");
+    assertThat(sql("SELECT id FROM users")).containsExactly("mine");
+
+    copied("--overwrite");
+    assertThat(sql("SELECT id FROM users ORDER BY id")).containsExactly("1", "2");
+    assertThat(failed(1, "--pipeline", "another")).contains("table orders");
+  }
+
+  @Test
+  void refusesWhatCannotArrive() {
+    source.createView("names", "users", List.of());
+    assertThat(failed(1, "--collections", "names")).contains("is a view");
+    assertThat(failed(1, "--collections", "users,oders")).contains("matches oders");
+    assertThat(failed(1, "--database", database + "x")).contains("does not exist");
+    assertThat(Path.of(target)).doesNotExist();
+  }
+
+  @Test
+  void failsUntilTheTargetAcceptsEveryDocument() throws SQLException {
+    copied();
+    sql("CREATE UNIQUE INDEX one_name ON users (name)");
+    source.getCollection("users").insertOne(document(3, "Ada"));
+
+    assertThat(failed(1)).contains("users: the target rejected 1 document");
+    assertThat(failed(1)).contains(CopyCodes.INCOMPLETE);
+
+    sql("DROP INDEX one_name");
+    copied();
+    assertThat(sql("SELECT id FROM users")).hasSize(3);
+  }
+}

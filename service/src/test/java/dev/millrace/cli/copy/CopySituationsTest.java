@@ -1,0 +1,162 @@
+package dev.millrace.cli.copy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.mongodb.client.MongoDatabase;
+import com.mongodb.client.model.Filters;
+import dev.millrace.cli.common.ExitCode;
+import dev.millrace.cli.run.RunningProgram;
+import dev.millrace.config.ConfigReader;
+import dev.millrace.config.ConfigResult;
+import dev.millrace.config.MillraceConfig;
+import dev.millrace.copy.Oplog;
+import dev.millrace.lab.Lab;
+import dev.millrace.lab.MongoServers;
+import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.SystemTest;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import org.bson.Document;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** {@code millrace copy} with the other targets, and with trouble between its runs. */
+@SystemTest
+@NeedsServers
+@Timeout(300)
+class CopySituationsTest extends CopyFixture {
+  @Test
+  void fillsADroppedTableAgain() throws SQLException {
+    copied();
+    sql("DROP TABLE users");
+    copied();
+    assertThat(sql("SELECT id FROM users")).hasSize(2);
+  }
+
+  @Test
+  void keepsTwoDatabasesApartInOneTarget() throws SQLException {
+    MongoDatabase other = Lab.mongo().client().getDatabase(Lab.freshName("other"));
+    other.getCollection("users").insertOne(document(1, "Barbara"));
+    copied();
+
+    assertThat(failed(1, "--database", other.getName(), "-p", database))
+        .contains(CopyCodes.OCCUPIED);
+    copied("--database", other.getName());
+
+    assertThat(sql("SELECT name FROM \"%s.users\"".formatted(other.getName())))
+        .containsExactly("Barbara");
+    assertVerified();
+    other.drop();
+  }
+
+  @Test
+  void takesANewSnapshotAfterLostHistoryAndRefusesAnotherDeployment() throws SQLException {
+    try (MongoServers small = Oplog.small()) {
+      uri = small.uri(database);
+      fill(small.client().getDatabase(database));
+      copied();
+      change(small.client().getDatabase(database));
+      Oplog.rollPast(
+          small,
+          small.runOnPrimary(new Document("hello", 1)).getTimestamp("operationTime").getValue());
+
+      assertThat(copied()).contains("4 documents");
+      assertVerified();
+    }
+    uri = Lab.mongo().uri(database);
+    assertThat(failed(1)).contains("another MongoDB");
+    assertThat(sql("SELECT name FROM users ORDER BY id")).containsExactly("Edsger", "Grace");
+  }
+
+  @Test
+  void failsForASuspendedCollectionAndCompletesItLater() throws SQLException {
+    usePostgres();
+    copied();
+    // The check writes the first document only, so it passes.
+    sql(
+        "CREATE FUNCTION deny() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RAISE insufficient_privilege; END'");
+    sql(
+        "CREATE TRIGGER deny BEFORE INSERT ON users FOR EACH ROW WHEN (NEW.id = '3') EXECUTE FUNCTION deny()");
+    change(source);
+
+    assertThat(failed(1, "--retry-for", "1s"))
+        .contains(CopyCodes.INCOMPLETE, "users: ")
+        .doesNotContain("rejected 1 document");
+
+    sql("DROP TRIGGER deny ON users");
+    copied();
+    assertVerified();
+  }
+
+  @Test
+  void neitherTakesOverARunningPipelineNorRevealsItsPrivateFields() throws Exception {
+    copied();
+    Path file = init();
+    Files.writeString(
+        file,
+        Files.readString(file).replace("    sink:", "      private: {mask: [name]}\n    sink:")
+            + "http: {port: 0}\n");
+    MillraceConfig config = ((ConfigResult.Valid) new ConfigReader(Map.of()).file(file)).config();
+    try (RunningProgram running = RunningProgram.start(config)) {
+      await().until(() -> sql("SELECT DISTINCT name FROM users").equals(List.of("***")));
+      assertThat(failed(ExitCode.RUNNING)).contains("MR-RUNNING");
+      assertThat(running.supervisors().getFirst().end()).isNotDone();
+    }
+    assertThat(failed(1, "--overwrite")).contains("private fields");
+  }
+
+  @Test
+  void needsOnlyTheRoleReadForATargetThatStoresNoPosition() {
+    try (MongoServers guarded = MongoServers.builder().auth().start()) {
+      fill(guarded.client().getDatabase(database));
+      guarded.runOnPrimary(
+          new Document("createUser", "reader")
+              .append("pwd", "s3cret")
+              .append("roles", List.of(new Document("role", "read").append("db", database))));
+      uri = guarded.uri("reader", "s3cret", database);
+      target = Lab.nats().url();
+
+      assertThat(copied()).contains("6 documents");
+      change(guarded.client().getDatabase(database));
+      assertThat(copied()).contains("0 documents and 3 changes");
+    }
+  }
+
+  @Test
+  void doesNotWaitForIcebergsCommitInterval() {
+    target = "iceberg:" + folder.resolve("lake");
+    copied("--set", "commit_interval=1h");
+    source.getCollection("users").deleteOne(Filters.eq(2));
+    assertThat(copied("--set", "commit_interval=1h")).contains("1 change ");
+    assertVerified();
+  }
+
+  @Test
+  void replacesForeignDocumentsInMongoDbOnlyOnRequest() {
+    MongoDatabase other = Lab.mongo().client().getDatabase(Lab.freshName("other"));
+    other.getCollection("users").insertOne(document(9, "Barbara"));
+    target = Lab.mongo().uri(other.getName());
+
+    assertThat(failed(1)).contains("collection " + other.getName() + ".users");
+    copied("--overwrite");
+    change(source);
+    copied();
+
+    assertThat(other.getCollection("users").find())
+        .containsExactlyInAnyOrder(document(1, "Edsger"), document(3, "Grace"));
+    other.drop();
+  }
+
+  @Test
+  void refusesKafkaTopicsOfAnotherWriter() {
+    target = "kafka://" + Lab.kafka().address();
+    copied();
+    change(source);
+    assertThat(copied()).contains("0 documents and 3 changes");
+    assertThat(failed(1, "--pipeline", database + "-2")).contains("topic " + database + ".users");
+  }
+}
