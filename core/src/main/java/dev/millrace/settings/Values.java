@@ -10,9 +10,7 @@ import java.time.format.DateTimeParseException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.bson.BsonTimestamp;
@@ -42,9 +40,6 @@ public final class Values {
   public static final String TOKEN =
       "a token of visible ASCII characters without spaces, because it is sent in an HTTP header";
 
-  private static final Pattern NUMBER_UNIT =
-      Pattern.compile("(\\d{1,15})[\\s\\u00A0\\u202F]*([A-Za-z]*)");
-
   /** The look-behind keeps the time linear for long runs of spaces inside a text. */
   private static final Pattern AROUND =
       Pattern.compile(
@@ -52,24 +47,6 @@ public final class Values {
 
   private static final Pattern NAME_PATTERN = Pattern.compile("[a-z0-9_-]+");
   private static final Pattern SIMPLE_NAME = Pattern.compile("[^\\s.*>/\\\\\\p{Cntrl}]+");
-  private static final Map<String, Long> BYTE_UNITS =
-      Map.of(
-          "",
-          1L,
-          "b",
-          1L,
-          "kb",
-          1_000L,
-          "mb",
-          1_000_000L,
-          "gb",
-          1_000_000_000L,
-          "kib",
-          1L << 10,
-          "mib",
-          1L << 20,
-          "gib",
-          1L << 30);
 
   private Values() {}
 
@@ -93,37 +70,12 @@ public final class Values {
   }
 
   public static Optional<Duration> duration(String text) {
-    Matcher matcher = NUMBER_UNIT.matcher(text);
-    if (matcher.matches()) {
-      long number = Long.parseLong(matcher.group(1));
-      return switch (matcher.group(2).toLowerCase(Locale.ROOT)) {
-        case "ms", "msec", "msecs", "millis", "millisecond", "milliseconds" ->
-            Optional.of(Duration.ofMillis(number));
-        case "s", "sec", "secs", "second", "seconds" -> Optional.of(Duration.ofSeconds(number));
-        case "m", "min", "mins", "minute", "minutes" -> Optional.of(Duration.ofMinutes(number));
-        case "h", "hr", "hrs", "hour", "hours" -> Optional.of(Duration.ofHours(number));
-        default -> Optional.empty();
-      };
-    }
-    try {
-      Duration duration = Duration.parse(text);
-      return duration.isNegative() ? Optional.empty() : Optional.of(duration);
-    } catch (DateTimeParseException notIso) {
-      return Optional.empty();
-    }
+    return Quantities.duration(text);
   }
 
   /** A number of bytes, with a unit or without. */
   public static Optional<Long> bytes(String text) {
-    Matcher matcher = NUMBER_UNIT.matcher(text);
-    if (!matcher.matches()) {
-      return Optional.empty();
-    }
-    Long unit = BYTE_UNITS.get(matcher.group(2).toLowerCase(Locale.ROOT));
-    long number = Long.parseLong(matcher.group(1));
-    return unit == null || number == 0 || number > (1L << 40) / unit
-        ? Optional.empty()
-        : Optional.of(number * unit);
+    return Quantities.bytes(text);
   }
 
   public static Optional<Integer> integer(String text, int from, int to) {
