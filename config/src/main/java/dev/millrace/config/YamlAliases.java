@@ -19,7 +19,8 @@ import tools.jackson.databind.node.StringNode;
 /**
  * Replaces aliases and merge keys in the tree of a file. Jackson takes the name of an alias for its
  * value, and its parser for anchors lets no key override a merged one. So this class walks the
- * events of the underlying parser beside Jackson's tree.
+ * events of the underlying parser beside Jackson's tree. The events also have what else the tree
+ * lacks: {@link YamlTags} and each {@link WrittenNumber}.
  */
 final class YamlAliases {
   private static final String MERGE = "<<";
@@ -38,7 +39,7 @@ final class YamlAliases {
    */
   private record Value(JsonNode node, long size, int levels) {}
 
-  /** An alias or a merge key is wrong. */
+  /** An alias, a merge key or a tag is wrong. */
   static final class FaultException extends Exception {
     private static final long serialVersionUID = 1L;
 
@@ -60,19 +61,21 @@ final class YamlAliases {
    * @param tree the mapping that Jackson has read from the text
    */
   static void resolve(String file, String text, JsonNode tree) throws FaultException {
-    if (text.contains("*") || text.contains(MERGE)) {
-      YamlAliases aliases = new YamlAliases(file, text);
-      Event first = aliases.events.next();
-      while (!(first instanceof NodeEvent)) {
-        first = aliases.events.next();
-      }
-      aliases.value(first, tree);
+    YamlAliases aliases = new YamlAliases(file, text);
+    Event first = aliases.events.next();
+    while (!(first instanceof NodeEvent)) {
+      first = aliases.events.next();
     }
+    aliases.value(first, tree);
   }
 
   private Value value(Event start, JsonNode node) throws FaultException {
     if (start instanceof AliasEvent alias) {
       return anchored(alias);
+    }
+    if (YamlTags.hasUnsupported(start)) {
+      // The tag is not shown, because it may be a password that begins with !.
+      throw fault(start, YamlTags.FOUND, YamlTags.EXPECTED);
     }
     String anchor = ((NodeEvent) start).getAnchor().map(it -> it.getValue()).orElse(null);
     // An alias within its own anchor must not find an earlier one of that name.
@@ -81,7 +84,7 @@ final class YamlAliases {
         switch (node) {
           case ObjectNode mapping -> mapping(mapping);
           case ArrayNode list -> list(list);
-          default -> new Value(node, ((ScalarEvent) start).getValue().length() + 1L, 0);
+          default -> scalar(node, ((ScalarEvent) start).getValue());
         };
     if (value.levels() > YamlLimits.MOST_LEVELS) {
       throw fault(start, "too deep a nesting", "at most " + YamlLimits.MOST_LEVELS + " levels");
@@ -90,6 +93,11 @@ final class YamlAliases {
       anchors.put(anchor, value);
     }
     return value;
+  }
+
+  private static Value scalar(JsonNode node, String written) {
+    JsonNode exact = node.isDouble() ? new WrittenNumber(node.doubleValue(), written) : node;
+    return new Value(exact, written.length() + 1L, 0);
   }
 
   private Value anchored(AliasEvent alias) throws FaultException {

@@ -1,0 +1,97 @@
+package dev.millrace.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.millrace.settings.Secret;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A value is read as it is written, or the file is refused. */
+class YamlAsWrittenTest {
+  private static final String PIPELINES =
+      "\npipelines: [{name: p, source: {uri: 'mongodb://h/d', filter: {$expr: {$gt: [$n, 1.50]}}}, sink: {type: stdout}}]\n";
+
+  @TempDir Path folder;
+
+  private ConfigResult read(String yaml) throws IOException {
+    return new ConfigReader(Map.of())
+        .file(Files.writeString(folder.resolve("m.yaml"), yaml + PIPELINES));
+  }
+
+  private MillraceConfig withToken(String written) throws IOException {
+    ConfigResult result = read("http:\n  token: " + written);
+    assertThat(result).isInstanceOf(ConfigResult.Valid.class);
+    return ((ConfigResult.Valid) result).config();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "token: !ENV hunter2",
+        "token: !secret 'hunter2'",
+        "token: !hunter2",
+        "token: ! hunter2",
+        "token: !!env hunter2",
+        "token: !!binary aHVudGVyMg==",
+        "token: !<tag:example.org,2020:env> hunter2",
+        "token: &a !vault |\n    hunter2",
+        "token: !ENV [hunter2, other]",
+        "token: {file: !ENV hunter2}",
+        "!ENV token: hunter2",
+        "!include {port: 1}"
+      })
+  void aTagIsRefusedWithItsLineAndTheAlternative(String line) throws IOException {
+    assertThat(read("http:\n  " + line).toString())
+        .contains("line 2", "YAML tag", "${NAME}")
+        .doesNotContain("hunter2");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "2024.10",
+        "12e3",
+        "82E999",
+        "0.12345678901234567890",
+        "1.",
+        "007",
+        "0x1F",
+        "0o17",
+        "1_000",
+        "+1",
+        "True",
+        "no",
+        "12:30",
+        "2024-01-01",
+        "123456789012345678901234567890",
+        "a!b"
+      })
+  void aTextThatLooksLikeAnotherTypeKeepsItsSpelling(String text) throws IOException {
+    assertThat(withToken(text).http().token().map(Secret::reveal)).contains(text);
+  }
+
+  @Test
+  void standardTagsAndQuotedSignsAreAccepted() throws IOException {
+    assertThat(withToken("!!str 10").http().token()).contains(new Secret("10"));
+    assertThat(withToken("'!a'").http().token()).contains(new Secret("!a"));
+    assertThat(read("http: !!map {!!merge <<: {port: !!int 80}}"))
+        .isEqualTo(read("http: {port: 80}"));
+  }
+
+  @Test
+  void aNumberInAFilterStaysANumber() throws IOException {
+    assertThat(withToken("t").pipelines().getFirst().source().subset().filter().toJson())
+        .contains(", 1.5]");
+  }
+
+  @Test
+  void aSecondDocumentIsRefused() throws IOException {
+    assertThat(read(PIPELINES + "---")).isInstanceOf(ConfigResult.Faulty.class);
+  }
+}
