@@ -1,6 +1,7 @@
 package dev.millrace.config;
 
 import dev.millrace.model.Nearest;
+import dev.millrace.settings.Passwords;
 import dev.millrace.settings.Settings;
 import dev.millrace.settings.Values;
 import java.nio.file.Path;
@@ -65,7 +66,7 @@ final class Section implements Settings {
   }
 
   String path(String key) {
-    return path.isEmpty() ? key : path + "." + key;
+    return (path.isEmpty() ? "" : path + ".") + Passwords.hidden(key);
   }
 
   @Override
@@ -298,7 +299,8 @@ final class Section implements Settings {
     };
   }
 
-  static String quoted(String text) {
+  static String quoted(String value) {
+    String text = Passwords.hidden(value);
     return '"' + (text.length() > 60 ? text.substring(0, 60) + "…" : text) + '"';
   }
 

@@ -2,6 +2,7 @@ package dev.millrace.config;
 
 import dev.millrace.engine.CopyPlan;
 import dev.millrace.engine.CopyPlan.Snapshot;
+import dev.millrace.settings.Passwords;
 import dev.millrace.settings.Secret;
 import dev.millrace.settings.Values;
 import java.nio.file.Path;
@@ -125,6 +126,6 @@ public final class Variables {
   }
 
   public static String quoted(String text) {
-    return '"' + text + '"';
+    return '"' + Passwords.hidden(text) + '"';
   }
 }

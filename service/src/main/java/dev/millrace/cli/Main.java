@@ -12,9 +12,12 @@ import dev.millrace.model.MillraceException;
 import dev.millrace.targets.TargetTypes;
 import java.io.PrintStream;
 import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ParameterException;
@@ -103,8 +106,15 @@ public final class Main implements Runnable {
       message.append("; did you mean: ").append(String.join(", ", unmatched.getSuggestions()));
     }
     message.append(" (see ").append(line.getCommandSpec().qualifiedName()).append(" --help)");
-    line.getErr().println(message);
+    printError(line, message.toString());
     return ExitCode.USAGE;
+  }
+
+  private static void printError(CommandLine line, @Nullable String message) {
+    // Expanded, so that the arguments in an @file count too.
+    List<String> arguments =
+        line.getCommandSpec().root().commandLine().getParseResult().expandedArgs();
+    line.getErr().println(ArgumentSecrets.removedFrom(String.valueOf(message), arguments));
   }
 
   private static int failed(Exception e, CommandLine line) {
@@ -114,21 +124,24 @@ public final class Main implements Runnable {
             .map(r -> r.matchedOptionValue("--verbose", false))
             .orElse(false);
     if (verbose) {
-      e.printStackTrace(line.getErr());
+      StringWriter trace = new StringWriter();
+      e.printStackTrace(new PrintWriter(trace));
+      printError(line, trace.toString().stripTrailing());
     }
-    PrintWriter err = line.getErr();
     return switch (e) {
       case CommandFailure refusal -> {
-        err.println(refusal.getMessage());
+        printError(line, refusal.getMessage());
         yield refusal.exitCode();
       }
       case MillraceException m -> {
-        err.println(m.getMessage());
-        Codes.action(m.failure().code()).ifPresent(action -> err.println("What to do: " + action));
+        printError(line, m.getMessage());
+        Codes.action(m.failure().code())
+            .ifPresent(action -> printError(line, "What to do: " + action));
         yield ExitCode.of(m.failure());
       }
       default -> {
-        err.println(
+        printError(
+            line,
             "MR-INTERNAL: Millrace failed with an unexpected error: "
                 + e
                 + "; --verbose shows the stack trace");

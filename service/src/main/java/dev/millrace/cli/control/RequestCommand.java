@@ -10,6 +10,7 @@ import dev.millrace.client.RunningInstance.Response;
 import dev.millrace.config.LogConfig;
 import dev.millrace.config.MillraceConfig;
 import dev.millrace.model.MillraceException;
+import dev.millrace.settings.Passwords;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -54,11 +55,20 @@ public abstract class RequestCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
+    body().values().forEach(names -> names.forEach(RequestCommand::refuseAddress));
     MillraceConfig config = options.load(console, LogConfig.Level.WARN);
     String path = path(config, which.pipeline());
     Response response = InstanceRequests.ask(config, path, body());
     console.out().println(response.message());
     return isForFollowers() && !askFollowers(config, path) ? ExitCode.FAILED : ExitCode.OK;
+  }
+
+  /** The instance would store and log it as a name, with its password. */
+  private static void refuseAddress(String name) {
+    if (name.contains("://") && !Passwords.hidden(name).equals(name)) {
+      throw CommandFailure.usage(
+          "found the address " + name + "; expected the name of a collection");
+    }
   }
 
   /**
