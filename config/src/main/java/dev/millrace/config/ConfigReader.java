@@ -32,6 +32,13 @@ public final class ConfigReader {
                         "a file: millrace run file.yaml"))));
   }
 
+  /** Whether the variables describe a pipeline, even one with errors. */
+  public boolean hasPipelineInVariables() {
+    // The default profile takes any environment, to report that this variable is missing.
+    return new Variables(environment).hasSecret("MONGO_URI")
+        || profiles().stream().anyMatch(it -> !it.isDefault() && it.isMeantBy(environment));
+  }
+
   /** Those that there are, the default one last. */
   public static List<VariablesProfile> profiles() {
     return Plugins.all(VariablesProfile.class).stream()

@@ -36,7 +36,8 @@ final class Commands {
     INSPECT("Commands that inspect:"),
     CONTROL("Commands that control a running instance:"),
     MAINTAIN("Commands for maintenance:"),
-    TRY("Commands for trying and testing:");
+    TRY("Commands for trying and testing:"),
+    HELP("Commands for help, shells and editors:");
 
     final String heading;
 
@@ -68,6 +69,8 @@ final class Commands {
           new Entry(Subject.MAINTAIN, "deadletters", DeadLettersCommand::with),
           new Entry(Subject.MAINTAIN, "tables", TablesCommand::with),
           new Entry(Subject.MAINTAIN, "cluster", ClusterCommand::with),
+          new Entry(Subject.HELP, "help", HelpCommand::new),
+          new Entry(Subject.HELP, "completion", CompletionCommand::new),
           // Method references would load these classes, and parts of the lab, at every start.
           new Entry(Subject.TRY, "demo", console -> DemoCommand.line(console)),
           new Entry(Subject.TRY, "db-workload", console -> new DbWorkloadCommand(console)),

@@ -36,7 +36,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
     },
     footer = {
       "",
-      "Run `millrace COMMAND --help` for the options and an example of a command.",
+      "Run `millrace help COMMAND` for the options and an example of a command.",
       "",
       "Example:",
       "  ./millrace check millrace.yaml",

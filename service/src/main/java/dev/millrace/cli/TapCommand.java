@@ -90,7 +90,7 @@ final class TapCommand implements Callable<Integer> {
   @Mixin private LogOptions logging = new LogOptions();
 
   @Option(
-      names = {"-c", "--config"},
+      names = {"-c", "-f", "--config"},
       paramLabel = "FILE",
       description = {"Config file in JSON: the MongoDB to read. Required, except with --about."})
   private @Nullable Path config;

@@ -1,6 +1,7 @@
 package dev.millrace.cli.common;
 
 import dev.millrace.cli.log.LogOptions;
+import dev.millrace.config.ConfigProblem;
 import dev.millrace.config.ConfigReader;
 import dev.millrace.config.ConfigResult;
 import dev.millrace.config.LogConfig;
@@ -10,21 +11,25 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The {@code --file} option, and the loading of the configuration. */
 public class ConfigFileOptions extends LogOptions {
+  /** As a path, an address has one slash after its scheme. */
+  private static final Pattern ADDRESS = Pattern.compile("[a-z][a-z0-9+:]+:/");
+
   @Option(
       names = {"-f", "--file"},
       paramLabel = "FILE",
       description = {
-        "Configuration file in YAML. Default: none; Millrace reads environment variables (see `millrace run --help`)."
+        "Configuration file in YAML. Default: ./millrace.yaml, unless environment variables such as MONGO_URI configure a pipeline (see `millrace run --help`)."
       })
   @Nullable Path file;
 
-  /** Returns null if the configuration comes from environment variables. */
+  /** Returns null if no file was named, and {@link #load} has found none. */
   @Nullable Path file() {
     return file;
   }
@@ -60,16 +65,40 @@ public class ConfigFileOptions extends LogOptions {
    * @param most the most verbose level that the configuration may choose
    */
   public MillraceConfig load(Console console, LogConfig.Level most) {
+    if (file() == null) {
+      // Chosen once, so that a reload reads what the start has read.
+      file = DefaultFile.in(Path.of(""), console).orElse(null);
+    }
     return switch (read(console)) {
       case ConfigResult.Valid valid -> {
         useLog(valid.config().log(), most);
         yield valid.config();
       }
-      case ConfigResult.Faulty faulty ->
-          throw CommandFailure.faults(
-              file() == null ? "the environment variables" : String.valueOf(file()),
-              faulty.problems());
+      case ConfigResult.Faulty faulty -> throw refusal(faulty.problems(), console);
     };
+  }
+
+  private CommandFailure refusal(List<ConfigProblem> problems, Console console) {
+    Path from = file();
+    if (from == null) {
+      return CommandFailure.faults(
+          new ConfigReader(console.environment()).hasPipelineInVariables()
+              ? "the environment variables"
+              : "the environment variables (this folder has no millrace.yaml; -f FILE names another file)",
+          problems);
+    }
+    if (ADDRESS.matcher(from.toString()).lookingAt() && !Files.exists(from)) {
+      return new CommandFailure(
+          ExitCode.USAGE,
+          "MR-CONFIG",
+          "found an address in place of a configuration file; `millrace init SOURCE TARGET` writes a file for two addresses");
+    }
+    return CommandFailure.faults(from.toString(), problems);
+  }
+
+  /** Returns the named pipeline, or all if the name is null. */
+  public static List<PipelineConfig> selected(MillraceConfig config, @Nullable String name) {
+    return name == null ? config.pipelines() : List.of(one(config, name));
   }
 
   /** Returns the named pipeline, or the only one if the name is null. */

@@ -11,7 +11,7 @@ public final class ConfigOptions extends ConfigFileOptions {
   @Parameters(
       paramLabel = "FILE",
       arity = "0..1",
-      description = {"Configuration file in YAML, the same as --file. Default: none."})
+      description = {"Configuration file in YAML, the same as --file. Default: see there."})
   @Nullable Path bare;
 
   @Override

@@ -3,6 +3,7 @@ package dev.millrace.cli.run;
 import dev.millrace.cli.common.ConfigOptions;
 import dev.millrace.cli.common.Console;
 import dev.millrace.cli.common.ExitCode;
+import dev.millrace.cli.common.PipelineOption;
 import dev.millrace.config.LogConfig;
 import dev.millrace.config.MillraceConfig;
 import dev.millrace.config.PipelineConfig;
@@ -27,6 +28,7 @@ import picocli.CommandLine.Option;
 public final class CheckCommand implements Callable<Integer> {
   private final Console console;
   @Mixin private ConfigOptions options = new ConfigOptions();
+  @Mixin private PipelineOption which = new PipelineOption.Any();
 
   @Option(
       names = "--initiate",
@@ -42,10 +44,11 @@ public final class CheckCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     MillraceConfig config = options.load(console, LogConfig.Level.ERROR);
+    List<PipelineConfig> pipelines = ConfigOptions.selected(config, which.pipeline());
     Checks checks = new Checks(config);
     boolean fault = print("http", List.of(checks.http()));
     HeapSize.problem(config.pipelines()).ifPresent(it -> print("memory", List.of(it)));
-    for (PipelineConfig pipeline : config.pipelines()) {
+    for (PipelineConfig pipeline : pipelines) {
       console.out().println("pipeline " + pipeline.name());
       if (initiate) {
         checks.initiate(pipeline, line -> console.out().println("  " + line));

@@ -4,6 +4,7 @@ import dev.millrace.cli.common.ConfigOptions;
 import dev.millrace.cli.common.Console;
 import dev.millrace.cli.common.ExitCode;
 import dev.millrace.cli.common.OutOfMemoryExit;
+import dev.millrace.cli.common.PipelineOption;
 import dev.millrace.cli.common.StopDeadline;
 import dev.millrace.config.ConfigReader;
 import dev.millrace.config.ConfigResult;
@@ -74,6 +75,7 @@ public final class RunCommand implements Callable<Integer> {
 
   private final Console console;
   @Mixin private ConfigOptions options = new ConfigOptions();
+  @Mixin private PipelineOption which = new PipelineOption.Any();
 
   private RunCommand(Console console) {
     this.console = console;
@@ -98,7 +100,8 @@ public final class RunCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     MillraceConfig config = options.load(console, LogConfig.Level.TRACE);
-    return run(config, () -> options.read(console), console);
+    PipelineSelection selection = new PipelineSelection(which.pipeline());
+    return run(selection.atStart(config), () -> selection.atReload(options.read(console)), console);
   }
 
   /**

@@ -1,26 +1,28 @@
 package dev.millrace.cli.status;
 
-import dev.millrace.checkpoint.CheckpointStore;
-import dev.millrace.checkpoint.CheckpointStore.Stored;
 import dev.millrace.cli.common.ConfigOptions;
 import dev.millrace.cli.common.Console;
 import dev.millrace.cli.common.ExitCode;
+import dev.millrace.cli.common.PipelineOption;
 import dev.millrace.cli.common.PipelineOwners;
 import dev.millrace.cli.common.Table;
 import dev.millrace.client.RunningInstance;
 import dev.millrace.config.LogConfig;
 import dev.millrace.config.MillraceConfig;
 import dev.millrace.config.PipelineConfig;
-import dev.millrace.model.Checkpoint;
-import dev.millrace.model.ClusterTime;
 import dev.millrace.wiring.Wiring;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 @Command(
     name = "status",
@@ -38,6 +40,12 @@ import tools.jackson.databind.JsonNode;
 public final class StatusCommand implements Callable<Integer> {
   private final Console console;
   @Mixin private ConfigOptions options = new ConfigOptions();
+  @Mixin private PipelineOption which = new PipelineOption.Any();
+
+  @Option(
+      names = "--json",
+      description = "Print one JSON object with `instance` and `pipelines`. Default: tables.")
+  private boolean json;
 
   public StatusCommand(Console console) {
     this.console = console;
@@ -46,33 +54,42 @@ public final class StatusCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     MillraceConfig config = options.load(console, LogConfig.Level.WARN);
+    List<PipelineConfig> selected = ConfigOptions.selected(config, which.pipeline());
     RunningInstance instance = RunningInstance.of(config.http()).leading();
-    Optional<JsonNode> running = instance.pipelines();
-    if (running.isPresent()) {
-      boolean all = live(running.get());
+    Optional<JsonNode> answer = instance.pipelines();
+    List<JsonNode> live =
+        answer.stream().flatMap(all -> all.values().stream()).filter(this::isSelected).toList();
+    if (answer.isEmpty() || (live.isEmpty() && which.pipeline() != null)) {
+      if (!json) {
+        console.out().println(whyStored(instance, answer.isPresent()) + ". Stored state:");
+      }
+      printStored(config, selected);
+      return ExitCode.FAILED;
+    }
+    if (json) {
+      printJson(instance.address(), live);
+    } else {
+      printOverview(live);
       SnapshotStatus copies = new SnapshotStatus(config, console.out());
-      for (JsonNode pipeline : running.get().values()) {
+      for (JsonNode pipeline : live) {
         copies.print(pipeline);
         AuditStatus.print(pipeline, console.out());
       }
-      return all ? ExitCode.OK : ExitCode.FAILED;
     }
-    String silence =
-        instance.hasKnownPort()
-            ? "No running instance answers at " + instance.address()
-            : "With http.port: 0, only the log of a running instance shows its port";
-    console.out().println(silence + ". Stored state:");
-    stored(config);
-    return ExitCode.FAILED;
+    return live.stream().allMatch(it -> it.path("state").asString("").equals("running"))
+        ? ExitCode.OK
+        : ExitCode.FAILED;
   }
 
-  private boolean live(JsonNode pipelines) {
+  private boolean isSelected(JsonNode pipeline) {
+    return which.pipeline() == null || pipeline.path("name").asString("").equals(which.pipeline());
+  }
+
+  private void printOverview(List<JsonNode> pipelines) {
     List<List<String>> rows = new ArrayList<>();
     rows.add(List.of("PIPELINE", "STATE", "CHANGES", "LAG", "SAVED", "DETAIL"));
-    boolean all = true;
-    for (JsonNode pipeline : pipelines.values()) {
+    for (JsonNode pipeline : pipelines) {
       String state = pipeline.path("state").asString("");
-      all &= state.equals("running");
       rows.add(
           List.of(
               pipeline.path("name").asString(""),
@@ -83,42 +100,44 @@ public final class StatusCommand implements Callable<Integer> {
               pipeline.path("detail").asString("")));
     }
     Table.print(rows, console.out());
-    for (JsonNode pipeline : pipelines.values()) {
+    for (JsonNode pipeline : pipelines) {
       String advice = pipeline.path("advice").asString("");
       if (!advice.isEmpty()) {
         console.out().println(pipeline.path("name").asString("") + ": what to do: " + advice);
       }
     }
-    return all;
   }
 
   private static String seconds(JsonNode node) {
     return node.isNumber() ? node.asString() + " s" : "-";
   }
 
-  private void stored(MillraceConfig config) {
-    Wiring wiring = new Wiring(config);
-    List<List<String>> rows = new ArrayList<>();
-    rows.add(List.of("PIPELINE", "STATE", "SAVED", "POSITION"));
-    for (PipelineConfig pipeline : config.pipelines()) {
-      try (CheckpointStore store = wiring.store(pipeline)) {
-        Optional<Stored> found = store.read();
-        Optional<Checkpoint> checkpoint = found.flatMap(Stored::checkpoint);
-        rows.add(
-            List.of(
-                pipeline.name(),
-                found.isEmpty() ? "never started" : state(found.get(), config),
-                checkpoint.map(c -> ClusterTime.iso(c.position().clusterTime())).orElse("-"),
-                checkpoint.map(c -> c.position().data()).orElse("-")));
-      }
+  private static String whyStored(RunningInstance instance, boolean answers) {
+    if (answers) {
+      return "The instance at %s does not have this pipeline".formatted(instance.address());
     }
-    Table.print(rows, console.out());
+    return instance.hasKnownPort()
+        ? "No running instance answers at " + instance.address()
+        : "With http.port: 0, only the log of a running instance shows its port";
   }
 
-  private static String state(Stored stored, MillraceConfig config) {
-    return new PipelineOwners(config.http())
-        .running(stored)
-        .map(owner -> "running at " + owner.address())
-        .orElse("not running");
+  private void printStored(MillraceConfig config, List<PipelineConfig> pipelines) {
+    Wiring wiring = new Wiring(config);
+    PipelineOwners owners = new PipelineOwners(config.http());
+    Stream<StoredStatus> stored =
+        pipelines.stream().map(it -> StoredStatus.read(it, wiring, owners));
+    if (json) {
+      printJson(null, stored.map(StoredStatus::json).toList());
+    } else {
+      Table.print(
+          Stream.concat(Stream.of(StoredStatus.HEADINGS), stored.map(StoredStatus::row)).toList(),
+          console.out());
+    }
+  }
+
+  private void printJson(@Nullable String address, List<JsonNode> pipelines) {
+    ObjectNode status = JsonNodeFactory.instance.objectNode().put("instance", address);
+    status.putArray("pipelines").addAll(pipelines);
+    console.out().println(status);
   }
 }

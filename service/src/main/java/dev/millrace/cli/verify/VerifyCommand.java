@@ -3,6 +3,7 @@ package dev.millrace.cli.verify;
 import dev.millrace.cli.common.CommandFailure;
 import dev.millrace.cli.common.ConfigFileOptions;
 import dev.millrace.cli.common.Console;
+import dev.millrace.cli.common.PipelineOption;
 import dev.millrace.cli.control.RequestCommand;
 import dev.millrace.client.RunningInstance;
 import dev.millrace.config.LogConfig;
@@ -44,13 +45,12 @@ import picocli.CommandLine.Parameters;
 public final class VerifyCommand implements Callable<Integer> {
   private final Console console;
   @Mixin private ConfigFileOptions options = new ConfigFileOptions();
+  @Mixin private PipelineOption which = new PipelineOption.One();
 
   @Parameters(
       paramLabel = "PIPELINE",
       arity = "0..1",
-      description = {
-        "Name of the pipeline. Default: the only pipeline; required if the configuration has several."
-      })
+      description = {"Name of the pipeline, the same as --pipeline. Default: the only pipeline."})
   private @Nullable String pipeline;
 
   @Option(
@@ -79,9 +79,9 @@ public final class VerifyCommand implements Callable<Integer> {
             .orElseThrow(() ->
                 CommandFailure.usage(
                     "--wait: found %2$s; expected %1$s".formatted(Values.DURATION, wait)));
-    List<String> names = options.takeFileFrom(pipeline == null ? List.of() : List.of(pipeline));
+    String name = pipelineName();
     MillraceConfig config = options.load(console, LogConfig.Level.ERROR);
-    PipelineConfig one = ConfigFileOptions.one(config, names.isEmpty() ? null : names.getFirst());
+    PipelineConfig one = ConfigFileOptions.one(config, name);
     RunningInstance instance = RunningInstance.of(config.http()).leading();
     Wiring wiring = new Wiring(config);
     long begun = System.nanoTime();
@@ -113,6 +113,19 @@ public final class VerifyCommand implements Callable<Integer> {
         return report.exitCode();
       }
     }
+  }
+
+  private @Nullable String pipelineName() {
+    List<String> names = options.takeFileFrom(pipeline == null ? List.of() : List.of(pipeline));
+    if (names.isEmpty()) {
+      return which.pipeline();
+    }
+    if (which.pipeline() != null && !names.contains(which.pipeline())) {
+      throw CommandFailure.usage(
+          "give one pipeline, not two: found %s and --pipeline %s"
+              .formatted(pipeline, which.pipeline()));
+    }
+    return pipeline;
   }
 
   private void repaired(Verification verification, VerifyReport report, RepairRequest renewal) {

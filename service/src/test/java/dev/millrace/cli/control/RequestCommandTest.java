@@ -33,6 +33,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** The commands that ask a running instance, which here has nothing behind it. */
 class RequestCommandTest {
@@ -99,6 +101,33 @@ class RequestCommandTest {
             new CopyRequest.Resume(List.of()));
     assertThat(text(out))
         .isEqualTo("request applied and saved; `millrace status` shows the progress\n".repeat(6));
+  }
+
+  @Test
+  void statusAsJsonHasThePipelinesOfTheInstance() {
+    done("status", "--json", "-p", "p");
+
+    JsonNode status = JsonMapper.shared().readTree(text(out));
+    assertThat(status.path("instance").asString()).isEqualTo(listener.address());
+    assertThat(status.at("/pipelines/0/state").asString()).isEqualTo("running");
+  }
+
+  @Test
+  void statusOfAPipelineThatTheInstanceLacksIsTheStoredOne() throws IOException {
+    Files.writeString(
+        file,
+        Files.readString(file)
+            + "  - {name: q, source: {uri: 'mongodb://h/shop'}, sink: {type: sqlite, file: '%s'}}"
+                .formatted(folder.resolve("q.db")));
+
+    assertThat(execute(Map.of(), "status", file.toString(), "--json", "-p", "q"))
+        .isEqualTo(ExitCode.FAILED);
+    assertThat(text(out))
+        .isEqualToIgnoringWhitespace(
+            """
+            {"instance": null, "pipelines": [{"name": "q", "state": "never_started",
+              "running_at": null, "saved_position": null, "saved_position_time": null}]}
+            """);
   }
 
   private void done(String... args) {
