@@ -49,6 +49,12 @@ final class FileReader {
       text.ifPresent(it -> explain(file, it));
       return problems.reading(none());
     }
+    MillraceConfig config = read(root);
+    text.ifPresent(it -> explain(file, it));
+    return problems.reading(config);
+  }
+
+  MillraceConfig read(Section root) {
     HttpConfig http = http(root.section("http"));
     LogConfig log = log(root.section("log"));
     List<PipelineConfig> pipelines = new ArrayList<>();
@@ -62,8 +68,7 @@ final class FileReader {
     Optional<ClusterConfig> cluster =
         ClusterReader.read(root.section("cluster"), variables, pipelines);
     root.finish();
-    text.ifPresent(it -> explain(file, it));
-    return problems.reading(new MillraceConfig(pipelines, cluster, http, log, List.of()));
+    return new MillraceConfig(pipelines, cluster, http, log, List.of());
   }
 
   private Optional<String> text(Path file) {

@@ -2,11 +2,13 @@ package dev.millrace.config;
 
 import dev.millrace.model.Nearest;
 import dev.millrace.settings.Passwords;
+import dev.millrace.settings.Setting;
 import dev.millrace.settings.Settings;
 import dev.millrace.settings.Values;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -28,12 +30,28 @@ final class Section implements Settings {
   private final Problems problems;
   private final VariableReferences references;
   private final Set<String> known = new LinkedHashSet<>();
+  private final Set<String> missed = new HashSet<>();
+  private final Outline outline;
 
   /**
    * @param path of this mapping; empty for the whole file
    * @param node null where the mapping is absent, which is as if it were empty
    */
   Section(String path, @Nullable JsonNode node, Problems problems, VariableReferences references) {
+    this(path, node, problems, references, new Outline());
+  }
+
+  /**
+   * @param outline receives what the readers ask of this mapping
+   */
+  Section(
+      String path,
+      @Nullable JsonNode node,
+      Problems problems,
+      VariableReferences references,
+      Outline outline) {
+    outline.isMapping = true;
+    this.outline = outline;
     this.path = path;
     this.node = node;
     this.problems = problems;
@@ -48,6 +66,7 @@ final class Section implements Settings {
   @Override
   public boolean has(String key) {
     known.add(key);
+    outline.key(key);
     return node != null && node.has(key);
   }
 
@@ -71,12 +90,22 @@ final class Section implements Settings {
 
   @Override
   public void fault(String key, String found, String expected) {
+    if (found.equals("nothing")) {
+      missed.add(key);
+    }
     problems.add(path(key), found, expected);
+  }
+
+  @Override
+  public <T> Optional<T> find(Setting<T> setting) {
+    outline.key(setting.key()).setting = setting;
+    return Settings.super.find(setting);
   }
 
   /** A text, number or truth value, through a parser. */
   @Override
   public <T> Optional<T> value(String key, Function<String, Optional<T>> parser, String expected) {
+    outline.key(key).value = new ValueRule(parser, expected);
     return has(key) ? scalar(path(key), child(key), false, parser, expected) : Optional.empty();
   }
 
@@ -94,6 +123,7 @@ final class Section implements Settings {
   /** As {@link #value}, but what is found is never shown. */
   @Override
   public <T> Optional<T> secret(String key, Function<String, Optional<T>> parser, String expected) {
+    outline.key(key).value = new ValueRule(parser, expected);
     return has(key) ? scalar(path(key), child(key), true, parser, expected) : Optional.empty();
   }
 
@@ -101,6 +131,8 @@ final class Section implements Settings {
   @Override
   public <T> List<T> list(
       String key, boolean secret, Function<String, Optional<T>> parser, String expected) {
+    outline.key(key).value = new ValueRule(parser, expected);
+    outline.key(key).isListOfValues = true;
     List<T> values = new ArrayList<>();
     if (!has(key)) {
       return values;
@@ -146,6 +178,7 @@ final class Section implements Settings {
 
   /** A mapping as JSON, as it stands there: no variables are put into it. */
   Optional<String> json(String key) {
+    outline.key(key).isMapping = true;
     return isMapping(key) ? Optional.of(child(key).toString()) : Optional.empty();
   }
 
@@ -159,12 +192,13 @@ final class Section implements Settings {
       }
       child = null;
     }
-    return new Section(path(key), child, problems, references);
+    return new Section(path(key), child, problems, references, outline.key(key));
   }
 
   /** The keys that there are, for who takes any. */
   @Override
   public Collection<String> keys() {
+    outline.takesAnyKey = true;
     return node == null ? List.of() : node.propertyNames();
   }
 
@@ -181,7 +215,7 @@ final class Section implements Settings {
     for (JsonNode element : child(key).values()) {
       String at = path(key) + "[" + i++ + "]";
       if (element.isObject()) {
-        sections.add(new Section(at, element, problems, references));
+        sections.add(new Section(at, element, problems, references, outline.key(key).element()));
       } else {
         problems.add(at, shown(element), "a mapping");
       }
@@ -198,6 +232,9 @@ final class Section implements Settings {
     if (node == null) {
       return;
     }
+    Set<String> foundOrMissed = new HashSet<>(missed);
+    foundOrMissed.addAll(node.propertyNames());
+    outline.finished(foundOrMissed);
     for (String key : node.propertyNames()) {
       if (known.contains(key) || problems.isFull()) {
         continue;

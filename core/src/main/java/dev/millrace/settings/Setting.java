@@ -102,7 +102,7 @@ public final class Setting<T> {
   public static <E extends Enum<E>> Setting<E> choice(
       String key, String description, Class<E> type) {
     Words<E> words = Words.of(type);
-    return value(key, description, words::named, words.expected());
+    return value(key, description, words, words.expected());
   }
 
   /** One or more values: a YAML list, or one text with commas. */

@@ -4,18 +4,25 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * The constants of an enum as words of the file: {@code POST_IMAGE} is {@code post_image}, in any
  * case.
  */
-public record Words<E extends Enum<E>>(List<E> constants) {
+public record Words<E extends Enum<E>>(List<E> constants) implements Function<String, Optional<E>> {
   public static <E extends Enum<E>> Words<E> of(Class<E> type) {
     return new Words<>(Arrays.asList(type.getEnumConstants()));
   }
 
   public Optional<E> in(Settings settings, String key) {
-    return settings.value(key, this::named, expected());
+    return settings.value(key, this, expected());
+  }
+
+  /** As {@link #named}. If a key has this object as its parser, editors accept no other word. */
+  @Override
+  public Optional<E> apply(String word) {
+    return named(word);
   }
 
   public Optional<E> named(String word) {

@@ -71,6 +71,7 @@ final class Commands {
           new Entry(Subject.MAINTAIN, "cluster", ClusterCommand::with),
           new Entry(Subject.HELP, "help", HelpCommand::new),
           new Entry(Subject.HELP, "completion", CompletionCommand::new),
+          new Entry(Subject.HELP, "schema", SchemaCommand::new),
           // Method references would load these classes, and parts of the lab, at every start.
           new Entry(Subject.TRY, "demo", console -> DemoCommand.line(console)),
           new Entry(Subject.TRY, "db-workload", console -> new DbWorkloadCommand(console)),

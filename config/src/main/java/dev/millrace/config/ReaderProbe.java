@@ -1,0 +1,92 @@
+package dev.millrace.config;
+
+import dev.millrace.settings.Secret;
+import dev.millrace.targets.TargetContext;
+import dev.millrace.targets.TargetType;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * Finds all keys of a reader by running it on sample files. Some keys are asked for only if another
+ * one is a mapping, a list or a certain word, so each key takes each of these forms once.
+ */
+final class ReaderProbe {
+  /** Stands for the keys that the user chooses. */
+  static final String ANY_KEY = "any_key";
+
+  private final ObjectNode sample;
+  private final Consumer<Section> reader;
+  private final String fixedKey;
+  private final Outline whole = new Outline();
+
+  private ReaderProbe(ObjectNode sample, String fixedKey, Consumer<Section> reader) {
+    this.sample = sample;
+    this.fixedKey = fixedKey;
+    this.reader = reader;
+  }
+
+  /** The file, without the inside of {@code sink}. */
+  static Outline ofFile() {
+    return new ReaderProbe(
+            JsonNodeFactory.instance.objectNode(),
+            ".pipelines.sink",
+            root -> new FileReader(Map.of()).read(root))
+        .outline();
+  }
+
+  /** The mapping {@code sink} of this type. */
+  static Outline of(TargetType type) {
+    TargetContext pipeline =
+        new TargetContext("sample", new Secret("mongodb://localhost/sample"), false);
+    return new ReaderProbe(
+            JsonNodeFactory.instance.objectNode().put("type", type.name()),
+            ".type",
+            sink -> new TargetReader(sink, pipeline).read())
+        .outline();
+  }
+
+  private Outline outline() {
+    read();
+    explore("", sample, whole);
+    return whole;
+  }
+
+  private void explore(String path, ObjectNode mapping, Outline outline) {
+    if (outline.takesAnyKey) {
+      outline.key(ANY_KEY);
+    }
+    // By index, because a reading can add keys.
+    for (int i = 0; i < outline.keys.size(); i++) {
+      String key = List.copyOf(outline.keys.keySet()).get(i);
+      String inner = path + "." + key;
+      if (!inner.equals(fixedKey)) {
+        tryForms(inner, mapping, key, outline.key(key));
+        mapping.remove(key);
+      }
+    }
+  }
+
+  private void tryForms(String path, ObjectNode parent, String key, Outline place) {
+    parent.put(key, "");
+    read();
+    for (String word : place.value == null ? List.<String>of() : place.value.words()) {
+      parent.put(key, word);
+      read();
+    }
+    ObjectNode mapping = parent.putObject(key);
+    read();
+    explore(path, mapping, place);
+    ObjectNode element = parent.putArray(key).addObject();
+    read();
+    if (place.element != null) {
+      explore(path, element, place.element);
+    }
+  }
+
+  private void read() {
+    reader.accept(new Section("", sample, new Problems(), new VariableReferences(Map.of()), whole));
+  }
+}

@@ -1,0 +1,88 @@
+package dev.millrace.config;
+
+import dev.millrace.settings.Values;
+import dev.millrace.settings.Words;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * How a single value is read. Its schema may accept more than the parser, but never less.
+ *
+ * @param expected what to write, as error messages say it
+ */
+record ValueRule(Function<String, ? extends Optional<?>> parser, String expected) {
+  private static final Pattern WORD = Pattern.compile("\\b[a-zA-Z_]+\\b");
+  private static final Pattern RANGE =
+      Pattern.compile("^(?:a|the) [a-z ]*number[a-z ,]* (\\d{1,9}) to (\\d{1,9})(?: \\(.*\\))?$");
+
+  /** The words of {@link #expected} that are values; none if any word is one. */
+  List<String> words() {
+    return accepts("anything")
+        ? List.of()
+        : WORD.matcher(expected)
+            .results()
+            .map(MatchResult::group)
+            .distinct()
+            .filter(this::accepts)
+            .toList();
+  }
+
+  private boolean accepts(String text) {
+    return parser.apply(text).isPresent();
+  }
+
+  /** The schema of the value as it is written, without references to variables or files. */
+  ObjectNode schema() {
+    ObjectNode schema = JsonNodeFactory.instance.objectNode();
+    ArrayNode types = schema.putArray("type").add("string");
+    List<String> words = words();
+    Matcher range = RANGE.matcher(expected);
+    if (expected.equals(Values.TRUTH)) {
+      types.add("boolean");
+      return schema.put("pattern", anyCase(List.of("true", "false", "yes", "no", "on", "off")));
+    }
+    if (parser instanceof Words<?>) {
+      schema.put("pattern", anyCase(words));
+      if (words.stream().anyMatch(word -> Values.truth(word).isPresent())) {
+        types.add("boolean");
+      }
+    } else if (expected.equals(Values.DURATION)) {
+      schema.put("pattern", "^([0-9].*[A-Za-z]|[+]?[Pp].+)$");
+    } else if (expected.equals(Values.BYTES)) {
+      types.add("integer");
+      schema.put("pattern", "^[0-9.]+\\s*([KMGTkmgt][Ii]?)?[Bb]?$").put("minimum", 1);
+    } else if (range.matches()) {
+      types.add("integer");
+      schema
+          .put("pattern", "^[0-9]+$")
+          .put("minimum", Integer.parseInt(range.group(1)))
+          .put("maximum", Integer.parseInt(range.group(2)));
+    } else {
+      types.add("number");
+      if (accepts("true") || accepts("false")) {
+        types.add("boolean");
+      }
+    }
+    return schema;
+  }
+
+  /** Matches the words as {@link Words#plain} compares them. A schema's patterns have no flags. */
+  static String anyCase(List<String> words) {
+    return words.stream()
+        .map(word ->
+            Words.plain(word).chars().mapToObj(ValueRule::spellings).collect(Collectors.joining()))
+        .collect(Collectors.joining("|", "^(", ")$"));
+  }
+
+  private static String spellings(int letter) {
+    return letter == '_' ? "[_-]" : "[%c%c]".formatted(letter, Character.toUpperCase(letter));
+  }
+}

@@ -1,0 +1,145 @@
+package dev.millrace.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.millrace.config.ConfigReader;
+import dev.millrace.config.ConfigResult;
+import dev.millrace.docs.Repository;
+import dev.millrace.targets.TargetTypes;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.dataformat.yaml.YAMLMapper;
+
+class SchemaCommandTest {
+  private static final JsonNode SCHEMA =
+      JsonMapper.shared().readTree(Ran.of(List.of("schema")).out());
+  private static final SchemaValidator VALIDATOR = new SchemaValidator(SCHEMA);
+  private static final Pattern BLOCK = Pattern.compile("(?s)```yaml\n(.*?)```");
+
+  @TempDir Path folder;
+
+  /** Puts keys of the file, of a pipeline or of a source into a small valid file. */
+  private static JsonNode completed(String part) {
+    ObjectNode file =
+        (ObjectNode)
+            YAMLMapper.shared()
+                .readTree(
+                    "pipelines: [{name: p, source: {uri: 'mongodb://h/d'}, sink: {type: sqlite, file: p.db}}]");
+    for (Map.Entry<String, JsonNode> entry : YAMLMapper.shared().readTree(part).properties()) {
+      String key = entry.getKey();
+      String inPipeline =
+          SCHEMA.at("/properties/pipelines/items/properties").has(key)
+              ? "/pipelines/0"
+              : "/pipelines/0/source";
+      ((ObjectNode) file.at(SCHEMA.path("properties").has(key) ? "" : inPipeline))
+          .set(key, entry.getValue());
+    }
+    return file;
+  }
+
+  private ConfigResult read(JsonNode file) throws IOException {
+    return new ConfigReader(Map.of())
+        .file(Files.writeString(folder.resolve("m.yaml"), file.toString()));
+  }
+
+  /** All YAML of the manual, except that for Kubernetes. */
+  static Stream<String> manual() {
+    return Repository.manual().stream()
+        .flatMap(page -> BLOCK.matcher(Repository.read(page)).results())
+        .map(block -> block.group(1))
+        .filter(yaml -> !yaml.startsWith("spec:"));
+  }
+
+  @ParameterizedTest
+  @MethodSource("manual")
+  void acceptsTheConfigurationsOfTheManual(String yaml) {
+    assertThat(VALIDATOR.accepts(completed(yaml))).as(yaml).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "http: {port: '${PORT:80}'}",
+        "http: {tls: null}",
+        "log:",
+        "log: {level: WARN}",
+        "cluster: {size: 1}",
+        "snapshot: '${MODE:-never}'",
+        "commit_points: 'Off'",
+        "audit: null",
+        "audit: {interval: 1d, max_lag: PT1M, rate: '5'}",
+        "limits: {read_ahead: 1.5GiB, transaction: 1000}",
+        "checkpoint: 'file:p.db'",
+        "checkpoint: {store: file, file: p.db}",
+        "checkpoint: {store: source, database: a, collection: b}",
+        "databases: all",
+        "start: now",
+        "start: {time: 1700000000}",
+        "operations: insert, delete",
+        "collections: [2024, a]",
+        "pre_images: false",
+        "full_document: Post-Image",
+        "{secondary_reads: all, secondary_tags: [{a: b}, {}]}",
+        "sink: {type: '${TYPE:stdout}', json: canonical}",
+        "sink: {type: PostgreSQL, url: 'postgres://h/d', collections: {a: {types: {b: jsonb}}}}",
+        "sink: {type: iceberg, catalog: {type: rest, uri: 'http://h'}}"
+      })
+  void acceptsWhatTheReadersAccept(String yaml) throws IOException {
+    assertThat(read(completed(yaml))).isInstanceOf(ConfigResult.Valid.class);
+    assertThat(VALIDATOR.accepts(completed(yaml))).as(yaml).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "pipelines: [{name: p}]",
+        "pipelines: []",
+        "source: {database: d}",
+        "source: null",
+        "colections: [a]",
+        "collections: []",
+        "http: {port: 70000}",
+        "http: {port: eighty}",
+        "http: {tls: {key: k}}",
+        "snapshot: sometimes",
+        "commit_points: maybe",
+        "audit: {repare: true}",
+        "limits: {read_ahead: much}",
+        "limits: {save_every: 5}",
+        "copy: {parallelism: 0}",
+        "private: {collections: {a: {masks: [b]}}}",
+        "sink: {type: mysql}",
+        "sink: {type: postgres}",
+        "sink: {type: stdout, stream: s}",
+        "sink: {type: sqlite, file: f, collections: {a: {histroy: true}}}",
+        "sink: {type: postgres, url: 'postgres://h/d', collections: {a: {histroy: true}}}"
+      })
+  void refusesMistakesAsTheReadersDo(String yaml) throws IOException {
+    assertThat(read(completed(yaml))).isInstanceOf(ConfigResult.Faulty.class);
+    assertThat(VALIDATOR.accepts(completed(yaml))).as(yaml).isFalse();
+  }
+
+  @Test
+  void describesEverySettingOfEveryTarget() {
+    JsonNode byType = SCHEMA.at("/properties/pipelines/items/properties/sink/allOf");
+    for (int i = 0; i < TargetTypes.all().size(); i++) {
+      JsonNode keys = byType.get(i).at("/then/properties");
+      assertThat(TargetTypes.all().get(i).settings())
+          .allSatisfy(setting ->
+              assertThat(keys.path(setting.key()).path("description").asString("")).isNotEmpty());
+    }
+  }
+}
