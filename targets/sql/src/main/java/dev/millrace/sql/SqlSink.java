@@ -150,6 +150,7 @@ public final class SqlSink implements TableSink, DeadLetterSink, SuspendingSink 
     }
     Optional<Checkpoint> own = before.flatMap(Stored::checkpoint);
     Optional<Checkpoint> holding = DataMark.holding(own, stored, database.name());
+    holding.ifPresent(suspended::retryIfTrial);
     mark = DataMark.of(own);
     state.raise(connection, term);
     if (layout.hasColumns()) {

@@ -92,6 +92,13 @@ final class SuspendedTables extends Suspensions {
     restore(stored);
   }
 
+  /** A start that takes snapshots tries each suspended table at once, so its trial must too. */
+  void retryIfTrial(Checkpoint start) {
+    if (isTrial && start.copy().active()) {
+      restore(Map.of());
+    }
+  }
+
   /**
    * Whether these steps may write to a table that was suspended earlier, and so need savepoints.
    */

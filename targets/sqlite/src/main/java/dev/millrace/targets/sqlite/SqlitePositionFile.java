@@ -12,6 +12,7 @@ import dev.millrace.targets.Trial;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 /** Stores checkpoints in a SQLite file. Terms fence only the instances that share this file. */
 public final class SqlitePositionFile implements PositionFile {
@@ -22,7 +23,14 @@ public final class SqlitePositionFile implements PositionFile {
 
   @Override
   public List<Finding> check(Path file, Trial trial) {
-    return SqliteCheck.run(new SqliteTarget(file, TableOptions.USUAL), trial);
+    // The checkpoint's mark describes the data of the real target, which is not in this file.
+    Optional<CheckpointStore.Stored> termOnly =
+        trial
+            .stored()
+            .map(it -> new CheckpointStore.Stored(it.term(), Optional.empty(), it.owner()));
+    return SqliteCheck.run(
+        new SqliteTarget(file, TableOptions.USUAL),
+        new Trial(trial.pipeline(), termOnly, trial.documents()));
   }
 
   private record Place(Path file, String pipeline) implements SqlCheckpointStore.Place {
