@@ -96,6 +96,14 @@ public final class RestoredMongo {
               .append("ui", begin.get("uuid"))
               .append("o", begin.get("create"));
       servers.run(0, new BsonDocument("applyOps", new BsonArray(List.of(operation))));
+      if (begin.containsKey("indexes")) {
+        servers
+            .client()
+            .getDatabase(namespace.getDatabaseName())
+            .runCommand(
+                new BsonDocument("createIndexes", new BsonString(namespace.getCollectionName()))
+                    .append("indexes", begin.get("indexes")));
+      }
     } else if (namespace.getCollectionName().equals("oplog.rs")) {
       servers
           .client()

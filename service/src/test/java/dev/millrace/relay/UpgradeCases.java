@@ -3,21 +3,14 @@ package dev.millrace.relay;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoCollection;
 import com.mongodb.client.model.Filters;
 import com.mongodb.client.model.Updates;
-import dev.millrace.cli.Main;
-import dev.millrace.cli.common.Console;
 import dev.millrace.lab.Comparison;
 import dev.millrace.lab.JetStreamImage;
 import dev.millrace.lab.PostgresImage;
 import dev.millrace.lab.SinkImage;
 import dev.millrace.lab.SqliteImage;
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -32,26 +25,18 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.bson.BsonDocument;
-import org.bson.BsonTimestamp;
 import org.bson.Document;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** What {@link UpgradeTest} requires for the fixtures of every released version. */
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
-abstract class UpgradeCases {
+/** What {@link UpgradeTest} requires for the fixtures that have all of these pipelines. */
+abstract class UpgradeCases extends UpgradeFixture {
   private final String version;
   private Path folder;
-  Released released;
-  Relay relay;
-  private Map<String, String> variables;
   private Map<String, String> before;
   private Map<String, String> half;
 
@@ -65,33 +50,16 @@ abstract class UpgradeCases {
   @BeforeAll
   void upgrade(@TempDir Path empty) throws Exception {
     folder = empty;
-    released = new Released(version, folder);
+    restore(version, folder);
     before = versions(sqlite("rows.db"), "c1");
     half = versions(sqlite("half.db"), "large");
-    variables = released.variables();
     change("c0", "while none runs");
     change("c1", "while none runs");
     changeWhileNoneRuns();
-    relay = new Relay(folder, "upgraded", variables, "run", file("millrace.yaml"));
-    relay.run();
-    variables.put("HTTP_PORT", relay.page().replaceAll(".*:(\\d+)/", "$1"));
+    start();
     change("c0", "after the start");
     change("c1", "after the start");
     relay.awaitDelivered(now());
-  }
-
-  @AfterAll
-  void stop() {
-    if (relay != null) {
-      relay.close();
-    }
-    if (released != null) {
-      released.close();
-    }
-  }
-
-  private String file(String name) {
-    return released.file(name).toString();
   }
 
   private void change(String name, String when) {
@@ -100,17 +68,6 @@ abstract class UpgradeCases {
     collection.updateOne(Filters.eq("while none runs"), Updates.set("last", when));
     collection.insertOne(new Document("_id", when + ", deleted"));
     collection.deleteOne(Filters.eq(when + ", deleted"));
-  }
-
-  MongoCollection<Document> collection(String database, String name) {
-    return released.mongo.client().getDatabase(database).getCollection(name);
-  }
-
-  BsonTimestamp now() {
-    try (ClientSession session = released.mongo.client().startSession()) {
-      collection("other", "marks").insertOne(session, new Document());
-      return Objects.requireNonNull(session.getOperationTime());
-    }
   }
 
   String sqlite(String name) {
@@ -134,40 +91,6 @@ abstract class UpgradeCases {
         Statement statement = connection.createStatement()) {
       statement.execute(sql);
     }
-  }
-
-  JsonNode pipeline(String name) throws IOException, InterruptedException {
-    return relay.pipelines().stream()
-        .filter(it -> it.path("name").asString().equals(name))
-        .findFirst()
-        .orElseThrow();
-  }
-
-  /** What a command prints that is to succeed. */
-  private String millrace(String... words) {
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
-    ByteArrayOutputStream err = new ByteArrayOutputStream();
-    Console console =
-        new Console(
-            variables,
-            new PrintStream(out, true, StandardCharsets.UTF_8),
-            new PrintStream(err, true, StandardCharsets.UTF_8));
-    int code = Main.execute(console, words);
-    assertThat(code).as("%s: %s", List.of(words), err).isZero();
-    return out.toString(StandardCharsets.UTF_8);
-  }
-
-  String ask(String pipeline, String... words) {
-    return millrace(
-        Stream.concat(Stream.of(words), Stream.of("-p", pipeline, "-f", file("millrace.yaml")))
-            .toArray(String[]::new));
-  }
-
-  void assertResumed(String pipeline) {
-    assertThat(relay.said())
-        .containsPattern(
-            "pipeline %s: term ([2-9]|\\d{2,}), starting from position 82[0-9A-F]+ \\(stored position\\)"
-                .formatted(pipeline));
   }
 
   /** It resumes from what was stored, with what an operator had changed, and without a snapshot. */
