@@ -65,7 +65,7 @@ final class PipelineReader {
           "delta",
           "lookup, post_image or post_image_when_available (filter and projection need complete documents)");
     }
-    if (source.subset().isFiltering() && !source.operations().contains(Operation.DELETE)) {
+    if (source.subset().filtersAny() && !source.operations().contains(Operation.DELETE)) {
       section.fault(
           "source.operations",
           "a filter without the operation delete",
@@ -108,7 +108,7 @@ final class PipelineReader {
             database,
             collections,
             exclude,
-            new SubsetReader(source).read(),
+            new PerCollectionReader(source, collections, database).read(),
             operations(source),
             Words.of(FullDocument.class).in(source, "full_document").orElse(FullDocument.LOOKUP),
             preImage(source),

@@ -144,7 +144,12 @@ public record SourceConfig(
   /** The collections that are followed, without Millrace's own. */
   public Scope scope(Set<Namespace> own) {
     return new Scope(
-        database.orElse(null), patterns(), own, Set.of(), exclusions(), !exclude.isEmpty());
+        database.orElse(null),
+        patterns(),
+        own,
+        Set.of(),
+        exclusions(),
+        !exclude.isEmpty() || !subset.rules().isEmpty());
   }
 
   /** Whether every change of a document reaches the target, so that it can equal the source. */

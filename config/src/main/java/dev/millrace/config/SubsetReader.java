@@ -1,17 +1,21 @@
 package dev.millrace.config;
 
 import dev.millrace.source.Subset;
+import dev.millrace.source.mongo.FilterSyntax;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
+import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonInvalidOperationException;
+import org.bson.BsonRegularExpression;
+import org.bson.BsonString;
 import org.bson.BsonValue;
 import org.bson.json.JsonParseException;
 
 /** Reads which documents a pipeline follows, and what of them. */
 final class SubsetReader {
-  private static final String FILTER =
-      "a filter with $expr only, such as {$expr: {$eq: [\"$status\", \"active\"]}} (in a change stream, MongoDB can evaluate only expressions)";
+  private static final String FILTER = "a MongoDB query, such as {status: paid}";
 
   private static final String PROJECTION =
       "field paths, all with 1 or all with 0, such as {status: 1, total.net: 1} (the complete _id is always included)";
@@ -19,6 +23,10 @@ final class SubsetReader {
   /** As they begin a JSON string. */
   private static final List<String> RESTLESS =
       List.of("\"$$NOW", "\"$$CLUSTER_TIME", "\"$rand", "\"$sampleRate");
+
+  private static final Pattern ONLY_IN_TEXT =
+      Pattern.compile(
+          "\\$\\{\\w+[:}]|^(new )?(ObjectId|ISODate|Date|UUID|Number(Int|Long|Decimal))\\(");
 
   private final Section section;
 
@@ -28,9 +36,16 @@ final class SubsetReader {
 
   Subset read() {
     BsonDocument filter = document("filter", FILTER);
-    if (!filter.isEmpty() && !(filter.size() == 1 && filter.containsKey("$expr"))) {
-      section.fault("filter", "a filter on " + String.join(", ", filter.keySet()), FILTER);
-      filter = new BsonDocument();
+    restoreRegexOperators(filter);
+    FilterSyntax.check(filter, (found, expected) -> section.fault("filter", found, expected));
+    if (section.isMapping("filter")) {
+      if (filter.size() == 1 && filter.isString("file")) {
+        section.fault(
+            "filter",
+            "{file: …}",
+            "the query itself; for a field named file, write {file: {$eq: …}}");
+      }
+      refuseMisreadYaml("", filter);
     }
     String json = filter.toJson();
     // Of an event that is the event.
@@ -49,6 +64,40 @@ final class SubsetReader {
       }
     }
     return new Subset(filter, projection());
+  }
+
+  /**
+   * The JSON parser takes {@code $regex} with {@code $options} for a value, which {@code
+   * $elemMatch} rejects.
+   */
+  private static void restoreRegexOperators(BsonValue query) {
+    if (query instanceof BsonArray list) {
+      list.forEach(SubsetReader::restoreRegexOperators);
+    } else if (query instanceof BsonDocument parts) {
+      if (parts.get("$elemMatch") instanceof BsonRegularExpression regex) {
+        parts.put("$elemMatch", new BsonDocument("$regex", regex));
+      }
+      parts.values().forEach(SubsetReader::restoreRegexOperators);
+    }
+  }
+
+  /** These mistakes give a valid query that selects all documents or none. */
+  private void refuseMisreadYaml(String key, BsonValue value) {
+    if (value instanceof BsonArray list) {
+      list.forEach(it -> refuseMisreadYaml("", it));
+    } else if (value instanceof BsonDocument parts && !key.equals("$expr")) {
+      parts.forEach(this::refuseMisreadYaml);
+    } else if (value.isNull() && key.contains(":")) {
+      section.fault(
+          "filter",
+          "a key with a colon and without a value",
+          "a space after the colon, as in {status: paid}");
+    } else if (value instanceof BsonString text && ONLY_IN_TEXT.matcher(text.getValue()).find()) {
+      section.fault(
+          "filter",
+          "a mapping with ${NAME} or a call such as ObjectId(…), which is only text there",
+          "the whole filter as JSON in quotes, such as '{tenant: \"${TENANT}\"}'");
+    }
   }
 
   private BsonDocument projection() {

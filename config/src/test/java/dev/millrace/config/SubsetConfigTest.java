@@ -2,6 +2,7 @@ package dev.millrace.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.millrace.model.Namespace;
 import dev.millrace.source.Subset;
 import java.io.IOException;
 import java.util.List;
@@ -70,8 +71,19 @@ class SubsetConfigTest extends ConfigFixture {
   @CsvSource(
       delimiter = '|',
       value = {
-        "filter: {status: active} | filter | a filter on status",
-        "filter: {$expr: true, status: active} | filter | a filter on $expr, status",
+        "filter: {$text: {$search: a}} | filter | $text",
+        "filter: {$or: [{at: {$near: [1, 2]}}]} | filter | $near",
+        "filter: {a: {$in: 1}} | filter | an invalid $in",
+        "filter: {a: {$type: text}} | filter | unknown type",
+        "filter: {a.0.1: 1} | filter | a.0.1",
+        "filter: {status:paid} | filter | colon",
+        "filter: {status: '${WANTED}'} | filter | only text",
+        "filter: {at: {$gt: ISODate('2026-01-01')}} | filter | only text",
+        "filter: {file: query.json} | filter | the query itself",
+        "per_collection: {a: {filter: {$where: x}}} | per_collection.a.filter | $where",
+        "per_collection: {a: {status: paid}} | per_collection.a.status | unknown key",
+        "per_collection: {a*: {filter: {}}, '*b': {filter: {}}} | per_collection.*b | same collection as a*",
+        "per_collection: {a: {filter: {}}, shop.a: {filter: {}}} | per_collection.shop.a | same collection as a",
         "filter: '{' | filter | \"{\"",
         "filter: [1] | filter | a list",
         "filter: {$expr: {$eq: [$$ROOT.a, 1]}} | filter | $$ROOT",
@@ -108,5 +120,39 @@ class SubsetConfigTest extends ConfigFixture {
     assertThat(faults)
         .extracting(ConfigProblem::key)
         .containsExactly("pipelines[0].source.full_document");
+  }
+
+  @Test
+  void aCollectionGetsEachSettingFromTheNarrowestNameThatHasIt() throws IOException {
+    Subset all =
+        subset(
+            """
+            filter: {tenant: 1}
+            per_collection:
+              orders*: {projection: {card: 0}}
+              shop.orders: {filter: {status: paid}}
+              countries: {filter: {}}
+            """);
+    assertThat(List.of("orders", "orders_old", "countries", "users"))
+        .map(name -> all.of(new Namespace("shop", name)))
+        .containsExactly(
+            subset("filter: {status: paid}\nprojection: {card: 0}"),
+            subset("filter: {tenant: 1}\nprojection: {card: 0}"),
+            Subset.ALL,
+            subset("filter: {tenant: 1}"));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "{a: {$regex: ^a, $options: i}} | {a: /^a/i}",
+        "{a: {$elemMatch: {$regex: ^a, $options: i}}} | {a: {$elemMatch: {$regex: /^a/i}}}",
+        "{a: {$regex: ^a, $options: i, $ne: ab}} | {a: {$ne: 'ab', $regex: '^a', $options: 'i'}}",
+        "{a: {$type: string}, b: null, c: 1.5, d: '1', e: true} | {a: {$type: 'string'}, b: null, c: 1.5, d: '1', e: true}",
+        "{a: {$gte: {$date: 2026-01-01T00:00:00Z}}} | {a: {$gte: ISODate('2026-01-01T00:00:00Z')}}"
+      })
+  void readsQueriesWithTheirTypes(String yaml, String json) throws IOException {
+    assertThat(subset("filter: " + yaml).filter()).isEqualTo(BsonDocument.parse(json));
   }
 }

@@ -2,6 +2,9 @@ package dev.millrace.internal;
 
 import java.lang.annotation.Documented;
 
-/** Marks a method that is public only for Millrace's own packages. Any release may change it. */
+/**
+ * Marks a method or a class that is public only for Millrace's own packages. Any release may change
+ * it.
+ */
 @Documented
 public @interface Internal {}

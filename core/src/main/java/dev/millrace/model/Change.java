@@ -92,8 +92,8 @@ public sealed interface Change {
   /** A collection is gone with all that was in it. */
   record Dropped(Event event) implements Streamed {
     /**
-     * Its new name, if it was in fact renamed to one with other private fields. A target's rows
-     * must not go there, so that collection needs a snapshot.
+     * Its new name, if it was in fact renamed to one with another filter, projection or private
+     * fields. A target's rows must not go there, so that collection needs a snapshot.
      */
     public Optional<Namespace> renamedTo() {
       return event.raw().toDocument().get("to") instanceof BsonDocument to

@@ -1,9 +1,12 @@
 package dev.millrace.source;
 
+import dev.millrace.model.NamePattern;
+import dev.millrace.model.Namespace;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
+import java.util.List;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonValue;
@@ -12,26 +15,68 @@ import org.bson.BsonValue;
  * Which documents of the collections are followed, and what of them; by the server, and alike in
  * copy and stream.
  *
- * @param filter empty follows all; else {@code {$expr: …}}, since a change stream can compute an
- *     expression of a document, and cannot tell whether a query finds it
+ * @param filter a query; empty follows all
  * @param projection empty takes the documents whole; else paths with 1 for what is taken beside the
  *     {@code _id}, or with 0 for what is left out
+ * @param rules for collections with a filter and a projection of their own; the first that matches
+ *     applies. Use {@link #of} before asking about a collection's documents.
  */
-public record Subset(BsonDocument filter, BsonDocument projection) {
+public record Subset(BsonDocument filter, BsonDocument projection, List<Rule> rules) {
   public static final Subset ALL = new Subset(new BsonDocument(), new BsonDocument());
 
   private static final String EXPRESSION = "$expr";
   private static final int HASH_BYTES = 8;
 
+  /**
+   * The subset of some collections.
+   *
+   * @param collections a name or a pattern, as {@code database.collection}
+   * @param subset has no rules itself
+   */
+  public record Rule(String collections, Subset subset) {}
+
+  public Subset {
+    rules = List.copyOf(rules);
+  }
+
+  /** Creates the same subset for all collections. */
+  public Subset(BsonDocument filter, BsonDocument projection) {
+    this(filter, projection, List.of());
+  }
+
+  /** The filter and the projection of one collection. */
+  public Subset of(Namespace collection) {
+    return rules.stream()
+        .filter(rule -> NamePattern.matches(rule.collections(), collection.toString()))
+        .map(Rule::subset)
+        .findFirst()
+        .orElseGet(this::withoutRules);
+  }
+
+  /** The subset of the collections that no rule matches. */
+  public Subset withoutRules() {
+    return rules.isEmpty() ? this : new Subset(filter, projection);
+  }
+
+  /** Whether any collection has a filter. */
+  public boolean filtersAny() {
+    return isFiltering() || rules.stream().anyMatch(rule -> rule.subset().isFiltering());
+  }
+
+  /** Whether any collection has a projection. */
+  public boolean projectsAny() {
+    return isProjecting() || rules.stream().anyMatch(rule -> rule.subset().isProjecting());
+  }
+
   public boolean isAll() {
-    return equals(ALL);
+    return !filtersAny() && !projectsAny();
   }
 
   public boolean isFiltering() {
     return !filter.isEmpty();
   }
 
-  /** True of the documents that are followed; its paths begin at a document. */
+  /** The {@code $expr} of the filter, without its other conditions; true if it has none. */
   public BsonValue expression() {
     return filter.getOrDefault(EXPRESSION, BsonBoolean.TRUE);
   }
@@ -52,9 +97,12 @@ public record Subset(BsonDocument filter, BsonDocument projection) {
         : value.isNumber() && value.asNumber().doubleValue() != 0;
   }
 
-  /** Equal where the same comes of the same documents; empty where that is all of them. */
+  /**
+   * Equal where the same comes of the same documents; empty where that is all of them. It ignores
+   * the rules.
+   */
   public String fingerprint() {
-    if (isAll()) {
+    if (withoutRules().isAll()) {
       return "";
     }
     try {

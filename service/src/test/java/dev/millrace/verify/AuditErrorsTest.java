@@ -75,7 +75,8 @@ class AuditErrorsTest implements AuditedPipeline {
     source.getCollection("orders").insertOne(new Document("_id", 1));
     beginWithAnEmptyTarget();
     AuditSettings settings =
-        new AuditSettings(100_000, Duration.ofMillis(200), Duration.ZERO, false, 0, true, false);
+        new AuditSettings(
+            100_000, Duration.ofMillis(200), Duration.ZERO, false, 0, true, any -> false);
     try (Audit audit = new Audit(this, settings)) {
       audit.start();
       await().until(() -> audit.view().differing() == 1);

@@ -118,12 +118,15 @@ public record EventRules(
         Stream.of(snapshot, snapshotOf.apply(collection), further)
             .filter(it -> !it.isEmpty())
             .toList();
+    Subset own = subset.of(collection);
     if (queries.isEmpty()) {
-      return subset;
+      return own;
     }
-    BsonDocument both = subset.filter().clone();
+    BsonArray all = new BsonArray(queries);
+    if (own.isFiltering()) {
+      all.add(own.filter());
+    }
     // Nest the queries in $and, so that conditions on the same field do not overwrite each other.
-    both.append("$and", new BsonArray(queries));
-    return new Subset(both, subset.projection());
+    return new Subset(new BsonDocument("$and", all), own.projection());
   }
 }

@@ -20,6 +20,7 @@ import dev.millrace.source.mongo.internal.connection.ServerFacts;
 import dev.millrace.source.mongo.internal.lookup.PositionCollections;
 import dev.millrace.source.mongo.internal.protocol.StreamCommands.From;
 import dev.millrace.source.mongo.internal.snapshot.MongoSnapshotSource;
+import dev.millrace.source.mongo.internal.stream.FilterCollations;
 import dev.millrace.source.mongo.internal.stream.MajorityWatch;
 import dev.millrace.source.mongo.internal.stream.MongoSource;
 import dev.millrace.source.mongo.internal.stream.ShardWatch;
@@ -124,6 +125,11 @@ public final class MongoSourceOpener implements SourceOpener {
       UnusedRules rules = new UnusedRules(client, edited);
       Stream.concat(rules.ofPrivateCollections().stream(), rules.ofAmbiguousNames().stream())
           .forEach(unused -> LOG.warn("{}: {}", unused.code(), unused.message()));
+      if (!checkpoint.map(Checkpoint::scope).equals(Optional.of(edited.fingerprint()))) {
+        Stream.concat(rules.ofExclusions().stream(), rules.ofSubsetRules().stream())
+            .forEach(unused -> LOG.warn("{}: {}", unused.code(), unused.message()));
+      }
+      new FilterCollations(client, edited).requireAll();
       if (edited.requiresImages()) {
         edited = edited.leavingOut(PositionCollections.withoutImages(client, edited));
       }

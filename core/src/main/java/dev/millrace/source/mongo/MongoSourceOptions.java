@@ -1,6 +1,7 @@
 package dev.millrace.source.mongo;
 
 import com.mongodb.MongoCommandException;
+import dev.millrace.internal.DocumentFingerprints;
 import dev.millrace.internal.Internal;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Namespace;
@@ -16,6 +17,8 @@ import dev.millrace.source.mongo.internal.privacy.KeyedHash;
 import dev.millrace.source.mongo.internal.privacy.PrivateFieldRewriter;
 import java.util.EnumSet;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
@@ -205,7 +208,7 @@ public record MongoSourceOptions(
   @Internal
   public MongoCommandException redacted(MongoCommandException e) {
     boolean mayQuote =
-        (!privateFields.isNone() && subset.isFiltering()) || EventRules.computes(rules.events());
+        (!privateFields.isNone() && subset.filtersAny()) || EventRules.computes(rules.events());
     return mayQuote ? MongoFailures.withoutText(e) : e;
   }
 
@@ -240,11 +243,16 @@ public record MongoSourceOptions(
    */
   @Internal
   public String fingerprint() {
-    String ofDocuments =
-        Stream.of(subset.fingerprint(), rules.fingerprint(), ofPrivateFields())
-            .filter(each -> !each.isEmpty())
-            .collect(Collectors.joining("+"));
+    SequencedMap<String, String> byPattern = new LinkedHashMap<>();
+    subset.rules().forEach(it -> byPattern.putIfAbsent(it.collections(), ofDocuments(it.subset())));
+    String ofDocuments = new DocumentFingerprints(ofDocuments(subset), byPattern).text();
     return ofDocuments.isEmpty() ? ofEvents() : ofDocuments + " " + ofEvents();
+  }
+
+  private String ofDocuments(Subset documents) {
+    return Stream.of(documents.fingerprint(), rules.fingerprint(), ofPrivateFields())
+        .filter(each -> !each.isEmpty())
+        .collect(Collectors.joining("+"));
   }
 
   /**

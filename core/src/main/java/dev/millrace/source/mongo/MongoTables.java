@@ -207,7 +207,8 @@ public final class MongoTables implements Tables {
           ServerFacts facts = facts();
           BsonDocument find =
               reads.ofPresent(
-                  namespace, ReadCommands.inOrder(namespace, field, from, allTypes, subset));
+                  namespace,
+                  ReadCommands.inOrder(namespace, field, from, allTypes, subset.of(namespace)));
           MongoDatabase database = reads.database(namespace.database());
           ClientSession session = client.startSession(MongoClients.PLAIN_SESSION);
           return new OrderedRead(

@@ -24,6 +24,7 @@ import dev.millrace.source.mongo.internal.connection.RemovedShards;
 import dev.millrace.source.mongo.internal.connection.ServerFacts;
 import dev.millrace.source.mongo.internal.lookup.PositionCollections;
 import dev.millrace.source.mongo.internal.protocol.DocumentReads;
+import dev.millrace.source.mongo.internal.stream.FilterCollations;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -92,6 +93,7 @@ public final class Preflight {
       collections(client);
       notReplicated(client);
       unusedRules(new UnusedRules(client, options), namedByTarget);
+      findings.addAll(new FilterCollations(client, options).ofExpressions());
       oplog(client, facts);
       stream();
     } catch (MillraceException e) {
@@ -105,6 +107,8 @@ public final class Preflight {
   private void unusedRules(UnusedRules unused, Map<String, Set<String>> namedByTarget) {
     findings.addAll(unused.ofSourcePatterns());
     findings.addAll(unused.ofExclusions());
+    findings.addAll(unused.ofSubsetRules());
+    findings.addAll(unused.ofFilters());
     findings.addAll(unused.ofAmbiguousNames());
     findings.addAll(unused.ofPrivateCollections());
     findings.addAll(unused.ofPrivateFields());

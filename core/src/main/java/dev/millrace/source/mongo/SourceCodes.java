@@ -58,6 +58,16 @@ public final class SourceCodes implements CodeSection {
             "The user may not read the database `config` of a sharded cluster. Millrace would accept the resume position of another cluster, and before MongoDB 8.0 miss the changes of a removed shard.",
             "Grant the role `clusterMonitor`, or `read` on the database `config`."),
         new Code(
+            "MR-FILTER-EMPTY",
+            Reaction.REPORTS,
+            "None of the last 1,000 documents of a collection matches its filter. The target keeps only documents that match.",
+            "If the filter is meant for other collections, move it to `source.per_collection`. Write dates as `{$date: …}` and ObjectIds as `{$oid: …}`. If matches are rare, nothing."),
+        new Code(
+            "MR-FILTER-COLLATION",
+            Reaction.STOPS,
+            "A filter compares text in a collection that has a collation, which a change stream cannot use. For `$expr`, this is only a warning of `check`.",
+            "Test the text with `$regex`, which no collation affects. Or give the collection another filter in `source.per_collection`."),
+        new Code(
             "MR-PRIVATE-UNUSED",
             Reaction.CONTINUES,
             "A name in `private.collections` matches no collection, or `check` finds a private field in no document. So the rule hides nothing.",

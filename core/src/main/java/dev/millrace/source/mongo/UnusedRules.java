@@ -10,13 +10,14 @@ import dev.millrace.model.NamePattern;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Nearest;
 import dev.millrace.source.PrivateFields.Field;
+import dev.millrace.source.Subset;
 import dev.millrace.source.mongo.internal.connection.MongoFailures;
+import dev.millrace.source.mongo.internal.lookup.PositionCollections;
 import dev.millrace.source.mongo.internal.protocol.DocumentReads;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
@@ -40,6 +41,7 @@ final class UnusedRules {
   private final MongoClient client;
   private final DocumentReads reads;
   private final Scope scope;
+  private final Subset subset;
   private final List<Field> fields;
   private @Nullable List<Namespace> existing;
 
@@ -47,6 +49,7 @@ final class UnusedRules {
     this.client = client;
     this.reads = DocumentReads.ofSnapshots(client, options);
     this.scope = options.scope();
+    this.subset = options.subset();
     this.fields = options.privateFields().fields();
   }
 
@@ -69,9 +72,53 @@ final class UnusedRules {
             .map(why -> Finding.warning("MR-SOURCE-ABSENT", why)));
   }
 
-  /** Reports exclusions that match neither a collection nor a view. */
   List<Finding> ofExclusions() {
-    Set<String> patterns = scope.excluded();
+    return ofNames("source.exclude", scope.excluded());
+  }
+
+  List<Finding> ofSubsetRules() {
+    return ofNames(
+        "source.per_collection",
+        subset.rules().stream()
+            .map(it -> scope.spelled(Namespace.parse(it.collections())))
+            .toList());
+  }
+
+  /**
+   * Reports collections that their filter seems to empty, as one meant for another collection does.
+   */
+  List<Finding> ofFilters() {
+    if (!subset.filtersAny()) {
+      return List.of();
+    }
+    PositionCollections positions = new PositionCollections(reads, scope, true);
+    return ifAllowed(() ->
+        existing().stream()
+            .filter(name -> scope.includes(name) && subset.of(name).isFiltering())
+            .sorted()
+            .flatMap(name -> ifAllowed(() -> ofFilter(name, positions)).stream())
+            .limit(MOST_COLLECTIONS));
+  }
+
+  private Stream<Finding> ofFilter(Namespace name, PositionCollections positions) {
+    if (sampleHas(name, subset.of(name).filter())
+        || !sampleHas(name, Filters.empty())
+        || positions.storesPositions(name)) {
+      return Stream.empty();
+    }
+    String advice =
+        subset.of(name).filter().equals(subset.filter())
+            ? "`source.filter` applies to all collections; to filter only some, move it to `source.per_collection`"
+            : "correct its paths and the types of its values, unless matches are rare";
+    return Stream.of(
+        Finding.warning(
+            "MR-FILTER-EMPTY",
+            "the target may get no document of %s, and Millrace DELETES those that it has, because no document in a sample matches the filter: %s"
+                .formatted(name, advice)));
+  }
+
+  /** Reports patterns that match neither a collection nor a view or a time series. */
+  private List<Finding> ofNames(String setting, Collection<String> patterns) {
     if (patterns.isEmpty()) {
       return List.of();
     }
@@ -82,7 +129,7 @@ final class UnusedRules {
               .filter(pattern -> !scope.isSecondSpelling(pattern, patterns))
               .filter(pattern -> all.stream().noneMatch(name -> matches(pattern, name)))
               .toList();
-      return unmatched("source.exclude", unused, this::matches)
+      return unmatched(setting, unused, this::matches)
           .map(why -> Finding.warning("MR-SOURCE-ABSENT", why));
     });
   }

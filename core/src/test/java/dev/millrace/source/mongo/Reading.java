@@ -60,6 +60,14 @@ public final class Reading {
     return this;
   }
 
+  Reading subsetOf(String collections, String filter, String projection) {
+    List<Subset.Rule> all = new ArrayList<>(subset.rules());
+    all.add(
+        new Subset.Rule(database + "." + collections, new Subset(doc(filter), doc(projection))));
+    subset = new Subset(subset.filter(), subset.projection(), all);
+    return this;
+  }
+
   Reading without(PrivateFields fields) {
     privateFields = fields;
     return this;

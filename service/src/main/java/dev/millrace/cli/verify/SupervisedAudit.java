@@ -63,7 +63,7 @@ public final class SupervisedAudit implements AuditedPipeline {
         audit.repair(),
         audit.maxDeletes(),
         pipeline.source().operations().containsAll(REMOVING_ROWS),
-        pipeline.source().subset().isFiltering());
+        name -> pipeline.source().subset().of(name).isFiltering());
   }
 
   @Override

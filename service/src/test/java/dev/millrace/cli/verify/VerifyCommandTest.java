@@ -501,6 +501,36 @@ class VerifyCommandTest {
     }
   }
 
+  @Test
+  void aRuleForOneCollectionTakesASnapshotOfThatOneOnly() throws Exception {
+    Target target = Target.SQLITE;
+    source.getCollection("people").insertOne(new Document("_id", 1));
+    source.getCollection("sessions").insertOne(new Document("_id", 1));
+    configure(target, ", exclude: sessions");
+    try (RunningProgram running = start()) {
+      awaitCopied(running);
+      assertSame(verify());
+    }
+    // Only a snapshot would bring this row back.
+    execute(target, "DELETE FROM people");
+    configure(
+        target, ", per_collection: {orders: {filter: {_id: {$lt: 10}}, projection: {text: 0}}}");
+    try (RunningProgram running = start()) {
+      await().until(() -> rows(target).equals("10"));
+      awaitCopied(running);
+      Outcome found = verify("--repair");
+      assertThat(found.told().getNumber("missing").intValue()).as(found.toString()).isEqualTo(1);
+      source
+          .getCollection("orders")
+          .aggregate(
+              List.of(Document.parse("{$match: {_id: {$gte: 4}}}"), new Document("$out", "orders")))
+          .toCollection();
+      await().until(() -> rows(target).equals("6"));
+      awaitCopied(running);
+      assertSame(verify());
+    }
+  }
+
   private static void assertSame(Outcome found) {
     assertThat(found.code()).as(found.toString()).isZero();
     assertThat(found.err()).doesNotContain("missing").doesNotContain("different");

@@ -1,6 +1,8 @@
 package dev.millrace.verify.audit;
 
+import dev.millrace.model.Namespace;
 import java.time.Duration;
+import java.util.function.Predicate;
 
 /**
  * What the audit of one pipeline does.
@@ -11,7 +13,8 @@ import java.time.Duration;
  * @param repair whether rows that differ are refreshed
  * @param maxDeletes a person decides if a repair would delete more rows of a collection
  * @param drops whether the pipeline removes the rows of dropped and renamed collections
- * @param filtered whether a filter leaves out documents, so that counts cannot be compared
+ * @param filtered whether a filter leaves out documents of a collection, so that counts cannot be
+ *     compared
  */
 public record AuditSettings(
     int rate,
@@ -20,7 +23,7 @@ public record AuditSettings(
     boolean repair,
     int maxDeletes,
     boolean drops,
-    boolean filtered) {
+    Predicate<Namespace> filtered) {
 
   /** The period of a routine task: a short interval makes all of the audit quicker. */
   Duration every(Duration usual) {

@@ -10,6 +10,7 @@ import dev.millrace.verify.audit.CollectionAudit.Urgency;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -111,13 +112,17 @@ final class Session {
     ledger.listed(context.comparison().list(snapshots), context.comparison().findsExtraRows());
     listed = Optional.of(new Listed(outline, System.nanoTime()));
     reviewed.keySet().retainAll(ledger.collections().keySet());
-    boolean isIntact = context.settings().filtered() || count(age);
+    boolean isIntact = count(age);
     context.save();
     return isIntact;
   }
 
   private boolean count(Duration sinceLast) throws InterruptedException {
-    for (ComparedCollection each : counts.choose(ledger.collections().values(), sinceLast)) {
+    List<ComparedCollection> whole =
+        ledger.collections().values().stream()
+            .filter(it -> !context.settings().filtered().test(it.namespace()))
+            .toList();
+    for (ComparedCollection each : counts.choose(whole, sinceLast)) {
       Namespace name = each.namespace();
       if (schedule.isPausing(name, Instant.now())) {
         continue;

@@ -4,10 +4,13 @@ import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.checkpoint.CheckpointStore.Begun;
 import dev.millrace.engine.PipelinePlan;
 import dev.millrace.ha.Leadership.Lead;
+import dev.millrace.internal.DocumentFingerprints;
 import dev.millrace.model.Checkpoint;
+import dev.millrace.model.CollectionCopy.Status;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
+import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
 import dev.millrace.sink.Sink;
 import dev.millrace.source.CopySource;
@@ -15,6 +18,9 @@ import dev.millrace.source.Source;
 import dev.millrace.source.SourceOpener.Connecting;
 import dev.millrace.source.StartFrom;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,6 +44,7 @@ public record PipelineStart(
     @Nullable CopySource copySource,
     Checkpoint start) {
   private static final Logger LOG = LoggerFactory.getLogger(PipelineStart.class);
+  private static final int MOST_NAMES = 20;
 
   public enum Beginning {
     /** Resume from the stored position or, without one, as the plan specifies. */
@@ -116,29 +123,55 @@ public record PipelineStart(
 
   /**
    * Adapts the snapshot progress to a changed scope. Other collections require only a new listing.
-   * Another filter, projection or set of private fields requires new snapshots of all collections.
+   * Another filter, projection or set of private fields requires new snapshots of the collections
+   * that it applies to.
    */
   private static CopyState followingChanged(
       PipelinePlan plan, CopyState copy, String before, String now) {
-    boolean sameDocuments = documents(before).equals(documents(now));
-    if (!sameDocuments) {
-      LOG.warn(
-          "pipeline {}: {}, because the filter, the projection or the private fields have changed",
-          plan.name(),
-          copy.active()
-              ? "Millrace takes a new snapshot of all collections and then DELETES documents from the target that do not match the new filter"
-              : "Millrace applies the new settings to new changes only, and does not correct what the target already has");
+    DocumentFingerprints stored = DocumentFingerprints.in(before);
+    DocumentFingerprints wanted = DocumentFingerprints.in(now);
+    if (stored.text().equals(wanted.text())) {
+      return copy.active() ? copy.unlisted() : copy;
     }
     if (!copy.active()) {
+      warnOfChange(
+          plan,
+          "Millrace applies the new settings to new changes only, and does not correct what the target already has");
       return copy;
     }
-    return sameDocuments ? copy.unlisted() : copy.lost();
+    if (stored.byPattern().isEmpty() && wanted.byPattern().isEmpty()) {
+      warnOfChange(plan, snapshotOf("all collections"));
+      return copy.lost();
+    }
+    Set<Namespace> changed = new TreeSet<>();
+    copy.collections()
+        .forEach((name, it) -> {
+          if ((it.isPending() || it.status() == Status.DONE)
+              && !stored.of(name).equals(wanted.of(name))) {
+            changed.add(name);
+          }
+        });
+    if (!changed.isEmpty()) {
+      warnOfChange(
+          plan,
+          snapshotOf(
+              changed.size() > MOST_NAMES
+                  ? changed.size() + " collections"
+                  : changed.stream().map(Namespace::toString).collect(Collectors.joining(", "))));
+    }
+    return copy.again(changed).unlisted();
   }
 
-  /** The part of a {@link Source#scope} that identifies filter, projection and private fields. */
-  private static String documents(String scope) {
-    int blank = scope.substring(0, Math.max(0, scope.indexOf('/'))).indexOf(' ');
-    return blank < 0 ? "" : scope.substring(0, blank);
+  private static String snapshotOf(String collections) {
+    return "Millrace takes a new snapshot of %s and then DELETES documents from the target that do not match the new filter"
+        .formatted(collections);
+  }
+
+  private static void warnOfChange(PipelinePlan plan, String effect) {
+    LOG.warn(
+        "pipeline {}: {}, because the filter, the projection or the private fields have changed",
+        plan.name(),
+        effect);
   }
 
   /** If the checkpoint has no snapshot progress, the first snapshot begins with this start. */

@@ -248,7 +248,7 @@ final class Snapshotter {
           .renamedTo()
           .ifPresent(to ->
               LOG.warn(
-                  "MR-SOURCE-UNREPORTED: the target differs from collection {}, because {} was renamed to it and has other private fields. To deliver its documents, set `snapshot: initial`",
+                  "MR-SOURCE-UNREPORTED: the target differs from collection {}, because {} was renamed to it and has another filter, projection or private fields. To deliver its documents, set `snapshot: initial`",
                   to,
                   dropped.namespace()));
     }

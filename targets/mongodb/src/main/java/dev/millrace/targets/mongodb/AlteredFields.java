@@ -34,11 +34,11 @@ public record AlteredFields(PrivateFields privateFields, Subset subset, boolean 
   /** Names what the target does not get of the source's documents. */
   List<String> leftBehind() {
     List<String> parts = new ArrayList<>();
-    if (subset.isFiltering()) {
-      parts.add("documents that do not match `source.filter`");
+    if (subset.filtersAny()) {
+      parts.add("documents that do not match " + setting("filter"));
     }
-    if (subset.isProjecting()) {
-      parts.add("fields that `source.projection` leaves out");
+    if (subset.projectsAny()) {
+      parts.add("fields that " + setting("projection") + " leaves out");
     }
     if (!privateFields.isNone()) {
       parts.add("the original values of private fields");
@@ -46,13 +46,18 @@ public record AlteredFields(PrivateFields privateFields, Subset subset, boolean 
     return parts;
   }
 
+  private String setting(String key) {
+    return (subset.rules().isEmpty() ? "`source.%s`" : "their collection's `%s`").formatted(key);
+  }
+
   boolean isAltered(Namespace collection, String path) {
-    return isProjectedAway(path) || treatments(collection, path).findAny().isPresent();
+    return isProjectedAway(subset.of(collection), path)
+        || treatments(collection, path).findAny().isPresent();
   }
 
   /** Whether values that differ in the source also differ in the target. */
   boolean staysDistinct(Namespace collection, String path) {
-    return !isProjectedAway(path)
+    return !isProjectedAway(subset.of(collection), path)
         && treatments(collection, path).allMatch(PrivateFields.Treatment.HASH::equals);
   }
 
@@ -62,7 +67,7 @@ public record AlteredFields(PrivateFields privateFields, Subset subset, boolean 
         .map(PrivateFields.Field::treatment);
   }
 
-  private boolean isProjectedAway(String path) {
+  private static boolean isProjectedAway(Subset subset, String path) {
     if (!subset.isProjecting() || overlap("_id", path)) {
       return false;
     }
@@ -99,10 +104,10 @@ public record AlteredFields(PrivateFields privateFields, Subset subset, boolean 
 
   /** Whether a validator may judge a document differently in the target. */
   boolean mayAffect(Namespace collection, BsonValue validator) {
+    Subset own = subset.of(collection);
     return mayReveal(collection, validator)
-        || (subset.isProjecting()
-            && (!subset.isExcluding()
-                || mayName(validator, subset.projection().keySet().stream())));
+        || (own.isProjecting()
+            && (!own.isExcluding() || mayName(validator, own.projection().keySet().stream())));
   }
 
   /**

@@ -72,8 +72,8 @@ final class TimeSeriesCopy {
         source
             .collection(name)
             .withDocumentClass(RawBsonDocument.class)
-            .find(subset.filter())
-            .projection(subset.projection())
+            .find(subset.of(name).filter())
+            .projection(subset.of(name).projection())
             .batchSize(DocumentCopy.MOST_DOCUMENTS);
     DocumentCopy copy = new DocumentCopy(target, wanted);
     try (MongoCursor<RawBsonDocument> all = read(what, measurements::iterator)) {
@@ -95,7 +95,7 @@ final class TimeSeriesCopy {
           try {
             return read.get();
           } catch (MongoCommandException e) {
-            throw subset.isFiltering() ? MongoFailures.withoutText(e) : e;
+            throw subset.filtersAny() ? MongoFailures.withoutText(e) : e;
           }
         });
   }
@@ -107,7 +107,8 @@ final class TimeSeriesCopy {
         () ->
             source
                 .collection(series.name())
-                .countDocuments(Filters.and(subset.filter(), lasting(series, at))));
+                .countDocuments(
+                    Filters.and(subset.of(series.name()).filter(), lasting(series, at))));
   }
 
   boolean hasSameCount(Definition series, Namespace copy) {

@@ -92,6 +92,11 @@ public record ServerFacts(
     return !standalone && setName.isEmpty();
   }
 
+  /** Whether a query for null finds the deprecated value undefined, as it does before 8.0. */
+  public boolean nullMatchesUndefined() {
+    return Integer.parseInt(version.substring(0, version.indexOf('.'))) < 8;
+  }
+
   /** Whether the server splits events over 16 MB by itself. */
   public boolean splitsLargeEvents() {
     String[] parts = version.split("[.-]");

@@ -4,6 +4,7 @@ import com.mongodb.MongoCommandException;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.model.Filters;
 import dev.millrace.model.Namespace;
+import dev.millrace.source.Subset;
 import dev.millrace.source.mongo.MongoSourceOptions;
 import dev.millrace.source.mongo.internal.connection.MongoFailures;
 import dev.millrace.source.mongo.internal.privacy.PrivateFieldRewriter;
@@ -43,7 +44,6 @@ public final class CollectionReader {
   private final MongoClient client;
   private final DocumentReads reads;
   private final MongoSourceOptions options;
-  private final BsonDocument projection;
   private final @Nullable CollectionLookahead lookahead;
   private final @Nullable PrivateFieldRewriter privateFields;
   private final Map<CollectionId, Boolean> readsOneByOne = new ConcurrentHashMap<>();
@@ -56,7 +56,6 @@ public final class CollectionReader {
     this.client = client;
     this.reads = DocumentReads.ofStream(client, options);
     this.options = options;
-    this.projection = SubsetStages.fields(options.subset());
     this.lookahead = lookahead;
     this.privateFields = PrivateFieldRewriter.of(options);
   }
@@ -74,6 +73,8 @@ public final class CollectionReader {
    */
   RawReply find(
       CollectionId collection, long namedAt, List<BsonValue> ids, long time, int mostBytes) {
+    // The documents are delivered under the name in the event, even after a rename.
+    Subset subset = options.subset().of(collection.namespace());
     CollectionId current = collection;
     CollectionId traced = collection;
     long tracedAt = namedAt;
@@ -84,7 +85,7 @@ public final class CollectionReader {
         current = new CollectionId(collection.namespace(), null);
       }
       try {
-        return newest(current, ids, time, mostBytes);
+        return newest(current, subset, ids, time, mostBytes);
       } catch (MongoCommandException e) {
         if (current.uuid() == null || !isElsewhere(e)) {
           throw options.redacted(e);
@@ -108,7 +109,12 @@ public final class CollectionReader {
   /** The document as it was at a time; null if the server can no longer read that. */
   @Nullable RawReply findAsOf(CollectionId collection, BsonValue id, long time, int mostBytes) {
     try {
-      return read(collection, List.of(id), ReadCommands.concern(time, true), mostBytes);
+      return read(
+          collection,
+          options.subset().of(collection.namespace()),
+          List.of(id),
+          ReadCommands.concern(time, true),
+          mostBytes);
     } catch (MongoCommandException e) {
       if (isElsewhere(e) || MongoFailures.isNotAtThatTime(e)) {
         return null;
@@ -141,25 +147,32 @@ public final class CollectionReader {
   }
 
   /** Reads all shards at one time; otherwise each could miss a document that is moving. */
-  private RawReply newest(CollectionId collection, List<BsonValue> ids, long time, int mostBytes) {
+  private RawReply newest(
+      CollectionId collection, Subset subset, List<BsonValue> ids, long time, int mostBytes) {
     if (isSharded()) {
       try {
-        return read(collection, ids, ReadCommands.after("snapshot", time), mostBytes);
+        return read(collection, subset, ids, ReadCommands.after("snapshot", time), mostBytes);
       } catch (MongoCommandException e) {
         if (!MongoFailures.isNotAtThatTime(e)) {
           throw e;
         }
       }
     }
-    return read(collection, ids, ReadCommands.after("majority", time), mostBytes);
+    return read(collection, subset, ids, ReadCommands.after("majority", time), mostBytes);
   }
 
   private RawReply read(
-      CollectionId collection, List<BsonValue> ids, BsonDocument concern, int mostBytes) {
+      CollectionId collection,
+      Subset subset,
+      List<BsonValue> ids,
+      BsonDocument concern,
+      int mostBytes) {
     Namespace namespace = collection.namespace();
     boolean oneByOne = ids.size() > 1 && shouldReadOneByOne(collection);
     BsonDocument command =
-        query(namespace, ids, mostBytes).command(oneByOne).append("readConcern", concern);
+        new IdQuery(namespace, ids, subset.filter(), SubsetStages.fields(subset), mostBytes)
+            .command(oneByOne)
+            .append("readConcern", concern);
     UUID uuid = collection.uuid();
     if (uuid != null) {
       command.append("collectionUUID", new BsonBinary(uuid));
@@ -170,13 +183,9 @@ public final class CollectionReader {
     }
     if (oneByOne) {
       // $lookup reads by name. This read fails if the collection was renamed meanwhile.
-      read(collection, ids.subList(0, 1), concern, 1);
+      read(collection, subset, ids.subList(0, 1), concern, 1);
     }
     return reply;
-  }
-
-  private IdQuery query(Namespace namespace, List<BsonValue> ids, int mostBytes) {
-    return new IdQuery(namespace, ids, options.subset().filter(), projection, mostBytes);
   }
 
   private boolean shouldReadOneByOne(CollectionId collection) {

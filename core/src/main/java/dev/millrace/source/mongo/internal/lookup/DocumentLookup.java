@@ -70,7 +70,7 @@ public final class DocumentLookup implements AutoCloseable {
   public static boolean canReplaceServerLookup(MongoClient client, MongoSourceOptions options) {
     if (options.fullDocument() != FullDocument.LOOKUP
         || options.rules().testsDocuments()
-        || (options.subset().isFiltering() && options.rules().keepsUpdates())) {
+        || (options.subset().filtersAny() && options.rules().keepsUpdates())) {
       return false;
     }
     String database = options.scope().database();

@@ -89,8 +89,9 @@ public record IdQuery(
     // One more, so that the server sees the end and closes the cursor.
     BsonInt32 batchSize = new BsonInt32(ids.size() + 1);
     BsonString collection = new BsonString(namespace.collection());
-    BsonDocument these = new BsonDocument("_id", new BsonDocument("$in", new BsonArray(ids)));
-    these.putAll(filter);
+    BsonDocument these =
+        SubsetStages.among(
+            filter, new BsonDocument("_id", new BsonDocument("$in", new BsonArray(ids))));
     if (oneByOne || mostBytes != ANY_SIZE) {
       BsonArray pipeline = oneByOne ? oneByOne(collection) : matching(these);
       if (mostBytes != ANY_SIZE) {

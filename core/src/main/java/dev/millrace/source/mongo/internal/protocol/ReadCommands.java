@@ -111,7 +111,7 @@ public final class ReadCommands {
   private static BsonDocument find(
       Chunk chunk, BsonDocument filter, Subset subset, int rows, long maxMillis) {
     return new BsonDocument("find", new BsonString(chunk.namespace().collection()))
-        .append("filter", SubsetStages.among(subset, filter))
+        .append("filter", SubsetStages.among(subset.filter(), filter))
         .append("projection", SubsetStages.fields(subset))
         .append("collectionUUID", new BsonBinary(chunk.uuid()))
         .append("limit", new BsonInt32(rows))
@@ -154,7 +154,7 @@ public final class ReadCommands {
       filter = new BsonDocument(field, new BsonDocument("$gte", from));
     }
     return new BsonDocument("find", new BsonString(namespace.collection()))
-        .append("filter", SubsetStages.among(subset, filter))
+        .append("filter", SubsetStages.among(subset.filter(), filter))
         .append("projection", SubsetStages.fields(subset))
         .append("sort", new BsonDocument(field, new BsonInt32(1)))
         .append("allowDiskUse", BsonBoolean.TRUE)

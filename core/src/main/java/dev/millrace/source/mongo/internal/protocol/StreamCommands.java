@@ -40,11 +40,18 @@ public final class StreamCommands {
   private final Scope scope;
   private final Set<Operation> operations;
   private final boolean split;
+  private final QueryExpression queries;
+
+  /** Creates commands whose filters mean what they mean since MongoDB 8.0. */
+  public StreamCommands(MongoSourceOptions options, boolean split) {
+    this(options, split, new QueryExpression(false));
+  }
 
   /**
    * @param split whether the server can split events that are too large
    */
-  public StreamCommands(MongoSourceOptions options, boolean split) {
+  public StreamCommands(MongoSourceOptions options, boolean split, QueryExpression queries) {
+    this.queries = queries;
     this.options = options;
     this.scope = options.scope();
     this.operations = EnumSet.copyOf(options.operations());
@@ -80,7 +87,7 @@ public final class StreamCommands {
       BsonDocument inRange = new BsonDocument("$expr", options.range().expression());
       pipeline.add(new BsonDocument("$match", delivered(inRange)));
     }
-    pipeline.addAll(SubsetStages.ofStream(options.subset()));
+    pipeline.addAll(SubsetStages.ofStream(options.subset(), queries));
     if (slim) {
       pipeline.add(new BsonDocument("$set", slimming()));
     }

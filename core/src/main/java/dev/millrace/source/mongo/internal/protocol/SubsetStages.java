@@ -1,12 +1,16 @@
 package dev.millrace.source.mongo.internal.protocol;
 
+import dev.millrace.model.NamePattern;
 import dev.millrace.source.Subset;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.bson.BsonArray;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
+import org.bson.BsonRegularExpression;
 import org.bson.BsonString;
 import org.bson.BsonValue;
 
@@ -14,6 +18,13 @@ import org.bson.BsonValue;
 public final class SubsetStages {
   /** A temporary field that marks an event whose document does not match the filter. */
   private static final String OUT = "millraceOut";
+
+  /** A temporary field with the number of the event's projection; -1 for none. */
+  private static final String PROJECTION = "millraceProjection";
+
+  private static final BsonValue NAMESPACE =
+      BsonDocument.parse("{$concat: ['$$ROOT.ns.db', '.', '$$ROOT.ns.coll']}");
+  private static final BsonValue REMOVE = new BsonString("$$REMOVE");
 
   private static final String FULL = "fullDocument";
   private static final String BEFORE = "fullDocumentBeforeChange";
@@ -40,31 +51,116 @@ public final class SubsetStages {
    * The stages after the {@code $match} of a change stream. They turn an event into a delete if its
    * document does not match the filter. The filter ignores events without a document.
    */
-  static List<BsonDocument> ofStream(Subset subset) {
+  static List<BsonDocument> ofStream(Subset subset, QueryExpression queries) {
     List<BsonDocument> stages = new ArrayList<>();
-    if (subset.isFiltering()) {
-      stages.add(set(new BsonDocument(OUT, isOut(FULL, subset.expression()))));
+    if (subset.filtersAny()) {
+      BsonValue matches = byCollection(subset, it -> queries.of(it.filter()));
+      stages.add(set(new BsonDocument(OUT, isOut(FULL, matches))));
       stages.add(
           set(
               new BsonDocument()
                   .append("operationType", ifOut(new BsonString("delete"), "operationType"))
-                  .append(FULL, ifOut(new BsonString("$$REMOVE"), FULL))
-                  .append(
-                      "updateDescription", ifOut(new BsonString("$$REMOVE"), "updateDescription"))
+                  .append(FULL, ifOut(REMOVE, FULL))
+                  .append("updateDescription", ifOut(REMOVE, "updateDescription"))
                   // Hide a pre-image that does not match the filter.
                   .append(
                       BEFORE,
                       operator(
-                          "$cond",
-                          isOut(BEFORE, subset.expression()),
-                          new BsonString("$$REMOVE"),
-                          new BsonString("$" + BEFORE)))));
+                          "$cond", isOut(BEFORE, matches), REMOVE, new BsonString("$" + BEFORE)))));
       stages.add(unset(OUT));
     }
-    if (subset.isProjecting()) {
+    if (subset.rules().stream()
+        .anyMatch(it -> !it.subset().projection().equals(subset.projection()))) {
+      stages.addAll(projectionsByCollection(subset));
+    } else if (subset.isProjecting()) {
       stages.add(subset.isExcluding() ? without(subset) : with(subset));
     }
     return stages;
+  }
+
+  /** An expression for the value that belongs to the subset of an event's collection. */
+  private static BsonValue byCollection(Subset subset, Function<Subset, BsonValue> value) {
+    if (subset.rules().isEmpty()) {
+      return value.apply(subset);
+    }
+    BsonArray branches = new BsonArray();
+    for (Subset.Rule rule : subset.rules()) {
+      branches.add(
+          new BsonDocument("case", isIn(rule.collections()))
+              .append("then", value.apply(rule.subset())));
+    }
+    return new BsonDocument(
+        "$switch", new BsonDocument("branches", branches).append("default", value.apply(subset)));
+  }
+
+  private static BsonValue isIn(String collections) {
+    return NamePattern.isPattern(collections)
+        ? new BsonDocument(
+            "$regexMatch",
+            new BsonDocument("input", NAMESPACE)
+                .append("regex", new BsonRegularExpression(NamePattern.regex(collections), "s")))
+        : operator("$eq", NAMESPACE, Expressions.literal(new BsonString(collections)));
+  }
+
+  /**
+   * A projection cannot depend on the event. So each projection gets temporary fields. The
+   * documents of an event go into those of their collection, and return from there.
+   */
+  private static List<BsonDocument> projectionsByCollection(Subset subset) {
+    List<BsonDocument> projections =
+        Stream.concat(Stream.of(subset), subset.rules().stream().map(Subset.Rule::subset))
+            .filter(Subset::isProjecting)
+            .map(Subset::projection)
+            .distinct()
+            .toList();
+    BsonValue number =
+        byCollection(subset, it -> new BsonInt32(projections.indexOf(it.projection())));
+    BsonDocument aside = new BsonDocument();
+    BsonDocument back =
+        new BsonDocument(
+            "updateDescription",
+            operator("$cond", hasProjection(-1), new BsonString("$updateDescription"), REMOVE));
+    BsonDocument kept = new BsonDocument();
+    Stream.concat(EVENT.stream(), Stream.of(FULL, BEFORE, "updateDescription", PROJECTION))
+        .forEach(field -> kept.append(field, BsonBoolean.TRUE));
+    List<String> removed = new ArrayList<>();
+    for (String document : List.of(FULL, BEFORE)) {
+      BsonString whole = new BsonString("$" + document);
+      BsonArray candidates = new BsonArray();
+      for (int i = 0; i < projections.size(); i++) {
+        String field = PROJECTION + i + document;
+        aside.append(field, operator("$cond", hasProjection(i), whole, REMOVE));
+        candidates.add(new BsonString("$" + field));
+        Stream<String> paths = projections.get(i).keySet().stream().map(path -> field + "." + path);
+        if (new Subset(new BsonDocument(), projections.get(i)).isExcluding()) {
+          kept.append(field, BsonBoolean.TRUE);
+          paths.forEach(removed::add);
+        } else {
+          kept.append(field + "._id", BsonBoolean.TRUE);
+          paths.forEach(path -> kept.append(path, BsonBoolean.TRUE));
+        }
+      }
+      candidates.add(whole);
+      back.append(document, new BsonDocument("$ifNull", candidates));
+    }
+    List<BsonDocument> stages =
+        new ArrayList<>(
+            List.of(
+                set(new BsonDocument(PROJECTION, number)),
+                set(aside),
+                new BsonDocument("$project", kept)));
+    if (!removed.isEmpty()) {
+      stages.add(unset(removed.toArray(String[]::new)));
+    }
+    stages.add(set(back));
+    stages.add(
+        unset(
+            Stream.concat(Stream.of(PROJECTION), aside.keySet().stream()).toArray(String[]::new)));
+    return stages;
+  }
+
+  private static BsonValue hasProjection(int number) {
+    return operator("$eq", new BsonString("$" + PROJECTION), new BsonInt32(number));
   }
 
   /** An expression that is true if the field has a document that does not match. */
@@ -78,7 +174,7 @@ public final class SubsetStages {
             "$eq",
             new BsonDocument("$type", new BsonString("$" + field)),
             new BsonString("object"));
-    return operator("$and", hasDocument, operator("$not", new BsonDocument("$let", ofDocument)));
+    return Expressions.when(hasDocument, operator("$not", new BsonDocument("$let", ofDocument)));
   }
 
   private static BsonDocument ifOut(BsonValue then, String otherwise) {
@@ -123,11 +219,11 @@ public final class SubsetStages {
     return new BsonDocument(name, new BsonArray(List.of(arguments)));
   }
 
-  /** Combines a query with the subset's filter. */
-  static BsonDocument among(Subset subset, BsonDocument filter) {
-    BsonDocument both = filter.clone();
-    both.putAll(subset.filter());
-    return both;
+  /** Adds a filter to a condition. It is nested, because both may name the same field. */
+  static BsonDocument among(BsonDocument filter, BsonDocument condition) {
+    return filter.isEmpty()
+        ? condition
+        : condition.clone().append("$and", new BsonArray(List.of(filter)));
   }
 
   /** The projection for {@code find}; empty for whole documents. */

@@ -46,7 +46,7 @@ public final class DocumentSample {
             DocumentReads.ofSnapshots(client, source)
                 .database(namespace.database())
                 .getCollection(namespace.collection(), RawBsonDocument.class));
-    Subset subset = source.subset();
+    Subset subset = source.subset().of(namespace);
     sample.add(stages(subset, FEWEST_DOCUMENTS));
     if (sample.bytes < MOST_BYTES
         && (subset.isFiltering() || sample.documents.size() == FEWEST_DOCUMENTS)) {

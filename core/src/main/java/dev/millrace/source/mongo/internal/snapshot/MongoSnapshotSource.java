@@ -101,7 +101,7 @@ public final class MongoSnapshotSource implements CopySource {
   public MongoSnapshotSource(MongoSourceOptions options) {
     this.options = options;
     this.readTimeout =
-        options.subset().isFiltering() || options.rules().filtersSnapshots() ? SEARCH : READ;
+        options.subset().filtersAny() || options.rules().filtersSnapshots() ? SEARCH : READ;
     this.client = MongoClients.connect(options.uri(), readTimeout.plusSeconds(15));
     this.reads = DocumentReads.ofSnapshots(client, options);
     this.requests = new ConcurrentRequests(client, options.uri());

@@ -9,6 +9,7 @@ import dev.millrace.model.Operation;
 import dev.millrace.model.Position;
 import dev.millrace.model.RawValue;
 import dev.millrace.source.FullDocument;
+import dev.millrace.source.Subset;
 import dev.millrace.source.mongo.EventRules;
 import dev.millrace.source.mongo.Scope;
 import dev.millrace.source.mongo.internal.lookup.DocumentLookup;
@@ -21,7 +22,9 @@ import dev.millrace.source.mongo.internal.protocol.StreamCommands;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.bson.BsonDocument;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +49,8 @@ public final class ChangeDecoder {
   private final @Nullable DocumentLookup lookup;
   private final @Nullable PositionCollections positions;
   private final @Nullable PrivateFieldRewriter privateFields;
+  private final Subset subset;
+  private final Consumer<Namespace> checkNew;
   private final boolean keepsUpdates;
 
   /**
@@ -67,7 +72,17 @@ public final class ChangeDecoder {
 
   /** Creates a decoder that never queries the server. */
   public ChangeDecoder(Scope scope, Set<Operation> operations, FullDocument fullDocument) {
-    this(scope, operations, fullDocument, null, null, null, null, EventRules.NONE);
+    this(
+        scope,
+        operations,
+        fullDocument,
+        null,
+        null,
+        null,
+        null,
+        Subset.ALL,
+        any -> {},
+        EventRules.NONE);
   }
 
   /**
@@ -76,6 +91,7 @@ public final class ChangeDecoder {
    * @param lookup null to look up no documents
    * @param positions null to deliver collections of resume positions too
    * @param privateFields null if there are none
+   * @param checkNew throws if a collection that was just given this name cannot be followed
    */
   ChangeDecoder(
       Scope scope,
@@ -85,6 +101,8 @@ public final class ChangeDecoder {
       @Nullable DocumentLookup lookup,
       @Nullable PositionCollections positions,
       @Nullable PrivateFieldRewriter privateFields,
+      Subset subset,
+      Consumer<Namespace> checkNew,
       EventRules rules) {
     this.scope = scope;
     this.operations = Set.copyOf(operations);
@@ -93,6 +111,8 @@ public final class ChangeDecoder {
     this.lookup = lookup;
     this.positions = positions;
     this.privateFields = privateFields;
+    this.subset = subset;
+    this.checkNew = checkNew;
     this.keepsUpdates = rules.keepsUpdates();
     this.deliversSurvivors =
         rules.events().isEmpty()
@@ -149,6 +169,9 @@ public final class ChangeDecoder {
       }
       collections.note(described);
     }
+    if (operation == Operation.CREATE || operation == Operation.RENAME) {
+      checkNew.accept(Objects.requireNonNullElse(described.renamedTo(), described.namespace()));
+    }
     // The pipeline must be able to warn of documents that it misses, whichever operations it
     // delivers.
     if (operation == null
@@ -186,15 +209,16 @@ public final class ChangeDecoder {
     if (scope.excludes(to)) {
       return new Change.Dropped(f.as(Operation.DROP).without("to").event(Operation.DROP, from));
     }
-    if (privateFields != null && scope.includes(from) && scope.includes(to)) {
-      if (!privateFields.mayMove(from, to)) {
-        return new Change.Dropped(f.as(Operation.DROP).event(Operation.DROP, from));
-      }
-      if (!privateFields.hidesAllOf(to, from)) {
+    if (scope.includes(from) && scope.includes(to)) {
+      boolean mayMove = privateFields == null || privateFields.mayMove(from, to);
+      if (mayMove && privateFields != null && !privateFields.hidesAllOf(to, from)) {
         LOG.warn(
             "MR-PRIVATE-RENAMED: further changes and snapshots will deliver the private fields of {} readable, because it was renamed to {}, which does not have them: add that name to `private.collections`",
             from,
             to);
+      }
+      if (!mayMove || !subset.of(from).fingerprint().equals(subset.of(to).fingerprint())) {
+        return new Change.Dropped(f.as(Operation.DROP).event(Operation.DROP, from));
       }
     }
     return new Change.Renamed(event, to);

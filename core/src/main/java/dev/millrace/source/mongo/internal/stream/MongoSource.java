@@ -27,6 +27,7 @@ import dev.millrace.source.mongo.internal.lookup.PositionCollections;
 import dev.millrace.source.mongo.internal.privacy.PrivateFieldRewriter;
 import dev.millrace.source.mongo.internal.protocol.DocumentReads;
 import dev.millrace.source.mongo.internal.protocol.EventFields;
+import dev.millrace.source.mongo.internal.protocol.QueryExpression;
 import dev.millrace.source.mongo.internal.protocol.RawReply;
 import dev.millrace.source.mongo.internal.protocol.ReplyOffsets;
 import dev.millrace.source.mongo.internal.protocol.StreamCommands;
@@ -165,7 +166,9 @@ public final class MongoSource implements Source {
             options);
     MongoSourceOptions ofServer =
         DocumentLookup.canReplaceServerLookup(client, options) ? options.withoutLookup() : options;
-    this.commands = new StreamCommands(ofServer, facts.splitsLargeEvents());
+    this.commands =
+        new StreamCommands(
+            ofServer, facts.splitsLargeEvents(), new QueryExpression(facts.nullMatchesUndefined()));
     this.decoder =
         new ChangeDecoder(
             scope,
@@ -175,6 +178,8 @@ public final class MongoSource implements Source {
             lookup,
             positions,
             PrivateFieldRewriter.of(context.options),
+            options.subset(),
+            new FilterCollations(client, options)::require,
             context.options.rules());
     this.cursors =
         new StreamCursors(

@@ -1,0 +1,52 @@
+package dev.millrace.internal;
+
+import dev.millrace.model.NamePattern;
+import dev.millrace.model.Namespace;
+import java.net.URLDecoder;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SequencedMap;
+import java.util.stream.Collectors;
+
+/**
+ * The part of a {@link dev.millrace.source.Source#scope} that identifies filter, projection and
+ * private fields. A collection needs a new snapshot if its fingerprint has changed.
+ *
+ * @param others of the collections that no pattern matches; empty if their documents are unchanged
+ * @param byPattern by {@code database.collection}; the first that matches applies
+ */
+public record DocumentFingerprints(String others, SequencedMap<String, String> byPattern) {
+  /** Reads them from a scope, which begins with {@link #text} and a space, unless that is empty. */
+  public static DocumentFingerprints in(String scope) {
+    int blank = scope.substring(0, Math.max(0, scope.indexOf('/'))).indexOf(' ');
+    List<String> parts = List.of(scope.substring(0, Math.max(0, blank)).split(";", -1));
+    SequencedMap<String, String> byPattern = new LinkedHashMap<>();
+    for (String part : parts.subList(1, parts.size())) {
+      int sign = part.indexOf('=');
+      byPattern.put(
+          URLDecoder.decode(part.substring(0, sign), StandardCharsets.UTF_8),
+          part.substring(sign + 1));
+    }
+    return new DocumentFingerprints(parts.getFirst(), byPattern);
+  }
+
+  public String of(Namespace collection) {
+    return byPattern.entrySet().stream()
+        .filter(it -> NamePattern.matches(it.getKey(), collection.toString()))
+        .map(Map.Entry::getValue)
+        .findFirst()
+        .orElse(others);
+  }
+
+  /** The stored form, {@code others;pattern=fingerprint;…}, which has no space and no slash. */
+  public String text() {
+    return others
+        + byPattern.entrySet().stream()
+            .map(it ->
+                ";" + URLEncoder.encode(it.getKey(), StandardCharsets.UTF_8) + "=" + it.getValue())
+            .collect(Collectors.joining());
+  }
+}

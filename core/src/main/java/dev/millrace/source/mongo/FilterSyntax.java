@@ -1,0 +1,27 @@
+package dev.millrace.source.mongo;
+
+import dev.millrace.internal.Internal;
+import dev.millrace.source.mongo.internal.protocol.QueryExpression;
+import dev.millrace.source.mongo.internal.protocol.UnsupportedQueryException;
+import java.util.function.BiConsumer;
+import org.bson.BsonDocument;
+import org.bson.BsonValue;
+
+/** Checks a filter without a server. */
+@Internal
+public final class FilterSyntax {
+  private FilterSyntax() {}
+
+  /**
+   * Reports the first part of a query that is invalid, or that a change stream cannot evaluate.
+   *
+   * @param problem receives what was found and what was expected
+   */
+  public static void check(BsonDocument filter, BiConsumer<String, String> problem) {
+    try {
+      BsonValue unused = new QueryExpression(false).of(filter);
+    } catch (UnsupportedQueryException e) {
+      problem.accept(e.found(), e.expected());
+    }
+  }
+}

@@ -1,0 +1,119 @@
+package dev.millrace.source.mongo.internal.protocol;
+
+import static dev.millrace.source.mongo.internal.protocol.Expressions.anyElement;
+import static dev.millrace.source.mongo.internal.protocol.Expressions.bind;
+import static dev.millrace.source.mongo.internal.protocol.Expressions.isType;
+import static dev.millrace.source.mongo.internal.protocol.Expressions.literal;
+import static dev.millrace.source.mongo.internal.protocol.Expressions.not;
+import static dev.millrace.source.mongo.internal.protocol.Expressions.when;
+import static dev.millrace.source.mongo.internal.protocol.SubsetStages.operator;
+
+import java.util.List;
+import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
+import org.bson.BsonArray;
+import org.bson.BsonDocument;
+import org.bson.BsonInt32;
+import org.bson.BsonString;
+import org.bson.BsonValue;
+
+/**
+ * The values that a condition of a query tests. A path of a query branches at each array, and a
+ * condition holds if any branch meets it.
+ */
+sealed interface QueryPath {
+  /** Whether a value meets the test. An array at the end of the path is one value. */
+  BsonValue anyValue(UnaryOperator<BsonValue> test);
+
+  /** As {@link #anyValue}, but the elements of an array at the end count too. */
+  BsonValue anyValueOrElement(UnaryOperator<BsonValue> test);
+
+  /** One element in {@code $elemMatch}. If it is an array itself, it is not searched. */
+  record Element(BsonValue value) implements QueryPath {
+    @Override
+    public BsonValue anyValue(UnaryOperator<BsonValue> test) {
+      return test.apply(value);
+    }
+
+    @Override
+    public BsonValue anyValueOrElement(UnaryOperator<BsonValue> test) {
+      return test.apply(value);
+    }
+  }
+
+  /** A dotted path in the document that a variable holds. */
+  record Field(BsonString document, List<String> names) implements QueryPath {
+    private static final Pattern INDEX = Pattern.compile("0|[1-9]\\d{0,8}");
+
+    /** The expression nests deeper with each name, and doubles with each index. */
+    private static final int MOST_NAMES = 10;
+
+    static Field of(BsonString document, String path) {
+      List<String> names = List.of(path.split("\\.", -1));
+      if (names.size() > MOST_NAMES
+          || names.stream().anyMatch(it -> it.isEmpty() || it.startsWith("$"))) {
+        throw new UnsupportedQueryException(
+            "the path " + path,
+            "at most %d names, none of which is empty or begins with $".formatted(MOST_NAMES));
+      }
+      for (int i = 2; i < names.size(); i++) {
+        if (isIndex(names.get(i - 1)) && isIndex(names.get(i))) {
+          throw new UnsupportedQueryException(
+              "the path " + path,
+              "no array index directly after another; or $expr with $arrayElemAt");
+        }
+      }
+      return new Field(document, names);
+    }
+
+    private static boolean isIndex(String name) {
+      return INDEX.matcher(name).matches();
+    }
+
+    @Override
+    public BsonValue anyValue(UnaryOperator<BsonValue> test) {
+      return inDocument(document, 0, test, false);
+    }
+
+    @Override
+    public BsonValue anyValueOrElement(UnaryOperator<BsonValue> test) {
+      return inDocument(document, 0, test, true);
+    }
+
+    private BsonValue inDocument(
+        BsonString parent, int depth, UnaryOperator<BsonValue> test, boolean elements) {
+      BsonString value = new BsonString(parent.getValue() + "." + names.get(depth));
+      if (depth < names.size() - 1) {
+        return below(value, depth + 1, test, elements);
+      }
+      return elements
+          ? operator("$or", test.apply(value), anyElement(value, test::apply))
+          : test.apply(value);
+    }
+
+    /** Below a single value the field is missing, but in an array only documents count. */
+    private BsonValue below(
+        BsonString value, int depth, UnaryOperator<BsonValue> test, boolean elements) {
+      BsonValue isArray = operator("$isArray", value);
+      BsonValue single =
+          operator("$cond", isType(value, "object"), value, literal(new BsonDocument()));
+      BsonValue parents = operator("$cond", isArray, value, new BsonArray(List.of(single)));
+      BsonValue byName =
+          anyElement(
+              parents, it -> when(isType(it, "object"), inDocument(it, depth, test, elements)));
+      if (!isIndex(names.get(depth))) {
+        return byName;
+      }
+      BsonValue element =
+          operator("$arrayElemAt", value, new BsonInt32(Integer.parseInt(names.get(depth))));
+      BsonValue byIndex =
+          bind(
+              element,
+              it ->
+                  depth == names.size() - 1
+                      ? when(not(isType(it, "missing")), test.apply(it))
+                      : when(isType(it, "object", "array"), below(it, depth + 1, test, elements)));
+      return operator("$or", byName, when(isArray, byIndex));
+    }
+  }
+}
