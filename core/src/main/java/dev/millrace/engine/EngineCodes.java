@@ -27,6 +27,11 @@ public final class EngineCodes implements CodeSection {
                 + " or Java, or has a name that is in use already.",
             "Remove it, or replace it by one for this version of Millrace and Java."),
         new Code(
+            "MR-SNAPSHOT-SKIPPED",
+            Reaction.CONTINUES,
+            "A pipeline with `snapshot: only` copied nothing, because an earlier run completed its snapshot. The target may lack the changes since then.",
+            "To deliver them, set `snapshot: initial`. For a job that brings the target up to date and ends, use `millrace copy`."),
+        new Code(
             "MR-HISTORY-LOST",
             Reaction.HISTORY,
             "The pipeline was down or behind for longer than the oplog reaches back, so"

@@ -111,7 +111,11 @@ public interface CopySource extends AutoCloseable {
     }
 
     /** A view, a time series, or a configured collection that does not exist. */
-    record NotCopyable(String reason) implements Entry {}
+    record NotCopyable(String reason) implements Entry {
+      /** A configured collection that does not exist. */
+      public static final NotCopyable ABSENT =
+          new NotCopyable("does not exist yet: Millrace replicates it from its first document");
+    }
   }
 
   /**

@@ -77,7 +77,10 @@ class RelayKillTest extends RelayFixture {
       relay.awaitEvents(EVENTS * i);
       assertThat(relay.terminate()).isEqualTo(143);
       // The workload gives one field, and _id, values of every type.
-      assertThat(relay.said().replaceAll("WARN  MR-SQLITE-(MISMATCH|JOIN)", ""))
+      // It creates the database only after the first start.
+      String expected =
+          "WARN  (MR-SQLITE-(MISMATCH|JOIN)|MR-SOURCE-ABSENT: .* nothing to deliver yet)";
+      assertThat(relay.said().replaceAll(expected, ""))
           .doesNotContain("WARN", "ERROR")
           .endsWith("stopped\n");
       relay.start();

@@ -166,6 +166,7 @@ public final class DeliverStage implements Stage {
     }
     reachWithoutBatch(now.position());
     if (coordinator.isFinished()) {
+      coordinator.logFinish();
       finished = true;
       return Progress.DONE;
     }

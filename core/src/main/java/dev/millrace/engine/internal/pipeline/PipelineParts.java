@@ -7,6 +7,7 @@ import dev.millrace.engine.internal.snapshot.Sequencer;
 import dev.millrace.engine.internal.snapshot.SinkTraits;
 import dev.millrace.engine.internal.snapshot.SnapshotContext;
 import dev.millrace.engine.internal.snapshot.SnapshotCoordinator;
+import dev.millrace.engine.internal.snapshot.SnapshotLog;
 import dev.millrace.engine.internal.snapshot.SnapshotRules;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Operation;
@@ -78,9 +79,15 @@ record PipelineParts(
     SaveStage saver =
         new SaveStage(plan.name(), opened.store(), metrics, nanoClock, saveEvery, queue::wake);
     DurableState durable = new DurableState(context.sink(), opened.start(), saver::saved);
+    SnapshotLog log = new SnapshotLog(plan.name(), opened.followed(), context);
     SnapshotCoordinator coordinator =
         new SnapshotCoordinator(
-            context, queue, reads, durable, name -> copySource != null && copySource.follows(name));
+            context,
+            queue,
+            reads,
+            durable,
+            log,
+            name -> copySource != null && copySource.follows(name));
     Sequencer sequencer = new Sequencer(opened.start(), queue, coordinator, plan.operations());
     DeliverStage deliverer =
         new DeliverStage(opened, queue, sequencer, coordinator, saver, metrics, plan, nanoClock);

@@ -174,6 +174,12 @@ public record PipelineStart(
         effect);
   }
 
+  /** The database and the collections of the source, for messages. */
+  String followed() {
+    String scope = source.scope();
+    return scope.substring(DocumentFingerprints.in(scope).text().length()).strip();
+  }
+
   /** If the checkpoint has no snapshot progress, the first snapshot begins with this start. */
   private static CopyState copyState(
       PipelinePlan plan, Optional<Checkpoint> stored, Sink sink, boolean historyLost) {

@@ -34,6 +34,7 @@ public final class SnapshotCoordinator {
   private final Snapshotter snapshotter;
   private final OperatorRequests requests;
   private final DeadLetterRetries retries;
+  private final SnapshotLog log;
 
   /** Since when work has waited for the stream to advance, in nanoseconds; null if none waits. */
   private @Nullable Long waitingSince;
@@ -46,14 +47,16 @@ public final class SnapshotCoordinator {
       StreamInput queue,
       ReadRequests reads,
       DurableState durable,
+      SnapshotLog log,
       Predicate<Namespace> followed) {
     this.context = context;
     this.progress = context.progress();
     this.queue = queue;
     this.durable = durable;
+    this.log = log;
     commits = new CommitPoints(context, durable);
     catalog = new SnapshotCatalog(context, commits, followed);
-    snapshotter = new Snapshotter(context, catalog, reads);
+    snapshotter = new Snapshotter(context, catalog, reads, log);
     requests = new OperatorRequests(context, catalog, reads, followed);
     retries =
         new DeadLetterRetries(
@@ -110,6 +113,7 @@ public final class SnapshotCoordinator {
     }
     long now = context.nanoClock().getAsLong();
     context.suspended().advance(catalog);
+    log.advance(durable.delivered());
     snapshotter.advance();
     retries.advance(now);
     requests.refreshes().advance();
@@ -160,6 +164,11 @@ public final class SnapshotCoordinator {
         && progress.isActive()
         && progress.isConsistent()
         && !progress.isAnyPending();
+  }
+
+  /** Logs the result of a pipeline that {@link #isFinished}, once the target has committed it. */
+  public void logFinish() {
+    log.finished(durable.delivered());
   }
 
   public OperatorRequests requests() {

@@ -43,6 +43,7 @@ final class Snapshotter {
   private final ReadRequests reads;
   private final Prefetch prefetch;
   private final ShardPoll shardPoll;
+  private final SnapshotLog log;
 
   private Listing listing = Listing.UNKNOWN;
   private boolean forcingAdvance;
@@ -57,7 +58,9 @@ final class Snapshotter {
   /** The shards are read first, so the listing has the collections of all of them. */
   private record Listed(Set<String> shards, CopySource.Listing collections) {}
 
-  Snapshotter(SnapshotContext context, SnapshotCatalog catalog, ReadRequests reads) {
+  Snapshotter(
+      SnapshotContext context, SnapshotCatalog catalog, ReadRequests reads, SnapshotLog log) {
+    this.log = log;
     this.rules = context.rules();
     this.progress = context.progress();
     this.watermarks = context.watermarks();
@@ -152,6 +155,7 @@ final class Snapshotter {
     listing = Listing.KNOWN;
     shardPoll.listed(it.shards());
     catalog.listed(it.collections());
+    log.listed(it.collections());
   }
 
   private static void restartPipeline(MillraceException failure) {

@@ -28,7 +28,11 @@ class SnapshotterTest {
   private final SnapshotContext context = fixture.context();
   private final CollectionSnapshot collection = context.progress().pending().iterator().next();
   private final Snapshotter snapshotter =
-      new Snapshotter(context, fixture.catalog(), new ReadRequests(() -> {}));
+      new Snapshotter(
+          context,
+          fixture.catalog(),
+          new ReadRequests(() -> {}),
+          new SnapshotLog("test", "shop/*", context));
 
   /** One collection in two ranges. */
   private static CopyState copying() {

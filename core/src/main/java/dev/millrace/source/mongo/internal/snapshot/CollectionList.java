@@ -88,10 +88,7 @@ final class CollectionList {
     examine(unknown);
     for (Namespace name : scope.named()) {
       if (scope.includes(name)) {
-        found.putIfAbsent(
-            name,
-            new Entry.NotCopyable(
-                "does not exist yet: Millrace replicates it from its first document"));
+        found.putIfAbsent(name, Entry.NotCopyable.ABSENT);
       }
     }
     return new Listing(Map.copyOf(found), time.get());

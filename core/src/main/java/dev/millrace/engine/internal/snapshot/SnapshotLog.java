@@ -1,0 +1,178 @@
+package dev.millrace.engine.internal.snapshot;
+
+import dev.millrace.engine.CopyPlan;
+import dev.millrace.model.CollectionCopy;
+import dev.millrace.model.CopyState;
+import dev.millrace.model.Namespace;
+import dev.millrace.source.CopySource.Entry;
+import dev.millrace.source.CopySource.Listing;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.TreeMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Logs the size and the end of each snapshot, and what one start of a pipeline leaves out. */
+public final class SnapshotLog {
+  private static final Logger LOG = LoggerFactory.getLogger(SnapshotLog.class);
+
+  private final String pipeline;
+  private final String scope;
+  private final SnapshotContext context;
+  private final SnapshotProgress progress;
+  private final List<Snapshot> running = new ArrayList<>();
+  private final Set<Namespace> announced = new HashSet<>();
+
+  /** Whether an earlier start completed every snapshot, and this one has begun none. */
+  private boolean wasComplete;
+
+  private boolean hasListed;
+
+  /** Collections that began together. They share their lines, because there can be thousands. */
+  private record Snapshot(List<Namespace> collections, long sinceNanos, boolean isResumed) {
+    String subject() {
+      return collections.size() == 1
+          ? collections.getFirst().toString()
+          : count(collections.size(), "collection");
+    }
+  }
+
+  /**
+   * @param scope the database and the collections that the pipeline follows, for messages
+   */
+  public SnapshotLog(String pipeline, String scope, SnapshotContext context) {
+    this.pipeline = pipeline;
+    this.scope = scope;
+    this.context = context;
+    this.progress = context.progress();
+    this.wasComplete = progress.isConsistent();
+  }
+
+  /** Reports what the first listing of a start cannot deliver. Events report later views. */
+  void listed(Listing listing) {
+    if (hasListed) {
+      return;
+    }
+    hasListed = true;
+    if (listing.collections().isEmpty()) {
+      LOG.warn(
+          "MR-SOURCE-ABSENT: pipeline {} has nothing to deliver{}, because MongoDB has no collection that matches {}. Check the names of the database and the collections: `millrace check` suggests similar ones",
+          pipeline,
+          endsAfterSnapshot() ? "" : " yet",
+          scope);
+    }
+    new TreeMap<>(listing.collections())
+        .forEach((name, entry) -> {
+          if (entry.equals(Entry.NotCopyable.ABSENT)) {
+            LOG.warn(
+                "MR-SOURCE-ABSENT: the snapshot of pipeline {} leaves out {}, because MongoDB has no such collection. Check its name{}",
+                pipeline,
+                name,
+                endsAfterSnapshot() ? "" : ", unless it is created later");
+          } else if (entry instanceof Entry.NotCopyable(String reason)) {
+            LOG.warn("MR-SOURCE-NO-STREAM: pipeline {} leaves out {} ({})", pipeline, name, reason);
+          }
+        });
+  }
+
+  /**
+   * Logs the snapshots that have ended or begun since the last call.
+   *
+   * @param delivered the progress that the target has acknowledged
+   */
+  void advance(CopyState delivered) {
+    for (var snapshots = running.iterator(); snapshots.hasNext(); ) {
+      Snapshot snapshot = snapshots.next();
+      if (snapshot.collections().reversed().stream().allMatch(this::isOver)) {
+        snapshots.remove();
+        snapshot.collections().forEach(announced::remove);
+        logEnd(snapshot, delivered);
+      }
+    }
+    List<CollectionSnapshot> begun = new ArrayList<>();
+    for (CollectionSnapshot each : progress.pending()) {
+      // Until a listing has found the collection, it has neither a UUID nor a size.
+      if (each.copy().uuid() != null && announced.add(each.namespace)) {
+        begun.add(each);
+      }
+    }
+    if (!begun.isEmpty()) {
+      begin(begun);
+    }
+  }
+
+  /** Call it when a pipeline that only takes a snapshot ends. */
+  void finished(CopyState delivered) {
+    advance(delivered);
+    if (wasComplete) {
+      LOG.warn(
+          "MR-SNAPSHOT-SKIPPED: the target of pipeline {} may be out of date: this run copied nothing, because an earlier run completed the snapshot. To deliver the changes since then, set `snapshot: initial`, or use `millrace copy`",
+          pipeline);
+    }
+  }
+
+  private boolean endsAfterSnapshot() {
+    return context.plan().snapshot() == CopyPlan.Snapshot.ONLY;
+  }
+
+  /**
+   * Waits for the target's acknowledgement, because users query it as soon as they read the end.
+   */
+  private boolean isOver(Namespace name) {
+    CollectionSnapshot it = progress.find(name);
+    return progress.redefinedAt(name) == 0
+        && (it == null || (!it.copy().isPending() && context.suspended().reason(name).isEmpty()));
+  }
+
+  private void begin(List<CollectionSnapshot> begun) {
+    List<CollectionCopy> copies = begun.stream().map(CollectionSnapshot::copy).toList();
+    long copied = copies.stream().mapToLong(CollectionCopy::copied).sum();
+    long estimated = copies.stream().mapToLong(it -> Math.max(0, it.estimated())).sum();
+    Snapshot snapshot =
+        new Snapshot(
+            begun.stream().map(it -> it.namespace).toList(),
+            context.nanoClock().getAsLong(),
+            copied > 0);
+    running.add(snapshot);
+    wasComplete = false;
+    LOG.info(
+        "pipeline {}: snapshot of {} {}: {} in total",
+        pipeline,
+        snapshot.subject(),
+        snapshot.isResumed() ? "resumes after " + count(copied, "document") : "begins",
+        copies.stream().anyMatch(it -> it.estimated() < 0)
+            ? "an unknown number of documents"
+            : "about " + count(estimated, "document"));
+  }
+
+  private void logEnd(Snapshot snapshot, CopyState delivered) {
+    long documents = 0;
+    int cancelled = 0;
+    for (Namespace name : snapshot.collections()) {
+      CollectionCopy copy = delivered.collections().get(name);
+      if (copy != null && copy.status() == CollectionCopy.Status.DONE) {
+        documents += copy.copied();
+      } else {
+        cancelled++;
+      }
+    }
+    double seconds = (context.nanoClock().getAsLong() - snapshot.sinceNanos()) / 1e9;
+    LOG.info(
+        "pipeline {}: snapshot of {} {}: {}{}{}",
+        pipeline,
+        snapshot.subject(),
+        cancelled == snapshot.collections().size() ? "is cancelled" : "is complete",
+        count(documents, "document"),
+        snapshot.isResumed() ? "" : String.format(Locale.ROOT, " in %,.1f s", seconds),
+        cancelled == 0
+            ? ""
+            : "; %s dropped or renamed meanwhile".formatted(count(cancelled, "collection")));
+  }
+
+  private static String count(long number, String noun) {
+    return String.format(Locale.ROOT, "%,d %s%s", number, noun, number == 1 ? "" : "s");
+  }
+}
