@@ -100,19 +100,17 @@ public final class Members {
    * Replaces a connection error by a more specific one, if a direct connection reveals the cause.
    */
   public static Failure explain(String uri, Failure failure) {
-    if (isAboutTls(failure)
+    if (cannotAsk(uri, failure)
         || (!(failure instanceof Failure.Transient)
             && !failure.code().equals("MR-SOURCE-UNINITIATED"))) {
       return failure;
     }
-    return ask(uri).stream()
+    List<Member> members = ask(uri);
+    return members.stream()
         .flatMap(member -> member.fault().stream())
         .findFirst()
-        .orElseGet(() ->
-            new Failure.Transient(
-                failure.code(),
-                failure.message()
-                    + ". Check that mongod is running, and that the URI has the right host and port"));
+        .or(() -> unreachablePrimary(members))
+        .orElseGet(() -> new Failure.Transient(failure.code(), failure.message()));
   }
 
   /**
@@ -122,13 +120,13 @@ public final class Members {
   public static MillraceException withWhatToType(String uri, MillraceException e) {
     Failure failure = e.failure();
     boolean passes = failure instanceof Failure.Transient;
-    if (isAboutTls(failure) || (!passes && !EXPLAINABLE.contains(failure.code()))) {
+    if (cannotAsk(uri, failure) || (!passes && !EXPLAINABLE.contains(failure.code()))) {
       return e;
     }
     try {
       List<Member> members = ask(uri);
       if (members.stream().anyMatch(member -> member.condition() == Condition.HEALTHY)) {
-        return e;
+        return unreachablePrimary(members).map(fault -> new MillraceException(fault, e)).orElse(e);
       }
       return members.stream()
           .flatMap(member -> member.fault().stream())
@@ -141,9 +139,44 @@ public final class Members {
     }
   }
 
-  /** A direct connection would fail in the same way. */
-  private static boolean isAboutTls(Failure failure) {
-    return failure.code().startsWith("MR-TLS-");
+  /**
+   * A client replaces the addresses of its URI by the names that the members have for each other.
+   * These may lead nowhere from outside a container or a tunnel.
+   */
+  private static Optional<Failure> unreachablePrimary(List<Member> members) {
+    return members.stream()
+        .filter(member -> member.condition() == Condition.HEALTHY)
+        .findFirst()
+        .flatMap(member ->
+            primary(member)
+                .filter(primary ->
+                    members.stream().noneMatch(it -> it.address().equals(primary.toString())))
+                .filter(primary -> ask(member.uri(), primary).condition() == Condition.SILENT)
+                .map(primary ->
+                    new Failure.Transient(
+                        "MR-SOURCE-UNAVAILABLE",
+                        "MongoDB answers at %s, but its replica set calls the primary %s, which cannot be reached from here. Make that address reachable; or, for one server in a container or behind a tunnel, add directConnection=true to the URI"
+                            .formatted(member.address(), primary))));
+  }
+
+  /** The server that this member sends clients to; empty if the URI does not let them follow. */
+  private static Optional<ServerAddress> primary(Member member) {
+    if (ConnectionStrings.settings(member.uri()).build().getClusterSettings().getMode()
+        != ClusterConnectionMode.MULTIPLE) {
+      return Optional.empty();
+    }
+    try (MongoClient client = direct(member.uri(), new ServerAddress(member.address()))) {
+      return Optional.ofNullable(
+              admin(client, new BsonDocument("hello", new BsonInt32(1))).get("primary"))
+          .map(name -> new ServerAddress(name.asString().getValue()));
+    } catch (MongoException e) {
+      return Optional.empty();
+    }
+  }
+
+  /** A direct connection would fail in the same way, or the URI has no address of a server. */
+  private static boolean cannotAsk(String uri, Failure failure) {
+    return failure.code().startsWith("MR-TLS-") || uri.startsWith("mongodb+srv://");
   }
 
   /** Describes the server of a URI that is already known to be a standalone. */

@@ -2,6 +2,7 @@ package dev.millrace.source.mongo;
 
 import com.mongodb.MongoCommandException;
 import com.mongodb.MongoException;
+import com.mongodb.MongoTimeoutException;
 import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoClient;
 import dev.millrace.model.Checkpoint;
@@ -48,6 +49,7 @@ public final class MongoSourceOpener implements SourceOpener {
   private final MajorityWatch majority = new MajorityWatch(System::nanoTime);
 
   private final ShardWatch shards = new ShardWatch(System::nanoTime);
+  private volatile boolean hasReachedServer;
 
   public MongoSourceOpener(MongoSourceOptions options) {
     this.options = options;
@@ -91,7 +93,9 @@ public final class MongoSourceOpener implements SourceOpener {
 
   private Server reach(MongoClient client) {
     try {
-      return new Server(client, ServerFacts.probe(client));
+      ServerFacts facts = ServerFacts.probe(client);
+      hasReachedServer = true;
+      return new Server(client, facts);
     } catch (RuntimeException e) {
       client.close();
       throw e instanceof MillraceException known ? diagnosed(known) : e;
@@ -152,9 +156,14 @@ public final class MongoSourceOpener implements SourceOpener {
     }
   }
 
-  /** Adds a diagnosis to a permanent error. For a transient one, that would delay the retry. */
+  /**
+   * Adds a diagnosis, except during an outage of a URI that has worked: it would delay the retry.
+   */
   private MillraceException diagnosed(MillraceException e) {
-    return e.failure() instanceof Failure.Transient ? e : Members.withWhatToType(options.uri(), e);
+    boolean mayBeWrongUri = !hasReachedServer && e.getCause() instanceof MongoTimeoutException;
+    return e.failure() instanceof Failure.Transient && !mayBeWrongUri
+        ? e
+        : Members.withWhatToType(options.uri(), e);
   }
 
   @Override

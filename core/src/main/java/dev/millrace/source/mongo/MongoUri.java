@@ -4,6 +4,7 @@ import dev.millrace.settings.Addresses;
 import dev.millrace.source.mongo.internal.connection.ConnectionStrings;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.regex.Matcher;
@@ -75,8 +76,18 @@ public final class MongoUri {
       ConnectionStrings.parse(uri);
       return Optional.empty();
     } catch (RuntimeException e) {
-      return Optional.of(INVALID);
+      return Optional.of(reason(uri, e));
     }
+  }
+
+  private static String reason(String uri, RuntimeException rejection) {
+    if (uri.matches("mongodb://[^:@/]+@[^@]*")
+        && !uri.toLowerCase(Locale.ROOT).contains("authmechanism")) {
+      return "a connection string with a user, but no password";
+    }
+    return String.valueOf(rejection.getMessage()).contains("The port")
+        ? "a connection string whose port is not a number from 1 to 65535"
+        : INVALID;
   }
 
   /** The hosts of a valid URI, for display. */

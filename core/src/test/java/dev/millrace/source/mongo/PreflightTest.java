@@ -140,6 +140,9 @@ class PreflightTest {
               "changeStream, find on all collections of shop",
               "createRole",
               "grantRolesToUser(\"poor\"");
+      String withoutLogin = "mongodb://127.0.0.1:" + servers.port(0);
+      assertThat(only(check(options(withoutLogin, "shop")), Level.FAULT).message())
+          .contains("requires a login");
       List<Finding> enough = check(options(servers.uri("enough", "p", "shop"), "shop"));
       assertThat(enough).extracting(Finding::level).doesNotContain(Level.FAULT);
       assertThat(

@@ -144,7 +144,7 @@ public final class MongoSink implements TableSink, DeadLetterSink, SuspendingSin
   }
 
   private Optional<Checkpoint> fenceOnce(Term term, Optional<Checkpoint> stored) {
-    ServerFacts facts = ServerFacts.ask(target.client());
+    ServerFacts facts = target.facts();
     target.demandTransactions(facts);
     deployment = facts.deployment();
     StateDocument.Taken taken = state.take(term);

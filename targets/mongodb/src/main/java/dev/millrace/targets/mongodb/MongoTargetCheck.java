@@ -51,7 +51,7 @@ public final class MongoTargetCheck {
 
   private static List<Finding> run(
       TargetClient target, MongoTarget config, Secret source, Trial trial) {
-    ServerFacts facts = ServerFacts.ask(target.client());
+    ServerFacts facts = target.facts();
     target.demandTransactions(facts);
     if (!(new CutoverRecord(target, config, trial.pipeline()).read()
         instanceof Cutover.Stage.Replicating)) {

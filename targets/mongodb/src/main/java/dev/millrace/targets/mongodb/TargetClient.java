@@ -3,6 +3,7 @@ package dev.millrace.targets.mongodb;
 import com.mongodb.ClientSessionOptions;
 import com.mongodb.MongoCommandException;
 import com.mongodb.MongoException;
+import com.mongodb.MongoTimeoutException;
 import com.mongodb.ReadConcern;
 import com.mongodb.ReadPreference;
 import com.mongodb.ServerAddress;
@@ -17,6 +18,8 @@ import dev.millrace.json.CanonicalKey;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
+import dev.millrace.settings.Secret;
+import dev.millrace.source.mongo.Members;
 import dev.millrace.source.mongo.internal.connection.ConnectionStrings;
 import dev.millrace.source.mongo.internal.connection.HandshakeFailures;
 import dev.millrace.source.mongo.internal.connection.MongoClients;
@@ -74,6 +77,7 @@ final class TargetClient implements AutoCloseable {
   private final MongoClient client;
   private final ClientSession session;
   private final String name;
+  private final Secret uri;
   private volatile boolean closed;
   private boolean refusesBulkWrite;
 
@@ -88,9 +92,9 @@ final class TargetClient implements AutoCloseable {
   }
 
   private TargetClient(MongoTarget config, Function<String, MongoClient> connect) {
-    String uri = config.uri().reveal();
-    this.name = "MongoDB at " + String.join(",", ConnectionStrings.parse(uri).getHosts());
-    this.client = connect.apply(uri);
+    this.uri = config.uri();
+    this.name = "MongoDB at " + String.join(",", ConnectionStrings.parse(uri.reveal()).getHosts());
+    this.client = connect.apply(uri.reveal());
     this.session =
         client.startSession(
             ClientSessionOptions.builder()
@@ -106,6 +110,26 @@ final class TargetClient implements AutoCloseable {
 
   MongoClient client() {
     return client;
+  }
+
+  /** Makes the first request, and so explains a wrong URI, with the codes of this target. */
+  ServerFacts facts() {
+    try {
+      return ServerFacts.ask(client);
+    } catch (MillraceException e) {
+      if (!(e.getCause() instanceof MongoException cause)) {
+        throw e;
+      }
+      if (closed) {
+        throw closed(cause);
+      }
+      MillraceException failed = failure(cause, "connecting to " + name);
+      if (cause instanceof MongoTimeoutException) {
+        String diagnosis = Members.withWhatToType(uri.reveal(), failed).failure().message();
+        throw Failure.transientFailure(failed.failure().code(), diagnosis, cause);
+      }
+      throw failed;
+    }
   }
 
   /** Returns the id of the session on the server. */
@@ -281,7 +305,10 @@ final class TargetClient implements AutoCloseable {
     if (e.getCode() == UNAUTHORIZED) {
       return Failure.fatal(
           "MR-MONGODB-PRIVILEGE",
-          "%s failed: the user lacks a privilege (code 13)".formatted(doing),
+          "%s failed: %s"
+              .formatted(
+                  doing,
+                  HandshakeFailures.missingLogin(e).orElse("the user lacks a privilege (code 13)")),
           e);
     }
     Failure failure = MongoFailures.of(e, doing).failure();

@@ -5,11 +5,17 @@ import com.mongodb.MongoClientException;
 import com.mongodb.MongoException;
 import com.mongodb.MongoSecurityException;
 import com.mongodb.MongoSocketException;
+import dev.millrace.internal.net.ConnectionProblem;
 import dev.millrace.internal.tls.TlsProblem;
 import dev.millrace.model.MillraceException;
+import java.util.EnumMap;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,9 +28,9 @@ public final class HandshakeFailures {
           TlsOptions.AUTHORITIES + " in the URI", TlsOptions.IDENTITY + " in the URI");
   private static final Pattern SERVER =
       Pattern.compile("(?s)\\{address=([^,]+),(.*?)(?=\\{address=|$)");
-  private static final Pattern CLOSED =
-      Pattern.compile(
-          "Prematurely reached end of stream|Connection reset|terminated the handshake");
+  private static final ConnectionProblem.Server MONGOD =
+      new ConnectionProblem.Server("mongod", 27017, "tls=true in the URI");
+  private static final Pattern NO_REPLY_HEADER = Pattern.compile("reply message (length|opCode)");
 
   private HandshakeFailures() {}
 
@@ -39,11 +45,44 @@ public final class HandshakeFailures {
     return TlsProblem.of(e).map(problem -> problem.failure("MongoDB" + where, NAMES, e));
   }
 
-  /** MongoDB closes the connection if only one side uses TLS. Empty if that is not the picture. */
+  /** Why each server failed, as further sentences. Empty if all answered, as during an election. */
   static String hint(MongoException timeout) {
-    return CLOSED.matcher(String.valueOf(timeout.getMessage())).find()
-        ? ". A server closes each new connection, as it does if it requires TLS and the URI lacks tls=true, or the reverse"
-        : "";
+    String state = String.valueOf(timeout.getMessage());
+    if (state.contains("srvResolutionException")) {
+      return ". DNS returned no SRV record for the host. Check its spelling; for an ordinary host, write mongodb:// in place of mongodb+srv://";
+    }
+    Map<ConnectionProblem, Set<String>> servers = new EnumMap<>(ConnectionProblem.class);
+    SERVER
+        .matcher(state)
+        .results()
+        .forEach(server ->
+            problem(server.group(2))
+                .ifPresent(it ->
+                    servers.computeIfAbsent(it, any -> new TreeSet<>()).add(server.group(1))));
+    return servers.entrySet().stream()
+        .map(it ->
+            ". At %s, %s".formatted(String.join(", ", it.getValue()), it.getKey().explain(MONGOD)))
+        .collect(Collectors.joining());
+  }
+
+  private static Optional<ConnectionProblem> problem(String server) {
+    if (NO_REPLY_HEADER.matcher(server).find()) {
+      return Optional.of(ConnectionProblem.OTHER_PROTOCOL);
+    }
+    if (server.contains("Prematurely reached end of stream")) {
+      return Optional.of(ConnectionProblem.CLOSED);
+    }
+    return server.contains("state=CONNECTING}")
+        ? Optional.of(ConnectionProblem.SILENT)
+        : ConnectionProblem.in(server);
+  }
+
+  /** Explains an Unauthorized error of a client that has not logged in; empty for other errors. */
+  public static Optional<String> missingLogin(MongoException e) {
+    return String.valueOf(e.getMessage()).contains("requires authentication")
+        ? Optional.of(
+            "MongoDB requires a login, but the URI has none. Write mongodb://USER:PASSWORD@HOST/DATABASE?authSource=admin")
+        : Optional.empty();
   }
 
   /**
@@ -77,7 +116,22 @@ public final class HandshakeFailures {
           "the client certificate as a login. The database $external needs a user whose name is the certificate's subject: `openssl x509 -in FILE -noout -subject -nameopt RFC2253` shows it";
       case MONGODB_AWS -> "the AWS identity. The database $external needs a user with its ARN";
       case MONGODB_OIDC -> "the OIDC token. Check its issuer and audience";
-      case null, default -> "the user name or the password";
+      case null, default -> "the user name or the password" + userDatabase(e);
+    };
+  }
+
+  /** MongoDB gives the same answer for a wrong password and for a user of another database. */
+  private static String userDatabase(MongoException e) {
+    if (!(e instanceof MongoSecurityException login)) {
+      return "";
+    }
+    return switch (login.getCredential().getSource()) {
+      case "$external" -> "";
+      case "admin" ->
+          ". If the user was not created in the database admin, set authSource in the URI to the user's database";
+      default ->
+          ". It looked for the user in the database %s, which the URI names. If the user was created in admin, as most are, set authSource=admin in the URI"
+              .formatted(login.getCredential().getSource());
     };
   }
 

@@ -267,10 +267,12 @@ public final class MongoFailures {
     if (code == UNAUTHORIZED) {
       return Failure.fatal(
           "MR-SOURCE-PRIVILEGE",
-          "the MongoDB user lacks a privilege (code 13) while "
-              + doing
-              + ": it needs the role `read` on the source database, and `readWrite` on the database"
-              + " that stores the resume position",
+          HandshakeFailures.missingLogin(e)
+              .orElse(
+                  "the MongoDB user lacks a privilege (code 13) while "
+                      + doing
+                      + ": it needs the role `read` on the source database, and `readWrite` on the database"
+                      + " that stores the resume position"),
           e);
     }
     if (code == AUTHENTICATION_FAILED) {
