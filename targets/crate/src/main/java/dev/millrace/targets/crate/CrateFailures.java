@@ -1,9 +1,9 @@
 package dev.millrace.targets.crate;
 
+import dev.millrace.internal.net.ConnectionProblem;
 import dev.millrace.internal.tls.TlsProblem;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
-import java.net.ConnectException;
 import java.net.URI;
 import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpTimeoutException;
@@ -14,6 +14,9 @@ final class CrateFailures {
   private static final TlsProblem.Names JAVA_STORES =
       new TlsProblem.Names(
           "-Djavax.net.ssl.trustStore in JAVA_OPTS", "-Djavax.net.ssl.keyStore in JAVA_OPTS");
+
+  private static final ConnectionProblem.Server SERVER =
+      new ConnectionProblem.Server("CrateDB's HTTP endpoint", 4200, "https:// in the URL");
 
   private CrateFailures() {}
 
@@ -113,8 +116,11 @@ final class CrateFailures {
     return switch (cause) {
       case HttpConnectTimeoutException e -> "timeout while connecting";
       case HttpTimeoutException e -> "timeout while waiting for the reply";
-      case ConnectException e -> "connection refused or host not found";
-      default -> cause.getMessage() == null ? "the connection was closed" : cause.getMessage();
+      default ->
+          ConnectionProblem.of(cause)
+              .map(problem -> problem.explain(SERVER))
+              .orElse(
+                  cause.getMessage() == null ? "the connection was closed" : cause.getMessage());
     };
   }
 

@@ -1,11 +1,14 @@
 package dev.millrace.targets.kafka;
 
+import dev.millrace.internal.net.ConnectionProblem;
 import dev.millrace.model.MillraceException;
 import dev.millrace.settings.Secret;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
@@ -78,8 +81,24 @@ final class Clients {
     return names;
   }
 
-  /** For topics. */
+  /**
+   * For topics. Tries the address first: the client would report only a timeout, after a minute,
+   * and takes another server's answer for the size of a huge message.
+   */
   Admin admin() {
+    Optional<ConnectionProblem> problem =
+        new KafkaProbe(config).problem().filter(it -> it != ConnectionProblem.SILENT);
+    if (problem.isEmpty()) {
+      return newAdmin();
+    }
+    if (problem.get() == ConnectionProblem.REFUSED) {
+      // Invalid properties are reported even while no broker runs.
+      newAdmin().close(Duration.ZERO);
+    }
+    throw KafkaErrors.unreachable(config, problem.get());
+  }
+
+  private Admin newAdmin() {
     return open(AdminClientConfig.configNames(), Map.of(), Admin::create);
   }
 

@@ -1,5 +1,6 @@
 package dev.millrace.targets.kafka;
 
+import dev.millrace.internal.net.ConnectionProblem;
 import dev.millrace.internal.tls.TlsProblem;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
@@ -127,11 +128,19 @@ final class KafkaErrors {
         || cause(e, DisconnectException.class).isPresent()) {
       return Failure.transientFailure(
           "MR-KAFKA-UNREACHABLE",
-          "%s does not answer while %s it: %s".formatted(where, action, reason),
+          "%s does not answer while %s it: %s. If it is running, check `security.protocol` in `sink.kafka`, and that its `advertised.listeners` can be reached from here"
+              .formatted(where, action, reason),
           e);
     }
     return Failure.transientFailure(
         "MR-KAFKA-REFUSED", "%s %s failed: %s".formatted(action, where, reason), e);
+  }
+
+  static MillraceException unreachable(KafkaTarget config, ConnectionProblem problem) {
+    return Failure.transientFailure(
+        "MR-KAFKA-UNREACHABLE",
+        "%s does not answer: %s".formatted(config.where(), problem.explain(KafkaProbe.BROKER)),
+        null);
   }
 
   /** The user may not write to a topic, or not even see it. */

@@ -1,12 +1,20 @@
 package dev.millrace.targets.kafka;
 
+import dev.millrace.internal.net.ConnectionProblem;
 import dev.millrace.model.Probe;
 import dev.millrace.settings.Secret;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.ProtocolException;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
 
 /**
  * Asks whether any broker answers {@code ApiVersions}, which it does before a login. A broker that
@@ -14,6 +22,11 @@ import java.net.Socket;
  */
 final class KafkaProbe implements Probe {
   private static final short API_VERSIONS = 18;
+  private static final int REQUEST_NUMBER = 1;
+  private static final int TLS_ALERT = 0x1503;
+
+  static final ConnectionProblem.Server BROKER =
+      new ConnectionProblem.Server("a Kafka broker", 9092, "`security.protocol` in `sink.kafka`");
 
   private final KafkaTarget config;
 
@@ -23,16 +36,32 @@ final class KafkaProbe implements Probe {
 
   @Override
   public boolean answers() {
-    return config.servers().stream().anyMatch(this::answers);
+    return problem().isEmpty();
   }
 
-  private boolean answers(String server) {
+  /** Empty if any broker answers. If one may only be slow, that is the result. */
+  Optional<ConnectionProblem> problem() {
+    List<ConnectionProblem> problems = new ArrayList<>();
+    for (String server : config.servers()) {
+      try {
+        ask(server);
+        return Optional.empty();
+      } catch (SocketTimeoutException e) {
+        problems.addFirst(ConnectionProblem.SILENT);
+      } catch (IOException e) {
+        problems.add(ConnectionProblem.of(e).orElse(ConnectionProblem.CLOSED));
+      }
+    }
+    return problems.stream().findFirst();
+  }
+
+  private void ask(String server) throws IOException {
     int colon = server.lastIndexOf(':');
     int port = Integer.parseInt(server.substring(colon + 1));
     try (Socket socket = new Socket()) {
       socket.connect(new InetSocketAddress(server.substring(0, colon), port), TIMEOUT_MILLIS);
       if (speaksTls()) {
-        return true;
+        return;
       }
       socket.setSoTimeout(TIMEOUT_MILLIS);
       DataOutputStream out = new DataOutputStream(socket.getOutputStream());
@@ -40,17 +69,21 @@ final class KafkaProbe implements Probe {
       out.writeInt(10);
       out.writeShort(API_VERSIONS);
       out.writeShort(0);
-      out.writeInt(1);
+      out.writeInt(REQUEST_NUMBER);
       out.writeShort(-1);
       out.flush();
-      return new DataInputStream(socket.getInputStream()).readInt() > 0;
-    } catch (IOException e) {
-      return false;
+      DataInputStream in = new DataInputStream(socket.getInputStream());
+      if (in.readInt() >>> 16 == TLS_ALERT) {
+        throw new EOFException("the server expects TLS");
+      }
+      if (in.readInt() != REQUEST_NUMBER) {
+        throw new ProtocolException("not an answer of Kafka");
+      }
     }
   }
 
   private boolean speaksTls() {
     Secret protocol = config.properties().get("security.protocol");
-    return protocol != null && protocol.reveal().endsWith("SSL");
+    return protocol != null && protocol.reveal().toUpperCase(Locale.ROOT).endsWith("SSL");
   }
 }

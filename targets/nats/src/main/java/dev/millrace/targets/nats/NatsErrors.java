@@ -1,7 +1,9 @@
 package dev.millrace.targets.nats;
 
+import dev.millrace.internal.net.ConnectionProblem;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
+import java.util.Optional;
 
 /** What the server's error numbers ask for. Numbers only: the texts change between versions. */
 final class NatsErrors {
@@ -18,7 +20,26 @@ final class NatsErrors {
   static final int BATCH_TOO_LARGE = 10199;
   static final int FAST_BATCH_UNKNOWN = 10208;
 
+  private static final ConnectionProblem.Server SERVER =
+      new ConnectionProblem.Server("nats-server", 4222, "tls:// in the URL");
+
   private NatsErrors() {}
+
+  /** Why a new connection failed, and the remedy. These errors of the library have no numbers. */
+  static Optional<String> ofConnecting(Exception e) {
+    String text = e.toString();
+    if (text.contains("SSL connection wanted by client")) {
+      return Optional.of(
+          "the server does not offer TLS. Turn it on there, or write nats:// and remove `sink.tls`");
+    }
+    if (text.contains("SSL required by server")) {
+      return Optional.of("the server requires TLS. Write tls:// in the URL");
+    }
+    return (text.contains("non-info initial message")
+            ? Optional.of(ConnectionProblem.OTHER_PROTOCOL)
+            : ConnectionProblem.of(e))
+        .map(problem -> problem.explain(SERVER));
+  }
 
   /**
    * The failure that an error of a publish stands for, but for those that have a way of their own.

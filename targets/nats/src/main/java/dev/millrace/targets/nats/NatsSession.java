@@ -72,12 +72,15 @@ final class NatsSession implements AutoCloseable {
     try {
       connection = Nats.connect(options);
     } catch (AuthenticationException e) {
-      throw Failure.fatal("MR-NATS-CREDENTIALS", "NATS at %s rejected the login".formatted(where));
+      throw Failure.fatal(
+          "MR-NATS-CREDENTIALS",
+          "NATS at %s rejected the login, or requires one. Check `user` and `password`, `token`, `credentials_file` or `nkey_file` in `sink`"
+              .formatted(where));
     } catch (IOException e) {
       // The cause would quote the URLs with their passwords.
       throw Failure.transientFailure(
           "MR-NATS-UNREACHABLE",
-          "no NATS server answers at %s%s".formatted(where, troubles.last()),
+          "no NATS server answers at %s%s".formatted(where, troubles.ofConnecting()),
           null);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -432,6 +435,15 @@ final class NatsSession implements AutoCloseable {
         new TlsProblem.Names("`sink.tls.ca`", "`sink.tls.certificate`");
 
     private volatile String last = "";
+    private volatile @Nullable Exception exception;
+
+    /** As {@link #last}, with the remedy for a wrong address. */
+    String ofConnecting() {
+      Exception e = exception;
+      return e == null || TlsProblem.of(e).isPresent()
+          ? last
+          : NatsErrors.ofConnecting(e).map(why -> ": " + why).orElse(last);
+    }
 
     String last() {
       return last;
@@ -444,6 +456,7 @@ final class NatsSession implements AutoCloseable {
 
     @Override
     public void exceptionOccurred(Connection connection, Exception e) {
+      exception = e;
       // Some come without a word, and say no more than that it failed.
       if (e.getMessage() != null) {
         last =

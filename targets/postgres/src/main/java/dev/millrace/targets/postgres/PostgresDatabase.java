@@ -12,6 +12,7 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.Properties;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.jdbc.PgConnection;
@@ -29,6 +30,9 @@ import org.slf4j.LoggerFactory;
 final class PostgresDatabase implements Database {
   /** An index entry may have 2,704 bytes, a third of a page. */
   private static final int KEY_BYTES = 2_000;
+
+  /** For each answer during a login. The driver would wait for ever, as on a web server's port. */
+  private static final int LOGIN_SECONDS = 20;
 
   private static final Logger LOG = LoggerFactory.getLogger(PostgresDatabase.class);
 
@@ -102,14 +106,22 @@ final class PostgresDatabase implements Database {
   /** As {@link #open} does, without settings of ours. */
   static Connection connect(PostgresUrl url) {
     try {
-      return DriverManager.getConnection(url.jdbc(), url.properties());
+      if (url.sets("socketTimeout")) {
+        return DriverManager.getConnection(url.jdbc(), url.properties());
+      }
+      Properties limited = new Properties();
+      limited.putAll(url.properties());
+      limited.setProperty("socketTimeout", Integer.toString(LOGIN_SECONDS));
+      Connection connection = DriverManager.getConnection(url.jdbc(), limited);
+      connection.setNetworkTimeout(Runnable::run, 0);
+      return connection;
     } catch (SQLException e) {
       throw failed(e, url);
     }
   }
 
   private static MillraceException failed(SQLException e, PostgresUrl url) {
-    return PostgresFailures.ofConnecting(e, url.shown());
+    return ConnectionFailures.of(e, url);
   }
 
   @Override

@@ -1,7 +1,5 @@
 package dev.millrace.targets.postgres;
 
-import dev.millrace.internal.tls.TlsFileException;
-import dev.millrace.internal.tls.TlsProblem;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.sql.TableError;
@@ -36,9 +34,6 @@ final class PostgresFailures {
   private static final Set<String> TRANSLATION = Set.of("22P05", "22021");
 
   private static final Pattern QUOTED = Pattern.compile("\".*\"", Pattern.DOTALL);
-
-  private static final TlsProblem.Names TLS_OPTIONS =
-      new TlsProblem.Names("sslrootcert in the URL", "sslcert in the URL");
 
   private PostgresFailures() {}
 
@@ -91,33 +86,13 @@ final class PostgresFailures {
   }
 
   /** Of a batch that failed, its first failure has it. */
-  private static @Nullable ServerErrorMessage said(SQLException e) {
+  static @Nullable ServerErrorMessage said(SQLException e) {
     for (Throwable each : e) {
       if (each instanceof PSQLException failed && failed.getServerErrorMessage() != null) {
         return failed.getServerErrorMessage();
       }
     }
     return null;
-  }
-
-  /** As {@link #of}, with what can go wrong with TLS. */
-  static MillraceException ofConnecting(SQLException e, String name) {
-    for (Throwable each : e) {
-      if (each instanceof TlsFileException file) {
-        return file.failure(name);
-      }
-    }
-    if (state(e).equals("28000") && reason(e).contains("certificate")) {
-      // The state is the same for every rejected login.
-      return Failure.fatal(
-          "MR-POSTGRES-LOGIN",
-          "connecting to %s failed: the server rejected the client certificate, or got none (%s). Set sslcert and sslkey in the URL to a certificate whose CN is the user's name"
-              .formatted(name, reason(e)),
-          e);
-    }
-    return TlsProblem.of(e)
-        .map(problem -> problem.failure(name, TLS_OPTIONS, e))
-        .orElseGet(() -> of(e, "connecting to", name));
   }
 
   static MillraceException of(SQLException e, String doing, String name) {
@@ -150,7 +125,13 @@ final class PostgresFailures {
               failed + "the server rejected the user name or the password" + answer,
               e);
       case "3D000" ->
-          Failure.fatal("MR-POSTGRES-DATABASE", failed + "the database does not exist" + answer, e);
+          Failure.fatal(
+              "MR-POSTGRES-DATABASE",
+              failed
+                  + "the database does not exist"
+                  + answer
+                  + ". Correct its name in the URL, or create it with CREATE DATABASE",
+              e);
       case "42501" ->
           Failure.transientFailure(
               "MR-POSTGRES-PRIVILEGE",

@@ -54,6 +54,13 @@ record PostgresUrl(String jdbc, String shown, Properties properties) {
     return new PostgresUrl("jdbc:" + shown + options.forDriver(), shown, properties);
   }
 
+  /** Whether this property of the driver has a value, from the URL's options or from Millrace. */
+  boolean sets(String property) {
+    return properties.containsKey(property)
+        || jdbc.contains("?" + property + "=")
+        || jdbc.contains("&" + property + "=");
+  }
+
   private static void report(UrlOptions options, String shown) {
     if (!options.problems().isEmpty()) {
       UrlOptions.Problem first = options.problems().getFirst();
