@@ -169,7 +169,9 @@ final class Section implements Settings {
                 () ->
                     fault(
                         key,
-                        secret || namesFile(child) ? Problems.NOT_SHOWN : quoted(part),
+                        secret || namesFile(child)
+                            ? AddressMistakes.describe(part, parser)
+                            : quoted(part),
                         expected));
           }
         });
@@ -287,7 +289,8 @@ final class Section implements Settings {
         Optional<T> value = parser.apply(stripped);
         if (value.isEmpty()) {
           // What the environment holds may be a secret in the wrong place: its name will do.
-          problems.add(at, secret ? Problems.NOT_SHOWN : quoted(raw), expected);
+          problems.add(
+              at, secret ? AddressMistakes.describe(stripped, parser) : quoted(raw), expected);
         }
         yield value;
       }
@@ -315,7 +318,10 @@ final class Section implements Settings {
     Optional<T> value =
         text.map(it -> at.endsWith("password") ? it : Values.stripped(it)).flatMap(parser);
     if (text.isPresent() && value.isEmpty()) {
-      problems.add(at, Problems.NOT_SHOWN + " in " + file, expected);
+      problems.add(
+          at,
+          AddressMistakes.describe(Values.stripped(text.get()), parser) + " in " + file,
+          expected);
     }
     return value;
   }

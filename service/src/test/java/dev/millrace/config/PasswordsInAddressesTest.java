@@ -62,6 +62,25 @@ class PasswordsInAddressesTest extends ConfigFixture {
   }
 
   @ParameterizedTest
+  @CsvSource({
+    "postgres, url, postgresql://ada:Zq8xK@h:5432, without a database",
+    "postgres, url, postgresql://ada:Zq8xK@h/?sslmode=require, without a database",
+    "postgres, url, postgresql://ada:Zq8xK#Kp7e@h/shop, has a special character",
+    "postgres, url, postgresql://ada:Zq8xK%@h/shop, has a special character",
+    "nats, url, nats://ada:Zq8xK/Kp7e@h, has a special character",
+    "crate, url, http://ada:Zq8xK@h:42oo, invalid port",
+    "mongodb, uri, mongodb://ada@h, no password",
+    "mongodb, uri, mongodb://ada:Zq8xK@h:270170, port is not a number",
+  })
+  void namesTheMistakeWithoutThePassword(String type, String key, String address, String mistake)
+      throws IOException {
+    String file =
+        "pipelines: [{name: a, source: {uri: 'mongodb://h/shop'}, sink: {type: %s, %s: '%s'}}]"
+            .formatted(type, key, address);
+    assertThat(read(file, Map.of()).toString()).contains(mistake).doesNotContain(WORDS);
+  }
+
+  @ParameterizedTest
   @ValueSource(
       strings = {
         "h:5432/shop?user=ada@example.org&password=a@b/c",
