@@ -61,9 +61,13 @@ public final class Checks {
    * What is known of one pipeline's source.
    *
    * @param documents one of each collection that a snapshot would read
+   * @param ofTarget the error of a target that stores the position, if reading it failed
    */
   public record SourceCheck(
-      List<Finding> findings, Optional<Stored> stored, List<Change.Read> documents) {}
+      List<Finding> findings,
+      Optional<Stored> stored,
+      List<Change.Read> documents,
+      Optional<Finding> ofTarget) {}
 
   /** The port, unless the process that has it is the one that this configuration started. */
   public Finding http() {
@@ -110,12 +114,14 @@ public final class Checks {
     Preflight preflight = new Preflight(wiring.sourceOptions(pipeline), checkpoint);
     List<Finding> findings = new ArrayList<>(preflight.run(pipeline.target().namedCollections()));
     if (findings.stream().anyMatch(finding -> finding.level() == Level.FAULT)) {
-      return new SourceCheck(findings, Optional.empty(), List.of());
+      return new SourceCheck(findings, Optional.empty(), List.of(), Optional.empty());
     }
     Optional<Stored> stored = Optional.empty();
     List<Change.Read> documents = new ArrayList<>();
+    boolean hasReadStore = false;
     try (CheckpointStore store = wiring.store(pipeline)) {
       stored = store.read();
+      hasReadStore = true;
       findings.add(position(pipeline, preflight, stored.flatMap(Stored::checkpoint)));
       store.rehearse();
       if (pipeline.checkpoint() instanceof CheckpointConfig.File file) {
@@ -127,9 +133,13 @@ public final class Checks {
         read(pipeline, stored, documents, findings);
       }
     } catch (MillraceException e) {
+      if (!hasReadStore && pipeline.checkpoint() instanceof CheckpointConfig.InSink) {
+        return new SourceCheck(
+            findings, stored, documents, Optional.of(Finding.fault(e.failure())));
+      }
       findings.add(Finding.fault(e.failure()));
     }
-    return new SourceCheck(findings, stored, documents);
+    return new SourceCheck(findings, stored, documents, Optional.empty());
   }
 
   private static Finding position(
@@ -196,6 +206,12 @@ public final class Checks {
       // A plugin's, perhaps: the other pipelines are checked all the same.
       findings.add(Finding.fault(Failure.fault(e).failure()));
     }
+    source
+        .ofTarget()
+        .filter(error ->
+            findings.stream()
+                .noneMatch(it -> it.level() == Level.FAULT && it.code().equals(error.code())))
+        .ifPresent(findings::add);
     if (findings.stream().noneMatch(finding -> finding.level() == Level.FAULT)) {
       try {
         target.existingRows(pipeline.name()).ifPresent(findings::add);
