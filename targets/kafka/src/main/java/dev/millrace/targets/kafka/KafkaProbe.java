@@ -3,6 +3,7 @@ package dev.millrace.targets.kafka;
 import dev.millrace.internal.net.ConnectionProblem;
 import dev.millrace.model.Probe;
 import dev.millrace.settings.Secret;
+import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.EOFException;
@@ -64,7 +65,8 @@ final class KafkaProbe implements Probe {
         return;
       }
       socket.setSoTimeout(TIMEOUT_MILLIS);
-      DataOutputStream out = new DataOutputStream(socket.getOutputStream());
+      DataOutputStream out =
+          new DataOutputStream(new BufferedOutputStream(socket.getOutputStream()));
       // Length, request and its version, a number for the answer, and no client's name.
       out.writeInt(10);
       out.writeShort(API_VERSIONS);

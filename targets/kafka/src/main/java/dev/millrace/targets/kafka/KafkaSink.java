@@ -86,7 +86,7 @@ final class KafkaSink implements DeadLetterSink, SuspendingSink {
     }
   }
 
-  /** Connects in the background: {@link #fence} waits for it. */
+  /** Tries the address, then connects in the background: {@link #fence} waits for it. */
   KafkaSink(KafkaTarget config, String pipeline) {
     this.config = config;
     this.clients = new Clients(config, "millrace-" + pipeline);
