@@ -50,8 +50,8 @@ public final class PostgresCodes implements CodeSection {
         new Code(
             "MR-POSTGRES-LOGIN",
             Reaction.STOPS_AT_FIRST_START,
-            "PostgreSQL rejects the user or the password.",
-            "Correct them in `sink.url`, then run `millrace restart`. While a password is changed,"
+            "PostgreSQL rejects the user or the password, or requires a password and gets none.",
+            "Correct the login in `sink.url`, then run `millrace restart`. While a password is changed,"
                 + " wait."),
         new Code(
             "MR-POSTGRES-DATABASE",
