@@ -1,7 +1,7 @@
 package dev.millrace.lab;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -10,7 +10,11 @@ import io.nats.client.NKey;
 import io.nats.client.Nats;
 import io.nats.client.Options;
 import io.nats.client.api.StreamConfiguration;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -66,13 +70,19 @@ class NatsServerTest {
         try (Connection connection = NatsClients.connect(server.url())) {
           assertThat(connection.getStatus()).isEqualTo(Connection.Status.CONNECTED);
         }
-        Options plain =
-            NatsClients.options()
-                .server("nats://127.0.0.1:" + server.port())
-                .maxReconnects(0)
-                .build();
-        assertThatThrownBy(() -> Nats.connect(plain)).hasMessageContaining("Auth");
+        assertThat(replyWithoutLogin(server)).isEqualTo("-ERR 'Authorization Violation'");
       }
+    }
+  }
+
+  /** The client library would report a rejection only after its whole timeout. */
+  private static String replyWithoutLogin(NatsServer server) throws IOException {
+    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), server.port());
+        BufferedReader replies =
+            new BufferedReader(new InputStreamReader(socket.getInputStream(), US_ASCII))) {
+      assertThat(replies.readLine()).startsWith("INFO ");
+      socket.getOutputStream().write("CONNECT {}\r\nPING\r\n".getBytes(US_ASCII));
+      return replies.readLine();
     }
   }
 

@@ -7,7 +7,6 @@ import io.nats.client.AuthenticationException;
 import io.nats.client.Connection;
 import io.nats.client.ErrorListener;
 import io.nats.client.Message;
-import io.nats.client.Nats;
 import io.nats.client.Options;
 import io.nats.client.Subscription;
 import io.nats.client.impl.Headers;
@@ -64,13 +63,14 @@ final class NatsSession implements AutoCloseable {
    *     does not let us in
    */
   static NatsSession open(NatsTarget config, String name) {
-    Troubles troubles = new Troubles();
+    ConnectAttempt attempt = new ConnectAttempt();
+    Troubles troubles = new Troubles(attempt);
     LinkTraffic traffic = new LinkTraffic(System::nanoTime);
     Options options = NatsOptions.of(config, name, troubles, traffic);
     String where = NatsOptions.where(config);
     Connection connection;
     try {
-      connection = Nats.connect(options);
+      connection = attempt.connect(options);
     } catch (AuthenticationException e) {
       throw Failure.fatal(
           "MR-NATS-CREDENTIALS",
@@ -434,6 +434,7 @@ final class NatsSession implements AutoCloseable {
     private static final TlsProblem.Names TLS_SETTINGS =
         new TlsProblem.Names("`sink.tls.ca`", "`sink.tls.certificate`");
 
+    private final ConnectAttempt attempt;
     private volatile String last = "";
     private volatile @Nullable Exception exception;
 
@@ -445,6 +446,10 @@ final class NatsSession implements AutoCloseable {
           : NatsErrors.ofConnecting(e).map(why -> ": " + why).orElse(last);
     }
 
+    Troubles(ConnectAttempt attempt) {
+      this.attempt = attempt;
+    }
+
     String last() {
       return last;
     }
@@ -452,6 +457,7 @@ final class NatsSession implements AutoCloseable {
     @Override
     public void errorOccurred(Connection connection, String error) {
       last = " (" + NatsOptions.redact(error) + ")";
+      attempt.serverReported(error);
     }
 
     @Override

@@ -13,7 +13,10 @@ import dev.millrace.model.Failure;
 import dev.millrace.model.Finding;
 import dev.millrace.model.Term;
 import dev.millrace.settings.Secret;
+import io.nats.client.Connection;
+import io.nats.client.ErrorListener;
 import io.nats.client.NKey;
+import io.nats.client.Options;
 import io.nats.client.api.StreamConfiguration;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -108,6 +111,32 @@ class JetStreamLoginTest {
           config(bare(server), new NatsLogin.Token(new Secret("wr0ng"))),
           Failure.Fatal.class,
           "MR-NATS-CREDENTIALS");
+    }
+  }
+
+  /** With this timeout, a wait for the server that rejects would outlast the test. */
+  @Test
+  @SuppressWarnings("try") // Connection.close declares InterruptedException
+  void triesTheNextServerAsSoonAsOneRejectsTheLogin() throws Exception {
+    try (NatsServer rejecting = NatsServer.builder().token("t0ken").start()) {
+      ConnectAttempt attempt = new ConnectAttempt();
+      Options options =
+          Options.builder()
+              .servers(new String[] {bare(rejecting), Lab.nats().url()})
+              .noRandomize()
+              .connectionTimeout(Duration.ofDays(1))
+              .errorListener(
+                  new ErrorListener() {
+                    @Override
+                    public void errorOccurred(Connection connection, String error) {
+                      attempt.serverReported(error);
+                    }
+                  })
+              .build();
+      try (Connection connection = attempt.connect(options)) {
+        assertThat(connection.getServerInfo().getPort()).isEqualTo(Lab.nats().port());
+        assertThat(Thread.currentThread().isInterrupted()).isFalse();
+      }
     }
   }
 

@@ -1,0 +1,48 @@
+package dev.millrace.targets.nats;
+
+import io.nats.client.Connection;
+import io.nats.client.Nats;
+import io.nats.client.Options;
+import java.io.IOException;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Connects once, and stops waiting for a server that has rejected the login. The library (2.26)
+ * would wait out its timeout for the answer to its first ping. An interrupt ends that wait, and the
+ * library goes on to the next server; closing the connection would leave the others untried.
+ */
+final class ConnectAttempt {
+  private @Nullable Thread waiting;
+  private boolean wasRejected;
+
+  /** The error listener of the options must call {@link #serverReported}. */
+  Connection connect(Options options) throws IOException, InterruptedException {
+    begin();
+    try {
+      return Nats.connect(options);
+    } finally {
+      end();
+    }
+  }
+
+  /** A thread of the library calls it. */
+  synchronized void serverReported(String error) {
+    if (waiting != null && error.toLowerCase(Locale.ROOT).contains("authorization violation")) {
+      wasRejected = true;
+      waiting.interrupt();
+    }
+  }
+
+  private synchronized void begin() {
+    waiting = Thread.currentThread();
+  }
+
+  private synchronized void end() {
+    waiting = null;
+    if (wasRejected) {
+      // The interrupt is for the library, not for the caller.
+      Thread.interrupted();
+    }
+  }
+}
