@@ -69,6 +69,31 @@
     <test.jvm.args>"-XX:VMOptionsFile=${quick.jvm}"</test.jvm.args>
     <!-- The same everywhere, and with this module's short classes last: no fork waits long for the other. -->
     <test.order>reversealphabetical</test.order>
+    <!-- Surefire runs the first tier. Failsafe runs the tests with @SystemTest, in the profiles system and full. -->
+    <surefire.version>3.6.1</surefire.version>
+    <first.tier.skip>false</first.tier.skip>
+    <first.tier.excludes>system</first.tier.excludes>
+    <!-- The rest applies to both. Logs go to target/*-reports/*-output.txt. -->
+    <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
+    <test.long.runs/>
+    <!-- With two cores the JDK's common pool has one thread: a task that waits would hold up all others for ever. -->
+    <argLine>
+      -Xmx${test.heap} ${test.jvm.args} -Djava.util.concurrent.ForkJoinPool.common.parallelism=16
+      -Dservers=${servers} -Dservers.small=true -Dtest.in.memory=${test.in.memory} ${test.long.runs}
+    </argLine>
+    <!-- A test that waits for ever fails by name, with the stacks of all threads. -->
+    <test.junit.parameters>
+      junit.jupiter.execution.timeout.default = 10 m
+      junit.jupiter.execution.timeout.thread.mode.default = SEPARATE_THREAD
+      junit.jupiter.execution.timeout.threaddump.enabled = true
+      junit.jupiter.execution.timeout.mode = disabled_on_debug
+      junit.jupiter.extensions.autodetection.enabled = true
+      junit.jupiter.tempdir.factory.default = ${test.temp.dirs}
+    </test.junit.parameters>
+    <!-- For what no timeout of JUnit reaches, such as a static initializer. -->
+    <test.fork.seconds>3600</test.fork.seconds>
+    <!-- Otherwise Python compiles the Singer programs at each start. -->
+    <test.hidden.variables>PYTHONDONTWRITEBYTECODE</test.hidden.variables>
   </properties>
 
   <dependencyManagement>
@@ -288,6 +313,35 @@
           <artifactId>maven-shade-plugin</artifactId>
           <version>3.6.0</version>
         </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-failsafe-plugin</artifactId>
+          <version>${surefire.version}</version>
+          <configuration>
+            <!-- The tag selects, not the name: one class can have tests of both tiers. -->
+            <groups>system</groups>
+            <includes>
+              <include>**/*Test.java</include>
+            </includes>
+            <classesDirectory>${project.build.outputDirectory}</classesDirectory>
+            <forkCount>${test.forks}</forkCount>
+            <runOrder>${test.order}</runOrder>
+            <forkedProcessTimeoutInSeconds>${test.fork.seconds}</forkedProcessTimeoutInSeconds>
+            <excludedEnvironmentVariables>${test.hidden.variables}</excludedEnvironmentVariables>
+            <properties>
+              <configurationParameters>${test.junit.parameters}</configurationParameters>
+            </properties>
+          </configuration>
+          <executions>
+            <execution>
+              <id>system-tests</id>
+              <goals>
+                <goal>integration-test</goal>
+                <goal>verify</goal>
+              </goals>
+            </execution>
+          </executions>
+        </plugin>
       </plugins>
     </pluginManagement>
     <plugins>
@@ -408,33 +462,17 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>${surefire.version}</version>
         <configuration>
+          <skip>${first.tier.skip}</skip>
+          <excludedGroups>${first.tier.excludes}</excludedGroups>
           <forkCount>${test.forks}</forkCount>
           <runOrder>${test.order}</runOrder>
-          <!-- With two cores the JDK's common pool has one thread: a task that waits would hold up all others for ever. -->
-          <argLine>-Xmx${test.heap} ${test.jvm.args} -Djava.util.concurrent.ForkJoinPool.common.parallelism=16</argLine>
-          <trimStackTrace>false</trimStackTrace>
-          <!-- A test that waits for ever fails by name, with the stacks of all threads; the slowest takes a minute. -->
+          <forkedProcessTimeoutInSeconds>${test.fork.seconds}</forkedProcessTimeoutInSeconds>
+          <excludedEnvironmentVariables>${test.hidden.variables}</excludedEnvironmentVariables>
           <properties>
-            <configurationParameters>
-              junit.jupiter.execution.timeout.default = 10 m
-              junit.jupiter.execution.timeout.thread.mode.default = SEPARATE_THREAD
-              junit.jupiter.execution.timeout.threaddump.enabled = true
-              junit.jupiter.execution.timeout.mode = disabled_on_debug
-              junit.jupiter.extensions.autodetection.enabled = true
-              junit.jupiter.tempdir.factory.default = ${test.temp.dirs}
-            </configurationParameters>
+            <configurationParameters>${test.junit.parameters}</configurationParameters>
           </properties>
-          <!-- For what no timeout of JUnit reaches, such as a static initializer. -->
-          <forkedProcessTimeoutInSeconds>3600</forkedProcessTimeoutInSeconds>
-          <systemPropertyVariables>
-            <servers>${servers}</servers>
-            <servers.small>true</servers.small>
-            <test.in.memory>${test.in.memory}</test.in.memory>
-          </systemPropertyVariables>
-          <!-- Otherwise Python compiles the Singer programs at each start. -->
-          <excludedEnvironmentVariables>PYTHONDONTWRITEBYTECODE</excludedEnvironmentVariables>
         </configuration>
       </plugin>
       <plugin>
@@ -465,38 +503,81 @@
   </build>
 
   <profiles>
-    <!-- Long and repeated runs. core adds the other versions of MongoDB. -->
+    <!-- The system tests alone. With -Dfirst.tier.skip=false, both tiers. -->
     <profile>
-      <id>full</id>
+      <id>system</id>
+      <properties>
+        <first.tier.skip>true</first.tier.skip>
+      </properties>
       <build>
         <plugins>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <configuration>
-              <forkedProcessTimeoutInSeconds>7200</forkedProcessTimeoutInSeconds>
-              <systemPropertyVariables>
-                <full>true</full>
-                <change.over>true</change.over>
-                <workers.minutes>2</workers.minutes>
-                <sim.minutes>1</sim.minutes>
-              </systemPropertyVariables>
-            </configuration>
+            <artifactId>maven-failsafe-plugin</artifactId>
           </plugin>
         </plugins>
       </build>
     </profile>
-    <!-- The launcher builds so; it only needs the program. -->
+    <!-- Both tiers, with long and repeated runs. core adds the other versions of MongoDB. -->
+    <profile>
+      <id>full</id>
+      <properties>
+        <first.tier.skip>false</first.tier.skip>
+        <test.long.runs>-Dfull=true -Dchange.over=true -Dworkers.minutes=2 -Dsim.minutes=1</test.long.runs>
+        <test.fork.seconds>7200</test.fork.seconds>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-failsafe-plugin</artifactId>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- -Dtest=NAME runs those tests whatever their tier, and no others, and shows what they print. -->
+    <profile>
+      <id>named-tests</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <first.tier.skip>false</first.tier.skip>
+        <first.tier.excludes/>
+        <skipITs>true</skipITs>
+        <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
+      </properties>
+    </profile>
+    <!-- The launcher compiles no test. Maven still resolves the jars of tests, so they must exist, even if empty. -->
     <profile>
       <id>without-tests</id>
       <activation>
         <property>
-          <name>skipTests</name>
+          <name>maven.test.skip</name>
+          <value>true</value>
         </property>
       </activation>
       <properties>
-        <unchecked.tests>.*</unchecked.tests>
+        <first.tier.skip>true</first.tier.skip>
       </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-jar-plugin</artifactId>
+            <executions>
+              <execution>
+                <configuration>
+                  <skip>false</skip>
+                  <skipIfEmpty>false</skipIfEmpty>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <!-- google-java-format needs Maven itself on 21 or newer; ./format and .ci/run see to that. -->
     <profile>

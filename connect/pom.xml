@@ -13,7 +13,8 @@
   <description>Runs inside the workers of Kafka Connect, which bring Kafka's own classes.</description>
 
   <properties>
-    <skipTests>false</skipTests>
+    <maven.test.skip>false</maven.test.skip>
+    <skipTests>${maven.test.skip}</skipTests>
   </properties>
 
   <dependencies>

@@ -264,7 +264,7 @@
   </build>
 
   <profiles>
-    <!-- Repeats the tests with @NeedsServers on the other versions of MongoDB. -->
+    <!-- Repeats the tests with @NeedsServers, of both tiers, on the other versions of MongoDB. -->
     <profile>
       <id>full</id>
       <build>
@@ -280,6 +280,7 @@
                 </goals>
                 <configuration>
                   <groups>servers</groups>
+                  <excludedGroups combine.self="override"/>
                   <reportNameSuffix>mongodb-6.0</reportNameSuffix>
                   <systemPropertyVariables>
                     <mongod.version>6.0</mongod.version>
@@ -293,6 +294,7 @@
                 </goals>
                 <configuration>
                   <groups>servers</groups>
+                  <excludedGroups combine.self="override"/>
                   <reportNameSuffix>mongodb-7.0</reportNameSuffix>
                   <systemPropertyVariables>
                     <mongod.version>7.0</mongod.version>
@@ -306,6 +308,7 @@
                 </goals>
                 <configuration>
                   <groups>servers</groups>
+                  <excludedGroups combine.self="override"/>
                   <reportNameSuffix>mongodb-8.3</reportNameSuffix>
                   <systemPropertyVariables>
                     <mongod.version>8.3</mongod.version>

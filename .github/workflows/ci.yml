@@ -12,7 +12,58 @@ permissions:
   contents: read
 
 jobs:
-  verify:
+  tiers:
+    name: ${{ matrix.tier }}
+    if: github.event_name == 'push' || github.event_name == 'pull_request'
+    strategy:
+      fail-fast: false
+      matrix:
+        tier: [verify, system]
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: "25"
+          cache: maven
+      - run: bash .ci/run ${{ matrix.tier }}
+      - uses: actions/upload-artifact@v4
+        if: failure()
+        with:
+          name: test-reports-${{ matrix.tier }}
+          path: "**/target/*-reports"
+
+  cratedb:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    env:
+      CRATEDB_URL: http://127.0.0.1:4200
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: "25"
+          cache: maven
+      # A single node skips the checks of the host's limits. The runner's disk may be fuller than CrateDB allows.
+      - name: Start CrateDB
+        run: |
+          docker run --detach --name cratedb --publish 127.0.0.1:4200:4200 --env CRATE_HEAP_SIZE=2g crate/crate:6.4.3 \
+            -Cdiscovery.type=single-node -Ccluster.routing.allocation.disk.threshold_enabled=false
+          curl --fail --silent --retry 60 --retry-delay 2 --retry-all-errors "$CRATEDB_URL"
+      - run: ./try crate
+      - run: docker logs cratedb
+        if: failure()
+      - uses: actions/upload-artifact@v4
+        if: failure()
+        with:
+          name: test-reports-cratedb
+          path: "**/target/*-reports"
+
+  full:
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
     runs-on: ubuntu-24.04
     timeout-minutes: 180
     steps:
@@ -22,14 +73,9 @@ jobs:
           distribution: temurin
           java-version: "25"
           cache: maven
-      - name: Test
-        if: github.event_name == 'push' || github.event_name == 'pull_request'
-        run: bash .ci/run
-      - name: Test everything
-        if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
-        run: bash .ci/run -Pfull
+      - run: bash .ci/run -Pfull
       - uses: actions/upload-artifact@v4
         if: failure()
         with:
-          name: test-reports
-          path: "**/target/surefire-reports"
+          name: test-reports-full
+          path: "**/target/*-reports"

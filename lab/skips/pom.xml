@@ -19,6 +19,10 @@
     <!-- The usual one is among the tests of core. -->
     <test.temp.dirs>org.junit.jupiter.api.io.TempDirFactory$Standard</test.temp.dirs>
     <test.forks>1</test.forks>
+    <!-- The report ends either tier, on the console. -->
+    <first.tier.skip>${maven.test.skip}</first.tier.skip>
+    <maven.test.skip>false</maven.test.skip>
+    <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
   </properties>
 
   <!-- They make this module the last one, also in a parallel build. -->

@@ -14,7 +14,7 @@ import org.w3c.dom.NodeList;
 import org.xml.sax.SAXException;
 
 /**
- * A test that did not run, as Surefire reports it.
+ * A test that did not run, as Surefire or Failsafe reports it.
  *
  * @param testClass without its package
  */
@@ -35,7 +35,7 @@ record Skip(String testClass, String reason) {
   }
 
   private static boolean isReport(Path file) {
-    return file.toString().matches(".*/surefire-reports/TEST-[^/]*\\.xml");
+    return file.toString().matches(".*/(surefire|failsafe)-reports/TEST-[^/]*\\.xml");
   }
 
   private static Stream<Skip> inReport(Path report) {

@@ -10,6 +10,8 @@ import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SkippedTestsTest {
   @Test
@@ -27,11 +29,12 @@ class SkippedTestsTest {
         .isEmpty();
   }
 
-  @Test
-  void findsUnexpectedSkipsInTheReportsOfThisBuild(@TempDir Path root) throws IOException {
+  @ParameterizedTest
+  @ValueSource(strings = {"surefire-reports", "failsafe-reports"})
+  void findsUnexpectedSkipsInTheReportsOfThisBuild(String reports, @TempDir Path root)
+      throws IOException {
     Path file =
-        Files.createDirectories(root.resolve("targets/a/target/surefire-reports"))
-            .resolve("TEST-a.xml");
+        Files.createDirectories(root.resolve("targets/a/target/" + reports)).resolve("TEST-a.xml");
     Files.writeString(
         file,
         """

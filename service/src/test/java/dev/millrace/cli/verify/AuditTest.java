@@ -16,7 +16,9 @@ import dev.millrace.config.ConfigResult;
 import dev.millrace.lab.CollectionWorkload;
 import dev.millrace.lab.Lab;
 import dev.millrace.lab.Ports;
+import dev.millrace.targets.crate.NeedsCrate;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.SystemTest;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -40,13 +42,13 @@ import org.bson.Document;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** The audit of a running pipeline, as its user sees it. */
 @NeedsServers
+@SystemTest
 class AuditTest {
   private static final String CRATEDB = "CRATEDB_URL";
   private static final String TOKEN = "hunter2";
@@ -234,10 +236,7 @@ class AuditTest {
   }
 
   @Test
-  @EnabledIfEnvironmentVariable(
-      named = CRATEDB,
-      matches = ".+",
-      disabledReason = "needs a CrateDB: CRATEDB_URL=http://localhost:4200")
+  @NeedsCrate
   void repairsCrateDbAndDoesNotReplicateItsOwnProgress() throws Exception {
     // A CrateDB outlives the test, and may have tables of one that was killed.
     String schema = "audit_" + UUID.randomUUID().toString().replace("-", "");

@@ -16,6 +16,7 @@ import dev.millrace.config.ConfigResult;
 import dev.millrace.lab.CollectionWorkload;
 import dev.millrace.lab.Lab;
 import dev.millrace.lab.Ports;
+import dev.millrace.targets.crate.NeedsCrate;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.Repeats;
 import java.io.IOException;
@@ -66,7 +67,6 @@ import org.bson.types.ObjectId;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -163,10 +163,7 @@ class VerifyCommandTest {
   }
 
   @Test
-  @EnabledIfEnvironmentVariable(
-      named = CRATEDB,
-      matches = ".+",
-      disabledReason = "needs a CrateDB: CRATEDB_URL=http://localhost:4200")
+  @NeedsCrate
   void reportsOnlyManualChangesInCrateDbUnderLoad() throws Exception {
     try {
       reportsOnlyManualChangesUnderLoad(Target.CRATE);
