@@ -12,6 +12,7 @@ import dev.millrace.connect.mongokafka.MongoKafkaSourceConnector;
 import dev.millrace.lab.Lab;
 import dev.millrace.lab.MongoServers;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.SystemTest;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -29,6 +30,7 @@ import org.slf4j.LoggerFactory;
 
 /** A connector needs no access beyond its database, and shows no password or private value. */
 @NeedsServers
+@SystemTest
 class AccessTest {
   private static final String SECRET = "qzxw";
   private static MongoServers mongo;

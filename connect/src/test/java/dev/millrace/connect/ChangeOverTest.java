@@ -7,6 +7,7 @@ import com.mongodb.client.MongoCollection;
 import dev.millrace.lab.ConnectServer;
 import dev.millrace.lab.Lab;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.SystemTest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -40,6 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @NeedsServers
 @EnabledIfSystemProperty(named = "change.over", matches = "true")
+@SystemTest
 class ChangeOverTest {
   private static final String MONGO_KAFKA = "com.mongodb.kafka.connect.MongoSourceConnector";
   private static final String DEBEZIUM = "io.debezium.connector.mongodb.MongoDbConnector";

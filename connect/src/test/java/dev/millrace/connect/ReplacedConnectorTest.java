@@ -14,6 +14,7 @@ import dev.millrace.lab.Lab;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.Patience;
+import dev.millrace.testing.SystemTest;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** With a real worker and the other connectors: {@link ChangeOverTest}. */
 @NeedsServers
+@SystemTest
 class ReplacedConnectorTest {
   private final String database = Lab.freshName("replaced");
   private final MongoCollection<Document> items =

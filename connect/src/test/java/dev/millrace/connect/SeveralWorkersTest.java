@@ -10,6 +10,7 @@ import com.mongodb.client.model.WriteModel;
 import dev.millrace.lab.ConnectServer;
 import dev.millrace.lab.Lab;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.SystemTest;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @NeedsServers
 @EnabledIfSystemProperty(named = "workers.minutes", matches = "[0-9]+")
+@SystemTest
 class SeveralWorkersTest {
   private static final int COLLECTIONS = 100;
   private static final int DOCUMENTS = 1_000;

@@ -10,6 +10,7 @@ import com.mongodb.client.model.WriteModel;
 import dev.millrace.lab.ConnectServer;
 import dev.millrace.lab.Lab;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.SystemTest;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A real worker is killed while it takes the snapshot, and again while it streams. */
 @NeedsServers
+@SystemTest
 class WorkerKilledTest {
   private static final int DOCUMENTS = 20_000;
   private static final int CHANGED = 50;

@@ -10,6 +10,7 @@ import com.mongodb.client.model.Updates;
 import com.sun.management.ThreadMXBean;
 import dev.millrace.lab.MongoServers;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.SystemTest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.Test;
  * The limits are a third above the figures of today; {@code ./bench/run stream} measures the speed.
  */
 @NeedsServers
+@SystemTest
 class CostPerChangeTest {
   private static final int DOCUMENTS = 20_000;
   private static final int BYTES = 1_000;

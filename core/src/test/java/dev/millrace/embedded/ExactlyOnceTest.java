@@ -12,6 +12,7 @@ import dev.millrace.lab.QuickJvm;
 import dev.millrace.model.Namespace;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.Repeats;
+import dev.millrace.testing.SystemTest;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -161,6 +162,7 @@ class ExactlyOnceTest {
   }
 
   @Test
+  @SystemTest
   void everyChangeTakesEffectOnceOverManyDeaths() throws Exception {
     Random random = new Random(20_261_220);
     fill();

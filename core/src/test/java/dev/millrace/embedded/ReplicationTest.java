@@ -18,6 +18,7 @@ import dev.millrace.lab.MongoServers;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.SystemTest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -217,6 +218,7 @@ class ReplicationTest {
   }
 
   @Test
+  @SystemTest
   void takesANewSnapshotWhenTheOplogDoesNotReachBack() {
     try (MongoServers servers =
         MongoServers.builder().oplogMegabytes(1).arguments("--syncdelay", "1").start()) {

@@ -29,6 +29,7 @@ import dev.millrace.targets.kafka.CommittedRecords;
 import dev.millrace.testing.Authority;
 import dev.millrace.testing.Authority.Issued;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.SystemTest;
 import dev.millrace.testing.TlsMongo;
 import dev.millrace.testing.TlsPostgres;
 import io.nats.client.Connection;
@@ -62,6 +63,7 @@ import org.junit.jupiter.api.io.TempDir;
  * the libraries as separate jars, and a whole JDK. {@code package/test} runs these on the archive.
  */
 @NeedsServers
+@SystemTest
 class ShippedProgramTest {
   private final String database = Lab.freshName("shipped");
   private final MongoCollection<Document> orders =

@@ -16,6 +16,7 @@ import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.Document;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -50,6 +51,7 @@ class MongoServersTest {
   }
 
   @Test
+  @Tag("system")
   void threeNodesElectAnotherPrimaryWhenTheirsIsKilled() {
     try (MongoServers servers = MongoServers.builder().nodes(3).start()) {
       MongoCollection<Document> collection =
@@ -98,6 +100,7 @@ class MongoServersTest {
 
   /** The fail point keeps the server in the moment between its election and its first snapshot. */
   @Test
+  @Tag("system")
   void aRestartedNodeIsNotPrimaryUntilItAcceptsTheClientsOfItsLastStart(@TempDir Path folder)
       throws IOException {
     Path settings = Files.writeString(folder.resolve("mongod.yaml"), "setParameter: {}");

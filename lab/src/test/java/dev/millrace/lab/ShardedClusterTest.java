@@ -11,8 +11,10 @@ import com.mongodb.client.MongoCollection;
 import java.nio.file.Path;
 import org.bson.Document;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("system")
 class ShardedClusterTest {
   private static final int UNAUTHORIZED = 13;
 

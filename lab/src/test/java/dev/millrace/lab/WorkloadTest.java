@@ -22,6 +22,7 @@ import org.bson.Document;
 import org.bson.RawBsonDocument;
 import org.bson.codecs.BsonDocumentCodec;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class WorkloadTest {
@@ -151,6 +152,7 @@ class WorkloadTest {
   }
 
   @Test
+  @Tag("system")
   void continuesAfterAFailover() throws Exception {
     try (MongoServers servers = MongoServers.builder().nodes(3).start()) {
       Workload workload =

@@ -8,6 +8,7 @@ import dev.millrace.model.CollectionCopy;
 import dev.millrace.testing.Gate;
 import dev.millrace.testing.Hooks.Point;
 import dev.millrace.testing.Moment;
+import dev.millrace.testing.SystemTest;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** What dies, breaks, or comes too late in mid-copy, on real servers. */
+@SystemTest
 class CrashInterleavingsTest extends Scenario {
   @ParameterizedTest(name = "{0}")
   @EnumSource

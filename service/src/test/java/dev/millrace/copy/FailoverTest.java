@@ -12,6 +12,7 @@ import dev.millrace.testing.Gate;
 import dev.millrace.testing.Hooks.Point;
 import dev.millrace.testing.Moment;
 import dev.millrace.testing.Repeats;
+import dev.millrace.testing.SystemTest;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.Test;
  * Copies from a replica set of three nodes that lose their primary on the way. {@code
  * -Dcopy.failovers} says how often each test has it, once by default.
  */
+@SystemTest
 class FailoverTest extends Scenario {
   private static final int FAILOVERS = Integer.getInteger("copy.failovers", 1);
   private static @Nullable MongoServers servers;

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.millrace.engine.PipelineState;
 import dev.millrace.lab.PostgresServer;
 import dev.millrace.lab.SmallDisk;
+import dev.millrace.testing.SystemTest;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -18,6 +19,7 @@ import org.bson.BsonDocument;
 import org.junit.jupiter.api.Test;
 
 /** A database whose disk is full: the pipeline tries until there is room, and loses nothing. */
+@SystemTest
 class FullDiskTest extends Scenario {
   private static final int SMALL_MIB = 8;
   private static final int LARGE_MIB = 128;

@@ -12,6 +12,7 @@ import dev.millrace.source.CopySource.Outcome;
 import dev.millrace.testing.Gate;
 import dev.millrace.testing.Hooks.Point;
 import dev.millrace.testing.Moment;
+import dev.millrace.testing.SystemTest;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
 
 /** What the server forgets: changes that are not in its oplog any more, and how things were. */
+@SystemTest
 class HistoryTest extends Scenario {
   private static final int DELETED = Integer.getInteger("copy.deleted", 1_000);
   private static @Nullable MongoServers servers;

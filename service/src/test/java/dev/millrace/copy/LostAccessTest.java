@@ -6,6 +6,7 @@ import dev.millrace.engine.PipelineState;
 import dev.millrace.lab.Lab;
 import dev.millrace.lab.NatsServer;
 import dev.millrace.lab.TcpProxy;
+import dev.millrace.testing.SystemTest;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -19,6 +20,7 @@ import org.bson.BsonDocument;
 import org.junit.jupiter.api.Test;
 
 /** Passwords and rights that change while a pipeline runs: it stops at its first start only. */
+@SystemTest
 class LostAccessTest extends Scenario {
   private static void awaitRefusal(Pipe pipe, String code) {
     pipe.until(

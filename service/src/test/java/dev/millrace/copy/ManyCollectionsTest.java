@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.millrace.lab.Workload;
 import dev.millrace.model.Change;
 import dev.millrace.testing.Repeats;
+import dev.millrace.testing.SystemTest;
 import org.junit.jupiter.api.DisplayName;
 
 /**
  * Twenty collections and a large one together, written to meanwhile. {@code -Dcopy.large} says how
  * many documents the large one has, 200,000 by default; a fifth of it for JetStream.
  */
+@SystemTest
 class ManyCollectionsTest extends Scenario {
   private static final int LARGE = Integer.getInteger("copy.large", Repeats.of(30_000, 200_000));
 

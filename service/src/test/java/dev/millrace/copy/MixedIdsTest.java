@@ -9,6 +9,7 @@ import dev.millrace.testing.Hooks.Point;
 import dev.millrace.testing.Journal;
 import dev.millrace.testing.Moment;
 import dev.millrace.testing.Repeats;
+import dev.millrace.testing.SystemTest;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -44,6 +45,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  *
  * <p>{@code -Dcopy.documents} says how many, 100,000 by default.
  */
+@SystemTest
 class MixedIdsTest extends Scenario {
   private static final int DOCUMENTS = Integer.getInteger("copy.documents", 100_000);
   private static final int KILLS = 5;

@@ -7,11 +7,13 @@ import com.mongodb.client.model.IndexOptions;
 import com.mongodb.client.model.Indexes;
 import dev.millrace.engine.CopyView;
 import dev.millrace.model.Change;
+import dev.millrace.testing.SystemTest;
 import java.util.List;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** What people do to the collections of a MongoDB target. */
+@SystemTest
 class MongoTargetTroublesTest extends Scenario {
   private static final IndexOptions UNIQUE = new IndexOptions().unique(true);
 

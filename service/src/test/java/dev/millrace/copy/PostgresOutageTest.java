@@ -8,6 +8,7 @@ import dev.millrace.model.Change;
 import dev.millrace.testing.Hooks.Point;
 import dev.millrace.testing.Moment;
 import dev.millrace.testing.Patience;
+import dev.millrace.testing.SystemTest;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
@@ -18,6 +19,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /** A PostgreSQL that dies or stands still in mid-delivery, and the pipeline goes on behind that. */
+@SystemTest
 class PostgresOutageTest extends Scenario {
   private PostgresServer server() {
     // It dies with its processes only, and recovers faster.

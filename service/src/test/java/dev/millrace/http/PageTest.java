@@ -22,6 +22,7 @@ import dev.millrace.model.Term;
 import dev.millrace.settings.Secret;
 import dev.millrace.table.DocumentKey;
 import dev.millrace.testing.Patience;
+import dev.millrace.testing.SystemTest;
 import dev.millrace.verify.Difference;
 import dev.millrace.verify.audit.AuditView;
 import dev.millrace.verify.audit.AuditView.Verdict;
@@ -56,6 +57,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** The web page, in a real browser. */
 @EnabledIf("hasBrowser")
+@SystemTest
 class PageTest {
   private static final String TOKEN = "hunter2-hunter2";
   private static final String EVIL = "<script>document.title = 'taken'</script>";

@@ -12,6 +12,7 @@ import com.mongodb.client.model.Updates;
 import com.mongodb.client.model.WriteModel;
 import dev.millrace.lab.Lab;
 import dev.millrace.testing.Patience;
+import dev.millrace.testing.SystemTest;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
@@ -39,6 +40,7 @@ import tools.jackson.databind.JsonNode;
  * One pass of the audit, under writes and with two kills. {@code -Daudit.documents=1000000} gives
  * the full size, with 2,000 writes a second.
  */
+@SystemTest
 class AuditKillTest extends RelayFixture {
   private static final int DOCUMENTS = Integer.getInteger("audit.documents", 10_000);
   private static final int WRITES_PER_SECOND = Math.min(2_000, DOCUMENTS / 50);

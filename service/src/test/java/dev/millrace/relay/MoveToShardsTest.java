@@ -14,6 +14,7 @@ import dev.millrace.lab.Binaries;
 import dev.millrace.lab.MongoServers;
 import dev.millrace.lab.ShardedCluster;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.SystemTest;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Moves that need servers of their own, above all a sharded cluster with MongoDB 8.0. */
 @NeedsServers
 @EnabledIfSystemProperty(named = "full", matches = "true")
+@SystemTest
 class MoveToShardsTest {
   private static ShardedCluster shards;
 

@@ -10,6 +10,7 @@ import dev.millrace.lab.NatsServer;
 import dev.millrace.lab.TcpProxy;
 import dev.millrace.lab.Workload;
 import dev.millrace.testing.Repeats;
+import dev.millrace.testing.SystemTest;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Test;
  * lasts until Millrace has said so and tried again, whatever time that takes.
  */
 @SuppressWarnings("NullAway.Init") // made before all trials
+@SystemTest
 class RelayOutageTest extends RelayFixture {
   private static MongoServers three;
   private static NatsServer ownNats;

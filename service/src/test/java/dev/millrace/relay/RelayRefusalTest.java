@@ -13,6 +13,7 @@ import dev.millrace.lab.NatsServer;
 import dev.millrace.lab.Ports;
 import dev.millrace.lab.SinkImage;
 import dev.millrace.lab.Workload;
+import dev.millrace.testing.SystemTest;
 import io.nats.client.Connection;
 import io.nats.client.JetStreamManagement;
 import io.nats.client.api.DiscardPolicy;
@@ -34,6 +35,7 @@ import org.bson.types.ObjectId;
 import org.junit.jupiter.api.Test;
 
 /** What Millrace is refused, and what it refuses: in words, with nothing skipped. */
+@SystemTest
 class RelayRefusalTest extends RelayFixture {
   private static final String SECRET = "hunter2secret";
 

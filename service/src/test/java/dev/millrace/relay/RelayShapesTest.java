@@ -14,6 +14,7 @@ import dev.millrace.lab.MongoServers;
 import dev.millrace.lab.NatsServer;
 import dev.millrace.lab.Workload;
 import dev.millrace.testing.Repeats;
+import dev.millrace.testing.SystemTest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,6 +29,7 @@ import org.bson.Document;
 import org.junit.jupiter.api.Test;
 
 /** Changes of unusual form and size, into JetStream and SQLite at once. */
+@SystemTest
 class RelayShapesTest extends RelayFixture {
   private Relay relaying() {
     Relay relay = relay("relay", intoStream(), intoTable());

@@ -8,6 +8,7 @@ import com.mongodb.client.model.Filters;
 import dev.millrace.lab.MongoImage;
 import dev.millrace.targets.kafka.CommittedRecords;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.SystemTest;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
@@ -35,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * with what the source has. {@code OffsetsUpgradeTest} does the same for Kafka Connect.
  */
 @NeedsServers
+@SystemTest
 class UpgradeTest {
   @Nested
   class From53cccbb extends UpgradeCases {

@@ -6,6 +6,7 @@ import dev.millrace.copy.Oplog;
 import dev.millrace.lab.Lab;
 import dev.millrace.lab.MongoServers;
 import dev.millrace.tap.TapStream.Method;
+import dev.millrace.testing.SystemTest;
 import java.util.Objects;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** The oplog no longer reaches back to where a state stands. */
+@SystemTest
 class TapHistoryTest extends TapFixture {
   private static @Nullable MongoServers servers;
 

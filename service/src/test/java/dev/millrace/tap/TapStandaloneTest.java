@@ -7,6 +7,7 @@ import dev.millrace.lab.Lab;
 import dev.millrace.lab.MongoServers;
 import dev.millrace.source.Subset;
 import dev.millrace.tap.TapStream.Method;
+import dev.millrace.testing.SystemTest;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** A server that knows nothing of replica sets, and so has neither cluster times nor changes. */
+@SystemTest
 class TapStandaloneTest extends TapFixture {
   private static @Nullable MongoServers servers;
 

@@ -9,6 +9,7 @@ import dev.millrace.lab.EdgeValues;
 import dev.millrace.lab.Lab;
 import dev.millrace.lab.PythonProgram;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.SystemTest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -36,6 +37,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** What the tap writes, piped into targets that other people wrote. */
 @NeedsServers
+@SystemTest
 class TapTargetTest {
   private final String database = Lab.freshName("target");
 

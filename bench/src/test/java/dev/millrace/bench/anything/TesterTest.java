@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -17,6 +18,7 @@ class TesterTest {
   /** On the build's version of MongoDB. For long: {@code ./bench/soak anything --minutes 20}. */
   @ParameterizedTest
   @CsvSource({"1, replica-set, postgres", "2, replica-set, nats", "3, shards, sqlite"})
+  @Tag("system")
   void aShortWalkEndsWithEqualData(long seed, String topology, String sink) {
     assumeFalse(Lab.serversSkipped(), "servers=skip");
     String version = Binaries.version(Binaries.system().mongod()).toString();

@@ -13,6 +13,7 @@ import dev.millrace.model.Namespace;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.mongo.internal.protocol.NameFilter;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.SystemTest;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -34,6 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A server that refuses commands with the code of an Atlas Free or Flex cluster. */
 @NeedsServers
+@SystemTest
 class AtlasLimitsTest {
   private static MongoServers servers;
 

@@ -17,6 +17,7 @@ import dev.millrace.model.Term;
 import dev.millrace.source.Source;
 import dev.millrace.source.mongo.internal.connection.KeepAlive;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.SystemTest;
 import java.util.Optional;
 import org.bson.BsonBinary;
 import org.bson.BsonDocument;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.Test;
 @NeedsServers
 class BrokenSourceTest {
   @Test
+  @SystemTest
   void reportsAPositionThatTheOplogNoLongerHas() {
     try (MongoServers servers =
         MongoServers.builder().oplogMegabytes(1).arguments("--syncdelay", "1").start()) {
@@ -65,6 +67,7 @@ class BrokenSourceTest {
   }
 
   @Test
+  @SystemTest
   void resumesOnTheNewPrimaryWhereTheOldOneDied() {
     try (MongoServers servers = MongoServers.builder().nodes(3).start()) {
       Reading r = new Reading(servers, "shop");
@@ -91,6 +94,7 @@ class BrokenSourceTest {
   }
 
   @Test
+  @SystemTest
   void keepsAnIdleCursorAliveByRefreshingItsSession() {
     // A minute is the shortest life a server grants; the refresh is then due every twelve seconds.
     assertThat(KeepAlive.refreshEvery(java.time.Duration.ofMinutes(1)))

@@ -10,6 +10,7 @@ import dev.millrace.source.Source;
 import dev.millrace.source.mongo.internal.stream.MajorityWatch;
 import dev.millrace.source.mongo.internal.stream.MajorityWatch.Writes;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.SystemTest;
 import java.util.concurrent.TimeUnit;
 import org.bson.BsonTimestamp;
 import org.junit.jupiter.api.Test;
@@ -44,6 +45,7 @@ class MajorityWatchTest {
   /** One of two members votes, so that the primary stays one, but no longer replicates. */
   @Test
   @NeedsServers
+  @SystemTest
   void failsWithTheReasonUntilTheMajorityIsBack() {
     try (MongoServers servers = MongoServers.builder().nodes(2).start()) {
       Reading r = new Reading(servers, "shop");

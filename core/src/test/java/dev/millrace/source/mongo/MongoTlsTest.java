@@ -17,6 +17,7 @@ import dev.millrace.testing.Authority;
 import dev.millrace.testing.Authority.Issued;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.Patience;
+import dev.millrace.testing.SystemTest;
 import dev.millrace.testing.TlsMongo;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @NeedsServers
+@SystemTest
 class MongoTlsTest {
   private static final Authority AUTHORITY = new Authority("ours");
   private static final Authority STRANGER = new Authority("other");

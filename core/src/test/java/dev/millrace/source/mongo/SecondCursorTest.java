@@ -31,6 +31,7 @@ import dev.millrace.source.mongo.internal.stream.CursorSession;
 import dev.millrace.source.mongo.internal.stream.StreamCursors;
 import dev.millrace.source.mongo.internal.stream.StreamCursors.Planner;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.SystemTest;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -53,6 +54,7 @@ import org.junit.jupiter.api.Test;
 
 /** Two cursors give the events of one, wherever the second one begins and whatever it meets. */
 @NeedsServers
+@SystemTest
 class SecondCursorTest {
   private static final int BATCH = 7;
 

@@ -27,6 +27,7 @@ import dev.millrace.source.Subset;
 import dev.millrace.source.Tables;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.Patience;
+import dev.millrace.testing.SystemTest;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -45,6 +46,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Three members, so that writes are committed while the one that Millrace reads from lags. */
 @NeedsServers
+@SystemTest
 class SecondaryReadsTest {
   private static MongoServers servers;
 

@@ -34,6 +34,7 @@ import dev.millrace.source.mongo.Replica.Mode;
 import dev.millrace.source.mongo.internal.protocol.IdQuery;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.Patience;
+import dev.millrace.testing.SystemTest;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
@@ -58,6 +59,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** On a sharded cluster, nothing is removed that the source still has. */
 @NeedsServers
+@SystemTest
 class ShardedSourceTest {
   private static ShardedCluster cluster;
 

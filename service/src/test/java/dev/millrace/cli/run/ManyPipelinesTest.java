@@ -14,6 +14,7 @@ import dev.millrace.lab.Lab;
 import dev.millrace.lab.MongoServers;
 import dev.millrace.lab.PostgresServer;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.SystemTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Pipelines with default limits in one process, whose heap is far too small for all of these. */
+@SystemTest
 class ManyPipelinesTest {
   private static final long MIB = 1 << 20;
   private static final Duration LONG_ENOUGH = Duration.ofMinutes(10);

@@ -7,6 +7,7 @@ import com.sun.management.OperatingSystemMXBean;
 import dev.millrace.cli.common.ExitCode;
 import dev.millrace.cli.common.OutOfMemoryExit;
 import dev.millrace.cli.common.StopDeadline;
+import dev.millrace.testing.SystemTest;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.LoggerFactory;
 
 /** A process that cannot continue ends, and reports why. */
+@SystemTest
 class ProcessEndTest {
   private Installation installed;
 

@@ -13,6 +13,7 @@ import dev.millrace.lab.Lab;
 import dev.millrace.lab.Ports;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.Patience;
+import dev.millrace.testing.SystemTest;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Pipelines of one process are stopped, started, added and removed while the others run on. */
 @NeedsServers
+@SystemTest
 class RestartTest {
 
   private final String database = Lab.freshName("restart");

@@ -10,6 +10,7 @@ import dev.millrace.config.ConfigResult;
 import dev.millrace.lab.MongoServers;
 import dev.millrace.lab.Ports;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.SystemTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @NeedsServers
+@SystemTest
 class SecretRotationTest {
   private static final String FIRST = "hunter2 @:/?#%+";
   private static final String SECOND = "hunter3 ü&=$[]";

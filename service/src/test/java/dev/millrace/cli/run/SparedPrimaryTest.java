@@ -20,6 +20,7 @@ import dev.millrace.lab.MongoServers;
 import dev.millrace.lab.Ports;
 import dev.millrace.lab.ShardedCluster;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.SystemTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What the primary's profiler records while Millrace runs, checks and verifies. */
 @NeedsServers
+@SystemTest
 class SparedPrimaryTest {
   private static final int DOCUMENTS = 1_500;
 

@@ -19,6 +19,7 @@ import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.settings.Secret;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.SystemTest;
 import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -44,6 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Three instances in one process, over a real MongoDB and real connections. */
 @NeedsServers
+@SystemTest
 class RaftLeadershipTest {
   private final MongoServers servers = Lab.mongo();
 

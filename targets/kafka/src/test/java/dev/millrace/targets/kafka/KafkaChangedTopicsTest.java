@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.millrace.model.Change;
 import dev.millrace.model.Generation;
 import dev.millrace.model.Namespace;
+import dev.millrace.testing.SystemTest;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -14,6 +15,7 @@ import org.bson.BsonInt32;
 import org.junit.jupiter.api.Test;
 
 /** An administrator changes the topics of collections and of dead letters. */
+@SystemTest
 class KafkaChangedTopicsTest extends PipelineFixture {
   @Test
   void takesANewSnapshotOfTheCollectionWhoseTopicIsDeleted() throws Exception {

@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.model.Change;
 import dev.millrace.model.Failure;
+import dev.millrace.testing.SystemTest;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.bson.BsonString;
 import org.junit.jupiter.api.Test;
 
 /** Only the documents that are too large become dead letters. */
+@SystemTest
 class KafkaLargeRecordsTest extends PipelineFixture {
   private void assertRejectsOnly(int count, int every, int largeBytes) {
     start();

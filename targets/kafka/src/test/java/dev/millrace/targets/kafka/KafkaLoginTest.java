@@ -27,6 +27,7 @@ import dev.millrace.testing.Changes;
 import dev.millrace.testing.CopyStates;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.Patience;
+import dev.millrace.testing.SystemTest;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -52,6 +53,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster with TLS, logins and permissions. */
 @NeedsServers
+@SystemTest
 class KafkaLoginTest {
   private static final String LOGIN =
       "org.apache.kafka.common.security.plain.PlainLoginModule required username=\"%s\" password=\"%s\"";

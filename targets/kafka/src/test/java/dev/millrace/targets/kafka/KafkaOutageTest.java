@@ -16,6 +16,7 @@ import dev.millrace.sink.Sink;
 import dev.millrace.testing.Changes;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.Repeats;
+import dev.millrace.testing.SystemTest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.Test;
 
 /** The broker dies while it is written to. */
 @NeedsServers
+@SystemTest
 class KafkaOutageTest {
   private static final Namespace ORDERS = new Namespace("shop", "orders");
   private static final Term TERM = new Term(1);

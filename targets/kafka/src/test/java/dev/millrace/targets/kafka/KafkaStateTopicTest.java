@@ -8,12 +8,14 @@ import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Namespace;
 import dev.millrace.testing.CopyStates;
+import dev.millrace.testing.SystemTest;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** An administrator creates, changes and deletes the state topic. */
+@SystemTest
 class KafkaStateTopicTest extends PipelineFixture {
   private final String state = config.stateTopic();
 

@@ -8,6 +8,7 @@ import dev.millrace.lab.Version;
 import dev.millrace.model.Change;
 import dev.millrace.model.CommitPoint;
 import dev.millrace.sink.Delivery;
+import dev.millrace.testing.SystemTest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Atomic batches of which the server leaves out a message and stores later ones. */
+@SystemTest
 class JetStreamGapTest extends FullStorageFixture {
   /** The second one does not fit, and the third is a newer state of its document. */
   private static final List<Change> CHANGES =

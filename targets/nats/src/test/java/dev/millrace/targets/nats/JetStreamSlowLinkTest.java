@@ -7,11 +7,13 @@ import dev.millrace.deadletters.MisfitPolicy;
 import dev.millrace.lab.NatsServer;
 import dev.millrace.lab.TcpProxy;
 import dev.millrace.model.Checkpoint;
+import dev.millrace.testing.SystemTest;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** A link on which one batch, or one message, takes longer than NATS may take for a reply. */
+@SystemTest
 class JetStreamSlowLinkTest extends JetStreamFixture {
   private static final int BYTES_PER_SECOND = 1_000_000;
   private static final Checkpoint START = copying(1);

@@ -19,6 +19,7 @@ import dev.millrace.table.TableOptions;
 import dev.millrace.testing.Changes;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.Patience;
+import dev.millrace.testing.SystemTest;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.Test;
 
 /** Through PgBouncer, which gives each transaction any session; where Debian's package is. */
 @NeedsServers
+@SystemTest
 class PostgresPoolerTest {
   private static final Path PROGRAM = Path.of("/usr/sbin/pgbouncer");
   private static final Namespace ORDERS = new Namespace("shop", "orders");

@@ -12,6 +12,7 @@ import dev.millrace.sink.Sink;
 import dev.millrace.sql.EndlessDelivery;
 import dev.millrace.sql.Reading;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.SystemTest;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Rows, position and the copy's progress are one, whatever happens to the process. */
 @NeedsServers
+@SystemTest
 class PostgresSinkCrashTest {
   private final PostgresSchema schema = new PostgresSchema();
 

@@ -14,6 +14,7 @@ import dev.millrace.table.TableOptions;
 import dev.millrace.testing.Changes;
 import dev.millrace.testing.CopyStates;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.SystemTest;
 import java.util.Optional;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Test;
 
 /** A server that limits the time of each statement. */
 @NeedsServers
+@SystemTest
 class PostgresTimeLimitTest {
   private static final Namespace ORDERS = new Namespace("shop", "orders");
   private static final Term TERM = new Term(1);

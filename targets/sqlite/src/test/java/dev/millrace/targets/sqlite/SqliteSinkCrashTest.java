@@ -8,6 +8,7 @@ import dev.millrace.sink.Sink;
 import dev.millrace.sql.EndlessDelivery;
 import dev.millrace.sql.Reading;
 import dev.millrace.testing.Repeats;
+import dev.millrace.testing.SystemTest;
 import java.io.BufferedReader;
 import java.nio.file.Path;
 import java.util.List;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * Rows, position and the copy's progress are one, whatever happens to the process or to the disk.
  */
+@SystemTest
 class SqliteSinkCrashTest {
   @TempDir Path folder;
 
