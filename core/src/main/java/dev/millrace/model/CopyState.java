@@ -88,6 +88,12 @@ public record CopyState(
     return new CopyState(true, 0, false, left, EARLIEST, 0, false, Edits.NONE);
   }
 
+  /** The cluster time at which the collection's current generation began; 0 if it has none. */
+  public long since(Namespace name) {
+    CollectionCopy copy = collections.get(name);
+    return copy == null ? ClusterTime.NONE : copy.generation().since();
+  }
+
   /** All of it is to be copied again: what happened in between cannot be had any more. */
   public CopyState lost() {
     Map<Namespace, CollectionCopy> anew = new TreeMap<>();

@@ -37,6 +37,11 @@ public interface DeclaredTypes extends AutoCloseable {
     return false;
   }
 
+  /** False if the pipeline is known to read no collection of this database. */
+  default boolean readsDatabase(String name) {
+    return true;
+  }
+
   /** Whether deletes or drops are left out, so that a target keeps rows without documents. */
   default boolean omitsDeletes() {
     return false;

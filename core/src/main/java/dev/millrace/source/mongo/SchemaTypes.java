@@ -142,6 +142,11 @@ public final class SchemaTypes implements DeclaredTypes {
   }
 
   @Override
+  public boolean readsDatabase(String name) {
+    return source.scope().includesDatabase(name);
+  }
+
+  @Override
   public List<String> privatePaths(Namespace namespace) {
     String name = source.scope().isDeployment() ? namespace.toString() : namespace.collection();
     return source.privateFields().fields().stream()

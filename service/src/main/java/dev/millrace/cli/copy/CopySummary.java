@@ -76,7 +76,16 @@ record CopySummary(
         name,
         "%9s".formatted(Wording.number(documents(it))),
         "%7s".formatted(Wording.number(changes(it))),
-        gapOf(it).isEmpty() ? "complete" : "INCOMPLETE");
+        resultOf(it));
+  }
+
+  private String resultOf(CopyView.Collection it) {
+    if (gapOf(it).isPresent()) {
+      return "INCOMPLETE";
+    }
+    // After $out or a rename, the counts lack the documents that arrived under the former name.
+    boolean isNew = before.active() && before.since(it.namespace()) != after.since(it.namespace());
+    return isNew ? "complete (new or replaced)" : "complete";
   }
 
   /** Does not count the part of the snapshot that an earlier run has delivered. */

@@ -3,6 +3,9 @@ package dev.millrace.cli.copy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import com.mongodb.client.MongoDatabase;
 import com.mongodb.client.model.Filters;
 import dev.millrace.cli.common.ExitCode;
@@ -23,6 +26,9 @@ import java.util.Map;
 import org.bson.Document;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
 
 /** {@code millrace copy} with the other targets, and with trouble between its runs. */
 @SystemTest
@@ -45,12 +51,34 @@ class CopySituationsTest extends CopyFixture {
 
     assertThat(failed(1, "--database", other.getName(), "-p", database))
         .contains(CopyCodes.OCCUPIED);
-    copied("--database", other.getName());
+    ListAppender<ILoggingEvent> warnings = new ListAppender<>();
+    Logger logger = (Logger) LoggerFactory.getLogger("dev.millrace.sql");
+    warnings.start();
+    logger.addAppender(warnings);
+    try { copied("--database", other.getName()); } finally { logger.detachAppender(warnings); }
+    assertThat(warnings.list).isEmpty();
 
     assertThat(sql("SELECT name FROM \"%s.users\"".formatted(other.getName())))
         .containsExactly("Barbara");
     assertVerified();
     other.drop();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"postgres", "mongodb"})
+  void doesNotResumeIntoTablesThatAnotherCopyHasReplaced(String type) {
+    if (type.equals("postgres")) {
+      usePostgres();
+    } else {
+      target = Lab.mongo().uri(database + "_copy");
+    }
+    copied();
+    copied("--pipeline", database + "-2", "--collections", "users", "--overwrite");
+
+    assertThat(failed(1)).contains(CopyCodes.OCCUPIED, "users").doesNotContain("orders");
+    copied("--overwrite");
+    copied();
+    Lab.mongo().client().getDatabase(database + "_copy").drop();
   }
 
   @Test

@@ -1,8 +1,11 @@
 package dev.millrace.sql;
 
+import dev.millrace.model.ClusterTime;
+import dev.millrace.model.CopyState;
 import dev.millrace.model.Finding;
 import dev.millrace.model.Namespace;
 import dev.millrace.table.TableOptions;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,11 +42,24 @@ public final class ExistingRows {
 
   /** See {@link dev.millrace.targets.TargetDefaults#foreignRows}. */
   public static Map<Namespace, String> foreign(
-      Database database, TableOptions config, Set<Namespace> collections, Set<Namespace> recorded) {
+      Database database,
+      TableOptions config,
+      String pipeline,
+      Set<Namespace> collections,
+      Set<Namespace> recorded) {
     return database.read(
         "looking for existing rows in",
-        connection ->
-            new Catalog(database, connection, config).inventory().foreign(collections, recorded));
+        connection -> {
+          Map<String, CopyState> all =
+              new StateTable(database.dialect(), pipeline).snapshotsOfAll(connection);
+          CopyState own = all.getOrDefault(pipeline, CopyState.NONE);
+          // A table belongs to the pipeline that has taken the last snapshot into it.
+          Set<Namespace> owned = new HashSet<>(recorded);
+          for (CopyState other : all.values()) {
+            owned.removeIf(it -> ClusterTime.isAfter(other.since(it), own.since(it)));
+          }
+          return new Catalog(database, connection, config).inventory().foreign(collections, owned);
+        });
   }
 
   /**

@@ -178,8 +178,10 @@ public final class SqlSink implements TableSink, DeadLetterSink, SuspendingSink 
           unversioned);
     }
     if (own.isEmpty()) {
+      Map<Namespace, String> reachable = opened.known();
+      reachable.keySet().removeIf(it -> !config.columns().declared().readsDatabase(it.database()));
       ExistingRows.of(
-              opened.inventory().filled(opened.known().values()),
+              opened.inventory().filled(reachable.values()),
               "stop the pipeline now and choose")
           .ifPresent(rows ->
               LOG.warn("{}: {}: {}", database.dialect().code(Catalog.OVER), database.name(), rows));

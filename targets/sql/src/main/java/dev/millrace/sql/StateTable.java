@@ -3,6 +3,7 @@ package dev.millrace.sql;
 import dev.millrace.checkpoint.CheckpointStore.Owner;
 import dev.millrace.checkpoint.CheckpointStore.Stored;
 import dev.millrace.model.Checkpoint;
+import dev.millrace.model.CopyState;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Format;
 import dev.millrace.model.MillraceException;
@@ -12,6 +13,8 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -65,6 +68,21 @@ final class StateTable {
    */
   Optional<Stored> read(Connection connection) throws SQLException {
     return read(connection, "");
+  }
+
+  /** The snapshot progress of all pipelines that have a checkpoint here, by their names. */
+  Map<String, CopyState> snapshotsOfAll(Connection connection) throws SQLException {
+    Map<String, CopyState> all = new HashMap<>();
+    if (dialect.exists(connection, NAME)) {
+      Queries.select(
+          connection,
+          "SELECT * FROM " + table(),
+          row -> {
+            String name = row.getString("pipeline");
+            stored(row).checkpoint().ifPresent(it -> all.put(name, it.copy()));
+          });
+    }
+    return all;
   }
 
   /** Whether this term is the newest. Does not read the checkpoint, which can be large. */

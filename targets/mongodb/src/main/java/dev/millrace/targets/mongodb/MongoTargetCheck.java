@@ -2,8 +2,11 @@ package dev.millrace.targets.mongodb;
 
 import com.mongodb.MongoException;
 import com.mongodb.client.ClientSession;
+import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.json.CanonicalKey;
 import dev.millrace.model.Change;
+import dev.millrace.model.Checkpoint;
+import dev.millrace.model.CopyState;
 import dev.millrace.model.Finding;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
@@ -13,13 +16,13 @@ import dev.millrace.targets.Cutover;
 import dev.millrace.targets.Trial;
 import dev.millrace.targets.mongodb.TargetCollections.Held;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import org.bson.BsonBinary;
 import org.bson.BsonDocument;
 
 /** Checks a MongoDB target for {@code millrace check}, and rolls back all writes. */
@@ -73,7 +76,7 @@ public final class MongoTargetCheck {
     return findings;
   }
 
-  /** The filled collections of the target that this pipeline has not written to. */
+  /** The filled collections of the target that do not belong to this pipeline. */
   static Map<Namespace, String> foreignDocuments(
       MongoTarget config, String pipeline, Set<Namespace> sources) {
     try (TargetClient target = new TargetClient(config)) {
@@ -81,17 +84,39 @@ public final class MongoTargetCheck {
       return target.answering(
           "looking for existing documents in",
           () -> {
-            Map<Namespace, BsonBinary> written =
-                new WrittenCollections(target, config.database(), pipeline).read();
+            WrittenCollections written =
+                new WrittenCollections(target, config.database(), pipeline);
             Map<Namespace, String> found = new HashMap<>();
             for (Namespace source : sources) {
               collections
                   .find(source)
-                  .filter(it -> !written.containsValue(it.uuid()) && !collections.isEmpty(it.at()))
+                  .filter(it -> !isOwner(config, pipeline, written.writersOf(it.uuid())))
+                  .filter(it -> !collections.isEmpty(it.at()))
                   .ifPresent(it -> found.put(source, "collection " + it.at()));
             }
             return found;
           });
+    }
+  }
+
+  /** A collection belongs to the pipeline that has taken the last snapshot into it. */
+  private static boolean isOwner(
+      MongoTarget config, String pipeline, Map<String, Namespace> writers) {
+    return writers.entrySet().stream()
+        .max(
+            Comparator.comparing(
+                it -> snapshots(config, it.getKey()).since(it.getValue()), Long::compareUnsigned))
+        .filter(it -> it.getKey().equals(pipeline))
+        .isPresent();
+  }
+
+  private static CopyState snapshots(MongoTarget config, String pipeline) {
+    try (CheckpointStore store = config.positions(pipeline)) {
+      return store
+          .read()
+          .flatMap(CheckpointStore.Stored::checkpoint)
+          .map(Checkpoint::copy)
+          .orElse(CopyState.NONE);
     }
   }
 

@@ -37,6 +37,17 @@ final class WrittenCollections {
     return notes.find(new BsonDocument("uuid", uuid)).first() != null;
   }
 
+  /** The pipelines that have written to a collection of the target, each with the source's name. */
+  Map<String, Namespace> writersOf(BsonBinary uuid) {
+    Map<String, Namespace> writers = new HashMap<>();
+    for (BsonDocument note : notes.find(new BsonDocument("uuid", uuid))) {
+      BsonDocument id = note.getDocument("_id");
+      writers.put(
+          id.getString("pipeline").getValue(), Namespace.parse(id.getString("source").getValue()));
+    }
+    return writers;
+  }
+
   /** Reads them anew: by the source's names, with the UUID of the target's. */
   Map<Namespace, BsonBinary> read() {
     written.clear();

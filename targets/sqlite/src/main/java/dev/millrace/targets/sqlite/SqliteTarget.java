@@ -92,7 +92,7 @@ public record SqliteTarget(Path file, TableOptions tables)
       return Map.of();
     }
     try (SqliteFile database = SqliteFile.openToRead(file)) {
-      return ExistingRows.foreign(database, tables, collections, recorded);
+      return ExistingRows.foreign(database, tables, pipeline, collections, recorded);
     }
   }
 
