@@ -55,7 +55,11 @@ class CopySituationsTest extends CopyFixture {
     Logger logger = (Logger) LoggerFactory.getLogger("dev.millrace.sql");
     warnings.start();
     logger.addAppender(warnings);
-    try { copied("--database", other.getName()); } finally { logger.detachAppender(warnings); }
+    try {
+      copied("--database", other.getName());
+    } finally {
+      logger.detachAppender(warnings);
+    }
     assertThat(warnings.list).isEmpty();
 
     assertThat(sql("SELECT name FROM \"%s.users\"".formatted(other.getName())))
@@ -116,6 +120,23 @@ class CopySituationsTest extends CopyFixture {
         .doesNotContain("rejected 1 document");
 
     sql("DROP TRIGGER deny ON users");
+    copied();
+    assertVerified();
+  }
+
+  @Test
+  void givesUpIfTheConnectionKeepsBreakingAndResumesLater() throws SQLException {
+    usePostgres();
+    copied();
+    sql(
+        "CREATE FUNCTION cut() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN PERFORM pg_terminate_backend(pg_backend_pid()); RETURN NEW; END'");
+    sql(
+        "CREATE TRIGGER cut BEFORE INSERT ON users FOR EACH ROW WHEN (NEW.id = '3') EXECUTE FUNCTION cut()");
+    change(source);
+
+    assertThat(failed(ExitCode.UNREACHABLE, "--retry-for", "1s")).contains("--retry-for");
+
+    sql("DROP TRIGGER cut ON users");
     copied();
     assertVerified();
   }
