@@ -45,8 +45,7 @@ final class Compaction {
       return;
     }
     RewriteFiles rewrite =
-        table
-            .newRewrite()
+        WorkerPool.runs(table.newRewrite())
             .validateFromSnapshot(base)
             .validateWith(Snapshots.directlyAfter(base))
             .set(TableLabel.COMMIT.key(), TableLabel.COMMIT.of(table));

@@ -20,13 +20,14 @@ import org.apache.iceberg.io.InputFile;
 import org.apache.iceberg.io.OutputFile;
 import org.apache.iceberg.io.PositionOutputStream;
 import org.apache.iceberg.io.SeekableInputStream;
+import org.apache.iceberg.io.SupportsBulkOperations;
 import org.apache.iceberg.io.SupportsPrefixOperations;
 
 /**
  * Files on this machine, without Hadoop. A closed file is on disk, so a commit survives a power
  * failure.
  */
-public final class LocalFileIO implements SupportsPrefixOperations {
+public final class LocalFileIO implements SupportsPrefixOperations, SupportsBulkOperations {
   private static Path path(String location) {
     if (!location.startsWith("file:") && !location.startsWith("/")) {
       throw new IllegalArgumentException(
@@ -53,6 +54,12 @@ public final class LocalFileIO implements SupportsPrefixOperations {
   @Override
   public void deleteFile(String location) {
     Unchecked.get(() -> Files.deleteIfExists(path(location)));
+  }
+
+  /** Without this, the library deletes on its default pool: see {@link WorkerPool}. */
+  @Override
+  public void deleteFiles(Iterable<String> locations) {
+    locations.forEach(this::deleteFile);
   }
 
   @Override

@@ -23,7 +23,9 @@ final class Snapshots {
   /** The data files with their deletes, by location. */
   static Map<String, FileScanTask> files(Table table) {
     Map<String, FileScanTask> files = new HashMap<>();
-    Unchecked.forEach(table.newScan().planFiles(), task -> files.put(task.file().location(), task));
+    Unchecked.forEach(
+        table.newScan().planWith(WorkerPool.THREADS).planFiles(),
+        task -> files.put(task.file().location(), task));
     return files;
   }
 

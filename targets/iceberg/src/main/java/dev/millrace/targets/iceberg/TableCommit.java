@@ -54,7 +54,8 @@ final class TableCommit {
     }
 
     Transaction transaction = table.newTransaction();
-    RowDelta delta = transaction.newRowDelta().validateWith(Snapshots.directlyAfter(base));
+    RowDelta delta =
+        WorkerPool.runs(transaction.newRowDelta()).validateWith(Snapshots.directlyAfter(base));
     if (base != Snapshots.NONE) {
       delta.validateFromSnapshot(base);
     }

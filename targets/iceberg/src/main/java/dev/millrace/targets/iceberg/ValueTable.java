@@ -118,8 +118,7 @@ final class ValueTable<T> {
     DataWriter<Record> writer = ParquetFiles.newWriter(table, SCHEMA, table.spec(), null);
     writer.write(row);
     Transaction transaction = table.newTransaction();
-    transaction
-        .newOverwrite()
+    WorkerPool.runs(transaction.newOverwrite())
         .overwriteByRowFilter(Expressions.alwaysTrue())
         .addFile(ParquetFiles.finish(writer))
         .validateWith(Snapshots.directlyAfter(expectedSnapshot))
