@@ -3,6 +3,7 @@ package dev.millrace.demo;
 import com.mongodb.client.MongoClient;
 import dev.millrace.demo.WatchedPipeline.PipelineStatus;
 import dev.millrace.lab.Comparison;
+import dev.millrace.lab.DemoWorkload;
 import dev.millrace.lab.Workload;
 import dev.millrace.lab.WorkloadBuilder;
 import java.io.PrintStream;
@@ -26,8 +27,10 @@ public final class Demo implements AutoCloseable {
   private final DemoWork work;
   private final PrintStream out;
   private final MongoClient client;
-  private final Workload workload;
+  private final DemoWorkload workload;
   private final Kills kills;
+  private volatile boolean stopped;
+  private boolean started;
   private double seconds;
   private long relayed;
   private long copied;
@@ -40,10 +43,12 @@ public final class Demo implements AutoCloseable {
     WorkloadBuilder builder =
         Workload.builder(client, servers.database()).seed(work.seed()).rate(work.rate());
     servers.cluster().ifPresent(builder::shardedOn);
-    this.workload =
-        work.documents() > 0
-            ? builder.documents(work.documents()).build()
-            : builder.endless().build();
+    if (work.documents() > 0) {
+      builder.documents(work.documents());
+    } else {
+      builder.endless();
+    }
+    this.workload = work.awkward() ? builder.build() : builder.buildShop();
     this.kills = new Kills(work.kills(), work.seed());
   }
 
@@ -53,6 +58,16 @@ public final class Demo implements AutoCloseable {
       out.println("writing %,d documents before replication starts".formatted(work.preload()));
       workload.preload(work.preload());
     }
+  }
+
+  /** Ends the workload and {@code relay} early. Any thread may call it. */
+  public void stop() {
+    stopped = true;
+    workload.stop();
+  }
+
+  public boolean isStopped() {
+    return stopped;
   }
 
   /** Runs the workload, and never kills the pipeline. */
@@ -71,8 +86,8 @@ public final class Demo implements AutoCloseable {
   }
 
   /**
-   * Runs the workload beside the pipeline. Returns if the pipeline stops or, with {@link
-   * DemoWork#untilOver}, when the whole workload is delivered.
+   * Runs the workload beside the pipeline. Returns if the demo or the pipeline stops or, with
+   * {@link DemoWork#untilOver}, when the whole workload is delivered.
    *
    * @return whether all changes were delivered
    */
@@ -81,13 +96,21 @@ public final class Demo implements AutoCloseable {
     if (!awaitRunning(relay)) {
       return false;
     }
+    started = true;
     out.println("replicating database " + servers.database() + " to " + servers.sinkName());
+    if (!work.untilOver()) {
+      out.println("watch it at " + relay.page() + " and end it with Ctrl-C");
+    }
     long startedNanos = System.nanoTime();
     CompletableFuture<Void> writing = workload.start();
     try {
       long newest = -1;
       while (true) {
         boolean finished = finished(writing, tick());
+        if (stopped) {
+          line.last(workload.operations(), kills.done());
+          return false;
+        }
         if (finished && newest < 0) {
           newest = newestTime();
         }
@@ -128,9 +151,9 @@ public final class Demo implements AutoCloseable {
     return (written + relay.status().snapshotProgress()) / 2;
   }
 
-  private static boolean awaitRunning(WatchedPipeline relay) throws InterruptedException {
+  private boolean awaitRunning(WatchedPipeline relay) throws InterruptedException {
     while (!relay.status().isRunning()) {
-      if (relay.status().isStopped()) {
+      if (stopped || relay.status().isStopped()) {
         return false;
       }
       TimeUnit.MILLISECONDS.sleep(10);
@@ -168,9 +191,14 @@ public final class Demo implements AutoCloseable {
     return servers.compare(client);
   }
 
-  /** Prints an example query with its result, if the target supports queries. */
+  /** Prints a query of the shop in the target, with its result. */
   public void showExample() throws Exception {
-    servers.example().ifPresent(example -> out.println("\nFor example:\n\n" + example));
+    if (started && !work.awkward()) {
+      servers
+          .example()
+          .ifPresent(
+              example -> out.println("\nThe shop's best sellers, from the target:\n\n" + example));
+    }
   }
 
   /**

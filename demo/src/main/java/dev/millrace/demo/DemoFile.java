@@ -37,6 +37,7 @@ public record DemoFile(Path path, Map<String, String> environment) {
             snapshot: initial
             sink: %s
             audit: %s
+            limits: {stop_within: 30s}
         """
             .formatted(
                 PORT,

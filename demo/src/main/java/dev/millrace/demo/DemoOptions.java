@@ -16,6 +16,7 @@ import java.util.Optional;
  * @param shards how many it has; 0 if it is no sharded cluster
  * @param stepDowns how often the primary of each MongoDB that is started steps down; empty for
  *     never
+ * @param hasShop whether the source gets the collections of the shop
  */
 public record DemoOptions(
     Optional<String> mongoUri,
@@ -24,7 +25,8 @@ public record DemoOptions(
     Optional<DemoTargetType> instead,
     MongoServers.Kind kind,
     int shards,
-    Optional<Duration> stepDowns) {
+    Optional<Duration> stepDowns,
+    boolean hasShop) {
   /** The size of each replica set that the demo starts. A step-down needs members to take over. */
   int nodes() {
     return stepDowns.isPresent() ? 3 : 1;

@@ -89,7 +89,13 @@ public final class DemoServers implements AutoCloseable {
               .orElseGet(() -> startMongo(binaries, options, started, closing));
       DemoPlace place =
           new DemoPlace(
-              binaries, folder, database, !options.given(), options.nodes(), started::add);
+              binaries,
+              folder,
+              database,
+              !options.given(),
+              options.hasShop(),
+              options.nodes(),
+              started::add);
       DemoTarget sink = target(options, place, progress);
       closing.push(sink.end());
       Optional<StepDowns> stepDowns =

@@ -9,6 +9,7 @@ import java.util.function.Consumer;
  * @param folder removed at the end
  * @param name of the database that is read; nobody else uses it
  * @param isOwn whether all servers were started for the demo, so that any name is free
+ * @param hasShop whether the source gets the collections of the shop
  * @param nodes how many a server that elects a primary has
  * @param startedMongo gets each MongoDB that is started
  */
@@ -17,5 +18,6 @@ public record DemoPlace(
     Path folder,
     String name,
     boolean isOwn,
+    boolean hasShop,
     int nodes,
     Consumer<MongoServers> startedMongo) {}

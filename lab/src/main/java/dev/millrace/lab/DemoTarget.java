@@ -44,7 +44,7 @@ public interface DemoTarget {
     return "export " + name + "='" + value + "'";
   }
 
-  /** A query that people ask of the demo's documents, with its answer. */
+  /** A query of the shop's orders in this target, with its result. Empty if it has no rows. */
   default Optional<String> example() throws Exception {
     return Optional.empty();
   }

@@ -11,6 +11,8 @@ import java.util.stream.Stream;
 
 /** Runs short commands. */
 public final class Processes {
+  private static final Path SETSID = Path.of("/usr/bin/setsid");
+
   private Processes() {}
 
   /** What a command printed, both streams together, and its exit status. */
@@ -35,10 +37,13 @@ public final class Processes {
    * setsid}.
    */
   public static List<String> inOwnSession(List<String> command) {
-    Path setsid = Path.of("/usr/bin/setsid");
-    return Files.isExecutable(setsid)
-        ? Stream.concat(Stream.of(setsid.toString()), command.stream()).toList()
+    return canStartSessions()
+        ? Stream.concat(Stream.of(SETSID.toString()), command.stream()).toList()
         : command;
+  }
+
+  static boolean canStartSessions() {
+    return Files.isExecutable(SETSID);
   }
 
   /**

@@ -77,7 +77,7 @@ public final class ServerProcess {
       List<String> command, Map<String, String> environment, Path output, Path scratch)
       throws IOException {
     ProcessBuilder builder =
-        new ProcessBuilder(command)
+        new ProcessBuilder(OrderlyEnd.shielded(command))
             .redirectErrorStream(true)
             .redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()))
             .redirectOutput(ProcessBuilder.Redirect.appendTo(output.toFile()));
@@ -286,6 +286,7 @@ public final class ServerProcess {
   }
 
   private static void killAll() {
+    OrderlyEnd.awaitAll();
     Map<ServerProcess, List<ProcessHandle>> dying = new HashMap<>();
     RUNNING.forEach(server -> dying.put(server, server.sendKill()));
     dying.forEach(ServerProcess::awaitDeath);

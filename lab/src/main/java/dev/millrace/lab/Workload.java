@@ -17,7 +17,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.bson.BsonDocument;
@@ -34,7 +33,7 @@ import org.bson.codecs.BsonDocumentCodec;
  * must be empty of the collections it uses, and each instance runs once, on one thread; counters
  * and {@link #stop} are for any thread.
  */
-public final class Workload implements Runnable {
+public final class Workload implements DemoWorkload {
   private static final int PRELOAD_BATCH = 500;
   private static final int FILL_BATCH_BYTES = 8_000_000;
   // Behind the length of the document, the type and the name "_id" with its end.
@@ -98,28 +97,13 @@ public final class Workload implements Runnable {
     return new WorkloadBuilder(client, database);
   }
 
-  /** Runs on a thread of its own; the future fails as {@link #run} does. */
-  public CompletableFuture<Void> start() {
-    CompletableFuture<Void> end = new CompletableFuture<>();
-    Thread.ofVirtual()
-        .name("workload-" + options.database)
-        .start(() -> {
-          try {
-            run();
-            end.complete(null);
-          } catch (RuntimeException | Error e) {
-            end.completeExceptionally(e);
-          }
-        });
-    return end;
-  }
-
   /**
    * Inserts the first so many of the documents, as fast as the server takes them, and changes none.
    * To be called once, before {@link #run}, which goes on from there.
    *
    * @throws IllegalArgumentException when it is to write fewer in all
    */
+  @Override
   public void preload(int count) {
     if (count > options.documents) {
       throw new IllegalArgumentException(
@@ -153,17 +137,17 @@ public final class Workload implements Runnable {
     }
   }
 
-  /** Ends {@link #run} after the step it is at. */
+  @Override
   public void stop() {
     stopped = true;
   }
 
-  /** Writes acknowledged so far. */
+  @Override
   public long operations() {
     return operations.get();
   }
 
-  /** Distinct documents written so far. */
+  @Override
   public long documentsTouched() {
     return touched.get();
   }

@@ -80,6 +80,11 @@ public final class WorkloadBuilder {
     return new Workload(this);
   }
 
+  /** Like {@link #build}, but of a shop, which has its own collections and sizes of documents. */
+  public DemoWorkload buildShop() {
+    return new ShopWorkload(this);
+  }
+
   private static int atLeast(int least, int value) {
     if (value < least) {
       throw new IllegalArgumentException(value + " is less than " + least);

@@ -50,6 +50,10 @@ final class Zones {
     byId.put(id, random.nextInt(COUNT));
   }
 
+  void forget(BsonValue id) {
+    byId.remove(id);
+  }
+
   /** 0 if the document has no zone. */
   int of(BsonValue id) {
     return byId.getOrDefault(id, 0);

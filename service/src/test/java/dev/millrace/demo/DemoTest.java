@@ -130,9 +130,10 @@ class DemoTest {
   }
 
   private void assertZeros(String... options) {
-    String[] line = new String[options.length + 1];
+    String[] line = new String[options.length + 2];
     line[0] = "demo";
-    System.arraycopy(options, 0, line, 1, options.length);
+    line[1] = "--awkward";
+    System.arraycopy(options, 0, line, 2, options.length);
     int code =
         Main.execute(
             new Console(

@@ -74,7 +74,8 @@ public final class ClassArchive {
   private static void fill() throws IOException {
     List<String> command = QuickJvm.command();
     command.addAll(using());
-    command.addAll(List.of("dev.millrace.cli.Main", "demo", "--documents", "100", "--exit"));
+    command.addAll(
+        List.of("dev.millrace.cli.Main", "demo", "--awkward", "--documents", "100", "--exit"));
     try {
       new ProcessBuilder(command)
           .redirectErrorStream(true)

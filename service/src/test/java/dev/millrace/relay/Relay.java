@@ -166,18 +166,24 @@ final class Relay implements AutoCloseable {
 
   /** SIGSTOP: it does nothing more, and its connections stay open. */
   void pause() {
-    signal("STOP");
+    signal("STOP", process().pid());
   }
 
   /** SIGCONT. */
   void resume() {
-    signal("CONT");
+    signal("CONT", process().pid());
   }
 
-  private void signal(String name) {
+  /** Ctrl-C: a terminal sends SIGINT to the whole process group. Returns the exit code. */
+  int interrupt() {
+    signal("INT", -process().pid());
+    return awaitExit();
+  }
+
+  private static void signal(String name, long receiver) {
     try {
       Process kill =
-          new ProcessBuilder("sh", "-c", "kill -%s %d".formatted(name, process().pid())).start();
+          new ProcessBuilder("sh", "-c", "kill -%s %d".formatted(name, receiver)).start();
       assertThat(kill.waitFor()).isZero();
     } catch (IOException e) {
       throw new UncheckedIOException(e);

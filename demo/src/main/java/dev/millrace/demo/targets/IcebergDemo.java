@@ -6,10 +6,18 @@ import dev.millrace.lab.DemoTargetType;
 import dev.millrace.lab.SinkImage;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
+import org.apache.iceberg.SystemConfigs;
+import org.apache.iceberg.catalog.TableIdentifier;
+import org.bson.Document;
 
 /** Provides an Iceberg warehouse in the demo's folder as its target. */
 public final class IcebergDemo implements DemoTargetType {
+  /** The namespace has the name of the pipeline. */
+  private static final TableIdentifier ORDERS = TableIdentifier.of("demo", BestSellers.ORDERS);
+
   @Override
   public String name() {
     return "iceberg";
@@ -22,6 +30,8 @@ public final class IcebergDemo implements DemoTargetType {
 
   @Override
   public DemoTarget start(DemoPlace place) {
+    // The query may follow Ctrl-C, which closes the pool that the reader would use.
+    System.setProperty(SystemConfigs.SCAN_THREAD_POOL_ENABLED.propertyKey(), "false");
     return new Warehouse(place.folder().resolve("lake"));
   }
 
@@ -55,7 +65,19 @@ public final class IcebergDemo implements DemoTargetType {
     @Override
     public Optional<String> example() throws IOException {
       try (IcebergImage image = IcebergImage.in(folder)) {
-        return image.example();
+        if (!image.catalog().tableExists(ORDERS)) {
+          return Optional.empty();
+        }
+        List<BestSellers.Row> items = new ArrayList<>();
+        IcebergImage.forEachRow(
+            image.catalog().loadTable(ORDERS),
+            row ->
+                items.addAll(
+                    BestSellers.paidItems(Document.parse(row.getField("document").toString()))));
+        return BestSellers.text(
+            "Iceberg's Java reader scanned table %s, and added up the items of paid orders."
+                .formatted(ORDERS),
+            BestSellers.of(items.stream()));
       }
     }
 

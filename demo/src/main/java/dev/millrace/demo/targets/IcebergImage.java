@@ -1,19 +1,13 @@
 package dev.millrace.demo.targets;
 
 import com.mongodb.MongoNamespace;
-import dev.millrace.lab.ExampleQuery;
 import dev.millrace.lab.SinkImage;
 import dev.millrace.targets.iceberg.LocalFileIO;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.DoubleSummaryStatistics;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.aws.s3.S3FileIO;
@@ -98,35 +92,6 @@ public final class IcebergImage implements AutoCloseable {
       }
     }
     return image;
-  }
-
-  /** Counts the workload's documents by kind, from the typed columns of one table. */
-  Optional<String> example() throws IOException {
-    Optional<Table> table =
-        tables().stream().filter(it -> it.schema().findField("price") != null).findFirst();
-    if (table.isEmpty()) {
-      return Optional.empty();
-    }
-    Map<String, DoubleSummaryStatistics> prices = new TreeMap<>();
-    forEachRow(
-        table.get(),
-        row -> {
-          if (row.getField("price") instanceof Number price) {
-            prices
-                .computeIfAbsent(
-                    Objects.toString(row.getField("kind"), ""),
-                    any -> new DoubleSummaryStatistics())
-                .accept(price.doubleValue());
-          }
-        });
-    List<List<String>> rows = new ArrayList<>(List.of(List.of("kind", "number", "price")));
-    prices.forEach((kind, it) ->
-        rows.add(
-            List.of(
-                kind, Long.toString(it.getCount()), Long.toString(Math.round(it.getAverage())))));
-    return Optional.of(
-        "-- computed with Iceberg's Java reader\nSELECT kind, count(*) AS number, round(avg(price)) AS price FROM %s WHERE price IS NOT NULL GROUP BY kind;\n%s"
-            .formatted(table.get().name(), ExampleQuery.text(rows)));
   }
 
   @Override

@@ -5,13 +5,18 @@ import dev.millrace.lab.DemoTarget;
 import dev.millrace.lab.DemoTargetType;
 import dev.millrace.lab.KafkaServer;
 import dev.millrace.lab.SinkImage;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.TopicPartition;
 
 /** Provides temporary Kafka topics as the demo's target, one for each collection. */
 public final class KafkaDemo implements DemoTargetType {
@@ -82,6 +87,31 @@ public final class KafkaDemo implements DemoTargetType {
     public String configured(String reference) {
       return "{type: kafka, servers: \"%s\", partitions: %d, state_topic: %s}"
           .formatted(reference, PARTITIONS, state(name));
+    }
+
+    @Override
+    public Optional<String> example() {
+      String topic = name + "." + BestSellers.ORDERS;
+      OrderEvents orders = new OrderEvents();
+      try (Consumer<byte[], byte[]> consumer = KafkaImage.consumer(properties(address))) {
+        List<TopicPartition> partitions =
+            consumer.partitionsFor(topic).stream()
+                .map(it -> new TopicPartition(topic, it.partition()))
+                .toList();
+        consumer
+            .endOffsets(partitions)
+            .forEach((partition, end) -> {
+              consumer.assign(List.of(partition));
+              consumer.seek(partition, Math.max(0, end - OrderEvents.MOST / PARTITIONS));
+              while (consumer.position(partition) < end) {
+                consumer.poll(KafkaImage.POLL).records(partition).stream()
+                    .map(ConsumerRecord::value)
+                    .filter(Objects::nonNull)
+                    .forEach(orders::add);
+              }
+            });
+      }
+      return orders.bestSellers("topic " + topic);
     }
 
     @Override

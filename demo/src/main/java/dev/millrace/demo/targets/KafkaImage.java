@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * sees them. It merges the partitions by cluster time.
  */
 final class KafkaImage {
-  private static final Duration POLL = Duration.ofMillis(200);
+  static final Duration POLL = Duration.ofMillis(200);
   private static final BsonTimestamp NO_TIME = new BsonTimestamp(0);
 
   private final Consumer<byte[], byte[]> consumer;
@@ -92,14 +92,19 @@ final class KafkaImage {
     }
   }
 
-  /** Reads these topics from their beginning to where they end now. */
-  static SinkImage read(Admin admin, Map<String, Object> connection, Set<String> topics)
-      throws ExecutionException, InterruptedException {
+  static Consumer<byte[], byte[]> consumer(Map<String, Object> connection) {
     Map<String, Object> properties = new HashMap<>(connection);
     properties.put("isolation.level", "read_committed");
     properties.put("fetch.max.wait.ms", 20);
+    properties.put("allow.auto.create.topics", false);
     ByteArrayDeserializer bytes = new ByteArrayDeserializer();
-    try (Consumer<byte[], byte[]> consumer = new KafkaConsumer<>(properties, bytes, bytes)) {
+    return new KafkaConsumer<>(properties, bytes, bytes);
+  }
+
+  /** Reads these topics from their beginning to where they end now. */
+  static SinkImage read(Admin admin, Map<String, Object> connection, Set<String> topics)
+      throws ExecutionException, InterruptedException {
+    try (Consumer<byte[], byte[]> consumer = consumer(connection)) {
       Map<TopicPartition, OffsetSpec> latest = new HashMap<>();
       for (String topic : topics) {
         consumer

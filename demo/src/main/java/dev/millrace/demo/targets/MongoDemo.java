@@ -8,10 +8,22 @@ import dev.millrace.lab.DemoTargetType;
 import dev.millrace.lab.MongoImage;
 import dev.millrace.lab.MongoServers;
 import dev.millrace.lab.SinkImage;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
+import org.bson.Document;
+import org.bson.types.Decimal128;
 
 /** Provides a temporary MongoDB database, named like the source's, as the demo's target. */
 public final class MongoDemo implements DemoTargetType {
+  private static final List<String> BEST_SELLERS =
+      List.of(
+          "{$match: {status: {$ne: 'unpaid'}}}",
+          "{$unwind: '$items'}",
+          "{$group: {_id: '$items.name', sold: {$sum: '$items.quantity'},\n    revenue: {$sum: {$multiply: ['$items.quantity', '$items.price']}}}}",
+          "{$sort: {revenue: -1, _id: 1}}",
+          "{$limit: %d}".formatted(BestSellers.SHOWN));
+
   @Override
   public String name() {
     return "mongodb";
@@ -69,6 +81,25 @@ public final class MongoDemo implements DemoTargetType {
     @Override
     public String configured(String reference) {
       return "{type: mongodb, uri: \"%s\", database: %s}".formatted(reference, own(name));
+    }
+
+    @Override
+    public Optional<String> example() {
+      try (MongoClient client = MongoClients.create(address)) {
+        List<BestSellers.Row> rows =
+            client
+                .getDatabase(name)
+                .getCollection(BestSellers.ORDERS)
+                .aggregate(BEST_SELLERS.stream().map(Document::parse).toList())
+                .map(it ->
+                    new BestSellers.Row(
+                        it.getString("_id"),
+                        it.get("sold", Number.class).longValue(),
+                        it.get("revenue", Decimal128.class).bigDecimalValue()))
+                .into(new ArrayList<>());
+        return BestSellers.text(
+            "db.orders.aggregate([\n  %s])".formatted(String.join(",\n  ", BEST_SELLERS)), rows);
+      }
     }
 
     @Override

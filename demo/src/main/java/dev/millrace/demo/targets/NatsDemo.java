@@ -9,13 +9,21 @@ import dev.millrace.lab.NatsServer;
 import dev.millrace.lab.SinkImage;
 import io.nats.client.Connection;
 import io.nats.client.JetStreamApiException;
+import io.nats.client.JetStreamSubscription;
+import io.nats.client.PullSubscribeOptions;
+import io.nats.client.api.AckPolicy;
+import io.nats.client.api.ConsumerConfiguration;
+import io.nats.client.api.DeliverPolicy;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
 /** Provides a temporary JetStream stream as the demo's target. */
 public final class NatsDemo implements DemoTargetType {
   private static final String STREAM = "cs";
+  private static final int FETCHED = 500;
+  private static final Duration PATIENCE = Duration.ofMinutes(1);
 
   @Override
   public String name() {
@@ -82,6 +90,38 @@ public final class NatsDemo implements DemoTargetType {
           DemoTarget.export("NATS_STREAM_NAME", stream),
           DemoTarget.export("HTTP_PORT", "3000"),
           DemoTarget.export("RAFT_CLUSTER_SIZE", "1"));
+    }
+
+    @Override
+    public Optional<String> example()
+        throws IOException, InterruptedException, JetStreamApiException {
+      String subjects = "%s.%s.>".formatted(stream, BestSellers.ORDERS);
+      OrderEvents orders = new OrderEvents();
+      Connection connection = NatsClients.connect(address);
+      try {
+        long last =
+            connection
+                .jetStreamManagement()
+                .getStreamInfo(stream)
+                .getStreamState()
+                .getLastSequence();
+        PullSubscribeOptions options =
+            ConsumerConfiguration.builder()
+                .ackPolicy(AckPolicy.None)
+                .deliverPolicy(DeliverPolicy.ByStartSequence)
+                .startSequence(Math.max(1, last - OrderEvents.MOST))
+                .inactiveThreshold(PATIENCE)
+                .buildPullSubscribeOptions();
+        JetStreamSubscription consumer = connection.jetStream().subscribe(subjects, options);
+        for (long left = consumer.getConsumerInfo().getNumPending(); left > 0; left -= FETCHED) {
+          consumer
+              .fetch((int) Math.min(left, FETCHED), PATIENCE)
+              .forEach(it -> orders.add(it.getData()));
+        }
+      } finally {
+        connection.close();
+      }
+      return orders.bestSellers("the subjects " + subjects);
     }
 
     @Override

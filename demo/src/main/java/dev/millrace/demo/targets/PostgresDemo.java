@@ -3,7 +3,6 @@ package dev.millrace.demo.targets;
 import dev.millrace.lab.DemoPlace;
 import dev.millrace.lab.DemoTarget;
 import dev.millrace.lab.DemoTargetType;
-import dev.millrace.lab.ExampleQuery;
 import dev.millrace.lab.PostgresImage;
 import dev.millrace.lab.PostgresServer;
 import dev.millrace.lab.SinkImage;
@@ -33,17 +32,20 @@ public final class PostgresDemo implements DemoTargetType {
   public DemoTarget start(DemoPlace place) {
     PostgresServer server = PostgresServer.builder().binary(place.binaries().postgres()).start();
     return new Schema(
-        server.uri(), TemporarySchema.of(new Secret(server.uri()), place.name()), server);
+        server.uri(),
+        TemporarySchema.of(new Secret(server.uri()), place.name()),
+        ShopTables.settings(place),
+        server);
   }
 
   @Override
   public DemoTarget use(String url, DemoPlace place) {
     TemporarySchema schema = TemporarySchema.of(new Secret(url), place.name());
     schema.demandServer();
-    return new Schema(url, schema, schema::drop);
+    return new Schema(url, schema, ShopTables.settings(place), schema::drop);
   }
 
-  private record Schema(String address, TemporarySchema schema, AutoCloseable end)
+  private record Schema(String address, TemporarySchema schema, String settings, AutoCloseable end)
       implements DemoTarget {
     @Override
     public String title() {
@@ -62,14 +64,15 @@ public final class PostgresDemo implements DemoTargetType {
 
     @Override
     public String configured(String reference) {
-      return "{type: postgres, url: \"%s\", schema: %s}".formatted(reference, schema.name());
+      return "{type: postgres, url: \"%s\", schema: %s%s}"
+          .formatted(reference, schema.name(), settings);
     }
 
     @Override
     public Optional<String> example() throws SQLException {
       try (Connection connection = schema.connect()) {
         connection.setSchema(schema.name());
-        return ExampleQuery.ask(connection);
+        return ShopTables.bestSellers(connection);
       }
     }
 

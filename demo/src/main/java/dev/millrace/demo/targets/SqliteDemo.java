@@ -3,7 +3,6 @@ package dev.millrace.demo.targets;
 import dev.millrace.lab.DemoPlace;
 import dev.millrace.lab.DemoTarget;
 import dev.millrace.lab.DemoTargetType;
-import dev.millrace.lab.ExampleQuery;
 import dev.millrace.lab.SinkImage;
 import dev.millrace.lab.SqliteImage;
 import java.io.IOException;
@@ -32,10 +31,10 @@ public final class SqliteDemo implements DemoTargetType {
 
   @Override
   public DemoTarget start(DemoPlace place) {
-    return new File(place.folder().resolve("demo.db"));
+    return new File(place.folder().resolve("demo.db"), ShopTables.settings(place));
   }
 
-  private record File(Path file) implements DemoTarget {
+  private record File(Path file, String settings) implements DemoTarget {
     @Override
     public String title() {
       return "SQLite file " + file;
@@ -58,13 +57,13 @@ public final class SqliteDemo implements DemoTargetType {
 
     @Override
     public String configured(String address) {
-      return "{type: sqlite, file: \"%s\"}".formatted(address);
+      return "{type: sqlite, file: \"%s\"%s}".formatted(address, settings);
     }
 
     @Override
     public Optional<String> example() throws SQLException {
       try (Connection connection = DriverManager.getConnection("jdbc:sqlite:" + file)) {
-        return ExampleQuery.ask(connection);
+        return ShopTables.bestSellers(connection);
       }
     }
 

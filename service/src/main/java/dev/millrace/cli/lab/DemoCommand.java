@@ -18,6 +18,7 @@ import dev.millrace.lab.Comparison;
 import dev.millrace.lab.DemoTargetType;
 import dev.millrace.lab.DemoTargetType.AddressOption;
 import dev.millrace.lab.MongoServers;
+import dev.millrace.lab.OrderlyEnd;
 import dev.millrace.lab.Ports;
 import dev.millrace.lab.ServerUnavailable;
 import dev.millrace.settings.Values;
@@ -40,7 +41,7 @@ import picocli.CommandLine.Option;
     name = "demo",
     description = {
       "Shows Millrace at work on temporary servers, with a live web page.",
-      "Starts MongoDB and the target in a temporary folder (downloading them if necessary), writes documents and changes of every kind, and replicates them. Ctrl-C stops the servers and removes their data."
+      "Starts MongoDB and the target in a temporary folder (downloading them if necessary), and replicates a small shop while its customers place orders. Ctrl-C shows the best sellers from the target, stops the servers and removes their data."
     },
     exitCodeList = {
       ExitCode.L0,
@@ -77,6 +78,13 @@ public final class DemoCommand implements Callable<Integer> {
         "Number of documents to write before replication starts; they are delivered by the snapshot. Default: half of --documents, or 500."
       })
   private int preload = -1;
+
+  @Option(
+      names = "--awkward",
+      description = {
+        "Instead of the shop, write documents with every BSON type, extreme values and mixed types. This is the harder test, and causes warnings about columns. Default: off."
+      })
+  private boolean awkward;
 
   @Option(
       names = "--kill",
@@ -237,14 +245,19 @@ public final class DemoCommand implements Callable<Integer> {
         instances == 1 || target.address().isPresent(),
         "--instances",
         targets.names(type -> type.address().isPresent()));
-    try (DemoServers servers = servers(target)) {
-      if (serversOnly || standalone || uninitiated) {
+    try (OrderlyEnd end = OrderlyEnd.open();
+        DemoServers servers = servers(target)) {
+      if (onlyWaits()) {
         return waitBeside(servers);
       }
-      return run(servers);
+      return run(servers, end);
     } catch (ServerUnavailable e) {
       throw new CommandFailure(ExitCode.UNREACHABLE, e.code(), e.sentence());
     }
+  }
+
+  private boolean onlyWaits() {
+    return serversOnly || standalone || uninitiated;
   }
 
   private DemoTargetType target() {
@@ -312,7 +325,8 @@ public final class DemoCommand implements Callable<Integer> {
             sink == null && instances == 1 ? targets.standIn() : Optional.empty(),
             mongo,
             shardCount(),
-            stepDowns()),
+            stepDowns(),
+            !awkward && !onlyWaits()),
         console.err()::println);
   }
 
@@ -325,7 +339,7 @@ public final class DemoCommand implements Callable<Integer> {
     return ExitCode.OK;
   }
 
-  private int run(DemoServers servers) throws Exception {
+  private int run(DemoServers servers, OrderlyEnd end) throws Exception {
     DemoWork work =
         new DemoWork(
             seed,
@@ -333,10 +347,16 @@ public final class DemoCommand implements Callable<Integer> {
             preload >= 0 ? preload : (documents == 0 ? 1_000 : documents) / 2,
             rate >= 0 ? rate : exit ? 0 : 1_000,
             exit,
-            kill);
+            kill,
+            awkward);
     try (Demo demo = new Demo(servers, work, console.err())) {
+      end.onSignal(demo::stop);
       demo.preload();
-      if (!relay(servers, demo)) {
+      if (demo.isStopped() || !relay(servers, demo)) {
+        if (demo.isStopped()) {
+          demo.showExample();
+        }
+        // After a signal, the JVM exits with the code of that signal instead.
         return ExitCode.FAILED;
       }
       Comparison comparison = demo.compare();
