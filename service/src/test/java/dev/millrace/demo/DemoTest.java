@@ -9,6 +9,7 @@ import dev.millrace.lab.QuickJvm;
 import dev.millrace.relay.ClassArchive;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.Repeats;
+import dev.millrace.testing.SystemTest;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -66,18 +67,21 @@ class DemoTest {
 
   /** For long by {@code ./bench/soak cluster}. */
   @Test
+  @SystemTest
   void followerTakesOverWhenTheLeaderIsKilled() {
     assertZeros("--instances", "3", "--documents", DOCUMENTS, "--kill", "1", "--exit");
     assertThat(report().getNumber("kills").longValue()).isEqualTo(1);
   }
 
   @Test
+  @SystemTest
   void noDocumentOfAShardedClusterIsMissing() {
     assertZeros(
         "--shards", "2", "--sink", "sqlite", "--documents", DOCUMENTS, "--kill", "1", "--exit");
   }
 
   @Test
+  @SystemTest
   void everyWriteIsAppliedOnceDuringRepeatedStepDowns() {
     int rate = Repeats.of(250, 1_000);
     assertZeros(
@@ -95,6 +99,7 @@ class DemoTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"nats", "sqlite"})
+  @SystemTest
   void allDocumentsCanExistBeforeTheStart(String sink) {
     assertZeros("--sink", sink, "--documents", DOCUMENTS, "--preload", DOCUMENTS, "--exit");
     assertThat(report().getNumber("preloaded").longValue()).hasToString(DOCUMENTS);

@@ -19,6 +19,7 @@ import dev.millrace.lab.Ports;
 import dev.millrace.targets.crate.NeedsCrate;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.Repeats;
+import dev.millrace.testing.SystemTest;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -164,6 +165,7 @@ class VerifyCommandTest {
 
   @Test
   @NeedsCrate
+  @SystemTest
   void reportsOnlyManualChangesInCrateDbUnderLoad() throws Exception {
     try {
       reportsOnlyManualChangesUnderLoad(Target.CRATE);
@@ -176,6 +178,7 @@ class VerifyCommandTest {
 
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "CRATE")
+  @SystemTest
   void reportsOnlyManualChangesUnderLoad(Target target) throws Exception {
     configure(target);
     ids();
