@@ -1,0 +1,121 @@
+package dev.millrace.sink.internal;
+
+import dev.millrace.model.Failure;
+import dev.millrace.model.Namespace;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+/**
+ * Chooses the mildest cure for each error of a target: repeat the request, then reconnect, and only
+ * then blame a document or a table. It blames one only if the error names it or persists.
+ *
+ * <p>A pipeline keeps one instance across its connections. Thread-safe.
+ */
+public final class Escalation {
+  private static final List<Duration> PAUSES =
+      List.of(Duration.ofMillis(50), Duration.ofMillis(200), Duration.ofMillis(500));
+
+  /** An unexplained error persists after this time. Until then, all collections wait. */
+  public static final Duration PATIENCE = Duration.ofSeconds(15);
+
+  /** After this time without it, an error has passed. It exceeds the pause before a restart. */
+  private static final Duration PASSED = Duration.ofMinutes(1);
+
+  /** The same after a blame. It exceeds the pauses before retries of tables and dead letters. */
+  private static final Duration HEALED = Duration.ofMinutes(10);
+
+  private final LongSupplier nanoClock;
+  private final Consumer<Duration> pause;
+  private final Map<Namespace, Suspicion> suspicions = new HashMap<>();
+  private long connection;
+
+  /** What the target does about a failed request. */
+  public enum Cure {
+    /** Send it again. The pause before that is over. */
+    REPEAT,
+    /** Throw the error as {@code Transient}: the pipeline resumes with new connections. */
+    RECONNECT,
+    /**
+     * Store a dead letter if the table accepts other documents, and otherwise suspend the
+     * collection. After an unexplained error, existing rows must stay as they are.
+     */
+    BLAME
+  }
+
+  /** The unexplained errors of one collection that repeating did not cure. */
+  private record Suspicion(long firstConnection, long sinceNanos, long expiresNanos) {}
+
+  /** Uses the system's clock, and sleeps. */
+  public Escalation() {
+    this(System::nanoTime, Escalation::sleep);
+  }
+
+  public Escalation(LongSupplier nanoClock, Consumer<Duration> pause) {
+    this.nanoClock = nanoClock;
+    this.pause = pause;
+  }
+
+  /** Lets a newly opened sink continue where its predecessor failed. */
+  public synchronized void connected(RecoveringSink sink) {
+    connection++;
+    sink.escalateWith(this);
+  }
+
+  /** Begins to count the failures of one request. */
+  public Attempts attempts() {
+    return new Attempts();
+  }
+
+  /** The failures of one request. For one thread. */
+  public final class Attempts {
+    private int repeats;
+
+    private Attempts() {}
+
+    /** Returns the cure for the request's latest error. It pauses before a repeat. */
+    public Cure after(Diagnosis diagnosis) {
+      return switch (diagnosis) {
+        case Diagnosis.Rejected() -> Cure.BLAME;
+        case Diagnosis.Disconnected() -> Cure.RECONNECT;
+        case Diagnosis.Passing() -> mayRepeat() ? Cure.REPEAT : Cure.RECONNECT;
+        case Diagnosis.Unexplained(Namespace collection) ->
+            mayRepeat() ? Cure.REPEAT : suspect(collection);
+      };
+    }
+
+    private boolean mayRepeat() {
+      if (repeats == PAUSES.size()) {
+        return false;
+      }
+      pause.accept(PAUSES.get(repeats++));
+      return true;
+    }
+  }
+
+  private synchronized Cure suspect(Namespace collection) {
+    long now = nanoClock.getAsLong();
+    suspicions.values().removeIf(it -> now - it.expiresNanos() > 0);
+    Suspicion first = suspicions.getOrDefault(collection, new Suspicion(connection, now, now));
+    // Collections share the patience, or a hundred broken tables would each hold up the others.
+    boolean persists =
+        first.firstConnection() != connection
+            && suspicions.values().stream()
+                .anyMatch(it -> now - it.sinceNanos() >= PATIENCE.toNanos());
+    long expires = now + (persists ? HEALED : PASSED).toNanos();
+    suspicions.put(collection, new Suspicion(first.firstConnection(), first.sinceNanos(), expires));
+    return persists ? Cure.BLAME : Cure.RECONNECT;
+  }
+
+  private static void sleep(Duration duration) {
+    try {
+      Thread.sleep(duration);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw Failure.transientFailure("MR-INTERRUPTED", "interrupted before repeating a request", e);
+    }
+  }
+}

@@ -1,0 +1,18 @@
+package dev.millrace.sink.internal;
+
+/**
+ * A sink that leaves the reaction to its server's errors and silence to the engine. The engine
+ * closes it if it gets no answer for too long, and opens a new one.
+ */
+public interface RecoveringSink {
+  /** Replaces the sink's own escalation by that of the pipeline. Called before the fence. */
+  void escalateWith(Escalation escalation);
+
+  /**
+   * Whether there is evidence that a slow call is making progress, so that a new connection would
+   * only repeat the work. Another thread calls it, and it must return within seconds.
+   */
+  default boolean isMakingProgress() {
+    return false;
+  }
+}
