@@ -47,6 +47,12 @@ public final class EngineCodes implements CodeSection {
                 + "the oplog is too small for the speed of the target.",
             "Make the oplog larger with `replSetResizeOplog`, then run `millrace restart`."),
         new Code(
+            "MR-SINK-SILENT",
+            Reaction.RETRIES,
+            "The target or the checkpoint store has not answered for 20 s, so the pipeline is not ready."
+                + " After a minute without progress, Millrace connects to the server again, and then waits twice as long.",
+            "Check the server's load, its locks and the network. With stdout, check the program that reads it."),
+        new Code(
             "MR-HISTORY-SHORT",
             Reaction.CONTINUES,
             "At the present rate the pipeline will soon lose its history: the target is"

@@ -1,6 +1,7 @@
 package dev.millrace.engine;
 
 import dev.millrace.checkpoint.CheckpointStore;
+import dev.millrace.engine.internal.pipeline.TargetWatchdog;
 import dev.millrace.internal.Internal;
 import dev.millrace.internal.memory.MemoryShare;
 import dev.millrace.model.Operation;
@@ -67,6 +68,16 @@ public record PipelinePlan(
   /** The same pipeline within a memory budget. */
   @Internal
   public PipelinePlan within(MemoryShare share) {
+    return with(sink, store, share);
+  }
+
+  /** The same pipeline, with a watchdog over its sink and its store. */
+  PipelinePlan through(TargetWatchdog.Connections watched) {
+    return with(() -> watched.sink(sink), () -> watched.store(store), memory);
+  }
+
+  private PipelinePlan with(
+      Supplier<Sink> sink, Supplier<CheckpointStore> store, MemoryShare share) {
     return new PipelinePlan(
         name,
         source,

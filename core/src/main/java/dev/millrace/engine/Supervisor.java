@@ -6,6 +6,7 @@ import dev.millrace.engine.internal.pipeline.LeadershipTerm;
 import dev.millrace.engine.internal.pipeline.Pipeline;
 import dev.millrace.engine.internal.pipeline.Rehearsal;
 import dev.millrace.engine.internal.pipeline.RestartPolicy;
+import dev.millrace.engine.internal.pipeline.TargetWatchdog;
 import dev.millrace.engine.internal.snapshot.OperatorRequests;
 import dev.millrace.ha.Leadership;
 import dev.millrace.ha.Leadership.Lead;
@@ -17,6 +18,7 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,6 +40,7 @@ public final class Supervisor implements AutoCloseable {
   private final CompletableFuture<PipelineState> end = new CompletableFuture<>();
   private final Object monitor = new Object();
   private final Thread thread;
+  private final TargetWatchdog watchdog;
   private volatile PipelineState state = new PipelineState.Waiting("");
   private volatile Instant since = Instant.now();
   private volatile @Nullable Pipeline running;
@@ -51,22 +54,30 @@ public final class Supervisor implements AutoCloseable {
   private boolean ran;
 
   public Supervisor(PipelinePlan plan, Leadership leadership, Owner owner) {
-    this(plan, leadership, owner, new PipelineMetrics());
+    this(plan, leadership, owner, new PipelineMetrics(), System::nanoTime);
   }
 
-  private Supervisor(
-      PipelinePlan plan, Leadership leadership, Owner owner, PipelineMetrics metrics) {
+  /**
+   * @param nanoClock measures the waits for the target
+   */
+  Supervisor(
+      PipelinePlan plan,
+      Leadership leadership,
+      Owner owner,
+      PipelineMetrics metrics,
+      LongSupplier nanoClock) {
     this.plan = plan;
     this.leadership = leadership;
     this.owner = owner;
     this.metrics = metrics;
+    this.watchdog = new TargetWatchdog(plan.name(), nanoClock, this::endRunning);
     this.thread = new Thread(this::run, "millrace-" + plan.name());
   }
 
   /** Returns a supervisor to start after this one is closed. It continues the same metrics. */
   public Supervisor successor(PipelinePlan next) {
     metrics.recorder.restarts.increment();
-    return new Supervisor(next, leadership, owner, metrics);
+    return new Supervisor(next, leadership, owner, metrics, System::nanoTime);
   }
 
   public void start() {
@@ -90,6 +101,11 @@ public final class Supervisor implements AutoCloseable {
     return state instanceof PipelineState.Waiting
         ? new PipelineState.Waiting(leadership.waitingFor())
         : state;
+  }
+
+  /** Describes a wait for the target that is too long. The pipeline is not healthy then. */
+  public Optional<Failure> silence() {
+    return watchdog.silence();
   }
 
   public PipelineMetrics metrics() {
@@ -167,6 +183,8 @@ public final class Supervisor implements AutoCloseable {
   }
 
   private void run() {
+    Thread watching =
+        Thread.ofPlatform().daemon().name(thread.getName() + "-watchdog").start(watchdog::run);
     PipelineState last;
     try {
       last = supervise();
@@ -174,6 +192,8 @@ public final class Supervisor implements AutoCloseable {
       last = new PipelineState.Ended();
     } catch (MillraceException e) {
       last = new PipelineState.Stopped(e.failure());
+    } finally {
+      watching.interrupt();
     }
     if (!last.equals(state)) {
       become(last);
@@ -227,7 +247,8 @@ public final class Supervisor implements AutoCloseable {
     }
     String lastError = "";
     for (int attempt = 1; lead.held() && !stopping; attempt++) {
-      PipelinePlan now = plan;
+      TargetWatchdog.Connections connections = watchdog.nextStart();
+      PipelinePlan now = plan.through(connections);
       become(new PipelineState.Starting(attempt, lastError));
       MillraceException failure;
       Pipeline pipeline = null;
@@ -255,6 +276,7 @@ public final class Supervisor implements AutoCloseable {
         failure = e instanceof OutOfMemoryError lack ? Failure.outOfMemory(lack) : Failure.fault(e);
       }
       OutOfMemory.reportIfCauseOf(failure);
+      failure = connections.causeOf(failure);
       if (stopping || !lead.held()) {
         break;
       }
@@ -289,11 +311,15 @@ public final class Supervisor implements AutoCloseable {
 
   /** Ends the running pipeline, because this instance has lost leadership. */
   private void onLeadershipLost() {
+    endRunning(Failure.fenced("this instance is no longer the leader"));
+    wake();
+  }
+
+  private void endRunning(MillraceException why) {
     Pipeline pipeline = running;
     if (pipeline != null) {
-      pipeline.end(Failure.fenced("this instance is no longer the leader"));
+      pipeline.end(why);
     }
-    wake();
   }
 
   /** Returns the error that ended the pipeline; empty if it was closed or done. */

@@ -159,7 +159,7 @@ public final class ControlServer implements AutoCloseable {
         suspended.put(one.name(), names.stream().map(Namespace::toString).toList());
       }
       PipelineState state = one.state();
-      running &= state instanceof PipelineState.Running;
+      running &= state instanceof PipelineState.Running && one.silence().isEmpty();
       states.put(one.name(), state.name());
     }
     Optional<Role> role = instance.cluster().get().map(ClusterView::role);

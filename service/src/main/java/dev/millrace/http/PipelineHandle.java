@@ -7,6 +7,7 @@ import dev.millrace.engine.CopyView;
 import dev.millrace.engine.PipelineMetrics;
 import dev.millrace.engine.PipelineState;
 import dev.millrace.engine.Supervisor;
+import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.verify.audit.Audit;
 import dev.millrace.verify.audit.AuditView;
@@ -22,6 +23,11 @@ public interface PipelineHandle {
   PipelineConfig config();
 
   PipelineState state();
+
+  /** Describes a wait for the target that is too long. */
+  default Optional<Failure> silence() {
+    return Optional.empty();
+  }
 
   /** Since when it has been in this state. */
   default Instant since() {
@@ -88,6 +94,11 @@ public interface PipelineHandle {
       @Override
       public PipelineConfig config() {
         return config.get();
+      }
+
+      @Override
+      public Optional<Failure> silence() {
+        return supervisor.silence();
       }
 
       @Override

@@ -1,14 +1,17 @@
 package dev.millrace.http;
 
+import dev.millrace.codes.Codes;
 import dev.millrace.engine.PipelineMetrics;
 import dev.millrace.ha.ClusterView;
 import dev.millrace.model.ClusterTime;
+import dev.millrace.model.Failure;
 import dev.millrace.model.Position;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** What the API shows, as maps that become JSON. */
@@ -32,8 +35,12 @@ final class Views {
     view.put("sink", watched.config().target().type());
     view.put("state", watched.state().name());
     view.put("since", watched.since().toString());
-    view.put("detail", watched.state().detail());
-    view.put("advice", watched.state().advice());
+    Optional<Failure> silence = watched.silence();
+    view.put(
+        "detail",
+        silence.map(it -> it.code() + ": " + it.message()).orElse(watched.state().detail()));
+    view.put(
+        "advice", silence.flatMap(it -> Codes.action(it.code())).orElse(watched.state().advice()));
     view.put("events", metrics.events());
     view.put("bytes_in", metrics.bytesIn());
     view.put("bytes_out", metrics.bytesOut());

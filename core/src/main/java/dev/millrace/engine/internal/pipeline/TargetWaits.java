@@ -1,0 +1,112 @@
+package dev.millrace.engine.internal.pipeline;
+
+import dev.millrace.model.Change;
+import dev.millrace.model.Checkpoint;
+import dev.millrace.sink.Delivery;
+import dev.millrace.sink.Parcel;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
+
+/** Measures how long the calls of a sink and a checkpoint store have been waiting. Thread-safe. */
+final class TargetWaits {
+  private final LongSupplier nanoClock;
+  private final Set<Wait> open = ConcurrentHashMap.newKeySet();
+
+  private final class Wait {
+    final long sinceNanos = nanoClock.getAsLong();
+  }
+
+  /** A call that may wait for the target. */
+  @FunctionalInterface
+  interface Call<T, E extends Exception> {
+    T run() throws E;
+  }
+
+  TargetWaits(LongSupplier nanoClock) {
+    this.nanoClock = nanoClock;
+  }
+
+  /** The age of the oldest call that has not returned; zero if there is none. */
+  Duration longest() {
+    long now = nanoClock.getAsLong();
+    return Duration.ofNanos(open.stream().mapToLong(it -> now - it.sinceNanos).max().orElse(0));
+  }
+
+  <T, E extends Exception> T during(Call<T, E> call) throws E {
+    Wait wait = new Wait();
+    open.add(wait);
+    try {
+      return call.run();
+    } finally {
+      open.remove(wait);
+    }
+  }
+
+  /** Measures every method of an interface. A proxy cannot miss one that is added later. */
+  <T> T measuring(Class<T> type, T inner) {
+    return type.cast(
+        Proxy.newProxyInstance(
+            type.getClassLoader(),
+            new Class<?>[] {type},
+            (proxy, method, arguments) -> {
+              try {
+                Object result = during(() -> method.invoke(inner, arguments));
+                return result instanceof Parcel batch ? new MeasuredBatch(batch) : result;
+              } catch (InvocationTargetException e) {
+                throw e.getTargetException();
+              }
+            }));
+  }
+
+  /** Written out, because the methods that run for each change must stay cheap. */
+  private final class MeasuredBatch implements Parcel {
+    private final Parcel inner;
+
+    MeasuredBatch(Parcel inner) {
+      this.inner = inner;
+    }
+
+    @Override
+    public void add(Change change) {
+      inner.add(change);
+    }
+
+    @Override
+    public int changes() {
+      return inner.changes();
+    }
+
+    @Override
+    public long bytes() {
+      return inner.bytes();
+    }
+
+    @Override
+    public boolean isFull() {
+      return inner.isFull();
+    }
+
+    @Override
+    public int room() {
+      return inner.room();
+    }
+
+    @Override
+    public void sendAhead() {
+      during(() -> {
+        inner.sendAhead();
+        return inner;
+      });
+    }
+
+    @Override
+    public Delivery send(Checkpoint through) {
+      Delivery delivery = during(() -> inner.send(through));
+      return () -> during(delivery::await);
+    }
+  }
+}

@@ -1,0 +1,159 @@
+package dev.millrace.engine.internal.pipeline;
+
+import dev.millrace.checkpoint.CheckpointStore;
+import dev.millrace.model.Failure;
+import dev.millrace.model.MillraceException;
+import dev.millrace.sink.BufferingSink;
+import dev.millrace.sink.Sink;
+import dev.millrace.sink.internal.Escalation;
+import dev.millrace.sink.internal.RecoveringSink;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reports each long wait for a pipeline's target, and ends it if a new connection can help. A slow
+ * server looks like a frozen one, so the limit doubles each time that it is reached: any request
+ * that ends at all succeeds in the end.
+ */
+public final class TargetWatchdog {
+  private static final Logger LOG = LoggerFactory.getLogger(TargetWatchdog.class);
+  private static final String CODE = "MR-SINK-SILENT";
+
+  static final Duration REPORTS_AFTER = Duration.ofSeconds(20);
+  static final Duration FIRST_LIMIT = Duration.ofMinutes(1);
+
+  /** The limit is reset after the target has answered promptly for this long. */
+  static final Duration RECOVERED_AFTER = Duration.ofMinutes(30);
+
+  private static final Duration CHECK_EVERY = Duration.ofMillis(500);
+
+  private final String pipeline;
+  private final LongSupplier nanoClock;
+  private final Consumer<MillraceException> endPipeline;
+  private final Escalation escalation = new Escalation();
+  private volatile @Nullable Connections current;
+
+  // Only the checking thread uses these.
+  private Duration limit = FIRST_LIMIT;
+  private long slowAtNanos;
+  private long progressAtNanos;
+  private boolean reported;
+
+  /**
+   * @param endPipeline ends the running pipeline with an error; does nothing during a start
+   */
+  public TargetWatchdog(
+      String pipeline, LongSupplier nanoClock, Consumer<MillraceException> endPipeline) {
+    this.pipeline = pipeline;
+    this.nanoClock = nanoClock;
+    this.endPipeline = endPipeline;
+    this.slowAtNanos = nanoClock.getAsLong();
+    this.progressAtNanos = slowAtNanos;
+  }
+
+  /** The sink and the checkpoint store of one start of the pipeline. */
+  public final class Connections {
+    private final TargetWaits waits = new TargetWaits(nanoClock);
+    private final ResourceStack resources = new ResourceStack();
+    private volatile @Nullable RecoveringSink recovering;
+    private volatile @Nullable MillraceException abandoned;
+
+    private Connections() {}
+
+    public CheckpointStore store(Supplier<CheckpointStore> opener) {
+      return waits.measuring(CheckpointStore.class, resources.keep(waits.during(opener::get)));
+    }
+
+    public Sink sink(Supplier<Sink> opener) {
+      Sink sink = resources.keep(waits.during(opener::get));
+      if (sink instanceof RecoveringSink it) {
+        escalation.connected(it);
+        recovering = it;
+      }
+      return sink instanceof BufferingSink buffering
+          ? waits.measuring(BufferingSink.class, buffering)
+          : waits.measuring(Sink.class, sink);
+    }
+
+    /** The error to act on: closing a silent target causes errors that hide the silence. */
+    public MillraceException causeOf(MillraceException failure) {
+      MillraceException silence = abandoned;
+      return silence == null ? failure : silence;
+    }
+  }
+
+  /** Watches the next start of the pipeline instead of the last one. */
+  public Connections nextStart() {
+    Connections next = new Connections();
+    current = next;
+    return next;
+  }
+
+  /** Describes the current wait, if it is too long for a healthy target. Thread-safe. */
+  public Optional<Failure> silence() {
+    return Optional.ofNullable(current)
+        .map(it -> it.waits.longest())
+        .filter(waited -> waited.compareTo(REPORTS_AFTER) >= 0)
+        .map(TargetWatchdog::describe);
+  }
+
+  private static Failure describe(Duration waited) {
+    return new Failure.Transient(
+        CODE,
+        "the target or the checkpoint store has not answered for %d s. Check its load, its locks and the network"
+            .formatted(waited.toSeconds()));
+  }
+
+  /** Checks the waits until the thread is interrupted. */
+  public void run() {
+    try {
+      while (true) {
+        Thread.sleep(CHECK_EVERY);
+        check();
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  void check() {
+    Connections connections = current;
+    if (connections == null || connections.abandoned != null) {
+      return;
+    }
+    long now = nanoClock.getAsLong();
+    Duration waited = connections.waits.longest();
+    if (waited.compareTo(REPORTS_AFTER) < 0) {
+      reported = false;
+      limit = now - slowAtNanos >= RECOVERED_AFTER.toNanos() ? FIRST_LIMIT : limit;
+      return;
+    }
+    slowAtNanos = now;
+    if (!reported) {
+      reported = true;
+      LOG.warn("pipeline {}: {}: {}", pipeline, CODE, describe(waited).message());
+    }
+    RecoveringSink sink = connections.recovering;
+    if (sink == null || Math.min(waited.toNanos(), now - progressAtNanos) < limit.toNanos()) {
+      return;
+    }
+    if (sink.isMakingProgress()) {
+      progressAtNanos = now;
+    } else if (connections.waits.longest().compareTo(waited) >= 0) {
+      abandon(connections, new MillraceException(describe(waited), null));
+    }
+  }
+
+  private void abandon(Connections connections, MillraceException silence) {
+    limit = limit.multipliedBy(2);
+    connections.abandoned = silence;
+    endPipeline.accept(silence);
+    connections.resources.close();
+  }
+}
