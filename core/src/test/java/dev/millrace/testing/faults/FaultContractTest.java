@@ -1,0 +1,104 @@
+package dev.millrace.testing.faults;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.DynamicTest.dynamicTest;
+
+import dev.millrace.lab.Lab;
+import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.Repeats;
+import dev.millrace.testing.faults.FaultScenario.Purpose;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.TestFactory;
+
+/**
+ * Runs the {@link FaultScenario} once for each request that the target gets, and each way in which
+ * that request can fail. Afterwards the rows must be right, without a dead letter, a suspension or
+ * a new snapshot.
+ *
+ * <p>The build runs a sample, and {@code bench/soak} all of it. {@code -Dfaults.runs} and {@code
+ * -Dfaults.seed} choose another sample; {@code -Dfaults.only} is a pattern for the names of runs.
+ */
+@NeedsServers
+public abstract class FaultContractTest {
+  private static final int RUNS =
+      Integer.getInteger("faults.runs", Repeats.of(6, Integer.MAX_VALUE));
+  private static final long SEED = Long.getLong("faults.seed", 1);
+  private static final Pattern ONLY = Pattern.compile(System.getProperty("faults.only", ""));
+
+  private record Run(Purpose purpose, int index, String request, Fault fault) {
+    String name() {
+      return "%s, %s at request %d, %s".formatted(purpose, fault, index, request);
+    }
+  }
+
+  /**
+   * Prepares an empty target.
+   *
+   * @param name of the pipeline and of the source's database; no other run in this JVM has it
+   */
+  protected abstract FaultyTarget newTarget(String name, FaultTrigger trigger) throws Exception;
+
+  /** The errors that the server's documentation describes as passing, and one that is unknown. */
+  protected abstract List<String> passingErrors();
+
+  /** The ways in which a request can fail, besides a refusal. */
+  protected List<Fault> otherFaults() {
+    return List.of(new Fault.AnswerLost(), new Fault.Hangs());
+  }
+
+  @TestFactory
+  Stream<DynamicTest> survivesAFaultOfAnyRequest() throws Exception {
+    List<Fault> faults = new ArrayList<>(otherFaults());
+    passingErrors().forEach(error -> faults.add(new Fault.Refused(error)));
+    List<Run> runs = new ArrayList<>();
+    for (Purpose purpose : Purpose.values()) {
+      FaultTrigger counting = FaultTrigger.never();
+      run(purpose, counting);
+      List<String> requests = counting.requests();
+      for (int i = 0; i < requests.size(); i++) {
+        for (Fault fault : faults) {
+          runs.add(new Run(purpose, i, requests.get(i), fault));
+        }
+      }
+    }
+    runs.removeIf(run -> !ONLY.matcher(run.name()).find());
+    assertThat(runs).as("runs with a fault").isNotEmpty();
+    return variedFirst(runs)
+        .limit(RUNS)
+        .map(it ->
+            dynamicTest(
+                it.name(), () -> run(it.purpose(), new FaultTrigger(it.index(), it.fault()))));
+  }
+
+  /** Each kind of request gets each kind of fault once, before any such pair comes again. */
+  private static Stream<Run> variedFirst(List<Run> runs) {
+    Collections.shuffle(runs, new Random(SEED));
+    Map<List<Object>, Integer> seen = new HashMap<>();
+    Map<Run, Integer> rounds = new HashMap<>();
+    for (Run run : runs) {
+      rounds.put(run, seen.merge(List.of(run.request(), run.fault().getClass()), 1, Integer::sum));
+    }
+    return runs.stream().sorted(Comparator.comparing(rounds::get));
+  }
+
+  private void run(Purpose purpose, FaultTrigger trigger) throws Exception {
+    String name = Lab.freshName("faults");
+    try (FaultyTarget target = newTarget(name, trigger);
+        FaultScenario scenario = new FaultScenario(name, purpose, target, trigger)) {
+      try {
+        scenario.run();
+      } catch (AssertionError | RuntimeException e) {
+        throw new AssertionError(scenario.toString(), e);
+      }
+    }
+  }
+}
