@@ -37,7 +37,8 @@ public final class Processes {
    * setsid}.
    */
   public static List<String> inOwnSession(List<String> command) {
-    return canStartSessions()
+    // A second setsid would fork, and the caller would lose the process.
+    return canStartSessions() && !command.getFirst().equals(SETSID.toString())
         ? Stream.concat(Stream.of(SETSID.toString()), command.stream()).toList()
         : command;
   }
