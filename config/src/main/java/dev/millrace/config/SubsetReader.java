@@ -10,8 +10,12 @@ import org.bson.BsonDocument;
 import org.bson.BsonInvalidOperationException;
 import org.bson.BsonRegularExpression;
 import org.bson.BsonString;
+import org.bson.BsonType;
 import org.bson.BsonValue;
+import org.bson.codecs.BsonDocumentCodec;
+import org.bson.codecs.DecoderContext;
 import org.bson.json.JsonParseException;
+import org.bson.json.JsonReader;
 
 /** Reads which documents a pipeline follows, and what of them. */
 final class SubsetReader {
@@ -148,8 +152,10 @@ final class SubsetReader {
   }
 
   private static Optional<BsonDocument> parse(String json) {
-    try {
-      return Optional.of(BsonDocument.parse(json));
+    try (JsonReader reader = new JsonReader(json)) {
+      BsonDocument document = new BsonDocumentCodec().decode(reader, DecoderContext.builder().build());
+      // BsonDocument.parse ignores all that follows the first document, such as further conditions.
+      return reader.readBsonType() == BsonType.END_OF_DOCUMENT ? Optional.of(document) : Optional.empty();
     } catch (JsonParseException | BsonInvalidOperationException | IllegalArgumentException e) {
       return Optional.empty();
     }
