@@ -25,7 +25,7 @@ public class ConfigFileOptions extends LogOptions {
       names = {"-f", "--file"},
       paramLabel = "FILE",
       description = {
-        "Configuration file in YAML. Default: ./millrace.yaml, unless environment variables such as MONGO_URI configure a pipeline (see `millrace run --help`)."
+        "Configuration file in YAML. Default: ./millrace.yaml, unless environment variables such as MONGO_URI configure a pipeline (see `millrace run --help`) and the file is not from `millrace init`."
       })
   @Nullable Path file;
 

@@ -2,6 +2,7 @@ package dev.millrace.cli.copy;
 
 import dev.millrace.cli.common.CommandFailure;
 import dev.millrace.cli.common.Console;
+import dev.millrace.cli.common.DefaultFile;
 import dev.millrace.cli.common.ExitCode;
 import dev.millrace.config.ConfigDraft;
 import java.io.IOException;
@@ -47,7 +48,7 @@ public final class InitCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     ConfigDraft draft = arguments.draft(console.environment());
-    write(draft.text());
+    write(DefaultFile.PREFERRED + "\n" + draft.text());
     PrintStream out = console.out();
     out.printf("Wrote %s. Next:%n", file);
     draft

@@ -1,14 +1,18 @@
 package dev.millrace.cli.common;
 
+import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.cli.Main;
+import dev.millrace.cli.Ran;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -46,6 +50,22 @@ class DefaultFileTest {
 
     assertThat(found(variables.split(" "))).isEmpty();
     assertThat(printed.toString(UTF_8)).contains("add -f " + file);
+  }
+
+  @Test
+  void fileFromInitWinsOverTheVariableThatItNeeds() throws IOException {
+    Path file = folder.resolve("millrace.yaml");
+    Ran.with(
+        Map.of(),
+        List.of("init", "-f", file.toString(), "mongodb://a:b@mongo.invalid/shop", "a.db"));
+    String text = Files.readString(file);
+
+    assertThat(found("MONGO_URI")).contains(file);
+    for (Charset charset : List.of(UTF_8, UTF_16LE)) {
+      Files.writeString(file, "\uFEFF# edited\r\n" + text.replace("\n", "\r\n"), charset);
+      assertThat(found("MONGO_URI")).contains(file);
+    }
+    assertThat(printed.size()).isZero();
   }
 
   @Test
