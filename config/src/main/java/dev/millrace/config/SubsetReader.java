@@ -153,9 +153,12 @@ final class SubsetReader {
 
   private static Optional<BsonDocument> parse(String json) {
     try (JsonReader reader = new JsonReader(json)) {
-      BsonDocument document = new BsonDocumentCodec().decode(reader, DecoderContext.builder().build());
+      BsonDocument document =
+          new BsonDocumentCodec().decode(reader, DecoderContext.builder().build());
       // BsonDocument.parse ignores all that follows the first document, such as further conditions.
-      return reader.readBsonType() == BsonType.END_OF_DOCUMENT ? Optional.of(document) : Optional.empty();
+      return reader.readBsonType() == BsonType.END_OF_DOCUMENT
+          ? Optional.of(document)
+          : Optional.empty();
     } catch (JsonParseException | BsonInvalidOperationException | IllegalArgumentException e) {
       return Optional.empty();
     }

@@ -15,6 +15,7 @@ import dev.millrace.model.NamePattern;
 import dev.millrace.model.Namespace;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.CopySource.Entry;
+import dev.millrace.table.TableView;
 import dev.millrace.wiring.Checks;
 import dev.millrace.wiring.Wiring;
 import java.util.ArrayList;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
@@ -40,9 +42,9 @@ final class CopyCheck {
 
   /**
    * @param before the snapshot progress of earlier runs
-   * @param overwritten the collections whose tables have rows of another writer
+   * @param needSnapshot the collections whose tables have rows of another writer, or were emptied
    */
-  record Passed(CopyState before, Set<Namespace> overwritten, List<String> warnings) {}
+  record Passed(CopyState before, Set<Namespace> needSnapshot, List<String> warnings) {}
 
   CopyCheck(MillraceConfig config) {
     this.config = config;
@@ -60,25 +62,49 @@ final class CopyCheck {
     source.stored().ifPresent(this::refuseIfRunning);
     Optional<Checkpoint> checkpoint = source.stored().flatMap(Stored::checkpoint);
     checkpoint.ifPresent(this::refuseOtherDocuments);
-    Set<Namespace> collections = collections();
+    Map<Namespace, Entry.Copyable> collections = collections();
     refuseErrors(checks.sink(pipeline, source));
 
     CopyState before = checkpoint.map(Checkpoint::copy).orElse(CopyState.NONE);
     Map<Namespace, String> foreign =
-        pipeline.target().foreignRows(pipeline.name(), collections, recordedIn(before));
+        pipeline.target().foreignRows(pipeline.name(), collections.keySet(), recordedIn(before));
     if (!foreign.isEmpty() && !overwrite) {
       throw refusal(
           CopyCodes.OCCUPIED,
           "this copy would replace or DELETE data that it did not write, in %s. To keep the data, choose another target, other names with --set, or --exclude these collections. To replace it, add --overwrite"
               .formatted(String.join(", ", new TreeSet<>(foreign.values()))));
     }
+    Set<Namespace> needSnapshot = new TreeSet<>(foreign.keySet());
+    needSnapshot.addAll(emptied(collections, before));
     return new Passed(
         before,
-        foreign.keySet(),
+        needSnapshot,
         source.findings().stream()
             .filter(it -> it.level() == Finding.Level.WARNING && !NOT_SHOWN.contains(it.code()))
             .map(CopyCheck::line)
             .toList());
+  }
+
+  /**
+   * Finds copied collections that have no rows, as after TRUNCATE. No change would bring them back.
+   */
+  private List<Namespace> emptied(Map<Namespace, Entry.Copyable> collections, CopyState before) {
+    List<Namespace> filled = new ArrayList<>();
+    collections.forEach((name, entry) -> {
+      CollectionCopy earlier = before.collections().get(name);
+      if (entry.rows() != 0 && earlier != null && earlier.status() == CollectionCopy.Status.DONE) {
+        filled.add(name);
+      }
+    });
+    // A target that commits files, such as Iceberg, reads all of them to count its rows.
+    if (filled.isEmpty()
+        || !pipeline.target().canBeAudited()
+        || !pipeline.target().commitDelay().isZero()) {
+      return List.of();
+    }
+    try (TableView tables = pipeline.target().tables(pipeline.name()).orElseThrow()) {
+      return filled.stream().filter(it -> tables.count(it, 1).orElse(1) == 0).toList();
+    }
   }
 
   private static Set<Namespace> recordedIn(CopyState state) {
@@ -139,22 +165,23 @@ final class CopyCheck {
   }
 
   /** Lists the collections to copy. Unlike {@code run}, a copy does not wait for missing ones. */
-  private Set<Namespace> collections() {
-    Set<Namespace> found = new TreeSet<>();
+  private Map<Namespace, Entry.Copyable> collections() {
+    Map<Namespace, Entry.Copyable> found = new TreeMap<>();
     try (CopySource source = wiring.source(pipeline).copying(CopyState.Edits.NONE)) {
       source
           .list(source.now())
           .collections()
           .forEach((name, entry) -> {
-            if (entry instanceof Entry.Copyable) {
-              found.add(name);
+            if (entry instanceof Entry.Copyable copyable) {
+              found.put(name, copyable);
             }
           });
     }
     Optional<String> database = pipeline.source().database();
     for (String wanted : pipeline.source().collections()) {
       List<String> spellings = CollectionNames.withAndWithoutDatabase(List.of(wanted), database);
-      if (found.stream().noneMatch(it -> NamePattern.matchesAny(spellings, it.collection()))) {
+      if (found.keySet().stream()
+          .noneMatch(it -> NamePattern.matchesAny(spellings, it.collection()))) {
         throw refusal(
             CopyCodes.NOTHING,
             "database %s has no collection to copy that matches %s: correct --collections"

@@ -42,9 +42,9 @@ final class CopySteps {
 
   CopySummary run(CopyCheck.Passed checked) {
     watch.ask(pipeline::catchUp);
-    if (!checked.overwritten().isEmpty()) {
+    if (!checked.needSnapshot().isEmpty()) {
       // A first snapshot can leave the rows that it finds. A repeated one always deletes them.
-      List<String> names = checked.overwritten().stream().map(Namespace::toString).toList();
+      List<String> names = checked.needSnapshot().stream().map(Namespace::toString).toList();
       watch.ask(() -> pipeline.request(new CopyRequest.Again(names)));
     }
     CopyView view = watch.awaitSnapshots();

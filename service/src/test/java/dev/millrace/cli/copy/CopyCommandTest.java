@@ -29,6 +29,21 @@ class CopyCommandTest extends CopyFixture {
     assertVerified();
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void fillsAnEmptiedTableAgain(boolean postgres) throws SQLException {
+    if (postgres) {
+      usePostgres();
+    }
+    copied();
+    sql(postgres ? "TRUNCATE users" : "DELETE FROM users");
+    source.getCollection("users").insertOne(document(3, "Grace"));
+
+    assertThat(copied()).containsPattern("orders +0 +0");
+
+    assertThat(sql("SELECT name FROM users ORDER BY id")).containsExactly("Ada", "Linus", "Grace");
+  }
+
   @Test
   void excludedCollectionKeepsItsTableAndCatchesUpLater() throws SQLException {
     copied();
