@@ -79,7 +79,7 @@ class ArchitectureTest {
           .resideInAnyPackage(
               "dev.millrace.model",
               "dev.millrace.source",
-              "dev.millrace.sink",
+              "dev.millrace.sink..",
               "dev.millrace.checkpoint",
               "dev.millrace.ha",
               "dev.millrace.engine..",
