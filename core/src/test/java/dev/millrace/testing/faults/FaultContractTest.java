@@ -55,6 +55,11 @@ public abstract class FaultContractTest {
     return List.of(new Fault.AnswerLost(), new Fault.Hangs());
   }
 
+  /** The names of runs that have found a bug. Every sample begins with them. */
+  protected List<String> regressions() {
+    return List.of();
+  }
+
   @TestFactory
   Stream<DynamicTest> survivesAFaultOfAnyRequest() throws Exception {
     List<Fault> faults = new ArrayList<>(otherFaults());
@@ -65,18 +70,22 @@ public abstract class FaultContractTest {
       run(purpose, counting);
       List<String> requests = counting.requests();
       for (int i = 0; i < requests.size(); i++) {
+        int index = Collections.frequency(requests.subList(0, i), requests.get(i));
         for (Fault fault : faults) {
-          runs.add(new Run(purpose, i, requests.get(i), fault));
+          runs.add(new Run(purpose, index, requests.get(i), fault));
         }
       }
     }
+    regressions().forEach(name -> assertThat(runs).map(Run::name).contains(name));
     runs.removeIf(run -> !ONLY.matcher(run.name()).find());
     assertThat(runs).as("runs with a fault").isNotEmpty();
     return variedFirst(runs)
+        .sorted(Comparator.comparing(it -> !regressions().contains(it.name())))
         .limit(RUNS)
         .map(it ->
             dynamicTest(
-                it.name(), () -> run(it.purpose(), new FaultTrigger(it.index(), it.fault()))));
+                it.name(),
+                () -> run(it.purpose(), new FaultTrigger(it.request(), it.index(), it.fault()))));
   }
 
   /** Each kind of request gets each kind of fault once, before any such pair comes again. */

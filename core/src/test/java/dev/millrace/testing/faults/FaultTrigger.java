@@ -7,21 +7,25 @@ import org.jspecify.annotations.Nullable;
 
 /** Counts the requests that a target gets, and lets one of them fail. Thread-safe. */
 public final class FaultTrigger {
+  private final String words;
   private final int failing;
   private final @Nullable Fault fault;
   private final List<String> requests = new ArrayList<>();
+  private int matches;
   private boolean disarmed;
 
   /**
-   * @param failing the index of the request that fails
+   * @param failing the index of the request that fails, among those with these words. So requests
+   *     that timers cause do not shift it
    */
-  FaultTrigger(int failing, @Nullable Fault fault) {
+  FaultTrigger(String words, int failing, @Nullable Fault fault) {
+    this.words = words;
     this.failing = failing;
     this.fault = fault;
   }
 
   static FaultTrigger never() {
-    return new FaultTrigger(Integer.MAX_VALUE, null);
+    return new FaultTrigger("", Integer.MAX_VALUE, null);
   }
 
   /**
@@ -35,7 +39,9 @@ public final class FaultTrigger {
       return Optional.empty();
     }
     requests.add(request);
-    return requests.size() - 1 == failing ? Optional.ofNullable(fault) : Optional.empty();
+    return request.equals(words) && matches++ == failing
+        ? Optional.ofNullable(fault)
+        : Optional.empty();
   }
 
   /** Lets all further requests pass uncounted, so that the test can read the target. */
@@ -48,7 +54,7 @@ public final class FaultTrigger {
   }
 
   synchronized boolean hasFired() {
-    return requests.size() > failing;
+    return matches > failing;
   }
 
   boolean hasHung() {
@@ -57,8 +63,6 @@ public final class FaultTrigger {
 
   @Override
   public synchronized String toString() {
-    return hasFired()
-        ? "%s at request %d, %s".formatted(fault, failing, requests.get(failing))
-        : "no fault";
+    return hasFired() ? "%s at request %d, %s".formatted(fault, failing, words) : "no fault";
   }
 }

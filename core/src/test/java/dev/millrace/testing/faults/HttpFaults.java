@@ -107,6 +107,8 @@ public final class HttpFaults implements AutoCloseable {
             values.forEach(value -> request.header(name, value));
           }
         });
+    // The signature of a request to S3 covers the host that the client has used.
+    request.header("X-Forwarded-Host", exchange.getRequestHeaders().getFirst("Host"));
     try {
       return CLIENT.send(request.build(), HttpResponse.BodyHandlers.ofByteArray());
     } catch (InterruptedException e) {
@@ -128,8 +130,13 @@ public final class HttpFaults implements AutoCloseable {
       throws IOException {
     try (exchange) {
       exchange.getResponseHeaders().putAll(headers);
-      exchange.getResponseHeaders().keySet().removeIf(name -> !isForwarded(name));
-      boolean hasBody = body.length > 0 && !exchange.getRequestMethod().equals("HEAD");
+      boolean isHead = exchange.getRequestMethod().equals("HEAD");
+      exchange
+          .getResponseHeaders()
+          .keySet()
+          .removeIf(
+              name -> !isForwarded(name) && !(isHead && name.equalsIgnoreCase("content-length")));
+      boolean hasBody = body.length > 0 && !isHead;
       exchange.sendResponseHeaders(status, hasBody ? body.length : -1);
       if (hasBody) {
         exchange.getResponseBody().write(body);
