@@ -1,6 +1,7 @@
 package dev.millrace.config;
 
 import dev.millrace.engine.CopyPlan;
+import dev.millrace.sink.internal.KeptRows;
 import dev.millrace.source.ScanLimit;
 import dev.millrace.targets.Target;
 import java.util.Optional;
@@ -31,5 +32,10 @@ public record PipelineConfig(
 
   public PipelineConfig with(ScanLimit limit) {
     return new PipelineConfig(name, source.with(limit), checkpoint, target, limits, copy, audit);
+  }
+
+  /** The rows that stay in the target although their documents no longer exist. */
+  public KeptRows keptRows() {
+    return new KeptRows(source.operations(), target.keepsDropped());
   }
 }

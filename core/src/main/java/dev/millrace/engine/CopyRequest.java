@@ -17,8 +17,16 @@ public sealed interface CopyRequest {
   /** Stops following these collections. Their rows stay in the target. */
   record Remove(List<String> names) implements CopyRequest {}
 
-  /** Takes new snapshots, and removes the rows of deleted documents. No names means all. */
-  record Again(List<String> names) implements CopyRequest {}
+  /**
+   * Takes new snapshots, and removes the rows of deleted documents. No names means all.
+   *
+   * @param keepsRows whether the rows that the settings keep stay, as in an automatic snapshot
+   */
+  record Again(List<String> names, boolean keepsRows) implements CopyRequest {
+    public Again(List<String> names) {
+      this(names, false);
+    }
+  }
 
   /** Pauses snapshots while the stream continues. No names means all. */
   record Pause(List<String> names) implements CopyRequest {}

@@ -140,8 +140,14 @@ public sealed interface Change {
    * nor copy touch from here on, is gone at the source. Rows stay until {@link Swept} says which
    * are to go, so that nobody reads an empty table meanwhile; only where rows have no version they
    * go here.
+   *
+   * @param keepsRows whether all rows and dead letters must stay, because the settings keep some
    */
-  record Reset(Namespace namespace, Generation generation) implements Change {}
+  record Reset(Namespace namespace, Generation generation, boolean keepsRows) implements Change {
+    public Reset(Namespace namespace, Generation generation) {
+      this(namespace, generation, false);
+    }
+  }
 
   /**
    * The copy is complete: rows older than the generation were deleted at the source in a gap, and
@@ -149,8 +155,14 @@ public sealed interface Change {
    * since}. What is alive was read at {@code since} or later, or changed by an event after it, so
    * no row needs to say by which copy it came. It may come without a {@link Reset} of the same
    * generation, where a copy was begun anew on the way.
+   *
+   * @param keepsRows whether all rows and dead letters must stay, because the settings keep some
    */
-  record Swept(Namespace namespace, Generation generation) implements Change {}
+  record Swept(Namespace namespace, Generation generation, boolean keepsRows) implements Change {
+    public Swept(Namespace namespace, Generation generation) {
+      this(namespace, generation, false);
+    }
+  }
 
   /** A commit point is reached, or the last one no longer holds. Of several the last one counts. */
   record Committed(CommitPoint point) implements Change {

@@ -109,6 +109,7 @@ final class CollectionCopies extends AbstractMap<Namespace, CollectionCopy> {
     if (copy.estimated() != 0) {
       document.append("of", new BsonInt64(copy.estimated()));
     }
+    copy.recovery().writeTo(document);
     if (!copy.ranges().isEmpty()) {
       BsonArray ranges = new BsonArray();
       copy.ranges().forEach(range -> ranges.add(document(range)));
@@ -171,7 +172,8 @@ final class CollectionCopies extends AbstractMap<Namespace, CollectionCopy> {
         document.getString("reason", new BsonString("")).getValue(),
         ranges,
         document.getNumber("n", new BsonInt64(0)).longValue(),
-        document.getNumber("of", new BsonInt64(0)).longValue());
+        document.getNumber("of", new BsonInt64(0)).longValue(),
+        Recovery.in(document));
   }
 
   private static @Nullable BsonValue key(BsonDocument range, String name) {

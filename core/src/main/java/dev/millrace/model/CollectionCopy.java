@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param ranges those that are not complete, and one for the complete ones before them
  * @param copied rows emitted so far, but for those that gave way; counted by whole chunks
  * @param estimated rows that there were when it began; -1 where not known
+ * @param recovery what a repair of the collection must know
  */
 public record CollectionCopy(
     @Nullable UUID uuid,
@@ -22,7 +23,20 @@ public record CollectionCopy(
     String reason,
     List<KeyRange> ranges,
     long copied,
-    long estimated) {
+    long estimated,
+    Recovery recovery) {
+  public CollectionCopy(
+      @Nullable UUID uuid,
+      Generation generation,
+      Status status,
+      boolean replaces,
+      String reason,
+      List<KeyRange> ranges,
+      long copied,
+      long estimated) {
+    this(uuid, generation, status, replaces, reason, ranges, copied, estimated, Recovery.NONE);
+  }
+
   public CollectionCopy {
     ranges = List.copyOf(ranges);
     if (ranges.isEmpty() && status.isPending()) {
@@ -81,20 +95,33 @@ public record CollectionCopy(
   }
 
   public CollectionCopy withStatus(Status next, String why) {
-    return new CollectionCopy(uuid, generation, next, replaces, why, ranges, copied, estimated);
+    return new CollectionCopy(
+        uuid, generation, next, replaces, why, ranges, copied, estimated, recovery);
   }
 
   public CollectionCopy withRanges(List<KeyRange> next, long rows) {
-    return new CollectionCopy(uuid, generation, status, replaces, reason, next, rows, estimated);
+    return new CollectionCopy(
+        uuid, generation, status, replaces, reason, next, rows, estimated, recovery);
   }
 
   public CollectionCopy withEstimate(long count) {
-    return new CollectionCopy(uuid, generation, status, replaces, reason, ranges, copied, count);
+    return new CollectionCopy(
+        uuid, generation, status, replaces, reason, ranges, copied, count, recovery);
   }
 
   /** As it is once all of it is in the sink. */
   public CollectionCopy done() {
     return new CollectionCopy(
         uuid, generation, Status.DONE, false, "", List.of(), copied, estimated);
+  }
+
+  public CollectionCopy with(Recovery next) {
+    return new CollectionCopy(
+        uuid, generation, status, replaces, reason, ranges, copied, estimated, next);
+  }
+
+  /** Waits for a new snapshot that replaces its rows. */
+  public CollectionCopy again() {
+    return pending(null, generation, true).with(recovery);
   }
 }

@@ -103,7 +103,7 @@ public record CopyState(
         anew.put(name, copy);
       } else if (copy.status() != CollectionCopy.Status.NOT_COPYABLE
           && copy.status() != CollectionCopy.Status.LEFT) {
-        anew.put(name, CollectionCopy.pending(null, copy.generation(), true));
+        anew.put(name, copy.again());
       }
     });
     long marked = ClusterTime.later(barrier, EARLIEST);
@@ -115,7 +115,7 @@ public record CopyState(
     Map<Namespace, CollectionCopy> changed = new TreeMap<>(collections);
     changed.replaceAll((name, copy) ->
         names.contains(name) && (copy.isPending() || copy.status() == CollectionCopy.Status.DONE)
-            ? CollectionCopy.pending(null, copy.generation(), true)
+            ? copy.again()
             : copy);
     return new CopyState(
         active, revision + 1, listed, changed, barrier, committed, consistent, edits);

@@ -44,6 +44,20 @@ public interface SinkDefaults {
     return false;
   }
 
+  /** Whether rows stay when their collection is dropped. Snapshots then keep them too. */
+  default boolean keepsDropped() {
+    return false;
+  }
+
+  /**
+   * Whether the sink obeys {@link Change.Reset#keepsRows} and {@link Change.Swept#keepsRows}. If
+   * not, a snapshot that must keep rows has neither marker, except the reset that ends a
+   * suspension.
+   */
+  default boolean handlesKeptRows() {
+    return false;
+  }
+
   /** See {@link TableSink}. */
   default Set<Namespace> collections() {
     return Set.of();

@@ -29,6 +29,11 @@ public final class TableCodes implements CodeSection {
                 + " backup. Millrace resumes from the tables.",
             "Nothing."),
         new Code(
+            "MR-ROWS-KEPT",
+            Reaction.CONTINUES,
+            "A snapshot or a refresh removes nothing, because `operations` or `on_drop: keep` keeps rows without documents. These rows keep their old values, also private ones. Rows whose delete was missed stay too.",
+            "Usually nothing. `millrace snapshot` DELETES all rows without documents."),
+        new Code(
             "MR-SINK-LEFTOVER",
             Reaction.CONTINUES,
             "The target has documents of a collection that the source does not have, and no stored progress shows that this pipeline wrote them. They stay until the source has such a collection.",

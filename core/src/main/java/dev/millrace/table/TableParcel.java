@@ -120,9 +120,13 @@ public final class TableParcel extends CountingParcel {
           then(
               new TableStep.DropDatabase(dropped.namespace().database(), version(dropped.event())));
       case Change.Reset reset ->
-          then(new TableStep.Reset(reset.namespace(), copyVersion(reset.generation().since())));
+          then(
+              new TableStep.Reset(
+                  reset.namespace(), copyVersion(reset.generation().since()), reset.keepsRows()));
       case Change.Swept swept ->
-          then(new TableStep.Sweep(swept.namespace(), copyVersion(swept.generation().since())));
+          then(
+              new TableStep.Sweep(
+                  swept.namespace(), copyVersion(swept.generation().since()), swept.keepsRows()));
       case Change.Committed committed -> {
         // It ends no rows: whether before or behind them, it becomes visible with them.
         steps.add(new TableStep.Commit(committed.point()));

@@ -45,13 +45,15 @@ public sealed interface TableStep {
     long renew(Namespace namespace, String key, Row row, boolean isRetry) {
       renewed.computeIfAbsent(namespace, any -> new HashSet<>()).add(key);
       Map<String, Row> rows = byNamespace.computeIfAbsent(namespace, any -> new LinkedHashMap<>());
-      Row held = rows.put(key, row);
+      Row held = rows.get(key);
+      Row next = softDeletes && held != null ? marked(held, row) : row;
+      rows.put(key, next);
       if (held != null) {
         changedAgain(namespace, key);
       } else if (isRetry) {
         retried.computeIfAbsent(namespace, any -> new HashSet<>()).add(key);
       }
-      return ROW_BYTES + key.length() + bytes(row) - (held == null ? 0 : bytes(held));
+      return ROW_BYTES + key.length() + bytes(next) - (held == null ? 0 : bytes(held));
     }
 
     /**
@@ -123,13 +125,27 @@ public sealed interface TableStep {
   /** A database is gone. */
   record DropDatabase(String database, String version) implements TableStep {}
 
-  /** A collection is about to be copied anew. */
-  record Reset(Namespace namespace, String version) implements TableStep {}
+  /**
+   * A collection is about to be copied anew.
+   *
+   * @param keepsRows whether all rows and dead letters must stay, because the settings keep some
+   */
+  record Reset(Namespace namespace, String version, boolean keepsRows) implements TableStep {
+    public Reset(Namespace namespace, String version) {
+      this(namespace, version, false);
+    }
+  }
 
   /**
    * A collection is copied: rows of an earlier version than this are of documents that are gone.
+   *
+   * @param keepsRows whether all rows and dead letters must stay, because the settings keep some
    */
-  record Sweep(Namespace namespace, String version) implements TableStep {}
+  record Sweep(Namespace namespace, String version, boolean keepsRows) implements TableStep {
+    public Sweep(Namespace namespace, String version) {
+      this(namespace, version, false);
+    }
+  }
 
   /** The tables may be taken for this as a whole. */
   record Commit(CommitPoint point) implements TableStep {}

@@ -132,4 +132,9 @@ public interface TargetDefaults {
   default Optional<TableUpgrade> upgrade(String pipeline) {
     return Optional.empty();
   }
+
+  /** Whether rows stay when their collection is dropped, as its sink reports too. */
+  default boolean keepsDropped() {
+    return false;
+  }
 }

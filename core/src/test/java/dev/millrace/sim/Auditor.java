@@ -171,7 +171,9 @@ final class Auditor {
       return;
     }
     for (Op op : transaction) {
-      if (op.at().isAfter(end) && scope.contains(op.namespace().toString())) {
+      if (op.at().isAfter(end)
+          && !world.isOmitted(op)
+          && scope.contains(op.namespace().toString())) {
         throw new Violation("half a transaction: what became visible ends before " + op);
       }
     }
@@ -319,6 +321,9 @@ final class Auditor {
 
   /** Whether a document's state still was one at some moment after this. */
   private boolean holdsAfter(Doc doc, Namespace namespace, int key, Moment at) {
+    if (world.keepsRows() && mongo.at(at).doc(namespace, key) == null) {
+      return true;
+    }
     return doc.key == key
         && doc.to.isAfter(at)
         && mongo.isNamedAfter(namespace, doc.collection, at);
@@ -353,7 +358,7 @@ final class Auditor {
       for (int key = 0; key < mongo.keys.count(); key++) {
         Doc want = mongo.current().doc(namespace, key);
         Doc got = world.sink.view.doc(namespace, key);
-        if (want != got) {
+        if (want != got && !(want == null && world.keepsRows())) {
           return "%s key %d: the source has %s, the sink %s".formatted(namespace, key, want, got);
         }
       }

@@ -33,10 +33,18 @@ final class Emissions {
     if (token != null) {
       through = Moment.of(token);
     }
+    boolean removes =
+        item instanceof Item.Swept
+            || (item instanceof Item.Row row && row.doc() == null)
+            || (item instanceof Item.Reset && !world.kind.suspends());
+    if (removes && world.isArchive()) {
+      throw new Violation(instance + " removes rows of an archive: " + item);
+    }
     switch (item) {
       case Item.Row row -> {
         checkOrder(row);
-        if (row.isCopied()) {
+        // Events that the sink does not get hide the place of a row in the stream.
+        if (row.isCopied() && !world.keepsRows()) {
           checkState(row);
         }
       }

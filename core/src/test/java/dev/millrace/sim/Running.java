@@ -10,11 +10,9 @@ import dev.millrace.engine.internal.pipeline.SimulatedPipeline.Steps;
 import dev.millrace.ha.Leadership.Lead;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
-import dev.millrace.model.Operation;
 import dev.millrace.model.Term;
 import dev.millrace.source.StartFrom;
 import java.time.Duration;
-import java.util.EnumSet;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -61,7 +59,7 @@ final class Running {
                     : new SimSink(world, instance),
             () -> world.store.open(instance),
             new StartFrom.Now(),
-            EnumSet.allOf(Operation.class),
+            world.operations,
             40,
             world.transactionBytes,
             Duration.ofMillis(20),

@@ -176,6 +176,9 @@ final class SimSource implements Source {
   }
 
   private boolean isFollowed(Op op) {
+    if (world.isOmitted(op)) {
+      return false;
+    }
     return op.operation() == Operation.DROP_DATABASE
         || scope.contains(op.namespace())
         || (op.to() != null && scope.contains(op.to()));
@@ -287,7 +290,10 @@ final class SimSource implements Source {
 
   /** An update carries the document as it was when the server looked it up. */
   private @Nullable Doc image(Op op) {
-    if (op.operation() != Operation.UPDATE || !world.lookups || op.uuid() == null) {
+    if (op.operation() != Operation.UPDATE
+        || !world.lookups
+        || world.keepsRows()
+        || op.uuid() == null) {
       return op.doc();
     }
     long when = op.time() + world.random.nextLong(mongo.majority() - op.time() + 1);

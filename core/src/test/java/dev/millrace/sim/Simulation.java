@@ -5,6 +5,7 @@ import dev.millrace.model.Namespace;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
 import org.bson.BsonValue;
 
 /**
@@ -62,7 +63,13 @@ final class Simulation {
    * @throws Violation where something was not as it must be
    */
   static Result run(long seed, SinkKind kind, Mutant mutant, Trace trace) {
+    return run(seed, kind, mutant, trace, world -> {});
+  }
+
+  /** The same in a world that {@code setUp} has changed. */
+  static Result run(long seed, SinkKind kind, Mutant mutant, Trace trace, Consumer<World> setUp) {
     World world = new World(seed, kind, mutant, trace);
+    setUp.accept(world);
     Simulation simulation = new Simulation(world);
     world.trace.say(() -> "seed " + seed + ", " + kind + ", " + mutant.words());
     world.baton.spawn("world", null, simulation::happen);
@@ -226,7 +233,7 @@ final class Simulation {
     return switch (random.nextInt(10)) {
       case 0, 1 -> new CopyRequest.Add(names);
       case 2 -> new CopyRequest.Remove(names);
-      case 3 -> new CopyRequest.Again(random.nextBoolean() ? names : List.of());
+      case 3 -> new CopyRequest.Again(random.nextBoolean() ? names : List.of(), world.isArchive());
       case 4 -> new CopyRequest.Pause(random.nextBoolean() ? names : List.of());
       case 5 -> new CopyRequest.Resume(random.nextBoolean() ? names : List.of());
       case 6 -> new CopyRequest.Reload();

@@ -2,9 +2,12 @@ package dev.millrace.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.millrace.model.Operation;
 import dev.millrace.testing.Repeats;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -68,6 +71,27 @@ class SimulatorTest {
     assertThat(Simulator.failing(-SEEDS / 2, SEEDS / 2, 1))
         .extracting(Simulator.Found::text)
         .isEmpty();
+  }
+
+  @Test
+  void removesNoRowOfAnArchive() {
+    runSeeds(
+        List.of(SinkKind.values()),
+        world ->
+            world.operations.retainAll(
+                Set.of(Operation.INSERT, Operation.UPDATE, Operation.REPLACE, Operation.CREATE)));
+  }
+
+  private static void runSeeds(List<SinkKind> kinds, Consumer<World> setUp) {
+    for (int seed = 1; seed <= Integer.getInteger("sim.seeds", SEEDS / 4); seed++) {
+      Trace trace = new Trace(true);
+      try {
+        Simulation.run(seed, kinds.get(seed % kinds.size()), Mutant.NONE, trace, setUp);
+      } catch (AssertionError fault) {
+        throw new AssertionError(
+            "seed %d: %s\n%s".formatted(seed, fault.getMessage(), trace.text()), fault);
+      }
+    }
   }
 
   /** One seed again, with its trace. */

@@ -3,11 +3,13 @@ package dev.millrace.sim;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.Operation;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.Source;
 import dev.millrace.source.SourceOpener;
 import dev.millrace.source.StartFrom;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -100,6 +102,9 @@ final class World {
   final Set<Namespace> configured = new TreeSet<>(List.of(A, B, VIEW));
   private final List<Instance> instances = new ArrayList<>();
 
+  /** What the sink receives. Change it only before the first start. */
+  final Set<Operation> operations = EnumSet.allOf(Operation.class);
+
   /** Remembers what scripted runs ask for. */
   final Witness witness = new Witness();
 
@@ -191,7 +196,25 @@ final class World {
     return durable == null ? configured : scope(durable.copy().edits());
   }
 
+  /** Whether the sink may have rows of documents that no longer exist. */
+  boolean keepsRows() {
+    return operations.size() < Operation.values().length;
+  }
+
+  /** Whether no row may ever be removed. */
+  boolean isArchive() {
+    return !operations.contains(Operation.DELETE) && !operations.contains(Operation.DROP);
+  }
+
+  /** The source omits only events of documents, because the engine needs the others. */
+  boolean isOmitted(Op op) {
+    return op.operation().isOnDocument() && !operations.contains(op.operation());
+  }
+
   boolean isFollowed(Op op) {
+    if (isOmitted(op)) {
+      return false;
+    }
     Set<Namespace> followed = followed();
     return followed.contains(op.namespace()) || (op.to() != null && followed.contains(op.to()));
   }

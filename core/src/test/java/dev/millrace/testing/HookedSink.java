@@ -66,6 +66,16 @@ record HookedSink(Hooks hooks, Sink inner) implements Sink {
   }
 
   @Override
+  public boolean keepsDropped() {
+    return inner.keepsDropped();
+  }
+
+  @Override
+  public boolean handlesKeptRows() {
+    return inner.handlesKeptRows();
+  }
+
+  @Override
   public Map<Namespace, String> suspended() {
     return inner.suspended();
   }

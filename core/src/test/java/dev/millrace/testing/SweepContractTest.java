@@ -44,6 +44,22 @@ public abstract class SweepContractTest extends CopyContractTest {
   }
 
   @Test
+  void removesNothingInASnapshotThatKeepsRows() {
+    Sink sink = started();
+    deliverCopy(
+        sink, COPYING, source.insert(ORDERS, doc(1, "a")), source.insert(ORDERS, doc(2, "a")));
+    Generation next = source.generation();
+    if (sink.handlesKeptRows()) {
+      deliverCopy(sink, COPYING, new Change.Reset(ORDERS, next, true));
+    }
+    deliverCopy(sink, COPYING, source.read(ORDERS, doc(1, "b"), next));
+    if (sink.handlesKeptRows()) {
+      deliverCopy(sink, COPYING, new Change.Swept(ORDERS, next, true));
+    }
+    assertHolds(ORDERS, doc(1, "b"), doc(2, "a"));
+  }
+
+  @Test
   void removesOldRowsWithinOneBatch() {
     Sink sink = started();
     deliverCopy(

@@ -2,11 +2,13 @@ package dev.millrace.http;
 
 import dev.millrace.config.CollectionNames;
 import dev.millrace.engine.CopyRequest;
+import dev.millrace.sink.internal.KeptRows;
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -15,6 +17,7 @@ import java.util.function.Supplier;
 /** The paths that change something. An answer that waits holds no thread. */
 final class ChangePaths {
   private static final String COLLECTIONS = "collections";
+  private static final String KEEP_ROWS = "keep_rows";
 
   private final List<PipelineHandle> watched;
   private final ControlOptions control;
@@ -39,7 +42,7 @@ final class ChangePaths {
             }));
     String one = "/api/pipelines/{name}/";
     routes.post(one + COLLECTIONS, c -> ask(c, ChangePaths::addOrRemove));
-    routes.post(one + "snapshot", c -> ask(c, some(CopyRequest.Again::new)));
+    routes.post(one + "snapshot", c -> ask(c, ChangePaths::snapshot));
     routes.post(one + "pause", c -> ask(c, some(CopyRequest.Pause::new)));
     routes.post(one + "resume", c -> ask(c, some(CopyRequest.Resume::new)));
     routes.post(one + "renew", c -> ask(c, ChangePaths::renew));
@@ -83,6 +86,11 @@ final class ChangePaths {
     return request;
   }
 
+  private static CopyRequest snapshot(Context context, PipelineHandle pipeline) {
+    RequestBody body = body(context, pipeline, new TreeSet<>(Set.of(COLLECTIONS, KEEP_ROWS)));
+    return new CopyRequest.Again(body.names(COLLECTIONS, false), body.flag(KEEP_ROWS));
+  }
+
   private static CopyRequest renew(Context context, PipelineHandle pipeline) {
     RequestBody body = body(context, pipeline, Set.of("collection", "ids"));
     return new CopyRequest.Renew(body.namespace("collection"), body.ids("ids"));
@@ -103,10 +111,19 @@ final class ChangePaths {
   private void ask(Context context, BiFunction<Context, PipelineHandle, CopyRequest> request) {
     onPipeline(
         context,
-        pipeline ->
-            pipeline
-                .request(request.apply(context, pipeline))
-                .thenApply(v -> "request applied and saved; `millrace status` shows the progress"));
+        pipeline -> {
+          CopyRequest asked = request.apply(context, pipeline);
+          return pipeline.request(asked).thenApply(v -> applied(asked, pipeline));
+        });
+  }
+
+  private static String applied(CopyRequest request, PipelineHandle pipeline) {
+    String applied = "request applied and saved; `millrace status` shows the progress";
+    KeptRows kept = pipeline.config().keptRows();
+    return request instanceof CopyRequest.Again again && !again.keepsRows() && kept.any()
+        ? "%s. The snapshot will DELETE the rows that the settings keep (%s)"
+            .formatted(applied, kept.settings())
+        : applied;
   }
 
   private void onPipeline(

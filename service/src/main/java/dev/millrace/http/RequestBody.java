@@ -113,6 +113,14 @@ final class RequestBody {
     return body.path(key).toString();
   }
 
+  /** False if the key is absent. Any value but true and false is an error. */
+  boolean flag(String key) {
+    if (has(key) && !body.path(key).isBoolean()) {
+      throw fault("%s: found %s; expected true or false".formatted(key, body.path(key)));
+    }
+    return isTrue(key);
+  }
+
   boolean isTrue(String key) {
     return body.path(key).asBoolean(false);
   }

@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  * methods belong to the writing thread, and see the open transaction.
  */
 public class Suspensions {
+  /** The prefix of the reason if a table accepts writes, but lacks values. */
+  protected static final String INCOMPLETE = "a new snapshot is due: ";
+
   private Map<Namespace, Suspension> current = new HashMap<>();
   private Map<Namespace, Suspension> saved = Map.of();
   private volatile Map<Namespace, Suspension> committed = Map.of();
@@ -86,6 +89,22 @@ public class Suspensions {
   /** Suspends a collection in the batch that ends with this checkpoint. */
   public final void suspend(Namespace collection, String reason, Checkpoint checkpoint) {
     current.put(collection, new Suspension(reason, checkpoint.position().clusterTime()));
+  }
+
+  /** Makes the engine take a snapshot of a collection whose table accepts writes. */
+  public final void requestSnapshot(Namespace collection, String reason, Checkpoint checkpoint) {
+    if (!contains(collection)) {
+      suspend(collection, INCOMPLETE + reason, checkpoint);
+    }
+  }
+
+  /**
+   * Whether to write changed rows. A table that only awaits a snapshot gets them, because the
+   * snapshot cannot find a document that is deleted meanwhile.
+   */
+  public final boolean acceptsRows(Namespace collection) {
+    Suspension suspension = current.get(collection);
+    return suspension == null || suspension.reason().startsWith(INCOMPLETE);
   }
 
   /** Ends a suspension whose missing changes no longer matter, for example after a drop. */

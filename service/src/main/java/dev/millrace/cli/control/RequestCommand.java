@@ -43,6 +43,11 @@ public abstract class RequestCommand implements Callable<Integer> {
 
   abstract Map<String, List<String>> body();
 
+  /** Returns the body to send. A command can add options to it, or warn first. */
+  Map<String, ?> prepare(MillraceConfig config, @Nullable String pipeline) {
+    return body();
+  }
+
   /** Whether the other instances of a cluster are asked too, after the leader. */
   boolean isForFollowers() {
     return false;
@@ -58,7 +63,7 @@ public abstract class RequestCommand implements Callable<Integer> {
     body().values().forEach(names -> names.forEach(RequestCommand::refuseAddress));
     MillraceConfig config = options.load(console, LogConfig.Level.WARN);
     String path = path(config, which.pipeline());
-    Response response = InstanceRequests.ask(config, path, body());
+    Response response = InstanceRequests.ask(config, path, prepare(config, which.pipeline()));
     console.out().println(response.message());
     return isForFollowers() && !askFollowers(config, path) ? ExitCode.FAILED : ExitCode.OK;
   }

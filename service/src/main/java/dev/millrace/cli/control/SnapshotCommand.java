@@ -1,8 +1,16 @@
 package dev.millrace.cli.control;
 
+import dev.millrace.cli.common.CommandFailure;
+import dev.millrace.cli.common.ConfigFileOptions;
 import dev.millrace.cli.common.Console;
 import dev.millrace.cli.common.ExitCode;
+import dev.millrace.config.MillraceConfig;
+import dev.millrace.sink.internal.KeptRows;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 @Command(
     name = "snapshot",
@@ -19,7 +27,35 @@ import picocli.CommandLine.Command;
       "  ./millrace snapshot users -f millrace.yaml"
     })
 public final class SnapshotCommand extends CollectionsRequestCommand {
+  private final Console console;
+
+  @Option(
+      names = "--keep-rows",
+      description =
+          "Do not delete the rows that `operations` or `on_drop: keep` keeps. Default: Millrace warns, asks in a terminal, and deletes them.")
+  private boolean keepsRows;
+
   public SnapshotCommand(Console console) {
     super(console, "snapshot");
+    this.console = console;
+  }
+
+  @Override
+  Map<String, ?> prepare(MillraceConfig config, @Nullable String pipeline) {
+    Map<String, Object> body = new HashMap<>(body());
+    KeptRows kept = ConfigFileOptions.one(config, pipeline).keptRows();
+    if (keepsRows) {
+      body.put("keep_rows", true);
+    } else if (kept.any()) {
+      console
+          .err()
+          .println(
+              "This snapshot will DELETE every row whose document no longer exists, also the rows that the settings keep (%s). To keep them, add --keep-rows."
+                  .formatted(kept.settings()));
+      if (Confirmation.isRefused()) {
+        throw CommandFailure.usage("the snapshot was not confirmed, so nothing has changed");
+      }
+    }
+    return body;
   }
 }

@@ -83,6 +83,19 @@ class RequestCommandTest {
   }
 
   @Test
+  void snapshotWarnsBeforeItDeletesKeptRows() throws IOException {
+    Files.writeString(
+        file, Files.readString(file).replace("collections:", "operations: [insert], collections:"));
+    done("snapshot", "--keep-rows");
+    assertThat(text(err)).isEmpty();
+    done("snapshot");
+    assertThat(text(err)).contains("will DELETE", "without delete", "--keep-rows");
+    assertThat(pipeline.asked)
+        .containsExactly(
+            new CopyRequest.Again(List.of(), true), new CopyRequest.Again(List.of(), false));
+  }
+
+  @Test
   void everyCommandSendsItsRequestToThePipeline() {
     done("collections", "add", "a", "b_*");
     done("collections", "remove", "a", "--pipeline", "p");

@@ -10,6 +10,7 @@ import dev.millrace.table.ColumnRules;
 import dev.millrace.table.FieldRules;
 import dev.millrace.table.Row;
 import dev.millrace.table.TableOptions;
+import dev.millrace.table.TableStep;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -113,16 +114,13 @@ final class Catalog {
             : Optional.empty();
   }
 
-  /**
-   * A snapshot deletes rows that are kept on purpose, and first empties a table without versions.
-   * So there a person decides.
-   */
+  /** A snapshot first empties a table without versions. So there a person decides. */
   private void fillBySnapshot(Namespace namespace, String reason) throws SQLException {
     Optional<String> name = nameOf(namespace);
     boolean isVersioned =
         name.isEmpty()
             || dialect.columns(connection, name.get()).map(OptionalColumns::versioned).orElse(true);
-    if (isVersioned && !config.keepOnDrop() && !config.columns().declared().omitsDeletes()) {
+    if (isVersioned) {
       incomplete.put(namespace, reason);
     }
   }
@@ -291,19 +289,20 @@ final class Catalog {
    * meanwhile. Without versions no sweep could tell which to remove: they go now, and what is there
    * comes with the copy.
    */
-  void reset(Namespace namespace, String version, RowsOneByOne oneByOne) throws SQLException {
+  void reset(TableStep.Reset step, RowsOneByOne oneByOne) throws SQLException {
+    Namespace namespace = step.namespace();
     Table table = table(namespace);
     if (typed.isPresent() && TextIds.areNeededIn(table.columns(), dialect, connection)) {
       // Every row has a value for this column, so only a snapshot can fill it.
       table = withColumns(table, namespace, TextIds.COLUMN);
     }
     incomplete.remove(namespace);
-    if (!table.isVersioned()) {
+    if (!table.isVersioned() && !step.keepsRows()) {
       if (foreign.remove(table.shape().name())) {
         emptied.put(namespace, table.shape().name());
         save(table.shape(), TableRows.ALL);
       }
-      removeAll(table, namespace, version, oneByOne);
+      removeAll(table, namespace, step.version(), oneByOne);
     }
   }
 
@@ -319,19 +318,28 @@ final class Catalog {
   }
 
   /** A collection is copied: what has an earlier version than this is gone. */
-  void sweep(Namespace namespace, String version, RowsOneByOne oneByOne) throws SQLException {
+  void sweep(TableStep.Sweep step, RowsOneByOne oneByOne) throws SQLException {
+    Namespace namespace = step.namespace();
+    String version = step.version();
     Table table = table(namespace);
-    if (table.isVersioned()) {
-      String earlier = "coalesce(version, '') < '%s'".formatted(version);
+    String earlier =
+        table.isVersioned() ? "coalesce(version, '') < '%s'".formatted(version) : TableRows.ALL;
+    if (table.isVersioned() && !step.keepsRows()) {
       save(
           table.shape(),
           earlier + " AND length(coalesce(version, '')) <> %d".formatted(version.length()));
       remove(table, () -> table.sweep(version), earlier, namespace, version, oneByOne);
     }
-    privateRows.renewed(namespace, table.shape().name());
+    boolean hasOlderRows =
+        step.keepsRows() && rows(table.shape().name(), table.shape().columns()).isAny(earlier);
+    if (hasOlderRows) {
+      privateRows.kept(namespace, table.shape().name(), earlier);
+    } else {
+      privateRows.renewed(namespace, table.shape().name());
+    }
     if (typed.isPresent()) {
       typed.get().swept(namespace, table.shape());
-      if (typed.get().rules(namespace).history()) {
+      if (typed.get().rules(namespace).history() && !hasOlderRows) {
         privateRows.historyRenewed(namespace, table.shape().name());
       }
     }

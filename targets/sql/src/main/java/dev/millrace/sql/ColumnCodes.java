@@ -31,7 +31,7 @@ public final class ColumnCodes {
                 new Code(
                     prefix + "COLUMN-UNFILLED",
                     Reaction.CONTINUES,
-                    "Older rows can lack the values of some columns. Millrace takes a new snapshot, except with `snapshot: never`, `on_drop: keep`, `operations` without `delete` or `drop`, a table without `version`, and in `tables upgrade`.",
+                    "Older rows can lack the values of some columns. Millrace takes a new snapshot, except with `snapshot: never`, a table without `version`, and in `tables upgrade`.",
                     "In those cases, run `millrace snapshot`. It deletes the rows whose documents no longer exist."),
                 new Code(
                     prefix + "JOIN",

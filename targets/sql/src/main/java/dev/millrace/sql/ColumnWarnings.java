@@ -199,6 +199,13 @@ final class ColumnWarnings {
             .formatted(table, dialect.quoted(table), condition));
   }
 
+  void privateValuesInKeptRows(String table, String condition) {
+    warn(
+        dialect.code("PRIVATE-KEPT"),
+        "the rows of table %s WHERE %s can have clear values of private fields, because the settings keep them and a snapshot cannot read their documents. Update them yourself, or DELETE them with `millrace snapshot`"
+            .formatted(table, condition));
+  }
+
   void privateValuesKept(Namespace namespace, String table) {
     warn(
         dialect.code("PRIVATE-KEPT"),

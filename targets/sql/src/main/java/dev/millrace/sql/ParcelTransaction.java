@@ -171,7 +171,7 @@ final class ParcelTransaction {
             runJobs();
           }
           withRows.add(name);
-          add(name, () -> write(name, entry.getValue(), renewed, retried));
+          addRows(name, () -> write(name, entry.getValue(), renewed, retried));
         }
       }
       case TableStep.Create create ->
@@ -201,8 +201,7 @@ final class ParcelTransaction {
         Part begin =
             () -> {
               suspended.snapshotBegins(name, RowVersion.time(reset.version()));
-              unlessSuspended(
-                  name, () -> tables.reset(name, reset.version(), parts.rows()::oneByOne));
+              unlessSuspended(name, () -> tables.reset(reset, parts.rows()::oneByOne));
             };
         jobs.add(new Job(name, begin));
       }
@@ -211,8 +210,10 @@ final class ParcelTransaction {
         add(
             name,
             () -> {
-              letters.swept(connection, name, sweep.version());
-              tables.sweep(name, sweep.version(), parts.rows()::oneByOne);
+              if (!sweep.keepsRows()) {
+                letters.swept(connection, name, sweep.version());
+              }
+              tables.sweep(sweep, parts.rows()::oneByOne);
             });
       }
       case TableStep.Commit commit -> commit(commit.point());
@@ -254,6 +255,17 @@ final class ParcelTransaction {
 
   private void add(Namespace name, Part part) {
     jobs.add(new Job(name, () -> unlessSuspended(name, part)));
+  }
+
+  private void addRows(Namespace name, Part part) {
+    jobs.add(
+        new Job(
+            name,
+            () -> {
+              if (parts.suspended().acceptsRows(name)) {
+                write(Set.of(name), part);
+              }
+            }));
   }
 
   private void runJobs() throws SQLException {

@@ -47,6 +47,13 @@ final class PrivateRows {
     notes.set(table, new Note(source.privatePaths(namespace), ""));
   }
 
+  /** A snapshot has left the rows with this condition as they were. */
+  void kept(Namespace namespace, String table, String condition) throws SQLException {
+    if (!notes.of(table).orElse(Note.NONE).paths().containsAll(source.privatePaths(namespace))) {
+      warnings.privateValuesInKeptRows(table, condition);
+    }
+  }
+
   /** The table has rows of another program. */
   void takenOver(String table) throws SQLException {
     notes.set(table, Note.NONE);

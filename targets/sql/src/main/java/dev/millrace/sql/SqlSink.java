@@ -181,8 +181,7 @@ public final class SqlSink implements TableSink, DeadLetterSink, SuspendingSink 
       Map<Namespace, String> reachable = opened.known();
       reachable.keySet().removeIf(it -> !config.columns().declared().readsDatabase(it.database()));
       ExistingRows.of(
-              opened.inventory().filled(reachable.values()),
-              "stop the pipeline now and choose")
+              opened.inventory().filled(reachable.values()), "stop the pipeline now and choose")
           .ifPresent(rows ->
               LOG.warn("{}: {}: {}", database.dialect().code(Catalog.OVER), database.name(), rows));
     }
@@ -327,6 +326,16 @@ public final class SqlSink implements TableSink, DeadLetterSink, SuspendingSink 
   @Override
   public Map<Namespace, List<BsonValue>> rejected() {
     return await(submit(() -> retries.next(deadLetterStore::page, suspended().keySet())));
+  }
+
+  @Override
+  public boolean keepsDropped() {
+    return config.keepOnDrop();
+  }
+
+  @Override
+  public boolean handlesKeptRows() {
+    return true;
   }
 
   @Override

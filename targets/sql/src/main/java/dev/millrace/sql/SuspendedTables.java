@@ -22,9 +22,6 @@ final class SuspendedTables extends Suspensions {
   private static final Logger LOG = LoggerFactory.getLogger(SuspendedTables.class);
   private static final String NAME = "millrace_suspended";
 
-  /** The prefix of the reason if a table accepts writes, but lacks values. */
-  private static final String INCOMPLETE = "a new snapshot is due: ";
-
   private final Dialect dialect;
   private final String pipeline;
   private final boolean isTrial;
@@ -148,7 +145,7 @@ final class SuspendedTables extends Suspensions {
   void awaitSnapshot(Connection connection, Namespace namespace, String reason, Checkpoint at)
       throws SQLException {
     if (!isTrial) {
-      suspend(namespace, INCOMPLETE + reason, at);
+      requestSnapshot(namespace, reason, at);
       saveIn(connection);
     }
   }

@@ -59,20 +59,6 @@ public final class ColumnSetup {
     return new Known(List.of(), List.of(paths));
   }
 
-  static DeclaredTypes withoutDeletes() {
-    return new DeclaredTypes() {
-      @Override
-      public Map<String, ColumnType> of(Namespace namespace) {
-        return Map.of();
-      }
-
-      @Override
-      public boolean omitsDeletes() {
-        return true;
-      }
-    };
-  }
-
   static DeclaredTypes notingSamples(List<Namespace> asked) {
     return new DeclaredTypes() {
       @Override

@@ -61,11 +61,11 @@ public abstract class StaleColumnCases extends ColumnFixture {
   }
 
   @Test
-  void takesNoSnapshotThatWouldDeleteKeptRows() {
+  void asksForASnapshotAlsoIfRowsAreKept() {
     begin("{on_drop: 'keep'}");
     restart(settings("{on_drop: 'keep', flatten: 1}"));
 
-    assertThat(sink.suspended()).isEmpty();
+    assertThat(sink.suspended()).containsOnlyKeys(ORDERS);
     assertThat(warnings("COLUMN-UNFILLED")).contains("orders", "millrace snapshot");
   }
 
@@ -191,11 +191,12 @@ public abstract class StaleColumnCases extends ColumnFixture {
   }
 
   @Test
-  void takesNoSnapshotOfAnArchive() {
+  void writesChangesWhileASnapshotIsDue() {
     begin("{}");
-    restart(settings("{flatten: 1}").with(ColumnSetup.withoutDeletes()));
-    assertThat(sink.suspended()).isEmpty();
-    assertThat(warnings("COLUMN-UNFILLED")).contains("orders", "deletes the rows");
+    restart(settings("{flatten: 1}"));
+    deliver(order("{_id: 77}"));
+    assertThat(sink.suspended()).containsOnlyKeys(ORDERS);
+    assertThat(lines("SELECT id FROM orders")).contains("77");
   }
 
   @Test

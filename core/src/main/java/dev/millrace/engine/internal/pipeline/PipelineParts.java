@@ -10,7 +10,6 @@ import dev.millrace.engine.internal.snapshot.SnapshotCoordinator;
 import dev.millrace.engine.internal.snapshot.SnapshotLog;
 import dev.millrace.engine.internal.snapshot.SnapshotRules;
 import dev.millrace.model.CopyState;
-import dev.millrace.model.Operation;
 import dev.millrace.source.CopySource;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,7 +51,7 @@ record PipelineParts(
     try {
       PipelineStart opened =
           PipelineStart.open(plan, leadershipTerm, metrics, beginning, resources);
-      SinkTraits sink = new SinkTraits(opened.sink(), plan.operations().contains(Operation.RENAME));
+      SinkTraits sink = new SinkTraits(opened.sink(), plan.operations());
       SnapshotContext context =
           SnapshotContext.of(plan.copy(), plan.memory(), opened.start(), sink, rules, nanoClock);
       return connect(plan, opened, context, metrics, resources);

@@ -163,7 +163,7 @@ public record PipelineStart(
   }
 
   private static String snapshotOf(String collections) {
-    return "Millrace takes a new snapshot of %s and then DELETES documents from the target that do not match the new filter"
+    return "Millrace takes a new snapshot of %s and then DELETES documents from the target that do not match the new filter (unless it reports MR-ROWS-KEPT)"
         .formatted(collections);
   }
 

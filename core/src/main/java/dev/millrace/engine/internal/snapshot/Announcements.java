@@ -18,6 +18,21 @@ final class Announcements {
     waiting.addLast(new Announcement(change, onEmitted));
   }
 
+  /** Applies an effect that has no marker, as soon as the waiting markers are in a batch. */
+  void afterAll(Runnable effect) {
+    Announcement last = waiting.pollLast();
+    if (last == null) {
+      effect.run();
+    } else {
+      add(
+          last.change(),
+          () -> {
+            last.onEmitted().run();
+            effect.run();
+          });
+    }
+  }
+
   boolean isEmpty() {
     return waiting.isEmpty();
   }

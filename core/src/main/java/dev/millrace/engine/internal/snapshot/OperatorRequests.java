@@ -36,6 +36,7 @@ public final class OperatorRequests {
   private final Queue<Submission> submitted = new ConcurrentLinkedQueue<>();
   private final Deque<Pending> unstored = new ConcurrentLinkedDeque<>();
   private final ReadRequests reads;
+  private final Removals removals;
   private final DocumentRefreshes refreshes;
 
   /** Requests that wait for the source to confirm that their collections exist. */
@@ -57,6 +58,7 @@ public final class OperatorRequests {
     this.progress = context.progress();
     this.catalog = catalog;
     this.reads = reads;
+    this.removals = context.removals();
     this.refreshes = new DocumentRefreshes(context, reads, followed, this::emitted);
   }
 
@@ -158,7 +160,7 @@ public final class OperatorRequests {
       }
       case CopyRequest.Pause pause -> ifAllExist(it, () -> pause(it));
       case CopyRequest.Resume resume -> ifAllExist(it, () -> resume(it));
-      case CopyRequest.Again again -> again(names, it);
+      case CopyRequest.Again again -> again(names, again.keepsRows(), it);
       case CopyRequest.Renew renew -> refreshes.ask(renew, it.answer());
     }
   }
@@ -276,7 +278,7 @@ public final class OperatorRequests {
     return pending;
   }
 
-  private void again(List<String> names, Submission it) {
+  private void again(List<String> names, boolean keepsRows, Submission it) {
     List<CollectionSnapshot> chosen = new ArrayList<>();
     for (CollectionSnapshot each : progress.all()) {
       boolean meant =
@@ -294,7 +296,10 @@ public final class OperatorRequests {
                       .formatted(names)));
       return;
     }
-    chosen.forEach(catalog::again);
+    for (CollectionSnapshot each : chosen) {
+      catalog.again(each);
+      removals.request(each, !keepsRows);
+    }
     progress.changed();
     store(it);
   }

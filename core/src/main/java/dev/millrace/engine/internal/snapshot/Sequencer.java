@@ -232,7 +232,9 @@ public final class Sequencer {
       run =
           new RefreshRun(
               refresh,
-              refresh.takeChanges(coordinator.context().rules(), watermarks.frontier()).iterator());
+              refresh.takeChanges(coordinator.context().rules(), watermarks.frontier()).stream()
+                  .filter(coordinator.context().removals()::allows)
+                  .iterator());
       return true;
     }
     ChunkWindow ready = chunkIsNext ? snapshotter.ready() : null;

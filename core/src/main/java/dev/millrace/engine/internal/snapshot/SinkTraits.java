@@ -1,7 +1,9 @@
 package dev.millrace.engine.internal.snapshot;
 
 import dev.millrace.model.Namespace;
+import dev.millrace.model.Operation;
 import dev.millrace.sink.Sink;
+import dev.millrace.sink.internal.KeptRows;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,16 +16,26 @@ import org.bson.BsonValue;
 public final class SinkTraits {
   private final Sink sink;
   private final boolean movesRenamed;
+  private final KeptRows keptRows;
 
   /** Caches {@link Sink#copiesBeside}, which may query the target. */
   private final Map<Namespace, Boolean> copiesBeside = new HashMap<>();
 
   /**
-   * @param receivesRenames whether the pipeline delivers rename events
+   * @param operations those that the pipeline delivers
    */
-  public SinkTraits(Sink sink, boolean receivesRenames) {
+  public SinkTraits(Sink sink, Set<Operation> operations) {
     this.sink = sink;
-    this.movesRenamed = sink.movesRenamed() && receivesRenames;
+    this.movesRenamed = sink.movesRenamed() && operations.contains(Operation.RENAME);
+    this.keptRows = new KeptRows(operations, sink.keepsDropped());
+  }
+
+  KeptRows keptRows() {
+    return keptRows;
+  }
+
+  boolean handlesKeptRows() {
+    return sink.handlesKeptRows();
   }
 
   boolean keepsCheckpoint() {

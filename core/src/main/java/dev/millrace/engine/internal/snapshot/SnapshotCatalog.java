@@ -9,6 +9,7 @@ import dev.millrace.model.Event;
 import dev.millrace.model.Generation;
 import dev.millrace.model.KeyRange;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.Recovery;
 import dev.millrace.source.CopySource.Entry;
 import dev.millrace.source.CopySource.Listing;
 import java.util.ArrayList;
@@ -46,7 +47,7 @@ final class SnapshotCatalog {
   private final SnapshotContext context;
   private final SnapshotProgress progress;
   private final Watermarks watermarks;
-  private final Announcements announcements;
+  private final Removals removals;
   private final CommitPoints commits;
   private final Predicate<Namespace> followed;
   private final UnreportedCollections unreported;
@@ -63,7 +64,7 @@ final class SnapshotCatalog {
     this.context = context;
     this.progress = context.progress();
     this.watermarks = context.watermarks();
-    this.announcements = context.announcements();
+    this.removals = context.removals();
     this.commits = commits;
     this.followed = followed;
     this.unreported = new UnreportedCollections(context);
@@ -231,29 +232,31 @@ final class SnapshotCatalog {
         replacesRows || context.sink().needsSnapshotMarkers() || !context.sink().copiesBeside(name);
     commits.withdraw("collection " + name + " needs a snapshot");
     Generation generation = newGeneration();
-    Runnable start =
-        () -> {
-          CollectionCopy copy =
-              CollectionCopy.pending(entry.uuid(), generation, replaces).withEstimate(entry.rows());
-          progress.become(name, copy).found(entry);
-        };
-    if (replaces) {
-      if (progress.find(name) == null) {
-        // The reset may enter a later batch. Checkpoints before it must already list the name.
-        progress.become(name, CollectionCopy.pending(null, generation, true));
-      }
-      announcements.add(new Change.Reset(name, generation), start);
-    } else {
-      start.run();
+    CollectionSnapshot known = progress.find(name);
+    CollectionCopy copy =
+        CollectionCopy.pending(entry.uuid(), generation, replaces)
+            .withEstimate(entry.rows())
+            .with(known == null ? Recovery.NONE : known.copy().recovery());
+    if (!replaces) {
+      progress.become(name, removals.withoutOlderRows(copy)).found(entry);
+      return;
     }
+    if (known == null) {
+      // The reset may enter a later batch. Checkpoints before it must already list the name.
+      progress.become(name, copy.again());
+    } else {
+      removals.warnIfRowsStay(name, copy);
+    }
+    removals.reset(name, copy, () -> progress.become(name, copy).found(entry));
   }
 
   /** Removes the rows of a collection that no longer exists, if no drop event will do so. */
   private void sweepAway(Namespace name) {
     commits.withdraw("collection " + name + " no longer exists");
-    Generation generation = newGeneration();
-    announcements.add(new Change.Reset(name, generation), () -> {});
-    announcements.add(new Change.Swept(name, generation), () -> progress.forget(name));
+    CollectionCopy gone = CollectionCopy.empty(null, newGeneration());
+    removals.warnIfRowsStay(name, gone);
+    removals.reset(name, gone, () -> {});
+    removals.sweep(name, gone, () -> progress.forget(name));
   }
 
   /** Whether the target must have this collection: it is followed, and is not a view. */
@@ -276,8 +279,9 @@ final class SnapshotCatalog {
   void suspend(Namespace name) {
     CollectionSnapshot it = progress.find(name);
     if (!isToBegin(name)) {
-      Generation last = it == null ? newGeneration() : it.copy().generation();
-      progress.become(name, CollectionCopy.pending(null, last, true));
+      progress.become(
+          name,
+          it == null ? CollectionCopy.pending(null, newGeneration(), true) : it.copy().again());
     }
   }
 
@@ -294,7 +298,7 @@ final class SnapshotCatalog {
     if (copy.isPending() && copy.uuid() == null) {
       return;
     }
-    progress.become(it.namespace, CollectionCopy.pending(null, copy.generation(), true));
+    progress.become(it.namespace, copy.again());
     listingWanted = true;
   }
 

@@ -19,6 +19,7 @@ public record SnapshotContext(
     Announcements announcements,
     SinkTraits sink,
     SuspendedCollections suspended,
+    Removals removals,
     LongSupplier nanoClock) {
 
   public static SnapshotContext of(
@@ -32,7 +33,18 @@ public record SnapshotContext(
     Watermarks watermarks = new Watermarks(start.position());
     SuspendedCollections suspended =
         new SuspendedCollections(rules, progress, watermarks, sink, nanoClock);
+    Announcements announcements = new Announcements();
+    Removals removals = new Removals(sink, progress, announcements);
     return new SnapshotContext(
-        plan, memory, rules, progress, watermarks, new Announcements(), sink, suspended, nanoClock);
+        plan,
+        memory,
+        rules,
+        progress,
+        watermarks,
+        announcements,
+        sink,
+        suspended,
+        removals,
+        nanoClock);
   }
 }

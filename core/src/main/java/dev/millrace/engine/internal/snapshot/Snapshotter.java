@@ -37,6 +37,7 @@ final class Snapshotter {
   private final Watermarks watermarks;
   private final Announcements announcements;
   private final SinkTraits sink;
+  private final Removals removals;
   private final SuspendedCollections suspended;
   private final LongSupplier nanoClock;
   private final SnapshotCatalog catalog;
@@ -66,6 +67,7 @@ final class Snapshotter {
     this.watermarks = context.watermarks();
     this.announcements = context.announcements();
     this.sink = context.sink();
+    this.removals = context.removals();
     this.suspended = context.suspended();
     this.nanoClock = context.nanoClock();
     this.catalog = catalog;
@@ -212,9 +214,9 @@ final class Snapshotter {
    */
   private void finish(CollectionSnapshot collection) {
     CollectionCopy copy = collection.copy();
-    Runnable done = () -> progress.become(collection.namespace, copy.done());
+    Runnable done = () -> progress.become(collection.namespace, removals.completed(copy));
     if (copy.replaces()) {
-      announcements.add(new Change.Swept(collection.namespace, copy.generation()), done);
+      removals.sweep(collection.namespace, copy, done);
     } else {
       done.run();
     }

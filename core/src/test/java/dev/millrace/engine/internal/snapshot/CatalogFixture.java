@@ -11,6 +11,7 @@ import dev.millrace.model.Operation;
 import dev.millrace.model.Position;
 import dev.millrace.model.RawValue;
 import dev.millrace.model.Term;
+import java.util.EnumSet;
 import java.util.UUID;
 import java.util.function.Predicate;
 import org.bson.BsonBinary;
@@ -25,7 +26,7 @@ record CatalogFixture(SnapshotContext context, SnapshotCatalog catalog) {
             CopyPlan.none(),
             MemoryShare.unlimited(),
             start,
-            new SinkTraits(new Fakes.Remembering().open(), true),
+            new SinkTraits(new Fakes.Remembering().open(), EnumSet.allOf(Operation.class)),
             new SnapshotRules(),
             () -> 0);
     CommitPoints commits =

@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.Operation;
 import dev.millrace.model.Term;
 import dev.millrace.sink.Parcel;
 import dev.millrace.sink.Sink;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,7 +29,7 @@ class DeadLetterRetriesTest {
 
   private final DeadLetterRetries retries =
       new DeadLetterRetries(
-          new SinkTraits(sink, true),
+          new SinkTraits(sink, EnumSet.allOf(Operation.class)),
           (namespace, ids) -> {
             sentAt.add(seconds);
             return CompletableFuture.completedFuture(null);

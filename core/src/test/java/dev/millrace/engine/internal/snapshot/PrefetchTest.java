@@ -12,9 +12,11 @@ import dev.millrace.model.CopyState;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Generation;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.Operation;
 import dev.millrace.model.Term;
 import dev.millrace.source.CopySource.Entry;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,7 +46,7 @@ class PrefetchTest {
             new CopyPlan(CopyPlan.Snapshot.INITIAL, 1, 32 << 20, false, CopyPlan.HistoryLost.FAIL),
             MemoryShare.unlimited(),
             new Checkpoint(Fakes.position(0), Term.NONE, "", "", "", state),
-            new SinkTraits(new Fakes.Remembering().open(), true),
+            new SinkTraits(new Fakes.Remembering().open(), EnumSet.allOf(Operation.class)),
             new SnapshotRules(),
             nanos::get);
     context.progress().pending().forEach(it -> it.found(new Entry.Copyable(ANY_UUID, true, 1, 50)));

@@ -86,13 +86,13 @@ final class BatchWriter {
         suspended.renamed(from, to);
         suspended.abortRefill(to);
       }
-      case TableStep.Reset(Namespace name, String version) -> {
+      case TableStep.Reset(Namespace name, String version, boolean keepsRows) -> {
         // Old rows stay readable until the sweep.
         suspended.beginRefill(name, RowVersion.time(version));
         writeOrSuspend(name, through, () -> tables.rows(name));
       }
-      case TableStep.Sweep(Namespace name, String version) ->
-          writeOrSuspend(name, through, () -> sweep(name, version));
+      case TableStep.Sweep(Namespace name, String version, boolean keepsRows) ->
+          writeOrSuspend(name, through, () -> sweep(name, version, keepsRows));
       case TableStep.Commit(CommitPoint point) -> {
         tables.refresh();
         letters.forgetDiscarded();
@@ -138,9 +138,11 @@ final class BatchWriter {
     letters.endRows(name, rows, refreshed);
   }
 
-  private void sweep(Namespace name, String version) {
-    tables.toWrite(name).table().sweep(version);
-    letters.swept(client, name, version);
+  private void sweep(Namespace name, String version, boolean keepsRows) {
+    if (!keepsRows) {
+      tables.toWrite(name).table().sweep(version);
+      letters.swept(client, name, version);
+    }
     suspended.end(name);
   }
 

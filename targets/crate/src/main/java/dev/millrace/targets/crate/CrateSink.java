@@ -54,6 +54,7 @@ public final class CrateSink implements TableSink, DeadLetterSink, SuspendingSin
   private final CrateCatalog tables;
   private final BatchWriter batches;
   private final OnMisfit onMisfit;
+  private final boolean keepsDropped;
   private final ExecutorService writer;
   private final JsonBuffer json = new JsonBuffer();
   private final TableParcel.Form form;
@@ -71,6 +72,7 @@ public final class CrateSink implements TableSink, DeadLetterSink, SuspendingSin
     this.suspended = new SuspendedTables(client, config.schema(), pipeline);
     this.batches = new BatchWriter(client, tables, letters, suspended, commits);
     this.onMisfit = config.onMisfit();
+    this.keepsDropped = config.keepsDropped();
     this.writer = WrittenBeside.thread("millrace-" + pipeline + "-crate");
     this.form =
         new TableParcel.Form(
@@ -153,6 +155,16 @@ public final class CrateSink implements TableSink, DeadLetterSink, SuspendingSin
       return Map.of();
     }
     return await(submit(() -> retries.next(letters.store()::page, suspended().keySet())));
+  }
+
+  @Override
+  public boolean keepsDropped() {
+    return keepsDropped;
+  }
+
+  @Override
+  public boolean handlesKeptRows() {
+    return true;
   }
 
   @Override

@@ -98,4 +98,9 @@ public record CrateTarget(
                 "writes to CrateDB without soft_deletes",
                 "soft_deletes: true (CrateDB cannot reject late writes of a former leader, which could restore deleted rows)"));
   }
+
+  @Override
+  public boolean keepsDropped() {
+    return tables.keepOnDrop();
+  }
 }

@@ -143,10 +143,10 @@ final class CollectionTable {
   }
 
   /** Accepts the table as it is, or its absence, because the snapshot replaces all rows. */
-  void beginSnapshot() {
+  void beginSnapshot(boolean keepsRows) {
     Optional<Table> table = stored().flatMap(it -> context.lake().find(it.name(), id));
     if (table.isPresent()) {
-      context.schemas().dropOutdatedColumns(table.get(), collection);
+      context.schemas().dropOutdatedColumns(table.get(), collection, keepsRows);
     } else if (storedName != null) {
       discard();
       storedName = null;
@@ -186,7 +186,7 @@ final class CollectionTable {
           .warnings()
           .warn(
               "MR-ICEBERG-PRIVATE",
-              "table %s has clear values of private fields until a snapshot of %s completes and `keep_snapshots` has passed. Rows that `soft_deletes` or `on_drop: keep` has kept have them until you delete these rows"
+              "table %s has clear values of private fields until a snapshot of %s completes and `keep_snapshots` has passed. Rows that `soft_deletes`, `operations` or `on_drop: keep` has kept have them until you delete these rows"
                   .formatted(name, collection));
     }
   }
@@ -296,7 +296,7 @@ final class CollectionTable {
       throw TableException.foreign(tableName);
     }
     id = TableLabel.ID.of(table);
-    context.schemas().dropOutdatedColumns(table, collection);
+    context.schemas().dropOutdatedColumns(table, collection, false);
     return table;
   }
 

@@ -38,7 +38,7 @@ public final class IcebergCodes implements CodeSection {
         new Code(
             "MR-ICEBERG-CHANGED",
             Reaction.CONTINUES,
-            "Another program changed the rows of a table. Millrace takes no snapshot, because that would delete the rows that the settings keep.",
+            "Another program changed the rows of a table. Millrace takes no snapshot, because that cannot restore the rows that the settings keep.",
             "Run `millrace verify --repair`."),
         new Code(
             "MR-ICEBERG-LETTERS",

@@ -167,6 +167,16 @@ final class IcebergSink implements BufferingSink, TableSink, SuspendingSink {
   }
 
   @Override
+  public boolean keepsDropped() {
+    return target.keepsDropped();
+  }
+
+  @Override
+  public boolean handlesKeptRows() {
+    return true;
+  }
+
+  @Override
   public Map<Namespace, String> suspended() {
     return writer.suspended();
   }

@@ -152,4 +152,9 @@ record IcebergTarget(CatalogSettings catalog, LakeOptions lake, TableOptions tab
                 + "-"
                 + IcebergNames.hash(catalog.describe() + catalog.warehouse() + pipeline));
   }
+
+  @Override
+  public boolean keepsDropped() {
+    return tables.keepOnDrop();
+  }
 }

@@ -2,7 +2,6 @@ package dev.millrace.targets.iceberg;
 
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CommitPoint;
-import dev.millrace.model.CopyState;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
 import dev.millrace.sink.internal.Suspensions;
@@ -94,13 +93,11 @@ final class LakeWriter implements AutoCloseable {
     RowIndex.retain(index, tables.entries());
     if (resumed.isPresent()) {
       if (resumed.get().copy().active()) {
-        recovered.stream()
-            .filter(it -> !isArchive(it))
-            .forEach(it ->
-                suspend(
-                    it.collection(),
-                    "the pipeline's state is older than table %s, so it needs a new snapshot"
-                        .formatted(it.name())));
+        recovered.forEach(it ->
+            suspend(
+                it.collection(),
+                "the pipeline's state is older than table %s, so it needs a new snapshot"
+                    .formatted(it.name())));
       }
       tables.all().forEach(this::inspect);
       // The next start would find the same, so the engine may know it before it is stored.
@@ -146,22 +143,9 @@ final class LakeWriter implements AutoCloseable {
             return found;
           });
     } catch (RuntimeException e) {
-      if (!isArchive(table)) {
-        failed(table, e);
-      }
+      failed(table, e);
       return Optional.empty();
     }
-  }
-
-  /**
-   * Whether the table keeps the rows of a dropped collection. A suspension would delete them all.
-   */
-  private boolean isArchive(CollectionTable table) {
-    CopyState snapshots = checkpoint().copy();
-    return target.keepsRowsOfDeletedDocuments()
-        && snapshots.listed()
-        && !table.isChanged()
-        && !snapshots.collections().containsKey(table.collection());
   }
 
   void write(List<TableStep> steps, Checkpoint through) {
@@ -188,9 +172,7 @@ final class LakeWriter implements AutoCloseable {
 
   private void apply(TableStep step) {
     switch (step) {
-      case TableStep.Rows rows ->
-          rows.byNamespace()
-              .forEach((name, byId) -> unlessSuspended(name, table -> add(table, byId)));
+      case TableStep.Rows rows -> rows.byNamespace().forEach(this::writeRows);
       case TableStep.Create create -> unlessSuspended(create.namespace(), table -> {});
       case TableStep.Drop drop -> drop(drop.namespace(), drop.version());
       case TableStep.DropDatabase drop ->
@@ -205,8 +187,9 @@ final class LakeWriter implements AutoCloseable {
       }
       case TableStep.Reset reset -> {
         suspensions.snapshotBegins(reset.namespace(), RowVersion.time(reset.version()));
-        unlessSuspended(reset.namespace(), CollectionTable::beginSnapshot);
+        unlessSuspended(reset.namespace(), table -> table.beginSnapshot(reset.keepsRows()));
       }
+      case TableStep.Sweep sweep when sweep.keepsRows() -> {}
       case TableStep.Sweep sweep ->
           unlessSuspended(
               sweep.namespace(),
@@ -215,6 +198,13 @@ final class LakeWriter implements AutoCloseable {
                 letters.swept(letters.open(), sweep.namespace(), sweep.version());
               });
       case TableStep.Commit commit -> commitPoint = commit.point();
+    }
+  }
+
+  private void writeRows(Namespace collection, Map<String, Row> rows) {
+    if (suspensions.acceptsRows(collection)) {
+      CollectionTable table = tables.getOrPlan(collection);
+      guarded(table, () -> add(table, rows));
     }
   }
 
@@ -334,19 +324,13 @@ final class LakeWriter implements AutoCloseable {
     LOG.warn("{}: collection {} is suspended: {}", TableException.CODE, collection, reason);
   }
 
-  /**
-   * A snapshot deletes rows without documents, so the user decides if the settings keep such rows.
-   */
   private void requestSnapshot(Namespace collection, String reason) {
     warnings.warn(
         "MR-ICEBERG-COLUMNS",
         "older rows of the table of %s can lack values until a new snapshot completes, because %s. If `millrace status` shows no such snapshot, run `millrace snapshot`, which also deletes the rows whose documents no longer exist"
             .formatted(collection, reason));
-    if (checkpoint().copy().active()
-        && !target.keepsRowsOfDeletedDocuments()
-        && !suspensions.contains(collection)) {
-      suspensions.suspend(
-          collection, "its table needs a new snapshot, because " + reason, checkpoint());
+    if (checkpoint().copy().active() && !suspensions.contains(collection)) {
+      suspensions.requestSnapshot(collection, reason, checkpoint());
       needsCommit = true;
     }
   }

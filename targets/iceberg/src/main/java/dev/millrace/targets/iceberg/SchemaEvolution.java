@@ -154,7 +154,7 @@ final class SchemaEvolution {
    * Drops the columns that other settings have chosen, because Iceberg cannot change their types.
    * Call it when a snapshot begins: its rows then add and fill new columns.
    */
-  void dropOutdatedColumns(Table table, Namespace collection) {
+  void dropOutdatedColumns(Table table, Namespace collection, boolean keepsRows) {
     chooser.dropped(collection);
     RowFormat format = new RowFormat(table);
     List<RowFormat.Column> kept =
@@ -173,7 +173,8 @@ final class SchemaEvolution {
       if (kept.contains(column) || !format.exists(column)) {
         continue;
       }
-      if ((target.tables().softDeletes() && !chooser.isPrivate(collection, column.field()))
+      if (((keepsRows || target.tables().softDeletes())
+              && !chooser.isPrivate(collection, column.field()))
           || partitionFields(table).anyMatch(it -> it.sourceId() == column.id())) {
         // No snapshot writes deleted rows again, and older files need it for their partitions.
         update.renameColumn(name, name + "_replaced_" + column.id());

@@ -71,12 +71,13 @@ final class TableCommitter {
       return;
     }
     String name = TableLabel.NAME.of(table);
+    // Users prune archives. A suspension would discard this commit, whose documents may be gone.
     if (!target.keepsRowsOfDeletedDocuments()) {
       throw TableException.changed(name);
     }
     warnings.warn(
         "MR-ICEBERG-CHANGED",
-        "table %s can differ from %s, because another program rolled it back or changed its rows (Iceberg snapshot %d). Run `millrace verify --repair`. A new snapshot would delete the rows that `on_drop: keep` or `operations` keep"
+        "table %s can differ from %s, because another program rolled it back or changed its rows (Iceberg snapshot %d). Run `millrace verify --repair`. Only the table's older Iceberg snapshots can restore rows that `on_drop: keep` or `operations` kept"
             .formatted(name, TableLabel.COLLECTION.of(table), Snapshots.currentId(table)));
   }
 }

@@ -16,12 +16,12 @@ sealed interface CollectionStep {
    *
    * @param since the cluster time that the copy begins from
    */
-  record Reset(Namespace namespace, long since) implements CollectionStep {}
+  record Reset(Namespace namespace, long since, boolean keepsRows) implements CollectionStep {}
 
   /**
    * Whatever was not written to since its {@link Reset} goes.
    *
    * @param version older dead letters belong to documents that do not exist
    */
-  record Sweep(Namespace namespace, String version) implements CollectionStep {}
+  record Sweep(Namespace namespace, String version, boolean keepsRows) implements CollectionStep {}
 }

@@ -95,20 +95,22 @@ final class CollectionSteps {
               .forEach(one -> plan(new CollectionStep.Drop(one), plan, copying));
       case CollectionStep.Rename rename -> plan(rename, plan, copying);
       case CollectionStep.Reset reset -> {
-        if (!written.has(reset.namespace())) {
+        if (!written.has(reset.namespace()) && !reset.keepsRows()) {
           collections
               .find(reset.namespace())
               .filter(it -> !collections.isEmpty(it.at()))
               .ifPresent(this::warnOfSweep);
         }
         Held it = collections.of(reset.namespace());
-        plan.steps().add(step("reset", it, reset.namespace()));
+        plan.steps().add(step(reset.keepsRows() ? "keep" : "reset", it, reset.namespace()));
         plan.then().put(reset.namespace(), Optional.of(it.uuid()));
       }
       case CollectionStep.Sweep sweep ->
           collections
               .find(sweep.namespace())
-              .ifPresent(it -> plan.steps().add(step("sweep", it, sweep.namespace())));
+              .ifPresent(it ->
+                  plan.steps()
+                      .add(step(sweep.keepsRows() ? "keep" : "sweep", it, sweep.namespace())));
     }
   }
 
@@ -245,6 +247,7 @@ final class CollectionSteps {
       case "drop" -> collections.drop(there.get());
       case "rename" -> rename(there.get(), namespace(step.getDocument("to")));
       case "reset" -> collections.beginAnew(there.get());
+      case "keep" -> there.get().touched().ifPresent(collections::drop);
       case "sweep" -> there.get().touched().ifPresent(touched -> sweep(there.get(), touched));
       default -> throw new IllegalStateException("unknown step: " + step);
     }

@@ -80,10 +80,14 @@ final class MongoParcel extends CountingParcel {
       case Change.DatabaseDropped dropped ->
           end(new CollectionStep.DropDatabase(dropped.namespace().database()), dropped.event());
       case Change.Reset reset ->
-          end(new CollectionStep.Reset(reset.namespace(), reset.generation().since()), last);
+          end(
+              new CollectionStep.Reset(
+                  reset.namespace(), reset.generation().since(), reset.keepsRows()),
+              last);
       case Change.Swept swept ->
           end(
-              new CollectionStep.Sweep(swept.namespace(), copyVersion(swept.generation().since())),
+              new CollectionStep.Sweep(
+                  swept.namespace(), copyVersion(swept.generation().since()), swept.keepsRows()),
               last);
       case Change.Committed committed -> {
         parts.getLast().committed(committed.point());

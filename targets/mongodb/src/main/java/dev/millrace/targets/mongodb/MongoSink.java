@@ -228,6 +228,11 @@ public final class MongoSink implements TableSink, DeadLetterSink, SuspendingSin
   }
 
   @Override
+  public boolean handlesKeptRows() {
+    return true;
+  }
+
+  @Override
   public Map<Namespace, String> suspended() {
     return suspended.reasons();
   }

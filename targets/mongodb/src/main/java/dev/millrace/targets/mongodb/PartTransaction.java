@@ -207,6 +207,7 @@ final class PartTransaction {
         parts.suspended().renamed(rename.from(), rename.to());
       }
       case CollectionStep.Reset it -> parts.suspended().snapshotBegins(it.namespace(), it.since());
+      case CollectionStep.Sweep it when it.keepsRows() -> {}
       case CollectionStep.Sweep it -> parts.letters().swept(in, it.namespace(), it.version());
     }
   }

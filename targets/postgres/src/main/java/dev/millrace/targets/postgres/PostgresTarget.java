@@ -124,4 +124,9 @@ public record PostgresTarget(
   public boolean keepsHistory() {
     return tables.columns().rules().hasHistory();
   }
+
+  @Override
+  public boolean keepsDropped() {
+    return tables.keepOnDrop();
+  }
 }

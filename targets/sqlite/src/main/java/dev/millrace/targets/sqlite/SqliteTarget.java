@@ -158,4 +158,9 @@ public record SqliteTarget(Path file, TableOptions tables)
   public boolean keepsHistory() {
     return tables.columns().rules().hasHistory();
   }
+
+  @Override
+  public boolean keepsDropped() {
+    return tables.keepOnDrop();
+  }
 }

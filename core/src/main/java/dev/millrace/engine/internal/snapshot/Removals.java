@@ -1,0 +1,126 @@
+package dev.millrace.engine.internal.snapshot;
+
+import dev.millrace.model.Change;
+import dev.millrace.model.CollectionCopy;
+import dev.millrace.model.Namespace;
+import dev.millrace.model.Recovery;
+import dev.millrace.sink.internal.KeptRows;
+import java.util.HashSet;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides whether rows are removed because MongoDB does not have their documents. Every removal
+ * without a change event passes through here: a reset, a sweep and a refresh that finds nothing.
+ *
+ * <p>Such a row may be one of the {@link KeptRows}, so it stays unless a person has asked. If the
+ * settings keep only the rows of former collections, a table that never had one is swept as usual.
+ */
+final class Removals {
+  private static final Logger LOG = LoggerFactory.getLogger(Removals.class);
+
+  private final KeptRows kept;
+  private final SinkTraits sink;
+  private final SnapshotProgress progress;
+  private final Announcements announcements;
+
+  /** Refreshes are retried, so each collection gets one warning about them. */
+  private final Set<Namespace> warnedOfRefresh = new HashSet<>();
+
+  Removals(SinkTraits sink, SnapshotProgress progress, Announcements announcements) {
+    this.kept = sink.keptRows();
+    this.sink = sink;
+    this.progress = progress;
+    this.announcements = announcements;
+  }
+
+  private boolean keepsRows(CollectionCopy copy) {
+    return kept.any() && !copy.recovery().removalRequested() && !hasNoKeptRows(copy);
+  }
+
+  private boolean hasNoKeptRows(CollectionCopy copy) {
+    return !kept.ofDeletedDocuments()
+        && copy.uuid() != null
+        && copy.uuid().equals(copy.recovery().origin());
+  }
+
+  /** Records whether a person wants the pending snapshot of a collection to remove kept rows. */
+  void request(CollectionSnapshot it, boolean removes) {
+    if (!kept.any()) {
+      return;
+    }
+    if (removes) {
+      LOG.warn(
+          "the requested snapshot of {} will DELETE every row whose document no longer exists, also those that the settings keep ({})",
+          it.namespace,
+          kept.settings());
+    }
+    it.note(it.copy().with(it.copy().recovery().withRemovalRequested(removes)));
+    progress.changed();
+  }
+
+  /** Notes that the target has rows of this very collection only, if that can matter. */
+  CollectionCopy withoutOlderRows(CollectionCopy copy) {
+    boolean matters = kept.any() && !kept.ofDeletedDocuments();
+    return copy.with(Recovery.NONE.withOrigin(matters ? copy.uuid() : null));
+  }
+
+  /** The state of a collection after its snapshot. */
+  CollectionCopy completed(CollectionCopy copy) {
+    return keepsRows(copy) ? copy.done() : withoutOlderRows(copy.done());
+  }
+
+  /** Call it when a snapshot begins over rows that the target is known to have. */
+  void warnIfRowsStay(Namespace name, CollectionCopy copy) {
+    if (keepsRows(copy)) {
+      warn(name);
+    }
+  }
+
+  /** Announces the start of a snapshot that replaces rows. */
+  void reset(Namespace name, CollectionCopy copy, Runnable onEmitted) {
+    boolean keeps = keepsRows(copy);
+    // Only a reset ends a suspension, and it leaves rows with versions alone.
+    if (!keeps
+        || sink.handlesKeptRows()
+        || (sink.suspended().containsKey(name) && sink.copiesBeside(name))) {
+      announcements.add(new Change.Reset(name, copy.generation(), keeps), onEmitted);
+    } else {
+      announcements.afterAll(onEmitted);
+    }
+  }
+
+  /** Announces the end of such a snapshot. */
+  void sweep(Namespace name, CollectionCopy copy, Runnable onEmitted) {
+    boolean keeps = keepsRows(copy);
+    if (!keeps || sink.handlesKeptRows()) {
+      announcements.add(new Change.Swept(name, copy.generation(), keeps), onEmitted);
+    } else {
+      announcements.afterAll(onEmitted);
+    }
+  }
+
+  /** Whether the target may receive the result of a refresh. */
+  boolean allows(Change.Renewed change) {
+    CollectionSnapshot it = progress.find(change.namespace());
+    if (change.document() != null || !kept.any() || (it != null && hasNoKeptRows(it.copy()))) {
+      return true;
+    }
+    if (warnedOfRefresh.add(change.namespace())) {
+      warn(change.namespace());
+    }
+    return false;
+  }
+
+  private void warn(Namespace name) {
+    LOG.warn(
+        "MR-ROWS-KEPT: rows and dead letters of {} whose documents no longer exist stay in the target, because the settings keep such rows ({}). They keep their old values, also of fields that became private.{} To DELETE them all, run `millrace snapshot {}`, or drop the table of a dropped collection",
+        name,
+        kept.settings(),
+        kept.ofDeletedDocuments()
+            ? ""
+            : " Rows whose delete Millrace has missed, or that a new filter excludes, stay too.",
+        name);
+  }
+}

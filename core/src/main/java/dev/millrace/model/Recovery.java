@@ -1,0 +1,41 @@
+package dev.millrace.model;
+
+import java.util.UUID;
+import org.bson.BsonBinary;
+import org.bson.BsonBoolean;
+import org.bson.BsonDocument;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the engine must remember to repair one collection with the least harm. Without it, as in
+ * checkpoints of older versions, the engine takes a snapshot that keeps what the settings keep.
+ *
+ * @param origin all rows in the target are from the collection with this UUID; null if unknown
+ * @param removalRequested whether a person has asked the pending snapshot to remove kept rows
+ */
+public record Recovery(@Nullable UUID origin, boolean removalRequested) {
+  public static final Recovery NONE = new Recovery(null, false);
+
+  public Recovery withOrigin(@Nullable UUID uuid) {
+    return new Recovery(uuid, removalRequested);
+  }
+
+  public Recovery withRemovalRequested(boolean requested) {
+    return new Recovery(origin, requested);
+  }
+
+  void writeTo(BsonDocument collection) {
+    if (origin != null) {
+      collection.append("o", new BsonBinary(origin));
+    }
+    if (removalRequested) {
+      collection.append("removes", BsonBoolean.TRUE);
+    }
+  }
+
+  static Recovery in(BsonDocument collection) {
+    return new Recovery(
+        collection.containsKey("o") ? collection.getBinary("o").asUuid() : null,
+        collection.containsKey("removes"));
+  }
+}

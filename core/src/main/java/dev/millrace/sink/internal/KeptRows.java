@@ -1,0 +1,50 @@
+package dev.millrace.sink.internal;
+
+import dev.millrace.model.Operation;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * The rows that a pipeline's settings keep although MongoDB no longer has their documents. They may
+ * exist nowhere else, so only a command that has said so may remove them. Soft deletes and
+ * histories need no such care, because a removal only marks their rows.
+ *
+ * @param operations those that the target receives
+ * @param keepsOnDrop whether the target has {@code on_drop: keep}
+ */
+public record KeptRows(Set<Operation> operations, boolean keepsOnDrop) {
+  public KeptRows {
+    operations = Set.copyOf(operations);
+  }
+
+  /** Whether the row of a deleted document stays. */
+  public boolean ofDeletedDocuments() {
+    return !operations.contains(Operation.DELETE);
+  }
+
+  /** Whether a row without a document can be intended. */
+  public boolean any() {
+    return keepsOnDrop || !omitted().isEmpty();
+  }
+
+  /** Names the settings that keep rows, for messages; empty if there are none. */
+  public String settings() {
+    List<String> settings = new ArrayList<>();
+    if (!omitted().isEmpty()) {
+      settings.add("`operations` without " + String.join(", ", omitted()));
+    }
+    if (keepsOnDrop) {
+      settings.add("`on_drop: keep`");
+    }
+    return String.join("; ", settings);
+  }
+
+  private List<String> omitted() {
+    return Stream.of(Operation.DELETE, Operation.DROP, Operation.RENAME, Operation.DROP_DATABASE)
+        .filter(it -> !operations.contains(it))
+        .map(Operation::wireName)
+        .toList();
+  }
+}

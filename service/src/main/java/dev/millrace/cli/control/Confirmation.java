@@ -1,0 +1,25 @@
+package dev.millrace.cli.control;
+
+import java.io.Console;
+
+/** Asks the person at a terminal before data is deleted. A script is not asked. */
+final class Confirmation {
+  private Confirmation() {}
+
+  @SuppressWarnings("SystemConsoleNull") // Null without a terminal in Java 21.
+  static boolean isRefused() {
+    Console terminal = System.console();
+    return terminal != null
+        && isTerminal(terminal)
+        && !"yes".equalsIgnoreCase(terminal.readLine("Type yes to continue: "));
+  }
+
+  /** Java 22 added this method, together with consoles for redirected streams. */
+  private static boolean isTerminal(Console console) {
+    try {
+      return Boolean.TRUE.equals(Console.class.getMethod("isTerminal").invoke(console));
+    } catch (ReflectiveOperationException e) {
+      return true;
+    }
+  }
+}
