@@ -25,10 +25,6 @@ import org.slf4j.LoggerFactory;
 final class BatchWriter {
   private static final Logger LOG = LoggerFactory.getLogger(BatchWriter.class);
 
-  /** The codes of errors that may concern only one table. */
-  private static final Set<String> TABLE_ERRORS =
-      Set.of("MR-CRATE", "MR-CRATE-BLOCKED", "MR-CRATE-PRIVILEGE", "MR-CRATE-TABLE");
-
   private final CrateClient client;
   private final CrateCatalog tables;
   private final DeadLetters letters;
@@ -114,12 +110,8 @@ final class BatchWriter {
     // After an error of one table the others continue, so none is left out without an exception.
     client
         .turns()
-        .run(names, name -> writeRows(name, step), e -> !isOfTable(e))
+        .run(names, name -> writeRows(name, step), e -> !Blame.isAssigned(e))
         .forEach((name, e) -> suspendOrThrow(name, through, e));
-  }
-
-  private static boolean isOfTable(RuntimeException e) {
-    return e instanceof MillraceException known && TABLE_ERRORS.contains(known.failure().code());
   }
 
   private void writeRows(Namespace name, TableStep.Rows step) {
@@ -140,8 +132,8 @@ final class BatchWriter {
 
   private void sweep(Namespace name, String version, boolean keepsRows) {
     if (!keepsRows) {
-      tables.toWrite(name).table().sweep(version);
       letters.swept(client, name, version);
+      tables.toWrite(name).remover().sweep(version, letters.ids(name));
     }
     suspended.end(name);
   }
@@ -160,7 +152,7 @@ final class BatchWriter {
   private void suspendOrThrow(Namespace name, Checkpoint through, RuntimeException error) {
     // If no other collection would continue, waiting costs less than a new snapshot.
     boolean helps = suspended.contains(name) || suspended.othersContinue(Set.of(name), through);
-    if (!helps || !isOfTable(error)) {
+    if (!helps || !Blame.isAssigned(error)) {
       throw error;
     }
     Failure failure = ((MillraceException) error).failure();

@@ -1,6 +1,6 @@
 package dev.millrace.targets.crate;
 
-import dev.millrace.model.Failure;
+import dev.millrace.model.MillraceException;
 import dev.millrace.table.RowVersion;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  * that row is alone.
  *
  * <p>Rows of a snapshot are first sent as plain inserts, which cost the server less. That is an
- * attempt: what it does not store, for whatever reason, is sent as upserts, and so are all later
- * rows of the table.
+ * attempt: what it does not store, because of a row or a value, is sent as upserts, and so are all
+ * later rows of the table.
  */
 final class BulkWriter {
   private static final int ROWS = 1_000;
@@ -73,18 +73,28 @@ final class BulkWriter {
           triesInserts && filling.stream().allMatch(it -> RowVersion.isOfSnapshot(it.version()));
       byte[] body = body(isInsert ? table.insertIfAbsent() : table.upsert(), filling);
       if (underWay.size() == UNDER_WAY) {
-        finish(underWay.removeFirst(), refused);
+        finishOldest();
       }
       underWay.addLast(new Sent(client.begin(body), filling, isInsert));
       filling = new ArrayList<>();
       bytes = 0;
     }
 
+    private void finishOldest() {
+      try {
+        finish(underWay.removeFirst(), refused);
+      } catch (MillraceException e) {
+        // A request that is still under way could restore a row that is deleted later.
+        underWay.forEach(sent -> client.await(sent.pending()));
+        throw e;
+      }
+    }
+
     /** Sends the rest, and waits for all answers. */
     List<Refused> await() {
       flush();
       while (!underWay.isEmpty()) {
-        finish(underWay.removeFirst(), refused);
+        finishOldest();
       }
       return refused;
     }
@@ -101,8 +111,22 @@ final class BulkWriter {
   }
 
   private void finish(Sent sent, List<Refused> refused) {
-    Reply reply = client.offered(sent.pending(), table.name());
     List<Document> documents = sent.documents();
+    Reply reply;
+    try {
+      reply =
+          client.finish(
+              sent.pending(),
+              "writing to",
+              table.name(),
+              it -> it.hasNoReason() || CrateDiagnoses.namesValue(it));
+    } catch (MillraceException e) {
+      if (documents.size() == 1 || !e.failure().code().equals(CrateFailures.TOO_LARGE)) {
+        throw e;
+      }
+      split(documents, refused);
+      return;
+    }
     Optional<Refusal> whole = reply.refusal();
     if (sent.isInsert()) {
       upsertRest(documents, reply, refused);
@@ -112,12 +136,16 @@ final class BulkWriter {
         finish(send(again.subList(from, Math.min(from + Refusal.TOLD, again.size()))), refused);
       }
     } else if (documents.size() == 1) {
-      refused.add(refused(documents.getFirst(), whole.get()));
+      refused.add(new Refused(documents.getFirst(), whole.get().shown()));
     } else {
-      int half = documents.size() / 2;
-      finish(send(documents.subList(0, half)), refused);
-      finish(send(documents.subList(half, documents.size())), refused);
+      split(documents, refused);
     }
+  }
+
+  private void split(List<Document> documents, List<Refused> refused) {
+    int half = documents.size() / 2;
+    finish(send(documents.subList(0, half)), refused);
+    finish(send(documents.subList(half, documents.size())), refused);
   }
 
   private void upsertRest(List<Document> documents, Reply toInserts, List<Refused> refused) {
@@ -132,7 +160,7 @@ final class BulkWriter {
     }
   }
 
-  /** Returns those that are refused without a word why, of which there are none among few. */
+  /** Returns those that are refused without a reason, which a smaller request may get. */
   private List<Document> untold(List<Document> documents, Reply reply, List<Refused> refused) {
     List<Document> untold = new ArrayList<>();
     for (int i = 0; i < documents.size(); i++) {
@@ -141,26 +169,17 @@ final class BulkWriter {
       if (refusal.isEmpty()) {
         continue;
       }
-      if (refusal.get().code() == Refusal.NOT_TOLD && documents.size() > Refusal.TOLD) {
+      if (!refusal.get().hasNoReason()) {
+        refused.add(new Refused(document, refusal.get().shown()));
+      } else if (documents.size() > Refusal.TOLD) {
         untold.add(document);
       } else {
-        refused.add(refused(document, refusal.get()));
+        // CrateDB 5.7 gives a reason only for a single statement.
+        new SingleRowWriter(client, table)
+            .upsert(document)
+            .ifPresent(reason -> refused.add(new Refused(document, reason)));
       }
     }
     return untold;
-  }
-
-  private Refused refused(Document document, Refusal refusal) {
-    if (refusal.code() == Refusal.VERSION_CONFLICT || refusal.code() == Refusal.DUPLICATE_KEY) {
-      throw Failure.transientFailure(
-          "MR-CRATE-CONTENDED",
-          "another process writes document %s of table %s at the same time"
-              .formatted(document.oid(), table.name()),
-          null);
-    }
-    if (!CrateFailures.isOfRowInBulk(refusal)) {
-      throw CrateFailures.of(refusal, "writing to", table.name());
-    }
-    return new Refused(document, refusal.shown());
   }
 }

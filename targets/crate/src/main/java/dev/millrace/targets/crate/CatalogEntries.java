@@ -73,6 +73,7 @@ final class CatalogEntries {
             NAME,
             "SELECT database_name, collection_name, table_name, arrived, pending FROM %s ORDER BY 1, 2 LIMIT %d"
                 .formatted(table, MOST));
+    client.knowsTable(NAME);
     entries.clear();
     for (JsonNode row : reply.rows().values()) {
       entries.put(

@@ -105,17 +105,18 @@ final class CrateCatalog {
   private RowWriter openTable(Namespace namespace) {
     String name = nameOf(namespace);
     if (entries.of(namespace).isEmpty() && foreign.isThere(name)) {
-      foreign.clear(name);
+      new ForeignTables(client.forTableOf(namespace), config).clear(name);
     }
     if (shape(name).isEmpty()) {
-      make(name);
+      make(namespace, name);
     }
     if (entries.of(namespace).filter(entry -> entry.table().equals(name)).isEmpty()) {
       entries.put(namespace, CatalogEntry.of(name));
     }
     boolean soft = config.tables().softDeletes();
-    CrateTable table = new CrateTable(client, config.schema(), name, completed(name), soft);
-    return new RowWriter(client, table, namespace, misfits);
+    CrateClient own = client.forTableOf(namespace);
+    CrateTable table = new CrateTable(own, config.schema(), name, completed(own, name), soft);
+    return new RowWriter(own, table, namespace, misfits);
   }
 
   /**
@@ -161,38 +162,41 @@ final class CrateCatalog {
     return CrateTable.quoted(config.schema(), name);
   }
 
-  private void make(String name) {
-    client.run(
-        "creating",
-        name,
-        "CREATE TABLE IF NOT EXISTS %s (oid TEXT PRIMARY KEY, data OBJECT(%s), version TEXT, data_misfit %s%s)"
-            .formatted(
-                quoted(name),
-                config.objects() == CrateObjects.IGNORED ? "IGNORED" : "DYNAMIC",
-                MISFIT_TYPE,
-                config.tables().softDeletes() ? ", deleted_at " + MARK_TYPE : ""));
+  private void make(Namespace namespace, String name) {
+    client
+        .forTableOf(namespace)
+        .run(
+            "creating",
+            name,
+            "CREATE TABLE IF NOT EXISTS %s (oid TEXT PRIMARY KEY, data OBJECT(%s), version TEXT, data_misfit %s%s)"
+                .formatted(
+                    quoted(name),
+                    config.objects() == CrateObjects.IGNORED ? "IGNORED" : "DYNAMIC",
+                    MISFIT_TYPE,
+                    config.tables().softDeletes() ? ", deleted_at " + MARK_TYPE : ""));
   }
 
   /** Adds the columns that Millrace needs, and returns all columns. */
-  private TableColumns completed(String name) {
+  private TableColumns completed(CrateClient own, String name) {
     TableColumns shape = shape(name).orElseThrow(() -> gone(name));
     if (!shape.takesDocuments()) {
       throw foreign.refused(name);
     }
     boolean added = false;
-    added |= add(shape, name, TableColumns.VERSION, "TEXT");
-    added |= add(shape, name, TableColumns.MISFIT, MISFIT_TYPE);
+    added |= add(own, shape, name, TableColumns.VERSION, "TEXT");
+    added |= add(own, shape, name, TableColumns.MISFIT, MISFIT_TYPE);
     if (config.tables().softDeletes()) {
-      added |= add(shape, name, TableColumns.DELETED_AT, MARK_TYPE);
+      added |= add(own, shape, name, TableColumns.DELETED_AT, MARK_TYPE);
     }
     return added ? shape(name).orElseThrow(() -> gone(name)) : shape;
   }
 
-  private boolean add(TableColumns shape, String name, String column, String type) {
+  private boolean add(
+      CrateClient own, TableColumns shape, String name, String column, String type) {
     if (shape.has(column)) {
       return false;
     }
-    client.run(
+    own.run(
         "adding a column to",
         name,
         "ALTER TABLE %s ADD COLUMN %s %s".formatted(quoted(name), column, type));
@@ -229,10 +233,7 @@ final class CrateCatalog {
     Set<String> there = new HashSet<>();
     tables.rows().values().forEach(row -> there.add(row.get(0).asString()));
     if (!there.contains(CatalogEntries.NAME)) {
-      throw Failure.transientFailure(
-          "MR-CRATE-AWAY",
-          "%s does not list its tables yet: the node is probably starting".formatted(client.name()),
-          null);
+      throw CrateFailures.starting(client.name());
     }
     return there;
   }
@@ -260,7 +261,7 @@ final class CrateCatalog {
       return;
     }
     if (config.tables().softDeletes()) {
-      toWrite(namespace).table().removeAll(version);
+      toWrite(namespace).remover().removeAll(version);
     } else {
       remove(namespace);
     }

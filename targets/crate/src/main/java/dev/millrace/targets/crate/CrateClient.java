@@ -2,96 +2,101 @@ package dev.millrace.targets.crate;
 
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
-import dev.millrace.settings.DatabaseLogin;
-import java.io.IOException;
-import java.net.ConnectException;
+import dev.millrace.model.Namespace;
+import dev.millrace.sink.internal.Diagnosis;
+import dev.millrace.sink.internal.Escalation;
+import dev.millrace.sink.internal.RecoveringSink;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpConnectTimeoutException;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Base64;
-import java.util.Deque;
+import java.util.Comparator;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import javax.net.ssl.SSLException;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends statements to the nodes of a cluster in turn. A node that nobody listens on is left out
- * from then on; when none is left that is a failure, and whoever starts again begins with all of
- * them.
+ * Runs statements, and asks {@link Escalation} what to do about each error. CrateDB can report an
+ * error after it has done a part of the work, so every statement must be harmless if it runs twice.
  *
  * <p>Threads: one at a time to send (see {@link Turns}); any for {@link #close}, which ends what is
  * under way.
  */
-final class CrateClient implements AutoCloseable {
-  private static final Duration CONNECTING = Duration.ofSeconds(5);
-
+final class CrateClient implements RecoveringSink, AutoCloseable {
   /** A bulk takes tenths of a second; a node that is collecting garbage may take a while. */
   private static final Duration USUAL = Duration.ofMinutes(1);
 
   /** What goes through a whole table. */
   private static final Duration LONG = Duration.ofMinutes(15);
 
-  private final HttpClient http;
-  private final Duration usual;
-  private final Optional<String> authorization;
+  private final Session session;
 
-  /** The next one first. */
-  private final Deque<URI> nodes;
+  /** Whose table the statements are for. Without one, no error is blamed on anything. */
+  private final Optional<Namespace> collection;
 
-  private final Turns turns = new Turns();
-  private final String name;
-  private volatile boolean closed;
+  /** What the clients of all collections share. */
+  private static final class Session {
+    private final CrateHttp http;
+    private final String name;
+    private final Turns turns = new Turns();
+    private volatile Escalation escalation = new Escalation();
+    private volatile boolean hasWatchdog;
+    private volatile Optional<String> knownTable = Optional.empty();
+
+    Session(CrateTarget config) {
+      this.http = new CrateHttp(config);
+      this.name = "schema %s at %s".formatted(config.schema(), config.nodes().getFirst());
+    }
+  }
 
   CrateClient(CrateTarget config) {
-    this(config, connections(CONNECTING), USUAL);
+    this(new Session(config), Optional.empty());
   }
 
-  /**
-   * @param http made by {@link #connections}; closed with this
-   * @param usual how long an answer may take, but that of what takes long
-   */
-  CrateClient(CrateTarget config, HttpClient http, Duration usual) {
-    this.http = http;
-    this.usual = usual;
-    this.authorization = config.login().map(CrateClient::basic);
-    this.nodes = new ArrayDeque<>(config.nodes());
-    this.name = "schema %s at %s".formatted(config.schema(), config.nodes().getFirst());
+  private CrateClient(Session session, Optional<Namespace> collection) {
+    this.session = session;
+    this.collection = collection;
   }
 
-  /**
-   * @param connecting how long that may take
-   */
-  static HttpClient connections(Duration connecting) {
-    return HttpClient.newBuilder()
-        .version(HttpClient.Version.HTTP_1_1)
-        .connectTimeout(connecting)
-        .build();
+  /** A client on the same connections, whose errors can get a {@link Blame}. */
+  CrateClient forTableOf(Namespace name) {
+    return new CrateClient(session, Optional.of(name));
   }
 
-  private static String basic(DatabaseLogin login) {
-    String both = login.user() + ":" + login.password().reveal();
-    return "Basic " + Base64.getEncoder().encodeToString(both.getBytes(StandardCharsets.UTF_8));
+  /** Also lifts the time limits: those of the pipeline's watchdog grow for a slow server. */
+  @Override
+  public void escalateWith(Escalation escalation) {
+    session.escalation = escalation;
+    session.hasWatchdog = true;
+  }
+
+  @Override
+  public boolean isMakingProgress() {
+    return session.http.isMakingProgress();
   }
 
   /** The schema and a node, for messages; no secret is in it. */
   String name() {
-    return name;
+    return session.name;
   }
 
   Turns turns() {
-    return turns;
+    return session.turns;
   }
 
-  /** A request that was sent, to a node. */
+  /** Records that a table exists, so that a listing without it is known to be incomplete. */
+  void knowsTable(String name) {
+    session.knownTable = Optional.of(name);
+  }
+
+  Optional<String> knownTable() {
+    return session.knownTable;
+  }
+
+  /** A request that was sent. */
   @SuppressWarnings("ArrayRecordComponent") // never compared
-  record Pending(URI node, byte[] body, CompletableFuture<HttpResponse<byte[]>> answer) {}
+  record Pending(byte[] body, Duration limit, CompletableFuture<CrateHttp.Outcome> outcome) {}
 
   /**
    * Does a statement.
@@ -101,121 +106,110 @@ final class CrateClient implements AutoCloseable {
    * @throws MillraceException when it is refused
    */
   Reply run(String doing, String target, String sql, @Nullable Object... parameters) {
-    return done(await(begin(Request.of(sql, parameters), usual)), doing, target);
+    return finish(begin(Request.of(sql, parameters)), doing, target, any -> false);
   }
 
   /** As {@link #run}, and it may take long. */
   Reply runLong(String doing, String target, String sql, @Nullable Object... parameters) {
-    return done(await(begin(Request.of(sql, parameters), LONG)), doing, target);
+    return finish(begin(Request.of(sql, parameters), LONG), doing, target, any -> false);
   }
 
-  /** As {@link #run}; a refusal that is about the row's values is returned. */
+  /** As {@link #run}; a refusal that is about the row's key or values is returned. */
   Reply offer(String target, String sql, @Nullable Object... parameters) {
-    return offered(await(begin(Request.of(sql, parameters), usual)), target);
+    return finish(
+        begin(Request.of(sql, parameters)),
+        "writing to",
+        target,
+        it -> it.isConflict() || CrateDiagnoses.namesValue(it));
   }
 
-  /** Sends rows; {@link #offered} says what came of it. */
+  /** Sends a request; {@link #finish} waits for its reply. */
   Pending begin(byte[] body) {
-    return begin(body, usual);
+    return begin(body, USUAL);
   }
 
-  /** Waits for the answer; a refusal of the whole that is about a row's values is returned. */
-  Reply offered(Pending pending, String target) {
-    return offered(await(pending), target);
+  private Pending begin(byte[] body, Duration limit) {
+    return new Pending(
+        body,
+        limit,
+        session.http.post(body, session.hasWatchdog ? Optional.empty() : Optional.of(limit)));
   }
 
-  private static Reply offered(Reply reply, String target) {
-    Optional<Refusal> refusal = reply.refusal();
-    if (refusal.isPresent() && !CrateFailures.isOfRow(refusal.get())) {
-      throw CrateFailures.of(refusal.get(), "writing to", target);
-    }
-    return reply;
-  }
-
-  private static Reply done(Reply reply, String doing, String target) {
-    Optional<Refusal> refusal = reply.refusal();
-    if (refusal.isPresent()) {
-      throw CrateFailures.of(refusal.get(), doing, target);
-    }
-    return reply;
-  }
-
-  private Pending begin(byte[] body, Duration patience) {
-    URI node = next();
-    HttpRequest.Builder request =
-        HttpRequest.newBuilder(node.resolve("/_sql"))
-            .timeout(patience)
-            .header("Content-Type", "application/json")
-            .POST(HttpRequest.BodyPublishers.ofByteArray(body));
-    authorization.ifPresent(value -> request.header("Authorization", value));
-    try {
-      return new Pending(
-          node, body, http.sendAsync(request.build(), HttpResponse.BodyHandlers.ofByteArray()));
-    } catch (RuntimeException e) {
-      throw closed ? CrateFailures.closed(e) : e;
-    }
-  }
-
-  private URI next() {
-    if (closed) {
-      throw CrateFailures.closed(null);
-    }
-    URI node = nodes.removeFirst();
-    nodes.addLast(node);
-    return node;
-  }
-
-  private Reply await(Pending pending) {
-    HttpResponse<byte[]> response;
-    try {
-      response = turns.await(pending.answer());
-    } catch (ExecutionException e) {
-      Throwable cause = e.getCause() == null ? e : e.getCause();
-      if (isRefusedConnection(cause) && isAnyLeftWithout(pending.node())) {
-        // Nothing was sent.
-        return await(begin(pending.body()));
+  /**
+   * Returns the reply, after any repeats.
+   *
+   * @param isExpected the refusals that the caller handles, of the request or of single rows
+   */
+  Reply finish(Pending first, String doing, String target, Predicate<Refusal> isExpected) {
+    Escalation.Attempts attempts = session.escalation.attempts();
+    for (Pending pending = first; ; pending = begin(first.body(), first.limit())) {
+      switch (await(pending)) {
+        case CrateHttp.Failed failed -> repeatOrThrow(attempts, failed.diagnosis(), failed.error());
+        case CrateHttp.Answered(URI node, Reply reply) -> {
+          // One passing error makes the other errors of a bulk doubtful.
+          Optional<Refusal> mildest =
+              reply
+                  .refusals()
+                  .filter(isExpected.negate())
+                  .min(Comparator.comparing(it -> !diagnose(it).equals(Diagnosis.PASSING)));
+          if (mildest.isEmpty()) {
+            return reply;
+          }
+          session.http.avoid(node);
+          repeatOrThrow(
+              attempts, diagnose(mildest.get()), CrateFailures.of(mildest.get(), doing, target));
+        }
       }
-      throw failure(pending.node(), cause);
-    } catch (InterruptedException e) {
-      pending.answer().cancel(true);
-      Thread.currentThread().interrupt();
-      throw closed
-          ? CrateFailures.closed(e)
-          : Failure.transientFailure("MR-INTERRUPTED", "stopped while waiting for " + name, e);
     }
-    return Reply.parse(response.body())
-        .orElseThrow(() -> CrateFailures.ofStatus(response.statusCode(), pending.node()));
   }
 
-  private static boolean isRefusedConnection(Throwable e) {
-    return e instanceof ConnectException || e instanceof HttpConnectTimeoutException;
+  private Diagnosis diagnose(Refusal refusal) {
+    return collection.map(it -> CrateDiagnoses.of(refusal, it)).orElse(Diagnosis.PASSING);
   }
 
-  private boolean isAnyLeftWithout(URI node) {
-    nodes.remove(node);
-    if (nodes.isEmpty()) {
-      nodes.addLast(node);
-      return false;
+  /** Repeats a read and a conditional write for as long as they return nothing after a conflict. */
+  <T> T despiteConflicts(String table, Supplier<Optional<T>> attempt) {
+    Escalation.Attempts attempts = session.escalation.attempts();
+    Optional<T> result = attempt.get();
+    while (result.isEmpty()) {
+      repeatOrThrow(attempts, Diagnosis.PASSING, CrateFailures.contended(table));
+      result = attempt.get();
     }
-    return !closed;
+    return result.get();
   }
 
-  private MillraceException failure(URI node, Throwable cause) {
-    if (closed) {
-      return CrateFailures.closed(cause);
+  private void repeatOrThrow(
+      Escalation.Attempts attempts, Diagnosis diagnosis, MillraceException error) {
+    switch (turns().waitFor(() -> attempts.after(diagnosis))) {
+      case REPEAT -> {}
+      case RECONNECT -> throw error;
+      case BLAME ->
+          throw diagnosis instanceof Diagnosis.Unexplained
+              ? Blame.unexplained(error)
+              : Blame.table(error);
     }
-    if (cause instanceof SSLException) {
-      return CrateFailures.noTls(node, cause);
-    }
-    if (cause instanceof IOException) {
-      return CrateFailures.away(node, cause);
-    }
-    throw new IllegalStateException("the HTTP client failed", cause);
+  }
+
+  /** Waits until the request has ended, without any repeat. */
+  CrateHttp.Outcome await(Pending pending) {
+    return turns()
+        .waitFor(() -> {
+          try {
+            return pending.outcome().get();
+          } catch (ExecutionException e) {
+            throw new IllegalStateException("the HTTP client failed", e);
+          } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw session.http.isClosed()
+                ? CrateFailures.closed(e)
+                : Failure.transientFailure(
+                    "MR-INTERRUPTED", "stopped while waiting for " + name(), e);
+          }
+        });
   }
 
   @Override
   public void close() {
-    closed = true;
-    http.shutdownNow();
+    session.http.close();
   }
 }

@@ -18,7 +18,7 @@ public final class CrateCodes implements CodeSection {
         new Code(
             "MR-CRATE-AWAY",
             Reaction.RETRIES,
-            "No node answers, shards are missing, or the node is starting.",
+            "No node answers, shards are missing, or the node is starting or overloaded.",
             "Wait. If it stays, check CrateDB."),
         new Code(
             "MR-CRATE-CLOSED",
@@ -78,7 +78,7 @@ public final class CrateCodes implements CodeSection {
         new Code(
             "MR-CRATE-REFUSED",
             Reaction.STOPS,
-            "A table rejects a document completely.",
+            "A table rejects a document completely. If other collections can continue, Millrace suspends only this one.",
             "Check the constraints of the table."),
         new Code(
             "MR-CRATE-LOGIN",
@@ -108,13 +108,13 @@ public final class CrateCodes implements CodeSection {
             "Raise that setting in CrateDB."),
         new Code(
             "MR-CRATE-OTHER",
-            Reaction.STOPS,
+            Reaction.STOPS_AT_FIRST_START,
             "The server at this address is not CrateDB.",
             "Correct the URL."),
         new Code(
             "MR-CRATE",
             Reaction.RETRIES,
-            "CrateDB returned an error that Millrace does not know. The message has it.",
+            "CrateDB returned an error that Millrace does not know. The message has it. If it persists, the document becomes a dead letter, or the collection is suspended.",
             "If it stays, correct that cause."));
   }
 }

@@ -6,11 +6,14 @@ import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import java.net.URI;
 import java.net.http.HttpConnectTimeoutException;
-import java.net.http.HttpTimeoutException;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /** Maps CrateDB's error codes and HTTP statuses to failures. Unknown error codes are retried. */
 final class CrateFailures {
+  static final String UNKNOWN = "MR-CRATE";
+  static final String TOO_LARGE = "MR-CRATE-TOO-LARGE";
+
   private static final TlsProblem.Names JAVA_STORES =
       new TlsProblem.Names(
           "-Djavax.net.ssl.trustStore in JAVA_OPTS", "-Djavax.net.ssl.keyStore in JAVA_OPTS");
@@ -19,26 +22,6 @@ final class CrateFailures {
       new ConnectionProblem.Server("CrateDB's HTTP endpoint", 4200, "https:// in the URL");
 
   private CrateFailures() {}
-
-  /** Whether the error concerns only the values of one row. */
-  static boolean isOfRow(Refusal refusal) {
-    return switch (refusal.code()) {
-      // An invalid value, type or field name, or a conflict on the primary key.
-      case 4000,
-          4003,
-          4008,
-          Refusal.DUPLICATE_KEY,
-          Refusal.VERSION_CONFLICT,
-          Refusal.DOCUMENT_MISSING ->
-          true;
-      default -> false;
-    };
-  }
-
-  /** For one row of a bulk request, 5000 (unhandled server error) is caused by its values too. */
-  static boolean isOfRowInBulk(Refusal refusal) {
-    return isOfRow(refusal) || refusal.code() == 5000;
-  }
 
   /**
    * @param doing as in "writing to"
@@ -56,11 +39,12 @@ final class CrateFailures {
               "MR-CRATE-SCHEMA",
               failed + "the schema does not exist, or the user has no privilege on it" + answer,
               null);
+      case Refusal.DUPLICATE_KEY, Refusal.VERSION_CONFLICT -> contended(target);
       case 4041 ->
           Failure.transientFailure(
               "MR-CRATE-TABLE-GONE", failed + "the table no longer exists" + answer, null);
       // 4037 for the block that the server itself sets while a disk is nearly full.
-      case 4007, 4037 ->
+      case 4007, 4032, 4033, 4035, 4036, 4037 ->
           Failure.transientFailure(
               "MR-CRATE-BLOCKED",
               failed + "the table is blocked for writes, or the disk is nearly full" + answer,
@@ -70,7 +54,7 @@ final class CrateFailures {
               ? Failure.transientFailure(
                   "MR-CRATE-AWAY", failed + "CrateDB is not fully available" + answer, null)
               : Failure.transientFailure(
-                  "MR-CRATE", failed + "CrateDB rejected the statement" + answer, null);
+                  UNKNOWN, failed + "CrateDB rejected the statement" + answer, null);
     };
   }
 
@@ -80,11 +64,15 @@ final class CrateFailures {
    * shards and other objects that it does not know yet.
    */
   private static boolean isOfServer(int code) {
-    return (code >= 5000 && code < 6000) || (code >= 4040 && code < 4050);
+    return code == 4290 || (code >= 5000 && code < 6000) || (code >= 4040 && code < 4050);
   }
 
-  /** Returns the failure for a response without CrateDB's JSON. */
-  static MillraceException ofStatus(int status, URI node) {
+  /**
+   * Returns the failure for a response without CrateDB's JSON.
+   *
+   * @param isCrate whether CrateDB has replied before, so that the address is right
+   */
+  static MillraceException ofStatus(int status, URI node, boolean isCrate) {
     return switch (status) {
       case 401, 403 ->
           Failure.fatal(
@@ -92,22 +80,41 @@ final class CrateFailures {
               "CrateDB at %s rejected the user name or the password".formatted(node));
       case 413 ->
           Failure.fatal(
-              "MR-CRATE-TOO-LARGE",
+              TOO_LARGE,
               "CrateDB at %s rejected a request that is larger than its limit http.max_content_length"
                   .formatted(node));
-      case 429, 500, 502, 503, 504 ->
-          Failure.transientFailure(
-              "MR-CRATE-AWAY",
-              "CrateDB at %s returned HTTP status %d".formatted(node, status),
-              null);
       default ->
-          Failure.fatal(
-              "MR-CRATE-OTHER",
-              "the server at %s is not CrateDB (HTTP status %d)".formatted(node, status));
+          isCrate || status >= 500 || status == 408 || status == 429
+              ? Failure.transientFailure(
+                  "MR-CRATE-AWAY",
+                  "CrateDB at %s returned HTTP status %d".formatted(node, status),
+                  null)
+              : Failure.fatal(
+                  "MR-CRATE-OTHER",
+                  "the server at %s is not CrateDB (HTTP status %d)".formatted(node, status));
     };
   }
 
-  static MillraceException away(URI node, Throwable cause) {
+  static MillraceException contended(String table) {
+    return Failure.transientFailure(
+        "MR-CRATE-CONTENDED", "another process writes the same rows of table " + table, null);
+  }
+
+  static MillraceException starting(String place) {
+    return Failure.transientFailure(
+        "MR-CRATE-AWAY",
+        "%s does not list its tables yet: the node is probably starting".formatted(place),
+        null);
+  }
+
+  /** Returns the failure for a request without a response. */
+  static MillraceException ofConnection(URI node, Throwable cause) {
+    return TlsProblem.of(cause)
+        .map(it -> noTls(node, it, cause))
+        .orElseGet(() -> away(node, cause));
+  }
+
+  private static MillraceException away(URI node, Throwable cause) {
     return Failure.transientFailure(
         "MR-CRATE-AWAY", "cannot reach CrateDB at %s (%s)".formatted(node, reason(cause)), cause);
   }
@@ -115,7 +122,7 @@ final class CrateFailures {
   private static String reason(Throwable cause) {
     return switch (cause) {
       case HttpConnectTimeoutException e -> "timeout while connecting";
-      case HttpTimeoutException e -> "timeout while waiting for the reply";
+      case TimeoutException e -> "timeout while waiting for the reply";
       default ->
           ConnectionProblem.of(cause)
               .map(problem -> problem.explain(SERVER))
@@ -124,13 +131,11 @@ final class CrateFailures {
     };
   }
 
-  static MillraceException noTls(URI node, Throwable cause) {
+  private static MillraceException noTls(URI node, TlsProblem problem, Throwable cause) {
     return Failure.fatal(
         "MR-CRATE-TLS",
         "cannot establish a TLS connection to CrateDB at %s (%s)"
-            .formatted(
-                node,
-                TlsProblem.of(cause).map(it -> it.explain(JAVA_STORES)).orElse(cause.getMessage())),
+            .formatted(node, problem.explain(JAVA_STORES)),
         cause);
   }
 

@@ -15,6 +15,8 @@ import dev.millrace.sink.Sink;
 import dev.millrace.sink.SuspendingSink;
 import dev.millrace.sink.TableSink;
 import dev.millrace.sink.WrittenBeside;
+import dev.millrace.sink.internal.Escalation;
+import dev.millrace.sink.internal.RecoveringSink;
 import dev.millrace.table.MissingTables;
 import dev.millrace.table.RowKey;
 import dev.millrace.table.TableParcel;
@@ -41,7 +43,7 @@ import org.bson.BsonValue;
  * <p>A delayed upsert from a broken connection or an old leader can restore a deleted row. {@code
  * soft_deletes} prevents this: the row then stays, with the version of the delete.
  */
-public final class CrateSink implements TableSink, DeadLetterSink, SuspendingSink {
+public final class CrateSink implements TableSink, DeadLetterSink, SuspendingSink, RecoveringSink {
   /** Longer keys are hashed. CrateDB allows about 30,000 bytes, but stores a key several times. */
   private static final int KEY_BYTES = 2_000;
 
@@ -102,6 +104,16 @@ public final class CrateSink implements TableSink, DeadLetterSink, SuspendingSin
   }
 
   @Override
+  public void escalateWith(Escalation escalation) {
+    client.escalateWith(escalation);
+  }
+
+  @Override
+  public boolean isMakingProgress() {
+    return client.isMakingProgress();
+  }
+
+  @Override
   public Optional<Checkpoint> fence(Term term, Optional<Checkpoint> stored) {
     state.create();
     Optional<StateTable.State> before = state.read();
@@ -150,11 +162,13 @@ public final class CrateSink implements TableSink, DeadLetterSink, SuspendingSin
 
   @Override
   public Map<Namespace, List<BsonValue>> rejected() {
-    if (onMisfit != OnMisfit.DEAD_LETTER) {
-      // A rejected retry could stop the pipeline.
+    if (onMisfit == OnMisfit.STOP) {
+      // A rejected retry could stop the pipeline. With `text`, one of invalid BSON could.
       return Map.of();
     }
-    return await(submit(() -> retries.next(letters.store()::page, suspended().keySet())));
+    RetriedDocuments.Pages pages =
+        onMisfit == OnMisfit.TEXT ? letters::unexplained : letters.store()::page;
+    return await(submit(() -> retries.next(pages, suspended().keySet())));
   }
 
   @Override

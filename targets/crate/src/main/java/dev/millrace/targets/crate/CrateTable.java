@@ -1,21 +1,24 @@
 package dev.millrace.targets.crate;
 
-import dev.millrace.table.RowVersion;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/** One collection's table: the statements that it knows, and what is done to all of its rows. */
+/** One collection's table: its statements and queries. */
 final class CrateTable {
   /**
    * A key that is asked for in a list is only found once it is searchable, by {@code OR} at once.
    */
   private static final int KEYS = 100;
+
+  static final int PAGE = 10_000;
 
   private final CrateClient client;
   private final String schema;
@@ -151,14 +154,19 @@ final class CrateTable {
               "SELECT oid, version, _seq_no, _primary_term FROM %s WHERE %s"
                   .formatted(quoted(), any),
               some.toArray());
-      for (JsonNode row : reply.rows().values()) {
-        String version = row.get(1).isNull() ? "" : row.get(1).asString();
-        held.put(
-            row.get(0).asString(),
-            new StoredRow(version, row.get(2).asLong(), row.get(3).asLong()));
-      }
+      held.putAll(storedRows(reply));
     }
     return held;
+  }
+
+  private static SequencedMap<String, StoredRow> storedRows(Reply reply) {
+    SequencedMap<String, StoredRow> rows = new LinkedHashMap<>();
+    for (JsonNode row : reply.rows().values()) {
+      String version = row.get(1).isNull() ? "" : row.get(1).asString();
+      rows.put(
+          row.get(0).asString(), new StoredRow(version, row.get(2).asLong(), row.get(3).asLong()));
+    }
+    return rows;
   }
 
   /** The document that is there now. */
@@ -169,32 +177,23 @@ final class CrateTable {
     return reply.rows().isEmpty() ? Optional.empty() : Optional.of(reply.rows().get(0).get(0));
   }
 
-  /** Removes or marks the rows of an earlier version. */
-  void sweep(String version) {
-    remove("version < ?", version);
-  }
-
-  /** Removes or marks all rows but those of a later version. */
-  void removeAll(String version) {
-    remove("version <= ?", version);
-  }
-
-  /** What is done by condition goes by what is searchable. */
-  private void remove(String condition, String version) {
+  /** Makes all rows visible to {@link #page}. */
+  void refresh() {
     client.runLong("refreshing", name, "REFRESH TABLE " + quoted());
-    String rows = "(%s OR version IS NULL)".formatted(condition);
-    if (softDeletes) {
-      client.runLong(
-          "marking rows of",
-          name,
-          "UPDATE %s SET deleted_at = ?, version = ? WHERE deleted_at IS NULL AND %s"
-              .formatted(quoted(), rows),
-          RowVersion.instant(version),
-          version,
-          version);
-    } else {
-      client.runLong(
-          "deleting rows from", name, "DELETE FROM %s WHERE %s".formatted(quoted(), rows), version);
-    }
+  }
+
+  /**
+   * The next rows, by id, whose version meets the condition or is missing; no soft-deleted ones.
+   */
+  SequencedMap<String, StoredRow> page(String condition, String version, Optional<String> after) {
+    String select =
+        "SELECT oid, version, _seq_no, _primary_term FROM %s WHERE (%s OR version IS NULL) AND oid %s ?%s ORDER BY oid LIMIT %d"
+            .formatted(
+                quoted(),
+                condition,
+                after.isPresent() ? ">" : ">=",
+                softDeletes ? " AND deleted_at IS NULL" : "",
+                PAGE);
+    return storedRows(client.runLong("reading from", name, select, version, after.orElse("")));
   }
 }

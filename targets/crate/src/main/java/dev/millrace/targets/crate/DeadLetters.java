@@ -6,6 +6,7 @@ import dev.millrace.deadletters.DeadLetterId;
 import dev.millrace.deadletters.DeadLetterStore;
 import dev.millrace.deadletters.internal.DeadLetterRules;
 import dev.millrace.deadletters.internal.DeadLetterTable;
+import dev.millrace.model.Failure;
 import dev.millrace.model.Namespace;
 import dev.millrace.table.Row;
 import java.util.ArrayList;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,7 +33,7 @@ final class DeadLetters extends DeadLetterRules<CrateClient, RuntimeException> {
   private static final int PAGE = 10_000;
 
   private final CrateClient client;
-  private final DeadLetterStore store;
+  private final DeadLetterTable store;
   private final String table;
   private final String pipeline;
   private final Map<Namespace, Map<String, String>> versionsById = new HashMap<>();
@@ -64,6 +66,23 @@ final class DeadLetters extends DeadLetterRules<CrateClient, RuntimeException> {
       after = page.size() < PAGE ? Optional.empty() : Optional.of(page.getLast().address());
     } while (after.isPresent());
     restore(countStored(client));
+  }
+
+  /** The ids of the collection's documents that have a dead letter. */
+  Set<String> ids(Namespace collection) {
+    return Set.copyOf(versions(collection).keySet());
+  }
+
+  /** As {@link DeadLetterStore#page}, but only the dead letters of unexplained errors. */
+  List<DeadLetter> unexplained(DeadLetterFilter filter, Optional<DeadLetterId> after, int limit) {
+    return Stream.iterate(
+            store.page(filter, after, PAGE),
+            page -> !page.isEmpty(),
+            page -> store.page(filter, Optional.of(page.getLast().address()), PAGE))
+        .flatMap(List::stream)
+        .filter(letter -> letter.code().equals(CrateFailures.UNKNOWN))
+        .limit(limit)
+        .toList();
   }
 
   /** Loads the dead letters again if the user has discarded some. */
@@ -226,8 +245,19 @@ final class DeadLetters extends DeadLetterRules<CrateClient, RuntimeException> {
         pipeline,
         from.database(),
         from.collection());
+    // An insert from a query leaves out failed rows without an error.
+    Set<String> missing = storedIds(from, ids(from));
+    missing.removeAll(storedIds(to, missing));
+    if (!missing.isEmpty()) {
+      throw Failure.transientFailure(
+          CrateFailures.UNKNOWN, "CrateDB did not store all rows in " + table, null);
+    }
     versions(from).forEach(versions(to)::putIfAbsent);
     deleteAll(client, from);
+  }
+
+  private Set<String> storedIds(Namespace collection, Set<String> ids) {
+    return new HashSet<>(store.versions(collection, ids).keySet());
   }
 
   private void create() {

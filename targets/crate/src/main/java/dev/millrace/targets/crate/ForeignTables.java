@@ -46,10 +46,11 @@ final class ForeignTables {
 
   /** What to type. */
   MillraceException refused(String name) {
-    return Failure.fatal(
-        "MR-CRATE-TABLE",
-        "table %s does not have the primary key `oid` and an OBJECT column `data`. Tables of the Python relay lack both: in such a table Millrace would store rows twice and lose changes. Run `millrace cdc-relay --replace-table` (in a file: `on_foreign_table: set_aside`), which renames the table. Or run %s; or DROP TABLE %s; and start again. Millrace then takes a snapshot into a new table"
-            .formatted(quoted(name), rename(name, freeName(name)), quoted(name)));
+    return Blame.table(
+        Failure.fatal(
+            "MR-CRATE-TABLE",
+            "table %s does not have the primary key `oid` and an OBJECT column `data`. Tables of the Python relay lack both: in such a table Millrace would store rows twice and lose changes. Run `millrace cdc-relay --replace-table` (in a file: `on_foreign_table: set_aside`), which renames the table. Or run %s; or DROP TABLE %s; and start again. Millrace then takes a snapshot into a new table"
+                .formatted(quoted(name), rename(name, freeName(name)), quoted(name))));
   }
 
   private String rename(String from, String to) {

@@ -16,6 +16,24 @@ record Refusal(int code, String message) {
 
   private static final int SHOWN = 300;
 
+  /** The server's exception: a message has the form {@code Name[text]}. */
+  String exception() {
+    return message.substring(0, Math.max(0, message.indexOf('[')));
+  }
+
+  boolean isBlock() {
+    return exception().equals("ClusterBlockException");
+  }
+
+  /** Whether the row is not as the statement expected it. */
+  boolean isConflict() {
+    return code == DUPLICATE_KEY || code == VERSION_CONFLICT || code == DOCUMENT_MISSING;
+  }
+
+  boolean hasNoReason() {
+    return code == NOT_TOLD;
+  }
+
   /** For messages: it may quote the whole request. */
   String shown() {
     String text = message.length() <= SHOWN ? message : message.substring(0, SHOWN) + "…";

@@ -6,6 +6,7 @@ import dev.millrace.model.Namespace;
 import dev.millrace.table.Row;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
+import java.util.Set;
 
 /** Applies {@code on_misfit} to the documents that a table rejects. */
 final class RejectedDocuments {
@@ -17,6 +18,14 @@ final class RejectedDocuments {
   RejectedDocuments(OnMisfit policy, DeadLetters letters) {
     this.policy = policy;
     this.letters = letters;
+  }
+
+  boolean allowsDeadLetters() {
+    return policy != OnMisfit.STOP;
+  }
+
+  Set<String> deadLetterIds(Namespace namespace) {
+    return letters.ids(namespace);
   }
 
   /** As {@link DeadLetters#originalVersion}. */
@@ -46,7 +55,7 @@ final class RejectedDocuments {
     };
   }
 
-  /** Stores the dead letter of a document that is not valid BSON. */
+  /** Stores the dead letter of a document that is not valid BSON, or fails for no known reason. */
   void keep(DeadLetterId address, Row.Misfit misfit) {
     byte[] json = misfit.json();
     letters.reject(

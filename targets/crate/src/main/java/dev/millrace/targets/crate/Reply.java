@@ -1,6 +1,8 @@
 package dev.millrace.targets.crate;
 
 import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -13,6 +15,8 @@ final class Reply {
   /** A row of a bulk that was not done; the reason is beside it. */
   private static final long REFUSED = -2;
 
+  private static final int LOWEST_CODE = 4000;
+
   private final JsonNode tree;
 
   private Reply(JsonNode tree) {
@@ -23,7 +27,10 @@ final class Reply {
   static Optional<Reply> parse(byte[] body) {
     try {
       JsonNode tree = JSON.readTree(body);
-      return tree.has("error") || tree.has("rowcount") || tree.has("results")
+      // A gateway's JSON can have an error too, with an HTTP status as its code.
+      return tree.path("error").path("code").asInt(0) >= LOWEST_CODE
+              || tree.has("rowcount")
+              || tree.has("results")
           ? Optional.of(new Reply(tree))
           : Optional.empty();
     } catch (JacksonException e) {
@@ -34,6 +41,14 @@ final class Reply {
   /** Why nothing of it was done. */
   Optional<Refusal> refusal() {
     return refusal(tree.get("error"));
+  }
+
+  /** The refusal of the whole request, or those of its rows. */
+  Stream<Refusal> refusals() {
+    return Stream.concat(
+            Stream.of(refusal()),
+            IntStream.range(0, tree.path("results").size()).mapToObj(this::refusalOf))
+        .flatMap(Optional::stream);
   }
 
   private static Optional<Refusal> refusal(@Nullable JsonNode error) {

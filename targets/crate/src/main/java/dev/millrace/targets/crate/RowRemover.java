@@ -1,16 +1,18 @@
 package dev.millrace.targets.crate;
 
-import dev.millrace.model.Failure;
 import dev.millrace.table.RowVersion;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Removes or marks single rows, unless they are of a later version.
+ * Removes or marks rows, unless they are of a later version.
  *
  * <p>{@code DELETE … WHERE oid = ? AND version <= ?} would go by what is searchable, and miss a row
  * of the same second. So what is there is read, which sees every row, and each is removed on the
@@ -18,9 +20,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class RowRemover {
   private static final int ROWS = 1_000;
-
-  /** Against another writer of the same rows, of which there should be none. */
-  private static final int ROUNDS = 10;
 
   private final CrateClient client;
   private final CrateTable table;
@@ -34,55 +33,78 @@ final class RowRemover {
    * @param gone versions by id
    */
   void remove(Map<String, String> gone) {
-    Map<String, String> left = gone;
-    for (int round = 0; round < ROUNDS && !left.isEmpty(); round++) {
-      left = removeOnce(left);
-    }
-    if (!left.isEmpty()) {
-      throw Failure.transientFailure(
-          "MR-CRATE-CONTENDED",
-          "another process writes rows of table %s while Millrace deletes them"
-              .formatted(table.name()),
-          null);
-    }
+    Map<String, String> left = new HashMap<>(gone);
+    client.despiteConflicts(
+        table.name(),
+        () -> {
+          left.keySet().retainAll(removeOnce(left, table.held(left.keySet())).keySet());
+          return Optional.of(left).filter(Map::isEmpty);
+        });
+  }
+
+  /**
+   * Removes or marks the rows that are older than a snapshot.
+   *
+   * @param spared the ids of documents that exist, but could not be written
+   */
+  void sweep(String version, Set<String> spared) {
+    removeWhere("version < ?", version, spared);
+  }
+
+  /** Removes or marks all rows but those of a later version. */
+  void removeAll(String version) {
+    removeWhere("version <= ?", version, Set.of());
+  }
+
+  /**
+   * Works in pages. A single {@code DELETE} would not report rows that it fails to delete, and
+   * would continue after its connection has ended, when newer rows are being written.
+   */
+  private void removeWhere(String condition, String version, Set<String> spared) {
+    table.refresh();
+    Optional<String> after = Optional.empty();
+    do {
+      SequencedMap<String, StoredRow> page = table.page(condition, version, after);
+      Map<String, String> gone = new HashMap<>();
+      page.keySet().stream()
+          .filter(oid -> !spared.contains(oid))
+          .forEach(oid -> gone.put(oid, version));
+      if (table.isSoft()) {
+        mark(gone);
+      } else {
+        remove(removeOnce(gone, page));
+      }
+      after =
+          page.size() < CrateTable.PAGE
+              ? Optional.empty()
+              : Optional.of(page.sequencedKeySet().getLast());
+    } while (after.isPresent());
   }
 
   /** Returns what changed between reading and removing. */
-  private Map<String, String> removeOnce(Map<String, String> gone) {
+  private Map<String, String> removeOnce(Map<String, String> gone, Map<String, StoredRow> stored) {
     List<@Nullable Object[]> rows = new ArrayList<>();
     List<String> oids = new ArrayList<>();
-    table
-        .held(gone.keySet())
-        .forEach((oid, held) -> {
-          String version = gone.get(oid);
-          if (version != null && held.version().compareTo(version) <= 0) {
-            oids.add(oid);
-            rows.add(new @Nullable Object[] {oid, held.sequence(), held.term()});
-          }
-        });
+    stored.forEach((oid, held) -> {
+      String version = gone.get(oid);
+      if (version != null && held.version().compareTo(version) <= 0) {
+        oids.add(oid);
+        rows.add(new @Nullable Object[] {oid, held.sequence(), held.term()});
+      }
+    });
     Map<String, String> changed = new HashMap<>();
     for (int from = 0; from < rows.size(); from += ROWS) {
       int to = Math.min(from + ROWS, rows.size());
-      Reply reply = send(table.delete(), rows.subList(from, to));
+      Reply reply =
+          send(table.delete(), rows.subList(from, to), it -> it.isConflict() || it.hasNoReason());
       for (int i = from; i < to; i++) {
-        if (isConflict(reply.refusalOf(i - from))) {
+        if (!reply.isWritten(i - from)) {
           String oid = oids.get(i);
           changed.put(oid, gone.getOrDefault(oid, ""));
         }
       }
     }
     return changed;
-  }
-
-  private boolean isConflict(Optional<Refusal> refusal) {
-    if (refusal.isEmpty() || refusal.get().code() == Refusal.DOCUMENT_MISSING) {
-      return false;
-    }
-    if (refusal.get().code() != Refusal.VERSION_CONFLICT
-        && refusal.get().code() != Refusal.NOT_TOLD) {
-      throw CrateFailures.of(refusal.get(), "deleting rows from", table.name());
-    }
-    return true;
   }
 
   /**
@@ -96,24 +118,12 @@ final class RowRemover {
         rows.add(new @Nullable Object[] {oid, version, RowVersion.instant(version)}));
     for (int from = 0; from < rows.size(); from += ROWS) {
       int to = Math.min(from + ROWS, rows.size());
-      Reply reply = send(table.mark(), rows.subList(from, to));
-      for (int i = 0; i < to - from; i++) {
-        reply
-            .refusalOf(i)
-            .ifPresent(refusal -> {
-              throw CrateFailures.of(refusal, "marking rows of", table.name());
-            });
-      }
+      send(table.mark(), rows.subList(from, to), any -> false);
     }
   }
 
-  private Reply send(String sql, List<@Nullable Object[]> rows) {
-    Reply reply = client.offered(client.begin(Request.bulk(sql, rows)), table.name());
-    reply
-        .refusal()
-        .ifPresent(refusal -> {
-          throw CrateFailures.of(refusal, "deleting rows from", table.name());
-        });
-    return reply;
+  private Reply send(String sql, List<@Nullable Object[]> rows, Predicate<Refusal> isExpected) {
+    return client.finish(
+        client.begin(Request.bulk(sql, rows)), "deleting rows from", table.name(), isExpected);
   }
 }

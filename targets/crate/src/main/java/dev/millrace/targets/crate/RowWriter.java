@@ -2,6 +2,7 @@ package dev.millrace.targets.crate;
 
 import dev.millrace.deadletters.DeadLetterId;
 import dev.millrace.model.Failure;
+import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.table.Row;
 import dev.millrace.table.RowVersion;
@@ -54,6 +55,10 @@ final class RowWriter {
     return table;
   }
 
+  RowRemover remover() {
+    return removal;
+  }
+
   /** What is still to be done of one parcel. */
   private final class Work {
     /** For documents that bring no columns. */
@@ -70,6 +75,20 @@ final class RowWriter {
 
   /** Writes the rows; nothing else writes to this table meanwhile. */
   void write(Map<String, Row> rows) {
+    try {
+      writeAll(rows);
+    } catch (MillraceException e) {
+      if (!Blame.isUnexplained(e) || !misfits.allowsDeadLetters()) {
+        throw e;
+      }
+      // Their rows stay as they are: nothing shows that a value is wrong.
+      new CulpritSearch(rows, misfits.deadLetterIds(namespace), this::writeAll)
+          .run(e)
+          .forEach((oid, culprit) -> misfits.keep(new DeadLetterId(namespace, oid), culprit));
+    }
+  }
+
+  private void writeAll(Map<String, Row> rows) {
     Work work = new Work();
     rows.forEach((oid, row) -> {
       switch (row) {
@@ -191,10 +210,11 @@ final class RowWriter {
       empty.add(each.document().with(null));
     }
     for (Refused each : bulk.write(empty)) {
-      throw Failure.fatal(
-          "MR-CRATE-REFUSED",
-          "table %s rejected every part of document %s of %s (%s). Check its columns and constraints"
-              .formatted(table.name(), each.document().oid(), namespace, each.reason()));
+      throw Blame.table(
+          Failure.fatal(
+              "MR-CRATE-REFUSED",
+              "table %s rejected every part of document %s of %s (%s). Check its columns and constraints"
+                  .formatted(table.name(), each.document().oid(), namespace, each.reason())));
     }
   }
 }

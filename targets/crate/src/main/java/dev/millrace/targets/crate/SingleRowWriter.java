@@ -1,6 +1,5 @@
 package dev.millrace.targets.crate;
 
-import dev.millrace.model.Failure;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -14,8 +13,9 @@ import org.jspecify.annotations.Nullable;
  * new column may change the value.
  */
 final class SingleRowWriter {
-  /** Against another writer of the same row, of which there should be none. */
-  private static final int ROUNDS = 10;
+  /** A single insert reports an array of mixed types only by its count of rows. */
+  private static final String NOT_STORED =
+      "CrateDB does not store the document and returns no reason";
 
   private final CrateClient client;
   private final CrateTable table;
@@ -31,33 +31,45 @@ final class SingleRowWriter {
    * @return why the table does not take it; empty where it does
    */
   Optional<String> write(Document document) {
-    for (int round = 0; round < ROUNDS; round++) {
-      @Nullable StoredRow held = held(document);
-      if (held != null && held.version().compareTo(document.version()) > 0) {
-        return Optional.empty();
-      }
-      Reply reply = held == null ? insert(document) : update(document, held);
-      Optional<Refusal> refusal = reply.refusal();
-      if (refusal.isPresent()) {
-        if (refusal.get().code() == Refusal.DUPLICATE_KEY) {
-          continue;
-        }
-        return refusal.map(Refusal::shown);
-      }
-      if (reply.rowCount() > 0) {
-        return isThere(document)
-            ? Optional.empty()
-            : Optional.of("CrateDB changes the value when it stores it");
-      }
-      if (Objects.equals(held, held(document))) {
-        return Optional.of("CrateDB does not store the document and returns no reason");
-      }
+    return client.despiteConflicts(table.name(), () -> attempt(document)).rejection();
+  }
+
+  private record Result(Optional<String> rejection) {}
+
+  /** Empty if the row has changed between the read and the write. */
+  private Optional<Result> attempt(Document document) {
+    @Nullable StoredRow held = held(document);
+    if (held != null && held.version().compareTo(document.version()) > 0) {
+      return accepted();
     }
-    throw Failure.transientFailure(
-        "MR-CRATE-CONTENDED",
-        "another process writes document %s of table %s at the same time"
-            .formatted(document.oid(), table.name()),
-        null);
+    Reply reply = held == null ? insert(document) : update(document, held);
+    Optional<Refusal> refusal = reply.refusal();
+    if (refusal.isPresent()) {
+      return refusal.get().isConflict() ? Optional.empty() : rejected(refusal.get().shown());
+    }
+    if (reply.rowCount() > 0) {
+      return isThere(document)
+          ? accepted()
+          : rejected("CrateDB changes the value when it stores it");
+    }
+    return Objects.equals(held, held(document)) ? rejected(NOT_STORED) : Optional.empty();
+  }
+
+  private static Optional<Result> accepted() {
+    return Optional.of(new Result(Optional.empty()));
+  }
+
+  private static Optional<Result> rejected(String reason) {
+    return Optional.of(new Result(Optional.of(reason)));
+  }
+
+  /** As {@link #write}, for a document that brings no columns. */
+  Optional<String> upsert(Document document) {
+    CrateClient.Pending sent = client.begin(Request.of(table.upsert(), document.row(table)));
+    Reply reply = client.finish(sent, "writing to", table.name(), CrateDiagnoses::namesValue);
+    return reply.rowCount() > 0
+        ? Optional.empty()
+        : Optional.of(reply.refusal().map(Refusal::shown).orElse(NOT_STORED));
   }
 
   private @Nullable StoredRow held(Document document) {

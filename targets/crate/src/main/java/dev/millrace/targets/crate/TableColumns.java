@@ -30,6 +30,7 @@ record TableColumns(Map<String, Column> own, boolean keyed) {
             schema,
             table);
     if (columns.rows().isEmpty()) {
+      confirmAbsence(client, "columns", schema, table);
       return Optional.empty();
     }
     Map<String, Column> own = new HashMap<>();
@@ -60,7 +61,26 @@ record TableColumns(Map<String, Column> own, boolean keyed) {
                 + " WHERE table_schema = ? AND table_name = ?",
             schema,
             table);
+    if (key.rows().isEmpty()) {
+      confirmAbsence(client, "key_column_usage", schema, table);
+    }
     return key.rows().size() == 1 && key.rows().get(0).get(0).asString().equals(OID);
+  }
+
+  /** A starting node lists nothing. So only a listing that has another table is evidence. */
+  private static void confirmAbsence(CrateClient client, String view, String schema, String table) {
+    Optional<String> known = client.knownTable().filter(it -> !it.equals(table));
+    if (known.isEmpty()) {
+      return;
+    }
+    String select =
+        "SELECT DISTINCT table_name FROM information_schema.%s WHERE table_schema = ? AND table_name IN (?, ?)"
+            .formatted(view);
+    JsonNode listed =
+        client.run("listing the tables in", schema, select, schema, table, known.get()).rows();
+    if (listed.size() != 1 || !listed.get(0).get(0).asString().equals(known.get())) {
+      throw CrateFailures.starting(client.name());
+    }
   }
 
   boolean has(String column) {

@@ -6,12 +6,12 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -65,8 +65,8 @@ final class Turns {
     return errors;
   }
 
-  /** Waits for an answer, and lets other tasks run meanwhile. */
-  <T> T await(CompletableFuture<T> answer) throws ExecutionException, InterruptedException {
+  /** Waits for an answer or a pause, and lets other tasks run meanwhile. */
+  <T> T waitFor(Supplier<T> answer) {
     if (!turn.isHeldByCurrentThread()) {
       return answer.get();
     }

@@ -1,8 +1,12 @@
 package dev.millrace.targets.crate;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.millrace.model.Namespace;
 import dev.millrace.table.TableOptions;
 import dev.millrace.targets.Target;
+import dev.millrace.testing.SystemTest;
+import dev.millrace.testing.faults.Fault;
 import dev.millrace.testing.faults.FaultContractTest;
 import dev.millrace.testing.faults.FaultTrigger;
 import dev.millrace.testing.faults.FaultyTarget;
@@ -10,56 +14,119 @@ import dev.millrace.testing.faults.HttpFaults;
 import java.io.IOException;
 import java.net.URI;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.bson.BsonDocument;
+import org.junit.jupiter.api.AfterEach;
+import tools.jackson.databind.JsonNode;
 
 @NeedsCrate
+@SystemTest
 class CrateFaultsTest extends FaultContractTest implements HttpFaults.Protocol {
+  private static final Pattern TABLE =
+      Pattern.compile("(?:\"\\.\"|information_schema\\.)([a-z_]+)");
+
+  /** All runs share the schema and Millrace's own tables, because creating a table is slow. */
+  private final LiveCrate crate = new LiveCrate();
+
+  @AfterEach
+  void dropAll() {
+    crate.close();
+  }
+
+  /** A gateway's statuses, then codes from CrateDB's {@code HttpErrorStatus} with exceptions. */
   @Override
   protected List<String> passingErrors() {
-    return List.of("429", "503");
+    return List.of(
+        "408",
+        "429",
+        "503",
+        "520",
+        "4000 SQLParseException",
+        "4037 ClusterBlockException",
+        "4040 ShardNotFoundException",
+        "4045 SchemaUnknownException",
+        "5000 CircuitBreakingException",
+        "5000 EsRejectedExecutionException",
+        "5000 UnheardOfException",
+        "5002 UnavailableShardsException",
+        "5005 JobKilledException",
+        "5031 MasterNotDiscoveredException");
+  }
+
+  @Override
+  protected List<Fault> otherFaults() {
+    return List.of(
+        new Fault.AnswerLost(),
+        new Fault.Hangs(),
+        new Fault.AnswerReplaced("503"),
+        new Fault.AnswerReplaced("5000 NodeDisconnectedException"));
   }
 
   @Override
   public String describe(HttpFaults.Request request) {
-    return BsonDocument.parse(request.body()).getString("stmt").getValue().split(" ")[0];
+    JsonNode body = Reply.JSON.readTree(request.body());
+    String statement = body.get("stmt").asString();
+    Matcher table = TABLE.matcher(statement);
+    return (body.has("bulk_args") ? "bulk " : "")
+        + statement.split(" ")[0]
+        + (table.find() ? " " + table.group(1) : "");
   }
 
+  /** CrateDB answers a bulk request with status 200, and an error for each row. */
   @Override
   public HttpFaults.Answer refuse(HttpFaults.Request request, String error) {
-    return new HttpFaults.Answer(Integer.parseInt(error), Map.of(), "");
+    int status = Integer.parseInt(error.substring(0, 3));
+    String[] parts = error.split(" ");
+    if (parts.length == 1) {
+      return new HttpFaults.Answer(status, Map.of(), "{\"error\": \"try again later\"}");
+    }
+    String reason =
+        "\"error\": {\"code\": %s, \"message\": \"%s[injected]\"}".formatted(parts[0], parts[1]);
+    int rows = Reply.JSON.readTree(request.body()).path("bulk_args").size();
+    List<String> results = Collections.nCopies(rows, "{\"rowcount\": -2, %s}".formatted(reason));
+    return rows == 0
+        ? new HttpFaults.Answer(status, Map.of(), "{%s}".formatted(reason))
+        : new HttpFaults.Answer(200, Map.of(), "{\"results\": %s}".formatted(results));
   }
 
   @Override
   protected FaultyTarget newTarget(String name, FaultTrigger trigger) throws IOException {
-    LiveCrate crate = new LiveCrate();
     HttpFaults proxy = new HttpFaults(LiveCrate.node(), trigger, this);
     return new FaultyTarget() {
       @Override
       public Target target() {
-        return new CrateTarget(
-            List.of(URI.create(proxy.url() + "/")),
-            Optional.empty(),
-            crate.schema(),
-            TableOptions.USUAL,
-            CrateObjects.DYNAMIC,
-            OnMisfit.TEXT);
+        return crate.config(URI.create(proxy.url() + "/"), TableOptions.USUAL);
       }
 
       @Override
       public Collection<BsonDocument> documents(Namespace collection) {
-        return crate.documents(collection).values().stream()
-            .map(it -> BsonDocument.parse(it.toJson()))
-            .toList();
+        String table = crate.quoted(collection.collection());
+        crate.run("REFRESH TABLE " + table);
+        List<List<String>> rows = crate.query("SELECT data, data_misfit FROM " + table);
+        assertThat(rows).as("rows in text form").noneMatch(row -> row.get(1) != null);
+        return rows.stream().map(row -> BsonDocument.parse(row.getFirst())).toList();
       }
 
       @Override
       public void close() {
         proxy.close();
-        crate.close();
+        dropCollections();
       }
     };
+  }
+
+  private void dropCollections() {
+    for (String table : crate.tables()) {
+      if (table.equals(CatalogEntries.NAME)) {
+        crate.run("REFRESH TABLE " + crate.quoted(table));
+        crate.run("DELETE FROM " + crate.quoted(table));
+      } else if (!TableNames.isReserved(table)) {
+        crate.run("DROP TABLE " + crate.quoted(table));
+      }
+    }
   }
 }

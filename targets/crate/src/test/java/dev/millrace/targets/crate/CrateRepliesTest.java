@@ -8,6 +8,7 @@ import dev.millrace.lab.Ports;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
+import dev.millrace.sink.internal.Escalation;
 import dev.millrace.table.Row;
 import dev.millrace.table.RowVersion;
 import dev.millrace.table.TableOptions;
@@ -48,6 +49,7 @@ class CrateRepliesTest {
   private CrateClient answering(Function<Asked, String> replies) {
     server = new ReplayedCrate(replies);
     client = new CrateClient(server.config());
+    client.escalateWith(new Escalation(System::nanoTime, pause -> {}));
     return client;
   }
 

@@ -41,7 +41,7 @@ class CrateRoundTripsTest extends CrateFixture {
   void checksTheTermAndThenWritesAllTablesInOneRoundTrip() throws IOException {
     HttpServer gate =
         HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-    try (HttpClient http = CrateClient.connections(Patience.LIMIT)) {
+    try (HttpClient http = CrateHttp.connections(Patience.LIMIT)) {
       gate.createContext("/_sql", exchange -> pass(exchange, http));
       gate.setExecutor(Executors.newVirtualThreadPerTaskExecutor());
       gate.start();

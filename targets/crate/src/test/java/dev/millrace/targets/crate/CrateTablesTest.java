@@ -2,6 +2,7 @@ package dev.millrace.targets.crate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.millrace.deadletters.DeadLetterId;
 import dev.millrace.lab.Ports;
 import dev.millrace.model.Change;
 import dev.millrace.model.Checkpoint;
@@ -11,6 +12,7 @@ import dev.millrace.model.Failure;
 import dev.millrace.model.Generation;
 import dev.millrace.model.Namespace;
 import dev.millrace.sink.Sink;
+import dev.millrace.table.RowVersion;
 import dev.millrace.testing.Patience;
 import java.net.URI;
 import java.time.Duration;
@@ -224,6 +226,30 @@ class CrateTablesTest extends CrateFixture {
         new Change.Swept(ORDERS, next));
     assertHolds(ORDERS, doc(1, "b"));
     assertThat(count("deleted_at IS NOT NULL")).isEqualTo("1");
+  }
+
+  @Test
+  void sweepsSeveralPagesButKeepsTheRowOfADeadLetterAndRetriesIt() {
+    Sink first = started();
+    deliver(first, source.insert(ORDERS, doc(1, "a")));
+    crate.run(
+        "INSERT INTO %s (oid) (SELECT 'old' || n::TEXT FROM generate_series(1, %d) AS t(n))"
+            .formatted(table(ORDERS), CrateTable.PAGE + 5));
+    Generation next = source.generation();
+    try (CrateClient client = new CrateClient(crate.config())) {
+      new DeadLetters(client, crate.schema(), "orders")
+          .reject(
+              new DeadLetterId(ORDERS, "1"),
+              RowVersion.afterAll(next.since()),
+              CrateFailures.UNKNOWN,
+              "unheard of",
+              "{}");
+    }
+    Sink sink = started();
+    deliver(sink, new Change.Reset(ORDERS, next), new Change.Swept(ORDERS, next));
+    assertThat(count("true")).isEqualTo("1");
+    assertHolds(ORDERS, doc(1, "a"));
+    assertThat(sink.rejected()).containsOnlyKeys(ORDERS);
   }
 
   @Test

@@ -53,7 +53,7 @@ public final class LiveCrate implements AutoCloseable {
     return config(URI.create("http://" + proxy.address() + "/"), tables);
   }
 
-  private CrateTarget config(URI node, TableOptions tables) {
+  CrateTarget config(URI node, TableOptions tables) {
     return new CrateTarget(
         List.of(node), Optional.empty(), schema, tables, CrateObjects.DYNAMIC, OnMisfit.TEXT);
   }
@@ -63,7 +63,7 @@ public final class LiveCrate implements AutoCloseable {
   }
 
   Reply bulk(String sql, List<@Nullable Object[]> rows) {
-    return person.offered(person.begin(Request.bulk(sql, rows)), schema);
+    return person.finish(person.begin(Request.bulk(sql, rows)), "trying", schema, any -> false);
   }
 
   /** Cells as text; null for null. */

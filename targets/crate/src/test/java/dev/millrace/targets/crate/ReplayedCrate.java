@@ -24,6 +24,11 @@ import tools.jackson.databind.JsonNode;
  * status and then the body as it came). What comes is kept.
  */
 final class ReplayedCrate implements AutoCloseable {
+  static {
+    // Otherwise each answer waits 40 ms for the acknowledgement of its headers.
+    System.setProperty("sun.net.httpserver.nodelay", "true");
+  }
+
   private final HttpServer server;
   private final Function<Asked, String> replies;
 
@@ -38,7 +43,7 @@ final class ReplayedCrate implements AutoCloseable {
   }
 
   /**
-   * @param replies the name of the reply to what is asked
+   * @param replies the name of the reply to what is asked, or a status and a body in two lines
    */
   ReplayedCrate(Function<Asked, String> replies) {
     this.replies = replies;
@@ -58,7 +63,8 @@ final class ReplayedCrate implements AutoCloseable {
     Asked now =
         new Asked(body.get("stmt").asString(), body, authorization == null ? "" : authorization);
     asked.add(now);
-    String recorded = recorded(replies.apply(now));
+    String reply = replies.apply(now);
+    String recorded = reply.contains("\n") ? reply : recorded(reply);
     int end = recorded.indexOf('\n');
     byte[] bytes = recorded.substring(end + 1).getBytes(StandardCharsets.UTF_8);
     exchange.sendResponseHeaders(Integer.parseInt(recorded.substring(0, end)), bytes.length);

@@ -1,0 +1,34 @@
+package dev.millrace.targets.crate;
+
+import dev.millrace.model.MillraceException;
+import dev.millrace.sink.internal.Escalation;
+
+/** The cause of a failure for which {@link Escalation} blames a table or one of its documents. */
+final class Blame extends Exception {
+  private static final long serialVersionUID = 1L;
+
+  private final boolean isUnexplained;
+
+  private Blame(boolean isUnexplained) {
+    super(isUnexplained ? "the error persists" : "the error names the table", null, false, false);
+    this.isUnexplained = isUnexplained;
+  }
+
+  /** Marks an error that names the table. */
+  static MillraceException table(MillraceException error) {
+    return new MillraceException(error.failure(), new Blame(false));
+  }
+
+  /** Marks an error that persists, and may be caused by the table or by a document. */
+  static MillraceException unexplained(MillraceException error) {
+    return new MillraceException(error.failure(), new Blame(true));
+  }
+
+  static boolean isAssigned(RuntimeException error) {
+    return error.getCause() instanceof Blame;
+  }
+
+  static boolean isUnexplained(RuntimeException error) {
+    return error.getCause() instanceof Blame blame && blame.isUnexplained;
+  }
+}

@@ -1,0 +1,101 @@
+package dev.millrace.targets.crate;
+
+import dev.millrace.model.Namespace;
+import dev.millrace.sink.internal.Diagnosis;
+import java.net.ConnectException;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/**
+ * Translates errors into what they show. The codes are those of {@code HttpErrorStatus} in CrateDB
+ * 5.7 and 6.4. Two of them show nothing without the message: 4000 is any {@code
+ * IllegalArgumentException} in the server, and 5000 any exception without a code of its own.
+ */
+final class CrateDiagnoses {
+  /** The messages of CrateDB's parser, types, indexers and constraints about a row's values. */
+  private static final Pattern INVALID_VALUE =
+      Pattern.compile(
+          String.join(
+              "|",
+              "(Cannot|Can't|Failed to) (cast|convert|parse|validate)",
+              "could not be parsed",
+              "out of range",
+              "exceeds allowed range",
+              "is too long",
+              "DocValuesField .* is too large",
+              "immense term",
+              "Mixed dataTypes",
+              "nested arrays",
+              "Cannot (add|create) column",
+              "Limit of (total|max|mapping)",
+              "must not be null",
+              "Failed CONSTRAINT",
+              "for generated column"),
+          Pattern.CASE_INSENSITIVE);
+
+  /** Overload, and what CrateDB's {@code SQLExceptions.maybeTemporary} lists, apart from blocks. */
+  private static final Set<String> PASSING_EXCEPTIONS =
+      Set.of(
+          "AlreadyClosedException",
+          "CircuitBreakingException",
+          "ConnectException",
+          "ConnectTransportException",
+          "ElasticsearchTimeoutException",
+          "EsRejectedExecutionException",
+          "IllegalIndexShardStateException",
+          "IndexNotFoundException",
+          "MasterNotDiscoveredException",
+          "NoShardAvailableActionException",
+          "NodeClosedException",
+          "NodeDisconnectedException",
+          "NodeNotConnectedException",
+          "OutOfMemoryError",
+          "ProcessClusterEventTimeoutException",
+          "ShardNotFoundException",
+          "TaskMissing",
+          "UnavailableShardsException");
+
+  private CrateDiagnoses() {}
+
+  /** Whether the error names a value or a field name of a row as its cause. */
+  static boolean namesValue(Refusal refusal) {
+    return switch (refusal.code()) {
+      case 4003, 4008 -> true;
+      case 4000 -> INVALID_VALUE.matcher(refusal.message()).find();
+      // CrateDB's InsertFromValues takes this exception for an array of mixed types, too.
+      case 5000 -> refusal.exception().equals("ClassCastException");
+      default -> false;
+    };
+  }
+
+  /** Diagnoses the error of a statement on the collection's table. */
+  static Diagnosis of(Refusal refusal, Namespace collection) {
+    return switch (refusal.code()) {
+      // The table does not allow the operation, or the user lacks a privilege on it.
+      case 4007, 4011 -> Diagnosis.REJECTED;
+      // A starting node does not know shards, tables and schemas. A new connection finds a drop.
+      case 4040, 4041, 4045 -> Diagnosis.PASSING;
+      case Refusal.DUPLICATE_KEY, Refusal.VERSION_CONFLICT -> Diagnosis.PASSING;
+      // A read-only node, throttling, missing shards, a killed job, or an incomplete cluster.
+      case 4031, 4290, 5002, 5005, 5030, 5031, 5032, 5033, 5034, 5035 -> Diagnosis.PASSING;
+      default -> isPassing(refusal) ? Diagnosis.PASSING : new Diagnosis.Unexplained(collection);
+    };
+  }
+
+  private static boolean isPassing(Refusal refusal) {
+    return PASSING_EXCEPTIONS.contains(refusal.exception())
+        || (refusal.isBlock() && refusal.message().contains("SERVICE_UNAVAILABLE"));
+  }
+
+  /** After a gateway's other statuses, such as 504, the statement may still be running. */
+  static Diagnosis ofStatus(int status) {
+    return status == 408 || status == 429 || status == 503
+        ? Diagnosis.PASSING
+        : Diagnosis.DISCONNECTED;
+  }
+
+  /** Only without a connection is it certain that nothing was sent. */
+  static Diagnosis ofConnection(Throwable error) {
+    return error instanceof ConnectException ? Diagnosis.PASSING : Diagnosis.DISCONNECTED;
+  }
+}
