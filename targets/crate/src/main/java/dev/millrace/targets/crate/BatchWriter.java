@@ -9,6 +9,7 @@ import dev.millrace.table.Row;
 import dev.millrace.table.RowVersion;
 import dev.millrace.table.TableStep;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -62,6 +63,9 @@ final class BatchWriter {
       case TableStep.Rows rows -> writeTables(rows, through);
       case TableStep.Create(Namespace name) ->
           writeOrSuspend(name, through, () -> tables.rows(name));
+      case TableStep.Drop drop when tables.isReplacedAfter(drop.namespace(), drop.version()) -> {}
+      case TableStep.Rename rename
+          when tables.isReplacedAfter(rename.from(), rename.version()) -> {}
       case TableStep.Drop(Namespace name, String version) -> {
         tables.drop(name, version);
         letters.dropped(client, name);
@@ -73,14 +77,18 @@ final class BatchWriter {
         suspended.databaseDropped(database);
       }
       case TableStep.Rename(Namespace from, Namespace to, String version) -> {
-        // If a crash repeats the rename, the dead letters of the new name are the moved ones.
-        if (!tables.isRenamedAlready(to, version)) {
+        // If a crash repeats the rename, the new name has the moved dead letters and suspension.
+        boolean isRepeated = tables.isRenamedAlready(to, version);
+        if (!isRepeated) {
           letters.dropped(client, to);
         }
         tables.rename(from, to, version);
         letters.moved(client, from, to);
-        suspended.renamed(from, to);
+        if (!isRepeated || suspended.contains(from)) {
+          suspended.renamed(from, to);
+        }
         suspended.abortRefill(to);
+        suspended.flush();
       }
       case TableStep.Reset(Namespace name, String version, boolean keepsRows) -> {
         // Old rows stay readable until the sweep.
@@ -115,7 +123,11 @@ final class BatchWriter {
   }
 
   private void writeRows(Namespace name, TableStep.Rows step) {
-    Map<String, Row> rows = step.byNamespace().getOrDefault(name, Map.of());
+    Map<String, Row> rows = new LinkedHashMap<>(step.byNamespace().getOrDefault(name, Map.of()));
+    // A snapshot reads the collection that has the name, whatever time its rows have.
+    rows.values()
+        .removeIf(row ->
+            !RowVersion.isOfSnapshot(row.version()) && tables.isReplacedAfter(name, row.version()));
     Set<String> refreshed = step.renewed().getOrDefault(name, Set.of());
     RowWriter writer = tables.toWrite(name);
     if (!refreshed.isEmpty()) {

@@ -257,7 +257,9 @@ final class CrateCatalog {
 
   /** Drops the table, or marks its rows as deleted. Does nothing with {@code on_drop: keep}. */
   void drop(Namespace namespace, String version) {
-    if (config.tables().keepOnDrop() || entries.of(namespace).isEmpty()) {
+    if (config.tables().keepOnDrop()
+        || entries.of(namespace).isEmpty()
+        || isReplacedAfter(namespace, version)) {
       return;
     }
     if (config.tables().softDeletes()) {
@@ -313,15 +315,21 @@ final class CrateCatalog {
       return;
     }
     close(from);
-    entries.of(to).ifPresent(entry -> setAside(to, entry, version));
-    String next = freeName(to);
-    if (existingTables().contains(next)) {
+    close(to);
+    Optional<String> kept = entries.of(to).map(CatalogEntry::table);
+    String next = kept.orElseGet(() -> freeName(to));
+    Set<String> there = existingTables();
+    if (kept.isEmpty() && there.contains(next)) {
       throw Failure.fatal(
           "MR-CRATE-TABLE",
           "collection %s was renamed to %s, but a table %s already exists that does not belong to it. Rename that table, for example: ALTER TABLE %s RENAME TO %s;"
               .formatted(from, to, quoted(next), quoted(next), Names.quoted(next + "_old")));
     }
     CatalogEntry moving = CatalogEntry.moving(next, version, arriving.get().table());
+    if (there.contains(next) && !there.contains(moving.movingFrom())) {
+      // Another program has dropped the arriving table. The kept rows must not pass for its rows.
+      setAside(to, moving);
+    }
     entries.put(to, moving);
     finishMove(to, moving);
   }
@@ -331,10 +339,21 @@ final class CrateCatalog {
     return entries.of(to).filter(it -> it.arrived().compareTo(version) >= 0).isPresent();
   }
 
+  /**
+   * Whether a later rename has given this name to another collection. A change of this version is
+   * then a repeated one, and does not belong to the table that has the name.
+   */
+  boolean isReplacedAfter(Namespace name, String version) {
+    return entries.of(name).filter(it -> it.arrived().compareTo(version) > 0).isPresent();
+  }
+
   /** Completes a recorded rename. Each step can be repeated after a crash. */
   private void finishMove(Namespace to, CatalogEntry moving) {
     Set<String> there = existingTables();
-    if (!there.contains(moving.table()) && there.contains(moving.movingFrom())) {
+    if (there.contains(moving.movingFrom())) {
+      if (there.contains(moving.table())) {
+        setAside(to, moving);
+      }
       client.run(
           "renaming",
           moving.movingFrom(),
@@ -350,16 +369,16 @@ final class CrateCatalog {
   }
 
   /** Renames the kept table of a replaced collection, to free its name. */
-  private void setAside(Namespace namespace, CatalogEntry entry, String version) {
-    close(namespace);
-    String aside = TableNames.fitting("%s_until_%s".formatted(entry.table(), version));
-    if (!existingTables().contains(aside)) {
-      client.run(
-          "renaming",
-          entry.table(),
-          "ALTER TABLE %s RENAME TO %s".formatted(quoted(entry.table()), Names.quoted(aside)));
+  private void setAside(Namespace namespace, CatalogEntry moving) {
+    String aside = TableNames.fitting("%s_until_%s".formatted(moving.table(), moving.arrived()));
+    Set<String> there = existingTables();
+    while (there.contains(aside)) {
+      aside = TableNames.fitting("_" + aside);
     }
-    entries.remove(namespace);
+    client.run(
+        "renaming",
+        moving.table(),
+        "ALTER TABLE %s RENAME TO %s".formatted(quoted(moving.table()), Names.quoted(aside)));
     LOG.warn(
         "{}: another collection has this name now. The rows of the former collection are kept in table {}",
         namespace,

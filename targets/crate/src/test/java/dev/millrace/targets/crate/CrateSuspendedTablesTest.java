@@ -91,6 +91,18 @@ class CrateSuspendedTablesTest extends SuspendedCollectionContractTest {
   }
 
   @Test
+  void staysSuspendedIfARenameIsDeliveredTwice() {
+    deliver(source.update(ORDERS, doc(1, "b")));
+    repairOrders();
+    Namespace moved = new Namespace("shop", "moved");
+    Change rename = source.rename(ORDERS, moved);
+    deliver(rename);
+    reopen();
+    deliver(rename);
+    assertThat(sink.suspended()).containsOnlyKeys(moved);
+  }
+
+  @Test
   void hasNoCommitPointWhileACollectionIsSuspended() {
     Change commit = new Change.Committed(new CommitPoint(source.time(), true, "", List.of()));
     deliver(commit);
