@@ -1,6 +1,7 @@
 package dev.millrace.model;
 
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -122,6 +123,35 @@ public record CollectionCopy(
 
   /** Waits for a new snapshot that replaces its rows. */
   public CollectionCopy again() {
-    return pending(null, generation, true).with(recovery);
+    return pending(null, generation, true).with(recovery.withGap(null));
+  }
+
+  /** Lacks the changes of a gap. A version that knows no gaps reads this as {@link #again}. */
+  public CollectionCopy behind(Recovery.Gap gap) {
+    return new CollectionCopy(
+        null,
+        generation,
+        Status.PENDING,
+        true,
+        "",
+        List.of(KeyRange.ALL),
+        copied,
+        estimated,
+        recovery.withGap(gap));
+  }
+
+  /** Has all changes of its gap. */
+  public CollectionCopy caughtUp() {
+    UUID complete = Objects.requireNonNull(recovery.gap()).uuid();
+    return new CollectionCopy(
+        complete,
+        generation,
+        Status.DONE,
+        false,
+        "",
+        List.of(),
+        copied,
+        estimated,
+        recovery.withGap(null));
   }
 }

@@ -12,21 +12,32 @@ import org.jspecify.annotations.Nullable;
  *
  * @param origin all rows in the target are from the collection with this UUID; null if unknown
  * @param removalRequested whether a person has asked the pending snapshot to remove kept rows
+ * @param gap null unless missed changes can replace the pending snapshot
  */
-public record Recovery(@Nullable UUID origin, boolean removalRequested) {
-  public static final Recovery NONE = new Recovery(null, false);
+public record Recovery(@Nullable UUID origin, boolean removalRequested, @Nullable Gap gap) {
+  public static final Recovery NONE = new Recovery(null, false, null);
+
+  /** The target has all of the collection with this UUID, except the changes after a position. */
+  public record Gap(UUID uuid, Position after) {}
+
+  Recovery withGap(@Nullable Gap next) {
+    return new Recovery(origin, removalRequested, next);
+  }
 
   public Recovery withOrigin(@Nullable UUID uuid) {
-    return new Recovery(uuid, removalRequested);
+    return new Recovery(uuid, removalRequested, gap);
   }
 
   public Recovery withRemovalRequested(boolean requested) {
-    return new Recovery(origin, requested);
+    return new Recovery(origin, requested, gap);
   }
 
   void writeTo(BsonDocument collection) {
     if (origin != null) {
       collection.append("o", new BsonBinary(origin));
+    }
+    if (gap != null) {
+      collection.append("gap", gap.after().token().append("u", new BsonBinary(gap.uuid())));
     }
     if (removalRequested) {
       collection.append("removes", BsonBoolean.TRUE);
@@ -36,6 +47,9 @@ public record Recovery(@Nullable UUID origin, boolean removalRequested) {
   static Recovery in(BsonDocument collection) {
     return new Recovery(
         collection.containsKey("o") ? collection.getBinary("o").asUuid() : null,
-        collection.containsKey("removes"));
+        collection.containsKey("removes"),
+        collection.get("gap") instanceof BsonDocument gap
+            ? new Gap(gap.getBinary("u").asUuid(), Position.of(gap))
+            : null);
   }
 }

@@ -1,6 +1,8 @@
 package dev.millrace.sink;
 
+import dev.millrace.internal.Internal;
 import dev.millrace.model.Change;
+import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Namespace;
 import java.util.List;
 import java.util.Map;
@@ -82,4 +84,22 @@ public interface SinkDefaults {
   default Map<Namespace, String> suspended() {
     return Map.of();
   }
+
+  /**
+   * Returns the bookmark of each suspended collection that can catch up without a snapshot, as of
+   * the last stored batch. Thread-safe.
+   */
+  @Internal
+  default Map<Namespace, String> bookmarks() {
+    return Map.of();
+  }
+
+  /**
+   * Called before each batch is sent, while none is in flight.
+   *
+   * @param stored the target has stored everything up to here; new bookmarks refer to it
+   * @param resumed the batch ends the suspensions of these collections, if they have a bookmark
+   */
+  @Internal
+  default void continuesFrom(Checkpoint stored, Set<Namespace> resumed) {}
 }

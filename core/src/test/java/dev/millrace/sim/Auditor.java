@@ -159,7 +159,8 @@ final class Auditor {
     Position last = null;
     for (Item item : items) {
       Position token = Item.tokenOf(item);
-      last = token != null ? token : last;
+      // A collection that catches up gets its part of a transaction later.
+      last = token != null && !world.sink.wasSuspended(item.namespace()) ? token : last;
     }
     if (last == null || world.transactionBytes < 1 << 20) {
       return;
@@ -173,6 +174,7 @@ final class Auditor {
     for (Op op : transaction) {
       if (op.at().isAfter(end)
           && !world.isOmitted(op)
+          && !world.sink.wasSuspended(op.namespace())
           && scope.contains(op.namespace().toString())) {
         throw new Violation("half a transaction: what became visible ends before " + op);
       }

@@ -30,7 +30,7 @@ final class Emissions {
 
   void check(Item item) {
     Position token = Item.tokenOf(item);
-    if (token != null) {
+    if (token != null && Moment.of(token).isAfter(through)) {
       through = Moment.of(token);
     }
     boolean removes =
@@ -74,9 +74,11 @@ final class Emissions {
         versions
             .computeIfAbsent(row.namespace(), it -> new HashMap<>())
             .computeIfAbsent(row.key(), it -> new Newest());
+    // Events that the sink left out are emitted again. It checks the order of those that it writes.
+    boolean mayRepeat = !row.isCopied() && world.sink.wasSuspended(row.namespace());
     Moment before =
         row.isCopied() || newest.event.isAfter(newest.copied) ? newest.event : newest.copied;
-    if (!row.version().isAfter(before)) {
+    if (!row.version().isAfter(before) && !mayRepeat) {
       throw new Violation("I1: " + instance + " emits " + row + " behind v" + before);
     }
     if (!row.isCopied()) {
@@ -89,6 +91,10 @@ final class Emissions {
   /** I2 and I3: a row is what the source had after the last event that was emitted before it. */
   private void checkState(Item.Row row) {
     Moment place = through.isAfter(instance.openedAt()) ? through : instance.openedAt();
+    if (world.sink.wasSuspended(row.namespace()) && row.version().isAfter(place)) {
+      // The engine may have withheld events of this collection.
+      place = row.version();
+    }
     Doc there = world.mongo.at(place).doc(row.namespace(), row.key());
     if (!Objects.equals(there, row.doc())) {
       throw new Violation(

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -39,6 +40,8 @@ class SimSink implements Sink {
 
   private long expected;
   private boolean closed;
+  private @Nullable Checkpoint stored;
+  private final Set<Namespace> resumed = new HashSet<>();
 
   SimSink(World world, Instance instance) {
     world.chaos.logIn(Chaos.Server.SINK);
@@ -83,6 +86,17 @@ class SimSink implements Sink {
   @Override
   public Map<Namespace, String> suspended() {
     return world.mutant.tellsOfSuspended() ? server.suspended() : Map.of();
+  }
+
+  @Override
+  public Map<Namespace, String> bookmarks() {
+    return world.storesBookmarks ? server.bookmarks() : Map.of();
+  }
+
+  @Override
+  public void continuesFrom(Checkpoint checkpoint, Set<Namespace> collections) {
+    stored = checkpoint;
+    resumed.addAll(collections);
   }
 
   @Override
@@ -185,7 +199,15 @@ class SimSink implements Sink {
             + " "
             + Auditor.describe(through.copy()));
     world.witness.sends(instance, items);
-    Request request = new Request(List.copyOf(items), through, expected, world.who());
+    Request request =
+        new Request(
+            List.copyOf(items),
+            through,
+            expected,
+            world.who(),
+            Objects.requireNonNull(stored),
+            Set.copyOf(resumed));
+    resumed.clear();
     world.baton.pause("sent");
     return () -> {
       try {

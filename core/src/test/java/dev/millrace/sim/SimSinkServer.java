@@ -10,6 +10,7 @@ import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Position;
 import dev.millrace.model.Term;
+import dev.millrace.sink.internal.Bookmark;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -26,7 +27,13 @@ final class SimSinkServer {
    *
    * @param expected the log's last sequence as the writer knows it
    */
-  record Request(List<Item> items, Checkpoint through, long expected, String from) {}
+  record Request(
+      List<Item> items,
+      Checkpoint through,
+      long expected,
+      String from,
+      Checkpoint after,
+      Set<Namespace> resumed) {}
 
   final View view;
   private final World world;
@@ -38,7 +45,10 @@ final class SimSinkServer {
   /** Collections that are left out, each with the position of what was left out first. */
   private final Map<Namespace, Long> suspended = new TreeMap<>();
 
-  /** All that were suspended at any time: they are copied again. */
+  private final Map<Namespace, String> bookmarks = new TreeMap<>();
+  private final Map<Namespace, Position> lastEvents = new TreeMap<>();
+
+  /** All that were suspended at any time. */
   private final Set<Namespace> everSuspended = new HashSet<>();
 
   private @Nullable Checkpoint state;
@@ -89,6 +99,10 @@ final class SimSinkServer {
     Map<Namespace, String> reasons = new TreeMap<>();
     suspended.keySet().forEach(name -> reasons.put(name, "its table rejects writes"));
     return reasons;
+  }
+
+  Map<Namespace, String> bookmarks() {
+    return Map.copyOf(bookmarks);
   }
 
   private Optional<Checkpoint> fenceByTerm(Term term, Optional<Checkpoint> stored) {
@@ -151,7 +165,14 @@ final class SimSinkServer {
     try {
       world.trace.say(() -> "  late, of " + request.from() + ":");
       apply(
-          new Request(items, request.through(), request.expected(), request.from()), items.size());
+          new Request(
+              items,
+              request.through(),
+              request.expected(),
+              request.from(),
+              request.after(),
+              request.resumed()),
+          items.size());
     } catch (MillraceException refused) {
       world.trace.say(() -> "  refused: " + refused.getMessage());
     }
@@ -166,11 +187,18 @@ final class SimSinkServer {
   void apply(Request request, int most) {
     checkFence(request);
     if (kind.isAtomic()) {
+      request.resumed().stream().filter(bookmarks::containsKey).forEach(suspended::remove);
+      bookmarks.keySet().retainAll(suspended.keySet());
+      Set<Namespace> before = Set.copyOf(suspended.keySet());
       for (Item item : request.items()) {
         if (!kind.suspends() || isAccepted(item, request.through())) {
           write(item, request);
         }
       }
+      suspended.keySet().stream()
+          .filter(name -> !before.contains(name))
+          .forEach(name -> bookmarks.put(name, Bookmark.after(request.after(), name)));
+      bookmarks.values().removeIf(Bookmark.NONE::equals);
       // Rows, checkpoint and commit point are one unit: none is to be seen without the others.
       sequence += Math.max(1, request.items().size());
       Checkpoint through =
@@ -297,6 +325,12 @@ final class SimSinkServer {
       checkOnce(item);
     }
     Position token = Item.tokenOf(item);
+    if (token != null && wasSuspended(item.namespace())) {
+      Position last = lastEvents.put(item.namespace(), token);
+      if (last != null && token.compareTo(last) <= 0) {
+        throw new Violation("catching up: " + item + " follows " + Trace.of(last));
+      }
+    }
     if (kind == SinkKind.LOG_WITHOUT_DUPLICATES && token != null && !known.add(token)) {
       return;
     }

@@ -100,6 +100,9 @@ final class Simulation {
     if (random.nextDouble() < outages) {
       beginOrEndOutage();
     }
+    if (world.rejectsOften && random.nextInt(6) == 0) {
+      breakOrRepairTable();
+    }
     double choice = random.nextDouble();
     if (choice < .35) {
       writers.write();
@@ -126,6 +129,13 @@ final class Simulation {
     } else {
       disturb(random.nextDouble());
     }
+  }
+
+  private void breakOrRepairTable() {
+    world.chaos.unwritable(random.nextBoolean() ? World.A : World.B, random.nextBoolean());
+    world.mongo.majorityTo(world.mongo.now());
+    // Long enough for snapshots and pauses to end.
+    world.baton.await("waiting", () -> false, random.nextLong(3_000_000_000L));
   }
 
   /** Rights are taken away and given back; so are members of the replica set. */

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -26,23 +27,23 @@ class SimulatorTest {
   private static final Map<Mutant, Integer> TRIED_FIRST =
       Map.of(
           Mutant.RENEWALS_NEVER_GIVE_WAY,
-          505,
+          557,
           Mutant.UNCONFIRMED_SAVE,
-          380,
+          1_187,
           Mutant.NO_FENCE_AT_THE_SINK,
           111,
           Mutant.NO_UUID,
-          123,
+          483,
           Mutant.TIME_ONCE_PER_TERM,
-          1_528,
+          1_995,
           Mutant.FIRST_ANSWER_EMPTY,
-          298,
+          192,
           Mutant.POSITION_INSIDE_AN_EVENT,
           298,
           Mutant.DELIVERED_AGAIN,
           222,
           Mutant.SUSPENSION_FORGOTTEN,
-          111);
+          250);
 
   @BeforeAll
   static void quietly() {
@@ -80,6 +81,13 @@ class SimulatorTest {
         world ->
             world.operations.retainAll(
                 Set.of(Operation.INSERT, Operation.UPDATE, Operation.REPLACE, Operation.CREATE)));
+  }
+
+  @Test
+  void holdsEveryInvariantIfTablesOftenRejectWrites() {
+    runSeeds(
+        Stream.of(SinkKind.values()).filter(SinkKind::suspends).toList(),
+        world -> world.rejectsOften = true);
   }
 
   private static void runSeeds(List<SinkKind> kinds, Consumer<World> setUp) {

@@ -105,6 +105,12 @@ final class World {
   /** What the sink receives. Change it only before the first start. */
   final Set<Operation> operations = EnumSet.allOf(Operation.class);
 
+  /** False for a sink whose suspensions only a snapshot ends. */
+  boolean storesBookmarks = true;
+
+  /** Whether tables often begin or cease to reject writes. */
+  boolean rejectsOften;
+
   /** Remembers what scripted runs ask for. */
   final Witness witness = new Witness();
 
@@ -224,7 +230,10 @@ final class World {
       @Override
       public Source open(Optional<Checkpoint> checkpoint, StartFrom first, CopyState.Edits edits) {
         SimSource source = SimSource.open(World.this, checkpoint, first, scope(edits));
-        instance.opened(source.opened());
+        // Other actors open only the stream of missed changes.
+        if (baton.current().name.equals("main")) {
+          instance.opened(source.opened());
+        }
         if (checkpoint.isEmpty()) {
           instance.startFrom(null);
         }

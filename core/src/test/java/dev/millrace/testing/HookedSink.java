@@ -146,4 +146,14 @@ record HookedSink(Hooks hooks, Sink inner) implements Sink {
       };
     }
   }
+
+  @Override
+  public Map<Namespace, String> bookmarks() {
+    return inner.bookmarks();
+  }
+
+  @Override
+  public void continuesFrom(Checkpoint stored, Set<Namespace> resumed) {
+    inner.continuesFrom(stored, resumed);
+  }
 }

@@ -5,6 +5,7 @@ import dev.millrace.model.ClusterTime;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.Namespace;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -15,8 +16,9 @@ import org.jspecify.annotations.Nullable;
  * suspended collection, because its table rejects writes.
  *
  * <p>A target reports the events of a batch, calls {@link #save} in the batch's transaction, and
- * then {@link #committed} or {@link #rolledBack}. Any thread may call {@link #reasons}. All other
- * methods belong to the writing thread, and see the open transaction.
+ * then {@link #committed} or {@link #rolledBack}. Any thread may call {@link #reasons}, {@link
+ * #bookmarks} and {@link #continuesFrom}. All other methods belong to the writing thread, and see
+ * the open transaction.
  */
 public class Suspensions {
   /** The prefix of the reason if a table accepts writes, but lacks values. */
@@ -25,13 +27,32 @@ public class Suspensions {
   private Map<Namespace, Suspension> current = new HashMap<>();
   private Map<Namespace, Suspension> saved = Map.of();
   private volatile Map<Namespace, Suspension> committed = Map.of();
+  private volatile @Nullable Checkpoint lastStored;
+  private volatile Set<Namespace> resumed = Set.of();
 
   /**
    * Why and since when a collection is suspended.
    *
    * @param time the cluster time of the batch that left out the first change
+   * @param bookmark the text of a {@link Bookmark}
    */
-  public record Suspension(String reason, long time) {}
+  public record Suspension(String reason, long time, String bookmark) {
+    /** One that only a snapshot ends. */
+    public Suspension(String reason, long time) {
+      this(reason, time, Bookmark.NONE);
+    }
+
+    /** Time and bookmark for one column. Versions without bookmarks read only the time. */
+    public String place() {
+      return (HexFormat.of().withUpperCase().toHexDigits(time) + " " + bookmark).strip();
+    }
+
+    /** Adds the bookmark that a stored {@link #place} has. */
+    public Suspension withBookmarkOf(String place) {
+      int space = place.indexOf(' ');
+      return space < 0 ? this : new Suspension(reason, time, place.substring(space + 1));
+    }
+  }
 
   /** Stores suspensions in the target. */
   @FunctionalInterface
@@ -86,15 +107,49 @@ public class Suspensions {
     return current.containsKey(collection);
   }
 
-  /** Suspends a collection in the batch that ends with this checkpoint. */
+  /** As {@link dev.millrace.sink.Sink#bookmarks}. */
+  public final Map<Namespace, String> bookmarks() {
+    Map<Namespace, String> bookmarks = new TreeMap<>();
+    committed.forEach((collection, it) -> bookmarks.put(collection, it.bookmark()));
+    bookmarks.values().removeIf(Bookmark.NONE::equals);
+    return bookmarks;
+  }
+
+  /** As {@link dev.millrace.sink.Sink#continuesFrom}. */
+  public final void continuesFrom(Checkpoint stored, Set<Namespace> collections) {
+    lastStored = stored;
+    resumed = collections;
+  }
+
+  /** Call it at the start of each batch's transaction. Returns whether a suspension has ended. */
+  public final boolean resume() {
+    return current
+        .entrySet()
+        .removeIf(
+            it -> resumed.contains(it.getKey()) && !it.getValue().bookmark().equals(Bookmark.NONE));
+  }
+
+  /** Suspends a collection whose table rejects writes but has lost nothing, so it can catch up. */
+  public final void leaveOut(Namespace collection, String reason, Checkpoint checkpoint) {
+    Checkpoint stored = lastStored;
+    // A collection that is suspended already lacks more than the changes of this batch.
+    String bookmark =
+        stored == null || contains(collection) ? Bookmark.NONE : Bookmark.after(stored, collection);
+    current.put(collection, new Suspension(reason, checkpoint.position().clusterTime(), bookmark));
+  }
+
+  /** Suspends a collection until a new snapshot, in the batch that ends with this checkpoint. */
   public final void suspend(Namespace collection, String reason, Checkpoint checkpoint) {
     current.put(collection, new Suspension(reason, checkpoint.position().clusterTime()));
   }
 
   /** Makes the engine take a snapshot of a collection whose table accepts writes. */
   public final void requestSnapshot(Namespace collection, String reason, Checkpoint checkpoint) {
-    if (!contains(collection)) {
+    Suspension earlier = current.get(collection);
+    if (earlier == null) {
       suspend(collection, INCOMPLETE + reason, checkpoint);
+    } else {
+      current.put(collection, new Suspension(earlier.reason(), earlier.time()));
     }
   }
 

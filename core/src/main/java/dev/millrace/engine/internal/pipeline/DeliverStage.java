@@ -313,6 +313,7 @@ public final class DeliverStage implements Stage {
     long bytes = batch.bytes();
     Checkpoint through = sequencer.checkpoint();
     sent = through;
+    sink.continuesFrom(acknowledged, coordinator.toResume());
     inFlight =
         new InFlight(batch.send(through), sequencer.covered(), counted, bytes, tally, hasTurn);
     hasTurn = false;

@@ -3,16 +3,20 @@ package dev.millrace.engine.internal.pipeline;
 import dev.millrace.engine.PipelinePlan;
 import dev.millrace.engine.internal.snapshot.DurableState;
 import dev.millrace.engine.internal.snapshot.ReadRequests;
+import dev.millrace.engine.internal.snapshot.ReplayStream;
 import dev.millrace.engine.internal.snapshot.Sequencer;
 import dev.millrace.engine.internal.snapshot.SinkTraits;
 import dev.millrace.engine.internal.snapshot.SnapshotContext;
 import dev.millrace.engine.internal.snapshot.SnapshotCoordinator;
 import dev.millrace.engine.internal.snapshot.SnapshotLog;
 import dev.millrace.engine.internal.snapshot.SnapshotRules;
+import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CopyState;
 import dev.millrace.source.CopySource;
+import dev.millrace.source.Source;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -84,6 +88,7 @@ record PipelineParts(
             context,
             queue,
             reads,
+            resources.keep(new ReplayStream(after -> openStream(plan, opened.start().at(after)))),
             durable,
             log,
             name -> copySource != null && copySource.follows(name));
@@ -114,6 +119,12 @@ record PipelineParts(
         deliverer,
         watch,
         snapshotReaders);
+  }
+
+  private static Source openStream(PipelinePlan plan, Checkpoint after) {
+    Source source = plan.source().open(Optional.of(after), plan.startFrom(), after.copy().edits());
+    source.limitMemory(plan.memory()::fraction);
+    return source;
   }
 
   /** Stops all readers. Queued changes can still be delivered. */

@@ -171,6 +171,9 @@ final class CommitPoints {
       return "suspended collections: " + String.join(", ", suspended);
     }
     int pending = progress.pending().size();
+    if (pending > 0 && pending == progress.withGap().size()) {
+      return "the changes that suspended collections have missed";
+    }
     if (pending > 0) {
       return "the snapshot of " + (pending == 1 ? "one collection" : pending + " collections");
     }

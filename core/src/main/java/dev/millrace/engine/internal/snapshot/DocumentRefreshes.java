@@ -28,6 +28,7 @@ final class DocumentRefreshes {
 
   private final SnapshotRules rules;
   private final Watermarks watermarks;
+  private final SnapshotProgress progress;
   private final ReadRequests reads;
   private final Predicate<Namespace> followed;
   private final Consumer<CompletableFuture<Void>> emitted;
@@ -46,6 +47,7 @@ final class DocumentRefreshes {
     this.rules = context.rules();
     this.watermarks = context.watermarks();
     this.reads = reads;
+    this.progress = context.progress();
     this.followed = followed;
     this.emitted = emitted;
   }
@@ -73,6 +75,17 @@ final class DocumentRefreshes {
       DocumentRefresh next = waiting.remove();
       open = next;
       read(next, true);
+    }
+    DocumentRefresh it = open;
+    if (it != null && progress.gap(it.namespace()) != null) {
+      // Its missed changes would follow the newer documents.
+      end(
+          it,
+          Failure.transientFailure(
+              "MR-RENEW-CHANGED",
+              "collection %s has not caught up after its suspension: try again later"
+                  .formatted(it.namespace()),
+              null));
     }
   }
 
@@ -159,7 +172,7 @@ final class DocumentRefreshes {
     }
   }
 
-  private static boolean isAbout(Change.Streamed change, Namespace namespace) {
+  static boolean isAbout(Change.Streamed change, Namespace namespace) {
     return change.namespace().equals(namespace)
         || (change instanceof Change.Renamed renamed && renamed.to().equals(namespace))
         || (change instanceof Change.Dropped dropped

@@ -84,6 +84,8 @@ public final class Sequencer {
   private record RefreshRun(DocumentRefresh refresh, Iterator<Change.Renewed> changes)
       implements Run {}
 
+  private record ReplayRun(CatchUp.Replay replay) implements Run {}
+
   private static final class ChunkRun implements Run {
     final ChunkWindow window;
     final Iterator<Row> rows;
@@ -142,6 +144,8 @@ public final class Sequencer {
         offered = event;
       } else if (now instanceof ChunkRun chunk) {
         offered = nextRow(chunk);
+      } else if (now instanceof ReplayRun missed) {
+        offered = nextMissed(missed);
       } else if (now instanceof RefreshRun again) {
         offered = nextRenewed(again);
       } else if (now instanceof StreamRun batch
@@ -188,9 +192,22 @@ public final class Sequencer {
     return null;
   }
 
+  private @Nullable Change nextMissed(ReplayRun missed) {
+    Change event = missed.replay().next();
+    if (event == null) {
+      run = null;
+    }
+    return event;
+  }
+
   private @Nullable Change nextEvent(Change.Streamed event) {
     if (event instanceof Change.OnDocument) {
-      return event;
+      if (progress.gap(event.namespace()) == null) {
+        return event;
+      }
+      // CatchUp delivers it after the earlier events of its collection.
+      taken(event);
+      return null;
     }
     snapshotter.beforeEvent(event);
     boolean getsNoTable =
@@ -237,9 +254,17 @@ public final class Sequencer {
                   .iterator());
       return true;
     }
+    CatchUp.Replay replay = coordinator.catchUp().advance(takenThrough);
+    if (replay != null) {
+      run = new ReplayRun(replay);
+      return true;
+    }
     ChunkWindow ready = chunkIsNext ? snapshotter.ready() : null;
     chunkIsNext = false;
-    if (ready == null && !snapshotter.holdsStream() && beginBatch()) {
+    if (ready == null
+        && !snapshotter.holdsStream()
+        && !coordinator.catchUp().holdsStream()
+        && beginBatch()) {
       return true;
     }
     if (ready == null) {
@@ -283,6 +308,8 @@ public final class Sequencer {
     Change change = Objects.requireNonNull(offered);
     offered = null;
     switch (change) {
+      case Change.Streamed event when run instanceof ReplayRun missed ->
+          missed.replay().taken(event);
       case Change.Streamed event -> taken(event);
       case Change.Read row -> {
         ChunkRun chunk = (ChunkRun) Objects.requireNonNull(run);

@@ -55,6 +55,10 @@ public final class SinkTraits {
     return sink.suspended();
   }
 
+  Map<Namespace, String> bookmarks() {
+    return sink.bookmarks();
+  }
+
   long deadLetters() {
     return sink.deadLetters();
   }

@@ -288,17 +288,19 @@ final class SnapshotCatalog {
   /** Whether a snapshot is needed, but its start was not announced to the target yet. */
   boolean isToBegin(Namespace name) {
     CollectionSnapshot it = progress.find(name);
-    return it != null && it.copy().isPending() && it.copy().uuid() == null;
+    return it != null
+        && it.copy().isPending()
+        && it.copy().uuid() == null
+        && progress.gap(name) == null;
   }
 
   /** Requests a new snapshot that replaces the collection's rows. */
   void again(CollectionSnapshot it) {
     context.suspended().tryNow(it.namespace);
-    CollectionCopy copy = it.copy();
-    if (copy.isPending() && copy.uuid() == null) {
+    if (isToBegin(it.namespace)) {
       return;
     }
-    progress.become(it.namespace, copy.again());
+    progress.become(it.namespace, it.copy().again());
     listingWanted = true;
   }
 

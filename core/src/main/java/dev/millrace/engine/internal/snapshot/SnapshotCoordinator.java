@@ -11,6 +11,7 @@ import dev.millrace.model.Namespace;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +36,7 @@ public final class SnapshotCoordinator {
   private final OperatorRequests requests;
   private final DeadLetterRetries retries;
   private final SnapshotLog log;
+  private final CatchUp catchUp;
 
   /** Since when work has waited for the stream to advance, in nanoseconds; null if none waits. */
   private @Nullable Long waitingSince;
@@ -46,6 +48,7 @@ public final class SnapshotCoordinator {
       SnapshotContext context,
       StreamInput queue,
       ReadRequests reads,
+      ReplayStream replay,
       DurableState durable,
       SnapshotLog log,
       Predicate<Namespace> followed) {
@@ -57,6 +60,7 @@ public final class SnapshotCoordinator {
     commits = new CommitPoints(context, durable);
     catalog = new SnapshotCatalog(context, commits, followed);
     snapshotter = new Snapshotter(context, catalog, reads, log);
+    catchUp = new CatchUp(context, catalog, reads, replay);
     requests = new OperatorRequests(context, catalog, reads, followed);
     retries =
         new DeadLetterRetries(
@@ -72,6 +76,15 @@ public final class SnapshotCoordinator {
 
   Snapshotter snapshotter() {
     return snapshotter;
+  }
+
+  CatchUp catchUp() {
+    return catchUp;
+  }
+
+  /** The collections whose suspension the next batch ends. */
+  public Set<Namespace> toResume() {
+    return context.suspended().toResume();
   }
 
   CommitPoints commits() {
@@ -112,7 +125,7 @@ public final class SnapshotCoordinator {
       return;
     }
     long now = context.nanoClock().getAsLong();
-    context.suspended().advance(catalog);
+    context.suspended().advance(catalog, durable);
     log.advance(durable.delivered());
     snapshotter.advance();
     retries.advance(now);
@@ -148,6 +161,7 @@ public final class SnapshotCoordinator {
   public boolean waitsForStream(long covered) {
     return progress.isActive()
         && (snapshotter.waitsForStream()
+            || catchUp.waitsForStream()
             || requests.isCatchingUp()
             || requests.refreshes().waitsForStream()
             || commits.waitsForStream(covered));
@@ -210,10 +224,14 @@ public final class SnapshotCoordinator {
         delivered != null && delivered.generation().equals(copy.generation()) ? delivered : null;
     boolean done = readable != null && readable.status() == Status.DONE;
     String suspended = context.suspended().reason(it.namespace);
+    String reason =
+        copy.recovery().gap() == null
+            ? copy.reason()
+            : "catching up on the changes that it missed while suspended";
     return new CopyView.Collection(
         it.namespace,
         copy.status() == Status.DONE && !done ? Status.PENDING : copy.status(),
-        suspended.isEmpty() ? copy.reason() : suspended,
+        suspended.isEmpty() ? reason : suspended,
         readable == null ? 0 : Math.min(copy.copied(), readable.copied()),
         copy.estimated(),
         it.completeRanges(),

@@ -4,11 +4,16 @@ import dev.millrace.model.ClusterTime;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.Position;
+import dev.millrace.model.Recovery.Gap;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +30,8 @@ final class SnapshotProgress {
   private final NavigableMap<Namespace, CollectionSnapshot> pending = new TreeMap<>();
 
   private final Map<Namespace, CollectionSnapshot> mayHoldStream = new TreeMap<>();
+
+  private final Set<Namespace> withGap = new HashSet<>();
 
   /** The revision in which each snapshot began or ended, until the target has acknowledged it. */
   private final Map<Namespace, Long> redefined = new HashMap<>();
@@ -136,7 +143,29 @@ final class SnapshotProgress {
     return copied;
   }
 
+  /** The collections that lack only changes. The pipeline's stream withholds their events. */
+  Set<Namespace> withGap() {
+    return withGap;
+  }
+
+  @Nullable Gap gap(Namespace name) {
+    CollectionSnapshot it = withGap.isEmpty() ? null : find(name);
+    return it == null ? null : it.copy().recovery().gap();
+  }
+
+  /** Records that the missed changes of a collection were emitted up to this position. */
+  void narrowGap(Namespace name, Position through) {
+    CollectionSnapshot it = Objects.requireNonNull(find(name));
+    it.note(it.copy().behind(new Gap(Objects.requireNonNull(gap(name)).uuid(), through)));
+    changed();
+  }
+
   private void enter(CollectionSnapshot windows) {
+    if (windows.copy().recovery().gap() == null) {
+      withGap.remove(windows.namespace);
+    } else {
+      withGap.add(windows.namespace);
+    }
     collections.put(windows.namespace, windows);
     if (windows.copy().isPending()) {
       pending.put(windows.namespace, windows);
@@ -165,6 +194,7 @@ final class SnapshotProgress {
     CollectionSnapshot gone = collections.remove(namespace);
     if (gone != null) {
       pending.remove(namespace);
+      withGap.remove(namespace);
       mayHoldStream.remove(namespace);
       gone.become(CollectionCopy.empty(null, gone.copy().generation()));
       lastFound = null;

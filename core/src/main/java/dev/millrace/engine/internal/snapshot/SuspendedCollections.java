@@ -1,19 +1,25 @@
 package dev.millrace.engine.internal.snapshot;
 
 import dev.millrace.model.ClusterTime;
+import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.Recovery.Gap;
+import dev.millrace.sink.internal.Bookmark;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Schedules new snapshots for the collections that a {@link dev.millrace.sink.SuspendingSink}
- * skips. Each snapshot tests whether the table accepts writes again. The pause before it doubles
- * with every rejection.
+ * Schedules the repair of the collections that a {@link dev.millrace.sink.SuspendingSink} skips: by
+ * {@link CatchUp} if the target has a valid {@link Bookmark}, and otherwise by a new snapshot. Each
+ * attempt tests whether the table accepts writes again. The pause before it doubles with every
+ * rejection.
  *
  * <p>The target's report describes acknowledged batches only. So it is ignored for a collection
  * whose snapshot began or ended in a later batch.
@@ -32,6 +38,11 @@ final class SuspendedCollections {
   /** The suspended collections and the reasons, as of the last acknowledged batch. */
   private Map<Namespace, String> reported;
 
+  private Map<Namespace, String> bookmarks;
+
+  /** The last revision that opened or widened a gap. */
+  private long gapRevision;
+
   /** The revision of the snapshot progress in that batch. */
   private long revision;
 
@@ -46,17 +57,20 @@ final class SuspendedCollections {
   }
 
   /**
-   * The snapshot has not begun.
+   * The repair has not begun.
    *
    * @param until the end of the pause, in nanoseconds
    * @param behind the cluster time of the table's newest possible row, which the sweep must reach
    */
   private record Waiting(long pause, long until, long behind) implements State {}
 
-  /** The snapshot is starting or running. */
+  /** The batch with this revision ends the suspension, so that the collection can catch up. */
+  private record Resuming(long pause, long revision) implements State {}
+
+  /** The repair is starting or running. */
   private record Trying(long pause) implements State {}
 
-  /** The snapshot is complete. If another suspension follows soon, the pause keeps growing. */
+  /** The repair is complete. If another suspension follows soon, the pause keeps growing. */
   private record Recovered(long pause, long since) implements State {}
 
   SuspendedCollections(
@@ -71,6 +85,7 @@ final class SuspendedCollections {
     this.sink = sink;
     this.nanoClock = nanoClock;
     this.reported = sink.suspended();
+    this.bookmarks = sink.bookmarks();
     this.revision = progress.revision();
     this.newlyReported.addAll(reported.keySet());
   }
@@ -78,13 +93,14 @@ final class SuspendedCollections {
   /** Reads the target's report after a batch was stored. No other batch may be in flight. */
   void acknowledged(long copyRevision) {
     reported = sink.suspended();
+    bookmarks = reported.isEmpty() ? Map.of() : sink.bookmarks();
     revision = copyRevision;
     newlyReported.addAll(reported.keySet());
     progress.acknowledged(copyRevision);
   }
 
-  /** Releases the snapshots whose pause is over. Call it only between changes. */
-  void advance(SnapshotCatalog catalog) {
+  /** Releases the repairs whose pause is over. Call it only between changes. */
+  void advance(SnapshotCatalog catalog, DurableState durable) {
     if (newlyReported.isEmpty() && states.isEmpty()) {
       starting = false;
       return;
@@ -98,7 +114,7 @@ final class SuspendedCollections {
       }
     }
     Map<Namespace, State> next = new HashMap<>();
-    states.forEach((name, state) -> next.put(name, after(name, state, now)));
+    states.forEach((name, state) -> next.put(name, after(name, state, now, durable)));
     states.putAll(next);
     states.values().removeIf(state -> isForgotten(state, now));
     starting = false;
@@ -116,22 +132,72 @@ final class SuspendedCollections {
     if (state instanceof Trying && catalog.isToBegin(name)) {
       return;
     }
+    if (state instanceof Resuming resuming
+        && revision < resuming.revision()
+        && progress.gap(name) != null) {
+      return;
+    }
     if (!(state instanceof Waiting)) {
       long pause = state == null ? FIRST_PAUSE : Math.min(LONGEST_PAUSE, 2 * state.pause());
       long until = starting ? now : now + pause;
       states.put(name, new Waiting(pause, until, watermarks.frontier()));
     }
-    catalog.suspend(name);
+    CollectionSnapshot it = progress.find(name);
+    Gap gap = it == null ? null : reportedGap(name, it.copy());
+    if (it == null || gap == null) {
+      catalog.suspend(name);
+    } else if (!gap.equals(progress.gap(name))) {
+      progress.become(name, it.copy().behind(gap));
+      gapRevision = progress.revision();
+    }
   }
 
-  private State after(Namespace name, State state, long now) {
+  /** Null if the collection lacks more than changes. */
+  private @Nullable Gap reportedGap(Namespace name, CollectionCopy copy) {
+    Gap known = copy.recovery().gap();
+    UUID uuid = known == null ? copy.uuid() : known.uuid();
+    if (uuid == null || (known == null && copy.isPending())) {
+      return null;
+    }
+    return Bookmark.parse(bookmarks.getOrDefault(name, Bookmark.NONE))
+        .filter(it -> it.generation().equals(copy.generation().id()))
+        .map(it -> new Gap(uuid, it.position()))
+        .orElse(null);
+  }
+
+  private State after(Namespace name, State state, long now, DurableState durable) {
     boolean isLeftOut = reported.containsKey(name) || !isReportCurrent(name);
     return switch (state) {
-      case Waiting waiting when !isLeftOut || (isOver(waiting, now) && isPassed(waiting)) ->
+      // The target forgets its bookmark when it resumes, so a restart must find the gap by then.
+      case Waiting waiting when progress.gap(name) != null ->
+          isOver(waiting, now) && durable.copy().revision() >= gapRevision
+              ? resume(waiting)
+              : state;
+      case Waiting waiting when (!isLeftOut || isOver(waiting, now)) && isPassed(waiting) ->
           new Trying(waiting.pause());
+      case Resuming resuming when !reported.containsKey(name) -> new Trying(resuming.pause());
       case Trying trying when !isLeftOut && !isPending(name) -> new Recovered(trying.pause(), now);
       default -> state;
     };
+  }
+
+  private State resume(Waiting waiting) {
+    // A new revision causes a batch, even without changes.
+    progress.changed();
+    return new Resuming(waiting.pause(), progress.revision());
+  }
+
+  /** The collections whose suspension the next batch ends. */
+  Set<Namespace> toResume() {
+    Set<Namespace> names = new HashSet<>(progress.withGap());
+    names.removeIf(name -> !(states.get(name) instanceof Resuming));
+    return names;
+  }
+
+  /** Whether the target tries to write the changes of this collection. */
+  boolean isResumed(Namespace name) {
+    State state = states.get(name);
+    return !reported.containsKey(name) && !(state instanceof Waiting || state instanceof Resuming);
   }
 
   private static boolean isOver(Waiting waiting, long now) {
@@ -153,16 +219,18 @@ final class SuspendedCollections {
     return state instanceof Recovered recovered && now - recovered.since() > recovered.pause();
   }
 
-  /** Ends the pause, on an operator's request. */
+  /** Ends the pause, because a snapshot was requested. */
   void tryNow(Namespace name) {
     if (states.get(name) instanceof Waiting waiting) {
       states.put(name, new Waiting(waiting.pause(), nanoClock.getAsLong(), waiting.behind()));
+    } else if (progress.gap(name) != null) {
+      states.put(name, new Waiting(FIRST_PAUSE, nanoClock.getAsLong(), watermarks.frontier()));
     }
   }
 
   /** Whether the collection's snapshot must not begin yet. */
   boolean isWaiting(Namespace name) {
-    return states.get(name) instanceof Waiting;
+    return states.get(name) instanceof Waiting || progress.gap(name) != null;
   }
 
   /** Whether a snapshot waits only for the stream to advance. */

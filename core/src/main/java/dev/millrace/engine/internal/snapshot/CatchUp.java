@@ -1,0 +1,248 @@
+package dev.millrace.engine.internal.snapshot;
+
+import dev.millrace.engine.internal.snapshot.ReadRequests.Request;
+import dev.millrace.engine.internal.snapshot.ReplayStream.Page;
+import dev.millrace.model.Change;
+import dev.millrace.model.ClusterTime;
+import dev.millrace.model.Failure;
+import dev.millrace.model.MillraceException;
+import dev.millrace.model.Namespace;
+import dev.millrace.model.Position;
+import dev.millrace.model.Recovery.Gap;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Delivers the changes that collections have missed while they were suspended. A collection with a
+ * {@link Gap} gets its events only from the {@link ReplayStream}, until that reaches the position
+ * of the pipeline's stream. If the gap cannot be read, the collection gets a snapshot.
+ */
+final class CatchUp {
+  private static final Logger LOG = LoggerFactory.getLogger(CatchUp.class);
+  private static final long RETRY_AFTER = TimeUnit.SECONDS.toNanos(5);
+  private static final long LONGEST_HOLD = TimeUnit.SECONDS.toNanos(1);
+  private static final int NEAR_SECONDS = 2;
+
+  private final SnapshotContext context;
+  private final SnapshotProgress progress;
+  private final SnapshotCatalog catalog;
+  private final ReadRequests reads;
+  private final ReplayStream stream;
+  private State state = new Closed();
+
+  /** Since when the two streams are near each other, in nanoseconds; null if they are not. */
+  private @Nullable Long nearSince;
+
+  private sealed interface State {}
+
+  private record Closed() implements State {}
+
+  private record Idle(long untilNanos) implements State {}
+
+  private record Reading() implements State {}
+
+  private record Ready(Page page) implements State {}
+
+  private record Failed(Position after, Failure failure) implements State {}
+
+  CatchUp(
+      SnapshotContext context, SnapshotCatalog catalog, ReadRequests reads, ReplayStream stream) {
+    this.context = context;
+    this.progress = context.progress();
+    this.catalog = catalog;
+    this.reads = reads;
+    this.stream = stream;
+  }
+
+  /**
+   * Requests the next page. Call it only between changes.
+   *
+   * @param streamAt the pipeline's stream was emitted up to here
+   * @return the events to emit before that stream continues, or null
+   */
+  @Nullable Replay advance(Position streamAt) {
+    if (state instanceof Closed && progress.withGap().isEmpty()) {
+      return null;
+    }
+    long now = context.nanoClock().getAsLong();
+    switch (state) {
+      case Ready(Page page) -> {
+        state = new Idle(now);
+        return new Replay(page, streamAt);
+      }
+      case Failed failed -> recover(failed, now);
+      case Reading reading -> {}
+      case Idle idle when now - idle.untilNanos() < 0 -> {}
+      case Idle idle -> requestPage(streamAt, now);
+      case Closed closed -> requestPage(streamAt, now);
+    }
+    return null;
+  }
+
+  /** The collections whose tables may accept writes again, each with the start of its gap. */
+  private Map<Namespace, Position> resumed() {
+    Map<Namespace, Position> resumed = new TreeMap<>();
+    for (Namespace name : progress.withGap()) {
+      if (context.suspended().isResumed(name)) {
+        resumed.put(name, Objects.requireNonNull(progress.gap(name)).after());
+      }
+    }
+    return resumed;
+  }
+
+  private void requestPage(Position streamAt, long now) {
+    Map<Namespace, Position> resumed = resumed();
+    if (resumed.isEmpty()) {
+      nearSince = null;
+      if (!(state instanceof Closed)) {
+        submit(() -> {
+          stream.release();
+          return new Closed();
+        });
+      }
+      return;
+    }
+    Position after = Collections.min(resumed.values());
+    long behind =
+        ClusterTime.seconds(streamAt.clusterTime()) - ClusterTime.seconds(after.clusterTime());
+    nearSince = behind > NEAR_SECONDS ? null : Objects.requireNonNullElse(nearSince, now);
+    long mostBytes = context.memory().of(CollectionSnapshot.CHUNK_BYTES);
+    submit(() -> read(resumed.keySet(), after, mostBytes));
+  }
+
+  private void submit(Supplier<State> work) {
+    state = new Reading();
+    reads.submit(
+        new Request<>(source -> work.get(), next -> state = next, failure -> state = new Closed()));
+  }
+
+  /** Runs on the reader's thread. No error of this stream may stop the other collections. */
+  private State read(Set<Namespace> names, Position after, long mostBytes) {
+    try {
+      return new Ready(stream.read(names, after, mostBytes));
+    } catch (MillraceException e) {
+      stream.release();
+      return new Failed(after, e.failure());
+    }
+  }
+
+  private void recover(Failed failed, long now) {
+    Failure failure = failed.failure();
+    if (failure instanceof Failure.Transient) {
+      LOG.warn(
+          "{}: reading the missed changes of {} failed, and is retried: {}",
+          failure.code(),
+          resumed().keySet(),
+          failure.message());
+      state = new Idle(now + RETRY_AFTER);
+      return;
+    }
+    state = new Idle(now);
+    String reason =
+        failure instanceof Failure.PositionLost
+            ? "the oplog no longer has them"
+            : "reading them failed: " + failure.message();
+    resumed()
+        .forEach((name, after) -> {
+          if (after.equals(failed.after())) {
+            takeSnapshot(name, reason);
+          }
+        });
+  }
+
+  private void takeSnapshot(Namespace name, String reason) {
+    LOG.warn(
+        "the target does not get the changes that {} missed while it was suspended, but a new snapshot, because {}",
+        name,
+        reason);
+    catalog.again(Objects.requireNonNull(progress.find(name)));
+  }
+
+  /**
+   * Whether the pipeline's stream must wait. Under load it would otherwise stay just ahead for
+   * ever. It gets every other second, so a slow read cannot stop it.
+   */
+  boolean holdsStream() {
+    Long since = nearSince;
+    return since != null
+        && state instanceof Reading
+        && (context.nanoClock().getAsLong() - since) / LONGEST_HOLD % 2 == 0;
+  }
+
+  /** Whether the last page may need a write, because the stream of an idle source stands still. */
+  boolean waitsForStream() {
+    return nearSince != null;
+  }
+
+  /** The events of one page, while the pipeline's stream stands at one position. */
+  final class Replay {
+    private final Iterator<Change.Streamed> events;
+    private final Position streamAt;
+    private final Position end;
+    private final Map<Namespace, Position> gaps = resumed();
+
+    private Replay(Page page, Position streamAt) {
+      this.events = page.events().iterator();
+      this.streamAt = streamAt;
+      this.end = Collections.min(List.of(page.through(), streamAt));
+      // The page may lack events of a collection that was resumed or set back during the read.
+      gaps.keySet().retainAll(page.collections());
+      gaps.values().removeIf(after -> after.compareTo(page.after()) < 0);
+    }
+
+    /** Returns the next event to emit, or null after the last one. */
+    Change.@Nullable Streamed next() {
+      while (events.hasNext()) {
+        Change.Streamed event = events.next();
+        Position position = event.event().position();
+        if (position.compareTo(end) > 0) {
+          break;
+        }
+        if (!(event instanceof Change.OnDocument)) {
+          abandonGapsAround(event, position);
+        } else if (isMissed(event.namespace(), position)) {
+          return event;
+        }
+      }
+      gaps.keySet().forEach(this::passed);
+      return null;
+    }
+
+    private boolean isMissed(Namespace name, Position position) {
+      Position after = gaps.get(name);
+      return after != null && position.compareTo(after) > 0;
+    }
+
+    private void abandonGapsAround(Change.Streamed event, Position position) {
+      for (Namespace name : List.copyOf(gaps.keySet())) {
+        if (isMissed(name, position) && DocumentRefreshes.isAbout(event, name)) {
+          gaps.remove(name);
+          takeSnapshot(name, "it was created, dropped or renamed meanwhile");
+        }
+      }
+    }
+
+    /** Confirms that an event is in the batch. */
+    void taken(Change.Streamed event) {
+      progress.narrowGap(event.namespace(), event.event().position());
+    }
+
+    private void passed(Namespace name) {
+      if (end.equals(streamAt)) {
+        progress.become(name, Objects.requireNonNull(progress.find(name)).copy().caughtUp());
+      } else if (isMissed(name, end)) {
+        progress.narrowGap(name, end);
+      }
+    }
+  }
+}

@@ -1,0 +1,56 @@
+package dev.millrace.sink.internal;
+
+import dev.millrace.model.Checkpoint;
+import dev.millrace.model.CollectionCopy;
+import dev.millrace.model.Namespace;
+import dev.millrace.model.Position;
+import dev.millrace.model.Recovery;
+import java.util.Optional;
+import org.bson.BSONException;
+import org.bson.BsonDocument;
+import org.bson.BsonString;
+import org.bson.json.JsonParseException;
+
+/**
+ * The place from which a suspended collection can catch up. A target stores it as text.
+ *
+ * @param generation the id of the collection's generation; the bookmark holds for no other
+ * @param position the target has all documents and all changes of the collection up to here
+ */
+public record Bookmark(String generation, Position position) {
+  /** The text if only a snapshot can repair the collection. */
+  public static final String NONE = "";
+
+  /** A resume token contains a document's key, which can be too long for an indexed column. */
+  private static final int MOST_CHARACTERS = 8_000;
+
+  /** The bookmark for a collection whose changes after this stored checkpoint are left out. */
+  public static String after(Checkpoint stored, Namespace collection) {
+    CollectionCopy copy = stored.copy().collections().get(collection);
+    if (copy == null) {
+      return NONE;
+    }
+    Recovery.Gap gap = copy.recovery().gap();
+    if (gap == null && copy.status() != CollectionCopy.Status.DONE) {
+      return NONE;
+    }
+    Position position = gap == null ? stored.position() : gap.after();
+    String text =
+        position.token().append("generation", new BsonString(copy.generation().id())).toJson();
+    return text.length() > MOST_CHARACTERS ? NONE : text;
+  }
+
+  /** Empty for {@link #NONE}, and for a text that another program has changed. */
+  public static Optional<Bookmark> parse(String text) {
+    if (text.equals(NONE)) {
+      return Optional.empty();
+    }
+    try {
+      BsonDocument fields = BsonDocument.parse(text);
+      return Optional.of(
+          new Bookmark(fields.getString("generation").getValue(), Position.of(fields)));
+    } catch (JsonParseException | BSONException | IllegalArgumentException e) {
+      return Optional.empty();
+    }
+  }
+}
