@@ -116,7 +116,7 @@ final class ChangedTypes {
       }
     } catch (SQLException e) {
       TableError trouble = dialect.trouble(e);
-      if (trouble != TableError.TABLE && !trouble.isOfDocument()) {
+      if (trouble != TableError.TABLE && trouble != TableError.UNKNOWN && !trouble.isOfDocument()) {
         throw e;
       }
       throw Failure.fatal(

@@ -49,6 +49,14 @@ public interface Database extends AutoCloseable {
     return false;
   }
 
+  /**
+   * Whether a new connection would only repeat the slow work of this one. That always holds for a
+   * local file. Any thread; returns within seconds.
+   */
+  default boolean isMakingProgress() {
+    return true;
+  }
+
   /** What an error of a statement asks for. */
   MillraceException failure(SQLException e, String doing);
 

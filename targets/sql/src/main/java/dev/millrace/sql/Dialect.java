@@ -166,4 +166,11 @@ public interface Dialect extends ColumnNames {
 
   /** What a statement on one table failed for. */
   TableError trouble(SQLException e);
+
+  /**
+   * Whether a rollback to a savepoint failed because an earlier error has ended the transaction.
+   */
+  default boolean isSavepointMissing(SQLException e) {
+    return false;
+  }
 }

@@ -65,7 +65,8 @@ final class ParcelTransaction {
       RowSteps rows,
       DeadLetters letters,
       CommitTable commits,
-      SuspendedTables suspended) {}
+      SuspendedTables suspended,
+      Recovery recovery) {}
 
   /** Which writes get a savepoint. */
   enum Care {
@@ -315,7 +316,7 @@ final class ParcelTransaction {
       });
       return true;
     } catch (SQLException | MillraceException e) {
-      if (ofPart(e) == TableError.DATABASE) {
+      if (!ofPart(e).mayBeOfTable()) {
         throw e;
       }
       Queries.execute(
@@ -365,14 +366,17 @@ final class ParcelTransaction {
       part.write();
       Queries.execute(connection, "RELEASE SAVEPOINT " + SAVEPOINT);
     } catch (SQLException e) {
-      if (ofPart(e) == TableError.DATABASE) {
+      if (!ofPart(e).mayBeOfTable()) {
         throw e;
       }
+      boolean isBlamed = parts.recovery().blames(names.iterator().next(), e);
       undo(names, e);
-      refuse(names, e);
-      suspend(names, reason(e, names));
+      if (isBlamed) {
+        refuse(names, e);
+        suspend(names, reason(e, names));
+      }
     } catch (MillraceException e) {
-      if (ofPart(e) == TableError.DATABASE) {
+      if (!ofPart(e).mayBeOfTable()) {
         throw e;
       }
       undo(names, e);
@@ -381,13 +385,16 @@ final class ParcelTransaction {
     }
   }
 
-  private void undo(Set<Namespace> names, Exception failure) {
+  private void undo(Set<Namespace> names, Exception failure) throws SQLException {
     try {
       Queries.execute(connection, "ROLLBACK TO SAVEPOINT " + SAVEPOINT);
       Queries.execute(connection, "RELEASE SAVEPOINT " + SAVEPOINT);
       // The rollback may have removed tables or columns that the catalog has cached.
       parts.tables().forget(names);
     } catch (SQLException e) {
+      if (!dialect().isSavepointMissing(e)) {
+        throw e;
+      }
       Map<Namespace, String> because = new HashMap<>();
       names.forEach(name -> because.put(name, String.valueOf(failure.getMessage())));
       throw new Ended(because, e);

@@ -185,7 +185,7 @@ final class PrivateRows {
     try {
       found = TableRows.isAny(connection, dialect.quoted(table), condition);
     } catch (SQLException e) {
-      if (dialect.trouble(e) == TableError.DATABASE) {
+      if (!dialect.trouble(e).mayBeOfTable()) {
         throw e;
       }
     }

@@ -34,6 +34,7 @@ final class RowSteps {
 
   private final Database database;
   private final DeadLetters letters;
+  private final Recovery recovery;
   private final MisfitPolicy policy;
 
   /** Limits the rows per statement, for each table on which a statement has timed out. */
@@ -42,9 +43,10 @@ final class RowSteps {
   /** The remaining ones of {@link #WARY_WRITES}. They spare the other tables a repeated batch. */
   private final Map<Namespace, Integer> wary = new HashMap<>();
 
-  RowSteps(Database database, DeadLetters letters, MisfitPolicy policy) {
+  RowSteps(Database database, DeadLetters letters, Recovery recovery, MisfitPolicy policy) {
     this.database = database;
     this.letters = letters;
+    this.recovery = recovery;
     this.policy = policy;
   }
 
@@ -214,6 +216,7 @@ final class RowSteps {
       if (!left.isEmpty() && !table.deletesElsewhere()) {
         exchange(left);
       }
+      throwIfOfWholeTable(rows);
       Map<String, Row.Misfit> misfits = new LinkedHashMap<>();
       rejected.forEach((id, why) -> {
         Row row = rows.get(id);
@@ -222,6 +225,23 @@ final class RowSteps {
         }
       });
       return misfits;
+    }
+
+    /**
+     * An unknown error is a document's only if the table accepts other documents. A dead letter
+     * that is retried alone stays one.
+     */
+    private void throwIfOfWholeTable(Map<String, Row> rows) throws SQLException {
+      if (rows.entrySet().stream()
+          .anyMatch(it -> it.getValue() instanceof Row.Put && !rejected.containsKey(it.getKey()))) {
+        return;
+      }
+      for (Map.Entry<String, SQLException> it : rejected.entrySet()) {
+        if (!renewed.contains(it.getKey())
+            && database.dialect().trouble(it.getValue()) == TableError.UNKNOWN) {
+          throw it.getValue();
+        }
+      }
     }
 
     private List<Map.Entry<String, Row>> duplicates(Map<String, Row> rows) {
@@ -287,7 +307,8 @@ final class RowSteps {
         pace.passed(rows.size());
         return true;
       }
-      return switch (database.dialect().trouble(failure)) {
+      TableError error = database.dialect().trouble(failure);
+      return switch (error) {
         case TIME_LIMIT -> {
           if (rows.size() == 1) {
             throw failure;
@@ -296,7 +317,12 @@ final class RowSteps {
           paces.put(namespace, pace);
           yield false;
         }
-        case DOCUMENT, DUPLICATE -> {
+        case DOCUMENT, DUPLICATE, UNKNOWN -> {
+          // An unknown error must not stop the pipeline.
+          if ((error == TableError.UNKNOWN && policy == MisfitPolicy.STOP)
+              || !recovery.blames(namespace, failure)) {
+            throw failure;
+          }
           if (rows.size() == 1) {
             rejected.put(rows.getFirst().getKey(), failure);
           } else {
@@ -306,7 +332,7 @@ final class RowSteps {
           }
           yield true;
         }
-        case LOCK, TABLE, DATABASE -> throw failure;
+        case LOCK, TABLE, PASSING, DATABASE -> throw failure;
       };
     }
 
@@ -317,7 +343,7 @@ final class RowSteps {
       try {
         put(map(rows));
       } catch (SQLException e) {
-        if (database.dialect().trouble(e) == TableError.DATABASE) {
+        if (!database.dialect().trouble(e).mayBeOfTable()) {
           throw e;
         }
         failure = e;
@@ -325,8 +351,7 @@ final class RowSteps {
         try {
           Queries.execute(connection, "ROLLBACK TO SAVEPOINT millrace_rows");
         } catch (SQLException ended) {
-          e.addSuppressed(ended);
-          throw e;
+          throw database.dialect().isSavepointMissing(ended) ? e : ended;
         }
       }
       Queries.execute(connection, "RELEASE SAVEPOINT millrace_rows");

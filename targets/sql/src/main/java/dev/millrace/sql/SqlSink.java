@@ -19,6 +19,8 @@ import dev.millrace.sink.Parcel;
 import dev.millrace.sink.SuspendingSink;
 import dev.millrace.sink.TableSink;
 import dev.millrace.sink.WrittenBeside;
+import dev.millrace.sink.internal.Escalation;
+import dev.millrace.sink.internal.RecoveringSink;
 import dev.millrace.sql.ParcelTransaction.Care;
 import dev.millrace.sql.ParcelTransaction.Parts;
 import dev.millrace.table.CellReader;
@@ -31,18 +33,17 @@ import dev.millrace.table.TableParcel;
 import dev.millrace.table.TableStep;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.bson.BsonValue;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -61,14 +62,8 @@ import org.slf4j.LoggerFactory;
  * nothing. A separate thread writes, so that the next batch is converted meanwhile. The first
  * attempt holds its statements back ({@link StatementQueue}), and usually costs two round trips.
  */
-public final class SqlSink implements TableSink, DeadLetterSink, SuspendingSink {
+public final class SqlSink implements TableSink, DeadLetterSink, SuspendingSink, RecoveringSink {
   private static final Logger LOG = LoggerFactory.getLogger(SqlSink.class);
-
-  /**
-   * How long to wait for a locked table before suspending it. Creating an index locks a table for a
-   * while, and waiting costs less than a new snapshot.
-   */
-  private static final Duration LOCK_PATIENCE = Duration.ofMinutes(1);
 
   private final Database database;
   private final TableOptions config;
@@ -79,6 +74,7 @@ public final class SqlSink implements TableSink, DeadLetterSink, SuspendingSink 
   private final DeadLetters letters;
   private final DeadLetterStore deadLetterStore;
   private final RetriedDocuments retries = new RetriedDocuments();
+  private final Recovery recovery;
   private final RowSteps rowSteps;
   private final SuspendedTables suspended;
   private final ExecutorService writer;
@@ -104,7 +100,8 @@ public final class SqlSink implements TableSink, DeadLetterSink, SuspendingSink 
     this.commits = new CommitTable(database.dialect(), pipeline);
     this.letters = new DeadLetters(database.dialect(), pipeline);
     this.deadLetterStore = new SqlDeadLetterStore(database, pipeline);
-    this.rowSteps = new RowSteps(database, letters, config.misfits());
+    this.recovery = new Recovery(database.dialect());
+    this.rowSteps = new RowSteps(database, letters, recovery, config.misfits());
     this.suspended =
         new SuspendedTables(database.dialect(), pipeline, database instanceof TrialDatabase);
     this.settings = new ColumnSettings(database.dialect(), pipeline);
@@ -275,6 +272,16 @@ public final class SqlSink implements TableSink, DeadLetterSink, SuspendingSink 
   }
 
   @Override
+  public void escalateWith(Escalation escalation) {
+    recovery.escalateWith(escalation);
+  }
+
+  @Override
+  public boolean isMakingProgress() {
+    return database.isMakingProgress();
+  }
+
+  @Override
   public boolean keepsCheckpoint() {
     return true;
   }
@@ -358,7 +365,7 @@ public final class SqlSink implements TableSink, DeadLetterSink, SuspendingSink 
 
   private Delivery send(List<TableStep> steps, Checkpoint through) {
     Catalog tables = fenced();
-    Future<Checkpoint> done = submit(() -> write(steps, through, tables));
+    Future<Checkpoint> done = submit(new BatchWrite(steps, through, tables)::write);
     return () -> await(done);
   }
 
@@ -367,75 +374,70 @@ public final class SqlSink implements TableSink, DeadLetterSink, SuspendingSink 
         () -> new IllegalStateException("the pipeline was not taken over before the first write"));
   }
 
-  private <T> Future<T> submit(Callable<T> work) {
+  private <T> Future<T> submit(Supplier<T> transaction) {
     try {
-      return writer.submit(work);
+      return writer.submit(() -> recovery.repeating(transaction));
     } catch (RejectedExecutionException e) {
       throw closed(e);
     }
   }
 
-  private Checkpoint write(List<TableStep> steps, Checkpoint through, Catalog tables) {
-    refuseIncomplete(through);
-    Map<Namespace, String> unsafe = new HashMap<>();
-    Care care = suspended.isAnyTriedBy(steps) ? Care.EACH_TABLE : Care.NOTHING;
-    long began = System.nanoTime();
-    for (boolean isFirst = true; ; isFirst = false) {
-      Attempt attempt = new Attempt(steps, through, tables, care, unsafe, isFirst);
-      try {
-        return attempt.write();
-      } catch (ParcelTransaction.Ended e) {
-        undone(tables);
-        unsafe.putAll(e.because());
-      } catch (MillraceException e) {
-        if (care == Care.EACH_TABLE || attempt.trouble() == TableError.DATABASE) {
-          undone(tables);
-          throw e;
-        }
-        if (attempt.trouble() == TableError.LOCK
-            && System.nanoTime() - began < LOCK_PATIENCE.toNanos()) {
-          undone(tables);
-          continue;
-        }
-        for (Namespace name : altered(tables)) {
-          CollectionCopy copy = through.copy().collections().get(name);
-          if (copy != null && copy.isPending()) {
-            // Rows may have lost their versions, which the sweep needs to find outdated rows.
-            unsafe.put(name, "the table's columns changed during the snapshot");
-          }
-        }
-        undone(tables);
-      }
-      care = Care.EACH_TABLE;
-    }
-  }
-
-  /** A batch's transaction, tried once. */
-  private final class Attempt {
+  /** A batch, and what its failed transactions have shown. */
+  private final class BatchWrite {
     private final List<TableStep> steps;
     private final Checkpoint through;
     private final Catalog tables;
-    private final Care care;
-    private final Map<Namespace, String> unsafe;
-    private final boolean isFirst;
+    private final Map<Namespace, String> unsafe = new HashMap<>();
+    private Care care = Care.NOTHING;
+    private boolean isFirst = true;
     private TableError trouble = TableError.DATABASE;
 
-    Attempt(
-        List<TableStep> steps,
-        Checkpoint through,
-        Catalog tables,
-        Care care,
-        Map<Namespace, String> unsafe,
-        boolean isFirst) {
-      this.isFirst = isFirst;
+    BatchWrite(List<TableStep> steps, Checkpoint through, Catalog tables) {
       this.steps = steps;
       this.through = through;
       this.tables = tables;
-      this.care = care;
-      this.unsafe = unsafe;
     }
 
+    /** After an error that one table may have caused, it uses savepoints to find that table. */
     Checkpoint write() {
+      refuseIncomplete(through);
+      if (suspended.isAnyTriedBy(steps)) {
+        care = Care.EACH_TABLE;
+      }
+      while (true) {
+        trouble = TableError.DATABASE;
+        try {
+          return commit();
+        } catch (ParcelTransaction.Ended e) {
+          undone(tables);
+          unsafe.putAll(e.because());
+        } catch (MillraceException e) {
+          try {
+            if (care == Care.EACH_TABLE || !trouble.mayBeOfTable()) {
+              throw e;
+            }
+            noteAlteredTables();
+          } finally {
+            undone(tables);
+          }
+        } finally {
+          isFirst = false;
+        }
+        care = Care.EACH_TABLE;
+      }
+    }
+
+    private void noteAlteredTables() {
+      for (Namespace name : altered(tables)) {
+        CollectionCopy copy = through.copy().collections().get(name);
+        if (copy != null && copy.isPending()) {
+          // Rows may have lost their versions, which the sweep needs to find outdated rows.
+          unsafe.put(name, "the table's columns changed during the snapshot");
+        }
+      }
+    }
+
+    private Checkpoint commit() {
       DataMark next = mark.next();
       Checkpoint marked = through.marked(next.toString());
       database.write("writing to", connection -> apply(connection, marked));
@@ -449,7 +451,7 @@ public final class SqlSink implements TableSink, DeadLetterSink, SuspendingSink 
     private boolean apply(Connection connection, Checkpoint marked) throws SQLException {
       ParcelTransaction transaction =
           new ParcelTransaction(
-              new Parts(database, tables, rowSteps, letters, commits, suspended),
+              new Parts(database, tables, rowSteps, letters, commits, suspended, recovery),
               connection,
               marked,
               care,
@@ -475,15 +477,13 @@ public final class SqlSink implements TableSink, DeadLetterSink, SuspendingSink 
         } else {
           transaction.apply(steps);
         }
+        recovery.throwUnblamedError();
         return true;
-      } catch (SQLException | MillraceException e) {
+      } catch (SQLException | MillraceException | ParcelTransaction.Ended e) {
+        recovery.throwUnblamedError();
         trouble = isHeld ? transaction.ofPart(e) : transaction.trouble(e);
         throw e;
       }
-    }
-
-    TableError trouble() {
-      return trouble;
     }
   }
 

@@ -7,6 +7,9 @@ import java.util.function.LongSupplier;
  * half as many after each that took too long, and more again when it is much faster than the limit.
  */
 final class StatementSize {
+  /** A statement that a person cancelled early suggests a limit that the server does not have. */
+  static final int GROWS_AFTER_STATEMENTS = 100;
+
   private final LongSupplier nanoClock;
   private int most = Integer.MAX_VALUE;
 
@@ -14,6 +17,7 @@ final class StatementSize {
   private long limitNanos;
 
   private long began;
+  private int fullStatements;
 
   StatementSize(LongSupplier nanoClock) {
     this.nanoClock = nanoClock;
@@ -29,7 +33,10 @@ final class StatementSize {
   }
 
   void passed(int rows) {
-    if (rows >= most && nanoClock.getAsLong() - began < limitNanos / 4) {
+    if (rows >= most
+        && (++fullStatements == GROWS_AFTER_STATEMENTS
+            || nanoClock.getAsLong() - began < limitNanos / 4)) {
+      fullStatements = 0;
       most = most > Integer.MAX_VALUE / 2 ? Integer.MAX_VALUE : 2 * most;
     }
   }
@@ -38,5 +45,6 @@ final class StatementSize {
   void exceeded(int rows) {
     limitNanos = nanoClock.getAsLong() - began;
     most = rows / 2;
+    fullStatements = 0;
   }
 }

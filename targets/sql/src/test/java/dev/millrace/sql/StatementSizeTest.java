@@ -10,6 +10,18 @@ class StatementSizeTest {
   private final StatementSize pace = new StatementSize(() -> nanos);
 
   @Test
+  void recoversFromAStatementThatWasCancelledAtOnce() {
+    pace.begins();
+    pace.exceeded(2);
+
+    for (int i = 0; i < StatementSize.GROWS_AFTER_STATEMENTS; i++) {
+      pace.passed(1);
+    }
+
+    assertThat(pace.most()).isEqualTo(2);
+  }
+
+  @Test
   void halvesAStatementThatTookTooLongAndRemembersTheSize() {
     pace.begins();
     nanos += 300;

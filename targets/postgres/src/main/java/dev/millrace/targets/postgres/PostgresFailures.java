@@ -21,7 +21,7 @@ import org.postgresql.util.ServerErrorMessage;
  *   <li>28P01, 28000: the login is rejected, and the pipeline never ran
  *   <li>3D000: there is no such database; one made meanwhile may be another one
  *   <li>XX001, XX002: data or an index is damaged; to write more can damage more
- *   <li>classes 22, 23, 44, 54 and P0: a document is rejected, and the configuration says to stop
+ *   <li>classes 22, 23, 44 and P0: a document is rejected, and the configuration says to stop
  * </ul>
  */
 final class PostgresFailures {
@@ -32,6 +32,11 @@ final class PostgresFailures {
 
   /** A character that one encoding lacks, or that is none: the quotes have encodings' names. */
   private static final Set<String> TRANSLATION = Set.of("22P05", "22021");
+
+  /**
+   * The server's functions that refuse all writes until a VACUUM, with the state of a large row.
+   */
+  private static final Pattern WRAPAROUND = Pattern.compile("GetNew(Transaction|MultiXact)Id");
 
   private static final Pattern QUOTED = Pattern.compile("\".*\"", Pattern.DOTALL);
 
@@ -52,15 +57,28 @@ final class PostgresFailures {
       case LOCK_NOT_AVAILABLE -> TableError.LOCK;
       // A prepared statement that the session behind a pooler already has.
       case "42P05" -> TableError.DATABASE;
+      // The next connection writes fewer tables at once.
+      case OUT_OF_MEMORY -> TableError.DATABASE;
+      // The outcome is unknown, or data is damaged.
+      case "40003", "XX001", "XX002" -> TableError.DATABASE;
+      case "54000" -> isWraparound(e) ? TableError.PASSING : TableError.DOCUMENT;
       default ->
           switch (state.substring(0, 2)) {
             // A value, a constraint, a view's check, a size, and what a trigger raises.
             case "22", "23", "44", "54", "P0" -> TableError.DOCUMENT;
-            case "08", "25", "26", "28", "3D", "40", "53", "57", "58", "F0", "XX" ->
-                TableError.DATABASE;
-            default -> TableError.TABLE;
+            // Dependent objects, the schema, a definition or a privilege.
+            case "2B", "3F", "42" -> TableError.TABLE;
+            // A conflict with another transaction, resources, a snapshot that is too old.
+            case "40", "53", "72" -> TableError.PASSING;
+            case "08", "25", "26", "28", "3D", "57", "58", "F0" -> TableError.DATABASE;
+            default -> TableError.UNKNOWN;
           };
     };
+  }
+
+  private static boolean isWraparound(SQLException e) {
+    ServerErrorMessage said = said(e);
+    return said != null && WRAPAROUND.matcher(String.valueOf(said.getRoutine())).matches();
   }
 
   /**
@@ -149,7 +167,7 @@ final class PostgresFailures {
   private static MillraceException byClass(
       SQLException e, String state, String failed, String answer) {
     return switch (state.substring(0, 2)) {
-      case "22", "23", "44", "54", "P0" ->
+      case "22", "23", "44", "P0" ->
           Failure.fatal("MR-POSTGRES-MISFIT", failed + "the table rejected a document" + answer, e);
       // Connection; transaction rolled back or ended; resources; operator; system.
       case "08", "25", "40", "53", "57", "58" ->

@@ -115,8 +115,8 @@ final class SnapshotCopy {
       try {
         Queries.execute(connection, "ROLLBACK TO millrace_copy; RELEASE millrace_copy");
       } catch (SQLException ended) {
-        e.addSuppressed(ended);
-        throw e;
+        // The error of COPY, such as a duplicate key, must not be taken for a rejected row.
+        throw ended;
       }
       return false;
     }

@@ -3,6 +3,7 @@ package dev.millrace.targets.postgres;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.model.Failure;
+import dev.millrace.sql.TableError;
 import java.sql.BatchUpdateException;
 import java.sql.SQLException;
 import org.junit.jupiter.api.Test;
@@ -55,6 +56,15 @@ class PostgresFailuresTest {
         .isInstanceOf(Failure.Transient.class)
         .extracting(Failure::code)
         .isEqualTo(code);
+  }
+
+  @Test
+  void waitsForTheVacuumThatPreventsAWraparound() {
+    SQLException refusal =
+        new PSQLException(new ServerErrorMessage("SERROR\0C54000\0Mno\0RGetNewTransactionId\0"));
+
+    assertThat(PostgresFailures.trouble(refusal)).isEqualTo(TableError.PASSING);
+    assertThat(of(refusal)).isInstanceOf(Failure.Transient.class);
   }
 
   @Test

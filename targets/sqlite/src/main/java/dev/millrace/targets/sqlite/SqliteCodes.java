@@ -36,7 +36,7 @@ public final class SqliteCodes implements CodeSection {
             "Nothing."),
         new Code(
             "MR-SQLITE-OPEN",
-            Reaction.STOPS,
+            Reaction.STOPS_AT_FIRST_START,
             "The file cannot be opened, or its folder does not exist.",
             "Create the folder, and give Millrace's user access to it."),
         new Code(

@@ -319,6 +319,11 @@ enum SqliteDialect implements Dialect {
   }
 
   @Override
+  public boolean isSavepointMissing(SQLException e) {
+    return reason(e).contains("no such savepoint");
+  }
+
+  @Override
   public TableError trouble(SQLException e) {
     return SqliteFailures.trouble(e);
   }

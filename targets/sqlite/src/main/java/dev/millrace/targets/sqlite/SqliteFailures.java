@@ -5,6 +5,7 @@ import dev.millrace.model.MillraceException;
 import dev.millrace.sql.TableError;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.util.regex.Pattern;
 import org.sqlite.SQLiteErrorCode;
 import org.sqlite.SQLiteException;
 
@@ -14,7 +15,8 @@ import org.sqlite.SQLiteException;
  *
  * <ul>
  *   <li>NOTADB, CORRUPT: the file is another one, or damaged; to write more can damage more
- *   <li>CANTOPEN, PERM, READONLY: the configured file cannot be written
+ *   <li>CANTOPEN, PERM: the file cannot be opened, and the pipeline never ran
+ *   <li>READONLY: the configured file cannot be written
  *   <li>TOOBIG, CONSTRAINT, MISMATCH: a document is rejected, and the configuration says to stop
  * </ul>
  */
@@ -23,15 +25,22 @@ final class SqliteFailures {
   private static final int PERM = 3;
   private static final int BUSY = 5;
   private static final int LOCKED = 6;
+  private static final int NOMEM = 7;
   private static final int READONLY = 8;
   private static final int IOERR = 10;
   private static final int CORRUPT = 11;
   private static final int FULL = 13;
   private static final int CANTOPEN = 14;
+  private static final int PROTOCOL = 15;
+  private static final int SCHEMA = 17;
   private static final int TOOBIG = 18;
   private static final int CONSTRAINT = 19;
   private static final int MISMATCH = 20;
   private static final int NOTADB = 26;
+
+  private static final Pattern ABOUT_DEFINITION =
+      Pattern.compile(
+          "\\b(table|columns?|view|trigger|index|constraint|no such (function|collation|module))\\b");
 
   private SqliteFailures() {}
 
@@ -50,8 +59,13 @@ final class SqliteFailures {
               : TableError.DOCUMENT;
       // Too large, or of a type that a strict table does not accept.
       case TOOBIG, MISMATCH -> TableError.DOCUMENT;
-      // Mostly a column or an object that a statement or a trigger names and that does not exist.
-      case ERROR -> TableError.TABLE;
+      // SQLite's general code: only the text shows whether a definition is wrong.
+      case ERROR ->
+          ABOUT_DEFINITION.matcher(String.valueOf(e.getMessage())).find()
+              ? TableError.TABLE
+              : TableError.UNKNOWN;
+      // The database is open, so CANTOPEN is about a journal or a temporary file.
+      case NOMEM, FULL, CANTOPEN, PROTOCOL, SCHEMA -> TableError.PASSING;
       default -> TableError.DATABASE;
     };
   }

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -69,6 +70,11 @@ final class SqliteFile implements Database {
    * @throws MillraceException {@code Fatal} when it cannot be opened
    */
   static SqliteFile open(Path file) {
+    return open(file, UnaryOperator.identity());
+  }
+
+  /** As {@link #open(Path)}, with a wrapper around the driver's connection, such as a test's. */
+  static SqliteFile open(Path file, UnaryOperator<Connection> wrapper) {
     Path folder = file.toAbsolutePath().getParent();
     if (folder != null && !Files.isDirectory(folder)) {
       throw Failure.fatal(
@@ -76,7 +82,7 @@ final class SqliteFile implements Database {
     }
     try {
       Connection connection = config().createConnection("jdbc:sqlite:" + file.toAbsolutePath());
-      SqliteFile opened = new SqliteFile(file, connection);
+      SqliteFile opened = new SqliteFile(file, wrapper.apply(connection));
       try {
         opened.takeOverTransactions();
       } catch (SQLException e) {

@@ -1,0 +1,86 @@
+package dev.millrace.sql;
+
+import dev.millrace.model.MillraceException;
+import dev.millrace.model.Namespace;
+import dev.millrace.sink.internal.Escalation;
+import dev.millrace.sink.internal.Escalation.Cure;
+import java.sql.SQLException;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies the cures of an {@link Escalation} to a sink's transactions. A repeat or a reconnection
+ * concerns the whole transaction, even if only one table's statement has failed.
+ *
+ * <p>For the sink's writing thread.
+ */
+final class Recovery {
+  private final Dialect dialect;
+  private volatile Escalation escalation = new Escalation();
+  private Escalation.Attempts attempts = escalation.attempts();
+  private @Nullable Unblamed unblamed;
+
+  /** The first error of the open transaction for which nothing may be blamed yet. */
+  private record Unblamed(SQLException error, Cure cure) {}
+
+  Recovery(Dialect dialect) {
+    this.dialect = dialect;
+  }
+
+  void escalateWith(Escalation ofPipeline) {
+    escalation = ofPipeline;
+  }
+
+  /** Runs a transaction, and repeats it while that is the cure for its error. */
+  <T> T repeating(Supplier<T> transaction) {
+    attempts = escalation.attempts();
+    while (true) {
+      unblamed = null;
+      try {
+        return transaction.get();
+      } catch (MillraceException e) {
+        if (cure(e) != Cure.REPEAT) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  private Cure cure(MillraceException failure) {
+    if (unblamed != null) {
+      return unblamed.cure();
+    }
+    TableError error =
+        failure.getCause() instanceof SQLException e ? dialect.trouble(e) : TableError.DATABASE;
+    return attempts.after(error.diagnosis(null));
+  }
+
+  /**
+   * Whether the collection's table or document is to blame. If not, the transaction must not
+   * commit. But it can try its other tables, so that one reconnection serves all that fail.
+   *
+   * @throws SQLException if the transaction is to be repeated at once
+   */
+  boolean blames(Namespace collection, SQLException error) throws SQLException {
+    throwIfRepeating();
+    Cure cure = attempts.after(dialect.trouble(error).diagnosis(collection));
+    if (cure != Cure.BLAME && unblamed == null) {
+      unblamed = new Unblamed(error, cure);
+    }
+    throwIfRepeating();
+    return cure == Cure.BLAME;
+  }
+
+  private void throwIfRepeating() throws SQLException {
+    if (unblamed != null && unblamed.cure() == Cure.REPEAT) {
+      throw unblamed.error();
+    }
+  }
+
+  /** Call it before the commit, and before acting on a later error, which may be a consequence. */
+  void throwUnblamedError() throws SQLException {
+    if (unblamed != null) {
+      throw unblamed.error();
+    }
+  }
+}
