@@ -25,8 +25,8 @@ public final class SqlCheckpointStore implements CheckpointStore, AuditStore {
   private final Place place;
   private final StateTable state;
   private final AuditTable audit;
-  private @Nullable Database open;
-  private boolean closed;
+  private volatile @Nullable Database open;
+  private volatile boolean closed;
 
   /** Where the database is. */
   public interface Place {
@@ -50,13 +50,19 @@ public final class SqlCheckpointStore implements CheckpointStore, AuditStore {
 
   private synchronized Database database() {
     refuseIfClosed();
-    if (open == null) {
-      open = place.open();
+    Database database = open;
+    if (database == null) {
+      database = place.open();
+      open = database;
     }
-    return open;
+    if (closed) {
+      database.close();
+      throw place.closed();
+    }
+    return database;
   }
 
-  private synchronized void refuseIfClosed() {
+  private void refuseIfClosed() {
     if (closed) {
       throw place.closed();
     }
@@ -191,11 +197,10 @@ public final class SqlCheckpointStore implements CheckpointStore, AuditStore {
         });
   }
 
+  /** Does not wait for a login that is under way. */
   @Override
-  public synchronized void close() {
+  public void close() {
     closed = true;
-    if (open != null) {
-      open.close();
-    }
+    Optional.ofNullable(open).ifPresent(Database::close);
   }
 }

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.Socket;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -20,13 +21,23 @@ final class DrainingSocket extends Socket {
   private static final Executor SOON =
       CompletableFuture.delayedExecutor(20, TimeUnit.MILLISECONDS, Runnable::run);
 
-  /** Guards the fields, and is never held while the network blocks. */
+  /** A large value is sent in parts, so that a slow network shows progress. */
+  private static final int PART_BYTES = 1 << 16;
+
+  private volatile long lastTrafficNanos = System.nanoTime();
+
+  /** Guards the fields below, and is never held while the network blocks. */
   private final Object lock = new Object();
 
   private final Queue<ByteArrayInputStream> drained = new ArrayDeque<>();
   private boolean isWriting;
   private boolean isReading;
   private boolean isWatched;
+
+  /** Whether bytes were sent or received this recently. Thread-safe. */
+  boolean hadTrafficWithin(Duration time) {
+    return System.nanoTime() - lastTrafficNanos < time.toNanos();
+  }
 
   @Override
   public InputStream getInputStream() throws IOException {
@@ -79,7 +90,10 @@ final class DrainingSocket extends Socket {
         }
       }
       try {
-        out.write(bytes, offset, length);
+        for (int sent = 0; sent < length; sent += PART_BYTES) {
+          out.write(bytes, offset + sent, Math.min(PART_BYTES, length - sent));
+          lastTrafficNanos = System.nanoTime();
+        }
       } finally {
         synchronized (lock) {
           isWriting = false;
@@ -120,7 +134,9 @@ final class DrainingSocket extends Socket {
         isReading = true;
       }
       try {
-        return in.read(bytes, offset, length);
+        int count = in.read(bytes, offset, length);
+        lastTrafficNanos = System.nanoTime();
+        return count;
       } finally {
         synchronized (lock) {
           isReading = false;

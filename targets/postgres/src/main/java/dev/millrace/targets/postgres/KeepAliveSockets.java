@@ -5,6 +5,10 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketOption;
+import java.sql.Connection;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import javax.net.SocketFactory;
 import jdk.net.ExtendedSocketOptions;
 
@@ -19,9 +23,24 @@ public final class KeepAliveSockets extends SocketFactory {
   private static final int INTERVAL_SECONDS = 10;
   private static final int COUNT = 3;
 
+  /** Inheritable, because the driver connects on a new thread if the URL has a login timeout. */
+  private static final ThreadLocal<Consumer<DrainingSocket>> OBSERVER =
+      new InheritableThreadLocal<>();
+
+  /** Shows the observer each socket that the driver creates, which the driver's API hides. */
+  static Connection observing(Consumer<DrainingSocket> observer, Supplier<Connection> connect) {
+    OBSERVER.set(observer);
+    try {
+      return connect.get();
+    } finally {
+      OBSERVER.remove();
+    }
+  }
+
   @Override
   public Socket createSocket() throws IOException {
-    Socket socket = new DrainingSocket();
+    DrainingSocket socket = new DrainingSocket();
+    Optional.ofNullable(OBSERVER.get()).ifPresent(it -> it.accept(socket));
     socket.setKeepAlive(true);
     set(socket, ExtendedSocketOptions.TCP_KEEPIDLE, IDLE_SECONDS);
     set(socket, ExtendedSocketOptions.TCP_KEEPINTERVAL, INTERVAL_SECONDS);

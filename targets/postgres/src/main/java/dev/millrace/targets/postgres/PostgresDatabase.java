@@ -5,14 +5,13 @@ import dev.millrace.model.MillraceException;
 import dev.millrace.model.RawValue;
 import dev.millrace.sql.Database;
 import dev.millrace.sql.Dialect;
+import dev.millrace.sql.Queries;
 import dev.millrace.table.RowKey;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
-import java.util.Properties;
+import java.time.Duration;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.jdbc.PgConnection;
@@ -24,104 +23,70 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Whoever stalls in the midst of a transaction holds the lock of its pipeline's row, and the
  * server may see its connection alive for ever. So a session of ours that stands in a transaction
- * and says nothing is ended: by the server after {@link #IDLE_LIMIT}, and by whoever waits for its
- * lock after a second.
+ * and says nothing is ended: by the server after ten seconds, and by whoever waits for its lock
+ * after a second.
  */
 final class PostgresDatabase implements Database {
   /** An index entry may have 2,704 bytes, a third of a page. */
   private static final int KEY_BYTES = 2_000;
 
-  /** For each answer during a login. The driver would wait for ever, as on a web server's port. */
-  private static final int LOGIN_SECONDS = 20;
+  private static final Duration SILENCE = Duration.ofSeconds(30);
+  private static final Duration RECENTLY = Duration.ofSeconds(3);
 
   private static final Logger LOG = LoggerFactory.getLogger(PostgresDatabase.class);
 
-  private static final String IDLE_LIMIT = "idle_in_transaction_session_timeout = '10s'";
-  private static final String LOCK_LIMIT = "lock_timeout = '10s'";
-
   private final String name;
   private final PostgresDialect dialect;
-  private final Connection driver;
+  private final PostgresSession session;
+  private final SilenceGuard guard;
   private final PipelinedStatements statements;
   private final Connection connection;
-  private final boolean pooled;
   private final LockBudget locks;
   private volatile boolean closed;
 
-  private PostgresDatabase(String name, PostgresDialect dialect, Connection driver, boolean pooled)
+  private PostgresDatabase(String name, String schema, PostgresSession session)
       throws SQLException {
+    String encoding =
+        session.driver().unwrap(PgConnection.class).getParameterStatus("server_encoding");
     this.name = name;
-    this.dialect = dialect;
-    this.driver = driver;
-    this.statements = new PipelinedStatements(driver);
+    this.dialect = new PostgresDialect(schema, ServerEncoding.of(encoding));
+    this.session = session;
+    this.guard = new SilenceGuard(session, name);
+    this.statements = new PipelinedStatements(session.driver());
     this.connection = statements.connection();
-    this.pooled = pooled;
     this.locks = new LockBudget(name);
   }
 
   /**
-   * Connects.
+   * Connects. A transaction fails if the server falls silent.
    *
-   * @throws MillraceException when that fails
+   * @throws MillraceException when connecting fails
    */
   static PostgresDatabase open(PostgresTarget config, String pipeline) {
+    return open(config, pipeline, SILENCE);
+  }
+
+  static PostgresDatabase open(PostgresTarget config, String pipeline, Duration silence) {
+    PostgresDatabase database = openForSink(config, pipeline);
+    database.guard.start(silence);
+    return database;
+  }
+
+  /** Connects without a limit for silence, because the engine watches a sink. */
+  static PostgresDatabase openForSink(PostgresTarget config, String pipeline) {
     PostgresUrl url = PostgresUrl.of(config, pipeline);
-    Connection connection = connect(url);
+    PostgresSession session = PostgresSession.open(url);
     try {
-      PgConnection server = connection.unwrap(PgConnection.class);
-      boolean pooled = isPooled(connection, server);
-      if (pooled) {
-        LOG.info(
-            "{}: connected through a connection pooler, so Millrace uses no prepared statements",
-            url.shown());
-        server.setPrepareThreshold(0);
-      } else {
-        execute(connection, "SET " + IDLE_LIMIT);
-        execute(connection, "SET " + LOCK_LIMIT);
-      }
-      connection.setAutoCommit(false);
-      PostgresDialect dialect =
-          new PostgresDialect(
-              config.schema(), ServerEncoding.of(server.getParameterStatus("server_encoding")));
-      return new PostgresDatabase(url.shown(), dialect, connection, pooled);
+      return new PostgresDatabase(url.shown(), config.schema(), session);
     } catch (SQLException e) {
-      abort(connection, url.shown());
-      throw failed(e, url);
+      session.abort();
+      throw ConnectionFailures.of(e, url);
     }
   }
 
-  /**
-   * Whether a pooler such as PgBouncer is between. It may give each transaction another session of
-   * the server, where settings and prepared statements of the last one are missing. A pooler
-   * answers the start of a connection itself, with an invented process id.
-   */
-  private static boolean isPooled(Connection connection, PgConnection server) throws SQLException {
-    try (Statement statement = connection.createStatement();
-        ResultSet row = statement.executeQuery("SELECT pg_backend_pid()")) {
-      row.next();
-      return row.getInt(1) != server.getBackendPID();
-    }
-  }
-
-  /** As {@link #open} does, without settings of ours. */
-  static Connection connect(PostgresUrl url) {
-    try {
-      if (url.sets("socketTimeout")) {
-        return DriverManager.getConnection(url.jdbc(), url.properties());
-      }
-      Properties limited = new Properties();
-      limited.putAll(url.properties());
-      limited.setProperty("socketTimeout", Integer.toString(LOGIN_SECONDS));
-      Connection connection = DriverManager.getConnection(url.jdbc(), limited);
-      connection.setNetworkTimeout(Runnable::run, 0);
-      return connection;
-    } catch (SQLException e) {
-      throw failed(e, url);
-    }
-  }
-
-  private static MillraceException failed(SQLException e, PostgresUrl url) {
-    return ConnectionFailures.of(e, url);
+  @Override
+  public boolean isMakingProgress() {
+    return session.isMakingProgress(RECENTLY);
   }
 
   @Override
@@ -176,6 +141,10 @@ final class PostgresDatabase implements Database {
 
   @Override
   public <T> T write(String doing, Work<T> work) {
+    return guard.during(() -> committed(doing, work));
+  }
+
+  private <T> T committed(String doing, Work<T> work) {
     try {
       try {
         limit();
@@ -198,6 +167,10 @@ final class PostgresDatabase implements Database {
 
   @Override
   public <T> T read(String doing, Work<T> work) {
+    return guard.during(() -> rolledBack(doing, work));
+  }
+
+  private <T> T rolledBack(String doing, Work<T> work) {
     try {
       try {
         execute("SET TRANSACTION ISOLATION LEVEL REPEATABLE READ READ ONLY");
@@ -211,30 +184,9 @@ final class PostgresDatabase implements Database {
     }
   }
 
-  /**
-   * Those of the same user, which is all that an ordinary user may end. A session whose client
-   * stopped in the middle of {@code COPY} or of a batch counts as active, and no timeout ends it.
-   */
   private void endStalledSessions() {
-    try (Statement statement = connection.createStatement();
-        ResultSet ended =
-            statement.executeQuery(
-                """
-                SELECT pid, pg_terminate_backend(pid) FROM pg_stat_activity
-                WHERE application_name LIKE 'millrace %' AND usename = current_user
-                  AND pid <> pg_backend_pid() AND (state = 'idle in transaction'
-                    OR state = 'active' AND wait_event = 'ClientRead' AND xact_start IS NOT NULL
-                      -- PgBouncer can add the address of the client.
-                      AND split_part(application_name, ' - ', 1)
-                        = split_part(current_setting('application_name'), ' - ', 1))
-                  AND state_change < clock_timestamp() - interval '1 second'
-                """)) {
-      while (ended.next()) {
-        LOG.warn(
-            "{}: terminated session {}: another session of Millrace that was idle in a transaction and may hold a lock",
-            name,
-            ended.getInt(1));
-      }
+    try {
+      StalledSessions.end(connection, dialect, name);
     } catch (SQLException e) {
       LOG.debug("looking for stalled sessions", e);
     } finally {
@@ -244,28 +196,22 @@ final class PostgresDatabase implements Database {
 
   /** The session's limits, where the transaction may have any session of a pooler. */
   private void limit() throws SQLException {
-    if (pooled) {
-      statements.prepend("SET LOCAL " + IDLE_LIMIT);
-      statements.prepend("SET LOCAL " + LOCK_LIMIT);
+    for (String limit : session.limitsOfTransaction()) {
+      statements.prepend("SET LOCAL " + limit);
     }
   }
 
   private void execute(String sql) throws SQLException {
-    execute(connection, sql);
-  }
-
-  private static void execute(Connection connection, String sql) throws SQLException {
-    try (Statement statement = connection.createStatement()) {
-      statement.execute(sql);
-    }
+    Queries.execute(connection, sql);
   }
 
   private void rollback() {
     try {
       connection.rollback();
     } catch (SQLException e) {
-      // The connection is gone, and with it the transaction; what matters is the error before.
+      // The next transaction must not continue this one. The caller reports the earlier error.
       LOG.trace("rolling back", e);
+      session.abort();
     }
   }
 
@@ -283,6 +229,13 @@ final class PostgresDatabase implements Database {
 
   @Override
   public MillraceException failure(SQLException e, String doing) {
+    if (guard.hasAborted()) {
+      return Failure.transientFailure(
+          "MR-POSTGRES-AWAY",
+          "%s %s failed: PostgreSQL has stopped answering. Check the server and the network"
+              .formatted(doing, name),
+          e);
+    }
     return closed
         ? Failure.transientFailure(
             "MR-POSTGRES-CLOSED", "the connection was closed while %s %s".formatted(doing, name), e)
@@ -293,15 +246,8 @@ final class PostgresDatabase implements Database {
   @Override
   public void close() {
     closed = true;
-    abort(driver, name);
-  }
-
-  private static void abort(Connection connection, String name) {
-    try {
-      connection.abort(Runnable::run);
-    } catch (SQLException e) {
-      LOG.debug("closing {}", name, e);
-    }
+    guard.close();
+    session.abort();
   }
 
   /** Maps an {@code _id} to its primary key, which is a hash if the server cannot store it. */

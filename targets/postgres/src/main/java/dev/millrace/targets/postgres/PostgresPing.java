@@ -20,7 +20,8 @@ final class PostgresPing implements Probe {
     this.timeoutSeconds = timeoutSeconds;
     // A pooler may send each question to another session, without the statement prepared before.
     url.properties().setProperty("prepareThreshold", "0");
-    for (String limit : new String[] {"loginTimeout", "connectTimeout", "socketTimeout"}) {
+    // These limits are for each host, so that a frozen one leaves time for the next.
+    for (String limit : new String[] {"connectTimeout", "socketTimeout"}) {
       url.properties().setProperty(limit, Integer.toString(timeoutSeconds));
     }
   }

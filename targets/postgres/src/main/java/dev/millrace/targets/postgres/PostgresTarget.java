@@ -44,7 +44,7 @@ public record PostgresTarget(
 
   @Override
   public Sink open(String pipeline) {
-    PostgresDatabase database = PostgresDatabase.open(this, pipeline);
+    PostgresDatabase database = PostgresDatabase.openForSink(this, pipeline);
     return new SqlSink(database, tables, database.rowKey(), pipeline);
   }
 

@@ -2,11 +2,14 @@ package dev.millrace.targets.postgres;
 
 import static dev.millrace.testing.Authority.write;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import dev.millrace.lab.TcpProxy;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.settings.Secret;
+import dev.millrace.sql.Queries;
 import dev.millrace.table.TableOptions;
 import dev.millrace.testing.Authority;
 import dev.millrace.testing.Authority.Issued;
@@ -17,6 +20,7 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -49,6 +53,25 @@ class PostgresTlsTest {
   void writeFiles() {
     authorities = write(folder.resolve("ca.pem"), AUTHORITY.certificate());
     use(AUTHORITY.issue("CN=millrace"));
+  }
+
+  @Test
+  void abortsAConnectionWhoseWriteIsBlocked() {
+    try (TcpProxy link = TcpProxy.to("127.0.0.1", postgres.server().port())) {
+      Secret url =
+          new Secret("postgresql://postgres@%s/postgres?sslmode=require".formatted(link.address()));
+      PostgresTarget target =
+          new PostgresTarget(url, Optional.empty(), "public", TableOptions.USUAL);
+      try (PostgresDatabase database =
+          PostgresDatabase.open(target, "tls", Duration.ofMillis(200))) {
+        link.stall();
+
+        assertThatThrownBy(() ->
+                database.write(
+                    "writing to", it -> Queries.any(it, "SELECT ?", "x".repeat(16 << 20))))
+            .hasMessageContaining("has stopped answering");
+      }
+    }
   }
 
   @Test
@@ -124,7 +147,7 @@ class PostgresTlsTest {
             .formatted(postgres.url(), authorities, certificate, key, options);
     PostgresTarget target =
         new PostgresTarget(new Secret(url), Optional.empty(), "public", TableOptions.USUAL);
-    try (Connection connection = PostgresDatabase.connect(PostgresUrl.of(target, "tls"));
+    try (Connection connection = PostgresSession.connect(PostgresUrl.of(target, "tls"));
         Statement statement = connection.createStatement();
         ResultSet row =
             statement.executeQuery(

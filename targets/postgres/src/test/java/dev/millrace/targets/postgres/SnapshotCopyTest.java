@@ -191,7 +191,7 @@ class SnapshotCopyTest {
   @Test
   void nextLeaderEndsASessionThatStoppedInTheMiddle() throws SQLException {
     PostgresUrl url = PostgresUrl.of(schema.config(TableOptions.USUAL), schema.name());
-    try (Connection stopped = PostgresDatabase.connect(url);
+    try (Connection stopped = PostgresSession.connect(url);
         Sink next = open()) {
       stopped.setAutoCommit(false);
       Queries.execute(stopped, "UPDATE %s.millrace_state SET term = term".formatted(schema.name()));

@@ -18,6 +18,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.sqlite.ProgressHandler;
 import org.sqlite.SQLiteConfig;
 
 /**
@@ -45,6 +46,9 @@ final class SqliteFile implements Database {
 
   /** A checkpoint of the log syncs the file: every 32 MiB is rare enough, and the log is small. */
   private static final int CHECKPOINT_PAGES = (32 << 20) / PAGE_BYTES;
+
+  /** Instructions of SQLite's virtual machine: a few milliseconds. */
+  private static final int STEPS_BETWEEN_CHECKS = 100_000;
 
   static {
     SqliteLibrary.useCached();
@@ -84,6 +88,7 @@ final class SqliteFile implements Database {
       Connection connection = config().createConnection("jdbc:sqlite:" + file.toAbsolutePath());
       SqliteFile opened = new SqliteFile(file, wrapper.apply(connection));
       try {
+        ProgressHandler.setHandler(connection, STEPS_BETWEEN_CHECKS, opened.new EndWhenClosed());
         opened.takeOverTransactions();
       } catch (SQLException e) {
         opened.close();
@@ -317,7 +322,7 @@ final class SqliteFile implements Database {
         : SqliteFailures.of(e, doing, file);
   }
 
-  /** Waits for the statement that is running, not for its transaction, which is rolled back. */
+  /** Ends the statement that is running, and rolls its transaction back. */
   @Override
   public void close() {
     if (isLost()) {
@@ -337,6 +342,14 @@ final class SqliteFile implements Database {
       execute("PRAGMA wal_checkpoint(TRUNCATE)");
     } catch (SQLException e) {
       LOG.debug("emptying the write-ahead log of {}", file, e);
+    }
+  }
+
+  /** The driver closes a connection only between statements. */
+  private final class EndWhenClosed extends ProgressHandler {
+    @Override
+    protected int progress() {
+      return closed ? 1 : 0;
     }
   }
 

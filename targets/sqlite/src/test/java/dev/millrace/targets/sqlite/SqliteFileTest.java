@@ -126,6 +126,30 @@ class SqliteFileTest {
   }
 
   @Test
+  void closingEndsAnEndlessStatement() {
+    org.sqlite.Function closeSoon =
+        new org.sqlite.Function() {
+          @Override
+          protected void xFunc() {
+            Thread.ofPlatform().daemon().start(file::close);
+          }
+        };
+    file.read(
+        "testing",
+        connection -> {
+          org.sqlite.Function.create(connection, "close_soon", closeSoon);
+          return true;
+        });
+
+    assertFails(
+        Failure.Transient.class,
+        "MR-SQLITE-CLOSED",
+        () ->
+            number(
+                "WITH RECURSIVE n(i) AS (SELECT close_soon() UNION ALL SELECT i FROM n) SELECT count(*) FROM n"));
+  }
+
+  @Test
   void failsOnceClosed() {
     file.close();
     assertFails(
