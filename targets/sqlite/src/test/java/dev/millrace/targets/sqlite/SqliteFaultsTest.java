@@ -1,0 +1,107 @@
+package dev.millrace.targets.sqlite;
+
+import dev.millrace.checkpoint.CheckpointStore;
+import dev.millrace.deadletters.DeadLetterStore;
+import dev.millrace.json.CanonicalKey;
+import dev.millrace.model.MillraceException;
+import dev.millrace.model.Namespace;
+import dev.millrace.sink.Sink;
+import dev.millrace.sql.ColumnSetup;
+import dev.millrace.sql.Database;
+import dev.millrace.sql.Dialect;
+import dev.millrace.sql.Reading;
+import dev.millrace.sql.SqlCheckpointStore;
+import dev.millrace.sql.SqlSink;
+import dev.millrace.targets.DeadLetterTarget;
+import dev.millrace.targets.Target;
+import dev.millrace.targets.TransactionalTarget;
+import dev.millrace.testing.faults.Fault;
+import dev.millrace.testing.faults.FaultContractTest;
+import dev.millrace.testing.faults.FaultTrigger;
+import dev.millrace.testing.faults.FaultyTarget;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import org.bson.BsonDocument;
+import org.junit.jupiter.api.io.TempDir;
+
+class SqliteFaultsTest extends FaultContractTest {
+  @TempDir Path folder;
+
+  @Override
+  protected List<String> passingErrors() {
+    return List.of(
+        "BUSY", "LOCKED", "NOMEM", "INTERRUPT", "IOERR", "FULL", "PROTOCOL", "SCHEMA", "ERROR");
+  }
+
+  /** A file has no connection to lose, and no program can end the wait for a disk. */
+  @Override
+  protected List<Fault> otherFaults() {
+    return List.of(new Fault.AnswerReplaced("IOERR_FSYNC"));
+  }
+
+  @Override
+  protected FaultyTarget newTarget(String name, FaultTrigger trigger) throws IOException {
+    SqliteFolder place = new SqliteFolder(Files.createDirectory(folder.resolve(name)));
+    return new FaultyTarget() {
+      @Override
+      public Target target() {
+        return new FaultyFile(place, new JdbcFaults(trigger));
+      }
+
+      @Override
+      public Collection<BsonDocument> documents(Namespace collection) {
+        return new Reading(place).documents(collection).values();
+      }
+
+      @Override
+      public void close() {}
+    };
+  }
+
+  private record FaultyFile(SqliteFolder place, JdbcFaults faults)
+      implements TransactionalTarget, DeadLetterTarget, SqlCheckpointStore.Place {
+    @Override
+    public String type() {
+      return SqliteType.NAME;
+    }
+
+    @Override
+    public Database open() {
+      return SqliteFile.open(place.file(), faults::around);
+    }
+
+    @Override
+    public Sink open(String pipeline) {
+      return new SqlSink(open(), ColumnSetup.settings("{}"), CanonicalKey::of, pipeline);
+    }
+
+    @Override
+    public CheckpointStore positions(String pipeline) {
+      return new SqlCheckpointStore(this, pipeline);
+    }
+
+    @Override
+    public Optional<DeadLetterStore> deadLetters(String pipeline) {
+      return Optional.of(place.letters(pipeline));
+    }
+
+    @Override
+    public Dialect dialect() {
+      return place.dialect();
+    }
+
+    @Override
+    public boolean isThere() {
+      return place.isThere();
+    }
+
+    @Override
+    public MillraceException closed() {
+      return SqliteFile.closed(place.file(), null);
+    }
+  }
+}
