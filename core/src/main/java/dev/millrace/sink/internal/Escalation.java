@@ -87,6 +87,12 @@ public final class Escalation {
       };
     }
 
+    /** Whether {@link #after} will pause and repeat, so that a target can free its locks first. */
+    public boolean willRepeat(Diagnosis diagnosis) {
+      return repeats < PAUSES.size()
+          && (diagnosis instanceof Diagnosis.Passing || diagnosis instanceof Diagnosis.Unexplained);
+    }
+
     private boolean mayRepeat() {
       if (repeats == PAUSES.size()) {
         return false;

@@ -2,6 +2,7 @@ package dev.millrace.sql;
 
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
+import dev.millrace.sink.internal.Diagnosis;
 import dev.millrace.sink.internal.Escalation;
 import dev.millrace.sink.internal.Escalation.Cure;
 import java.sql.SQLException;
@@ -21,7 +22,7 @@ final class Recovery {
   private @Nullable Unblamed unblamed;
 
   /** The first error of the open transaction for which nothing may be blamed yet. */
-  private record Unblamed(SQLException error, Cure cure) {}
+  private record Unblamed(SQLException error, Diagnosis diagnosis) {}
 
   Recovery(Dialect dialect) {
     this.dialect = dialect;
@@ -48,7 +49,7 @@ final class Recovery {
 
   private Cure cure(MillraceException failure) {
     if (unblamed != null) {
-      return unblamed.cure();
+      return attempts.after(unblamed.diagnosis());
     }
     TableError error =
         failure.getCause() instanceof SQLException e ? dialect.trouble(e) : TableError.DATABASE;
@@ -62,19 +63,19 @@ final class Recovery {
    * @throws SQLException if the transaction is to be repeated at once
    */
   boolean blames(Namespace collection, SQLException error) throws SQLException {
-    throwIfRepeating();
-    Cure cure = attempts.after(dialect.trouble(error).diagnosis(collection));
-    if (cure != Cure.BLAME && unblamed == null) {
-      unblamed = new Unblamed(error, cure);
+    Diagnosis diagnosis = dialect.trouble(error).diagnosis(collection);
+    // The pause before a repeat follows the rollback, which frees the locks.
+    boolean repeats = attempts.willRepeat(diagnosis);
+    if (!repeats && attempts.after(diagnosis) == Cure.BLAME) {
+      return true;
     }
-    throwIfRepeating();
-    return cure == Cure.BLAME;
-  }
-
-  private void throwIfRepeating() throws SQLException {
-    if (unblamed != null && unblamed.cure() == Cure.REPEAT) {
-      throw unblamed.error();
+    if (unblamed == null) {
+      unblamed = new Unblamed(error, diagnosis);
     }
+    if (repeats) {
+      throw error;
+    }
+    return false;
   }
 
   /** Call it before the commit, and before acting on a later error, which may be a consequence. */

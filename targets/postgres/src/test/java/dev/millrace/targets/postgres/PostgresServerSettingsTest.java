@@ -7,12 +7,14 @@ import dev.millrace.model.Namespace;
 import dev.millrace.sink.Parcel;
 import dev.millrace.sql.ColumnFixture;
 import dev.millrace.sql.FreshDatabase;
+import dev.millrace.sql.Queries;
+import dev.millrace.table.TableOptions;
 import dev.millrace.testing.NeedsServers;
 import java.sql.Connection;
 import java.sql.SQLException;
 import org.junit.jupiter.api.Test;
 
-/** Publications, and the size of the lock table. */
+/** Publications, locks, and the size of the lock table. */
 @NeedsServers
 class PostgresServerSettingsTest extends ColumnFixture {
   private final PostgresSchema schema = new PostgresSchema();
@@ -49,6 +51,22 @@ class PostgresServerSettingsTest extends ColumnFixture {
     } finally {
       execute("DROP PUBLICATION " + schema.name());
     }
+  }
+
+  /** A lasting lock leads to a new connection, and only then to a suspension. */
+  @Test
+  void startsWhileTheTablesOfACollectionAreLocked() throws SQLException {
+    TableOptions related = settings("{history: true, child_tables: ['items']}");
+    open(related);
+    deliver(order("{_id: 1, items: [{n: 1}]}"));
+    try (Connection other = schema.connect()) {
+      other.setAutoCommit(false);
+      Queries.execute(other, "LOCK TABLE orders, orders_history, orders__items");
+
+      restart(related);
+    }
+
+    assertThat(sink.suspended()).isEmpty();
   }
 
   @Test
