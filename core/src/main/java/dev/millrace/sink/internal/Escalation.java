@@ -70,6 +70,13 @@ public final class Escalation {
     return new Attempts();
   }
 
+  /** The cure for an error that the target's client has repeated already. Never a repeat. */
+  public Cure afterRepeats(Diagnosis diagnosis) {
+    Attempts exhausted = new Attempts();
+    exhausted.repeats = PAUSES.size();
+    return exhausted.after(diagnosis);
+  }
+
   /** The failures of one request. For one thread. */
   public final class Attempts {
     private int repeats;
