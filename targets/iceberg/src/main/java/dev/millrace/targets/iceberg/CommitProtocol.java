@@ -24,6 +24,8 @@ final class CommitProtocol {
   /** The dead letters as of the last commit, to recognize those that a user has discarded since. */
   private List<Contents.Rejected> knownLetters = List.of();
 
+  private List<PendingCommit.Rename> lastRenames = List.of();
+
   CommitProtocol(Lake lake, TableCommitter committer) {
     this.lake = lake;
     this.state = LakeState.in(lake);
@@ -70,6 +72,7 @@ final class CommitProtocol {
     LakeState result = decided;
     PendingCommit pending = decided.pending();
     if (pending != null) {
+      lastRenames = pending.renames();
       Checkpoint checkpoint = Checkpoint.ofJson(pending.checkpoint());
       Contents applied =
           new CommitSteps(lake, committer, pending, forSuspensions.apply(checkpoint), this::read)
@@ -97,6 +100,11 @@ final class CommitProtocol {
     Set<Contents.Rejected> discarded = new HashSet<>(known);
     stored.deadLetters().forEach(discarded::remove);
     return discarded;
+  }
+
+  /** Whether the last commit has tried to rename the table of this name. */
+  boolean hasTriedToRename(String table) {
+    return lastRenames.stream().anyMatch(it -> it.from().equals(table));
   }
 
   /** Reads the state, and fails if another writer has taken over. */

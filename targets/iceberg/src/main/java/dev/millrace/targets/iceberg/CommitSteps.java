@@ -43,7 +43,7 @@ final class CommitSteps {
   }
 
   Contents apply() {
-    commit.drops().forEach(this::drop);
+    TableErrors.forEach(commit.drops(), this::drop);
     // Tables can swap names, so those in the way take a temporary one first.
     Set<String> needed =
         commit.renames().stream().map(PendingCommit.Rename::to).collect(Collectors.toSet());
@@ -58,9 +58,9 @@ final class CommitSteps {
           needed.contains(it.from()) ? IcebergNames.temporary(it.tableId()) : it.from(),
           it.to());
     }
-    commit.changes().stream()
-        .filter(it -> !failedTables.contains(it.table().id()))
-        .forEach(this::change);
+    TableErrors.forEach(
+        commit.changes().stream().filter(it -> !failedTables.contains(it.table().id())).toList(),
+        this::change);
     return result;
   }
 
@@ -111,7 +111,7 @@ final class CommitSteps {
   }
 
   private void suspend(Namespace collection, String table, RuntimeException e) {
-    String reason = lake.failures().suspension(e, table, checkpoint.copy().active());
+    String reason = TableErrors.blame(lake, e, collection, table, checkpoint.copy().active());
     if (!checkpoint.copy().active()) {
       throw IcebergFailures.withoutSnapshots(reason);
     }

@@ -54,7 +54,7 @@ final class Compaction {
     } while (groups.hasNext() && hasTime.getAsBoolean());
     try {
       rewrite.commit();
-    } catch (ValidationException e) {
+    } catch (ValidationException | CheckedOperations.UnconfirmedCommitException e) {
       // If another program has compacted the table meanwhile, the work is done.
       if (!Snapshots.hasMovedFrom(table, base)) {
         throw e;

@@ -5,8 +5,10 @@ import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.bson.BsonTimestamp;
 import org.jspecify.annotations.Nullable;
@@ -16,10 +18,12 @@ import org.slf4j.LoggerFactory;
 /** The term and the checkpoint in the state table, which the pipeline's sink writes too. */
 final class IcebergCheckpointStore implements CheckpointStore, AuditStore {
   private static final Logger LOG = LoggerFactory.getLogger(IcebergCheckpointStore.class);
+  private static final Duration FLUSH_WITHIN = Duration.ofSeconds(5);
 
   private final Lake lake;
   private final ValueTable<LakeState> state;
   private final AuditTable audit;
+  private final BackgroundCalls calls = new BackgroundCalls();
 
   IcebergCheckpointStore(Lake lake) {
     this.lake = lake;
@@ -27,8 +31,12 @@ final class IcebergCheckpointStore implements CheckpointStore, AuditStore {
     this.audit = new AuditTable(lake);
   }
 
+  private <T> T call(Supplier<T> work) {
+    return calls.call(() -> lake.call(work));
+  }
+
   private LakeState update(UnaryOperator<LakeState> change) {
-    return lake.call(() -> state.update(change));
+    return call(() -> state.update(change));
   }
 
   @Override
@@ -39,7 +47,7 @@ final class IcebergCheckpointStore implements CheckpointStore, AuditStore {
 
   @Override
   public Begun resume(Term term) {
-    return new Begun(term, lake.call(state::read).requireTerm(term).parsedCheckpoint());
+    return new Begun(term, call(state::read).requireTerm(term).parsedCheckpoint());
   }
 
   @Override
@@ -50,7 +58,7 @@ final class IcebergCheckpointStore implements CheckpointStore, AuditStore {
 
   @Override
   public Optional<Stored> read() {
-    return Optional.of(lake.call(state::read))
+    return Optional.of(call(state::read))
         .filter(it -> it.term() > 0)
         .map(it ->
             new Stored(
@@ -64,12 +72,12 @@ final class IcebergCheckpointStore implements CheckpointStore, AuditStore {
 
   @Override
   public Map<Namespace, String> readAudit() {
-    return lake.call(audit::read);
+    return call(audit::read);
   }
 
   @Override
   public void saveAudit(Term term, Namespace collection, @Nullable String text) {
-    lake.call(() -> {
+    call(() -> {
       state.read().requireTerm(term);
       audit.put(collection, text);
       return true;
@@ -78,7 +86,13 @@ final class IcebergCheckpointStore implements CheckpointStore, AuditStore {
 
   @Override
   public void close() {
-    try (lake) {
+    calls.close();
+    BackgroundCalls.awaitAtMost(FLUSH_WITHIN, this::flushAudit);
+    lake.close();
+  }
+
+  private void flushAudit() {
+    try {
       audit.flush();
     } catch (RuntimeException e) {
       LOG.debug("the audit will repeat its last ranges: {}", lake.failures().reason(e));

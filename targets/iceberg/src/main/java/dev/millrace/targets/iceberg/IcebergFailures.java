@@ -2,30 +2,36 @@ package dev.millrace.targets.iceberg;
 
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
+import dev.millrace.model.Namespace;
+import dev.millrace.sink.internal.Diagnosis;
 import java.io.IOException;
+import java.net.SocketTimeoutException;
 import java.nio.file.AccessDeniedException;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.StringJoiner;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.avro.InvalidAvroMagicException;
-import org.apache.iceberg.exceptions.AlreadyExistsException;
-import org.apache.iceberg.exceptions.BadRequestException;
+import org.apache.iceberg.exceptions.CommitFailedException;
 import org.apache.iceberg.exceptions.ForbiddenException;
-import org.apache.iceberg.exceptions.NoSuchTableException;
 import org.apache.iceberg.exceptions.NotAuthorizedException;
-import org.apache.iceberg.exceptions.NotFoundException;
-import org.apache.iceberg.exceptions.ValidationException;
+import org.apache.iceberg.rest.responses.ErrorResponse;
 import org.apache.parquet.io.ParquetDecodingException;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
+import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.services.s3.model.NoSuchBucketException;
 
 /** Translates the exceptions of Iceberg, JDBC and S3. An unknown one is retried. */
 final class IcebergFailures {
   private static final int LONGEST_REASON = 600;
   private static final int MOST_CAUSES = 10;
+
+  /** AWS Glue throttles with status 400, so only the words show it. */
+  private static final Pattern THROTTLING =
+      Pattern.compile("(?i)ThrottlingException|rate exceeded|rate limit|too many requests");
 
   private final CatalogSettings settings;
 
@@ -35,6 +41,10 @@ final class IcebergFailures {
 
   static MillraceException retry(String message) {
     return Failure.transientFailure("MR-ICEBERG-UNAVAILABLE", message, null);
+  }
+
+  static MillraceException closed() {
+    return retry("the connection to Iceberg was closed");
   }
 
   /** The error for a table's problem in a pipeline that cannot repair a suspension. */
@@ -63,37 +73,76 @@ final class IcebergFailures {
   }
 
   /**
-   * Returns the reason for suspending a collection, after work on its table has failed.
-   *
-   * @throws RuntimeException if a retry can help or the other tables will fail too
+   * What an error shows that has ended the work on a collection's table. Only what Millrace has
+   * read counts against the table: even a 403 can come from a login that has expired.
    */
-  String suspension(RuntimeException e, String table, boolean takesSnapshots) {
-    if (e instanceof TableException) {
-      return reason(e);
+  static Diagnosis diagnose(RuntimeException e, Namespace collection) {
+    if (causes(e).anyMatch(IcebergFailures::isOverload) || isConflict(e)) {
+      return Diagnosis.PASSING;
     }
-    if (e instanceof NoSuchTableException) {
-      return reason(TableException.missing(table));
+    if (causes(e).anyMatch(IcebergFailures::isDisconnection)) {
+      return Diagnosis.DISCONNECTED;
     }
-    // Without snapshots a suspension is final, so the pipeline waits for the permission instead.
-    boolean isOfTable =
-        isDamagedFile(e)
-            || (isRejection(e) && (!(e instanceof ForbiddenException) || takesSnapshots));
-    if (!isOfTable) {
-      throw e instanceof MillraceException ? e : new IllegalStateException("table " + table, e);
-    }
-    return "table %s cannot be written: %s. Fix that, or drop the table to have it created again"
-        .formatted(table, reason(e));
+    return e instanceof TableException || isDamagedFile(e) || isNotOffered(e)
+        ? Diagnosis.REJECTED
+        : new Diagnosis.Unexplained(collection);
   }
 
-  /** Whether the catalog works, but the same request would fail again. */
-  private static boolean isRejection(RuntimeException e) {
-    return e instanceof ForbiddenException
-        || e instanceof BadRequestException
-        || e instanceof ValidationException
-        || e instanceof AlreadyExistsException
-        || e instanceof NotFoundException
-        || e instanceof IllegalArgumentException
-        || e instanceof UnsupportedOperationException;
+  /**
+   * Whether an answer to a REST request is about no table.
+   *
+   * @param hasBody whether the catalog would name the type of the error, unlike a gateway
+   */
+  static boolean passes(ErrorResponse answer, boolean hasBody) {
+    return switch (answer.code()) {
+      case 408, 419, 429, 502, 503, 504 -> true;
+      case 404 -> hasBody && answer.type() == null;
+      case 409 -> false;
+      default -> THROTTLING.matcher(answer.type() + " " + answer.message()).find();
+    };
+  }
+
+  /** Whether another commit was faster. */
+  static boolean isConflict(RuntimeException e) {
+    return causes(e).anyMatch(CommitFailedException.class::isInstance);
+  }
+
+  static boolean isTimeout(RuntimeException e) {
+    return causes(e).anyMatch(SocketTimeoutException.class::isInstance);
+  }
+
+  /** The library has not sent the request, because the catalog's list of endpoints lacks it. */
+  private static boolean isNotOffered(RuntimeException e) {
+    return e instanceof UnsupportedOperationException
+        && String.valueOf(e.getMessage()).contains("does not support endpoint");
+  }
+
+  private static boolean isOverload(Throwable e) {
+    return e instanceof CatalogClient.UnavailableException
+        || (e instanceof AwsServiceException aws
+            && (aws.isThrottlingException() || aws.statusCode() >= 500));
+  }
+
+  /** A JDBC catalog has all tables in one of its own, so its errors concern them all. */
+  private static boolean isDisconnection(Throwable e) {
+    boolean isOfOneFile =
+        e instanceof AccessDeniedException
+            || e instanceof InvalidAvroMagicException
+            || e instanceof CheckedFileIO.ShortFileException;
+    return e instanceof MillraceException
+        || e instanceof NotAuthorizedException
+        || e instanceof InterruptedException
+        || e instanceof SQLException
+        || e instanceof SdkClientException
+        || (e instanceof IOException && !isOfOneFile);
+  }
+
+  /** The reason for suspending a collection whose table has this error. */
+  String suspension(RuntimeException e, String table) {
+    return e instanceof TableException
+        ? reason(e)
+        : "table %s cannot be written: %s. Fix that, or drop the table to have it created again"
+            .formatted(table, reason(e));
   }
 
   /** Parquet has no exception of its own for a missing footer. An I/O error below can pass. */
@@ -101,7 +150,8 @@ final class IcebergFailures {
     return String.valueOf(e.getMessage()).contains("is not a Parquet file")
         || causes(e).anyMatch(InvalidAvroMagicException.class::isInstance)
         || (e instanceof ParquetDecodingException
-            && causes(e).noneMatch(IOException.class::isInstance));
+            && causes(e)
+                .noneMatch(it -> it instanceof IOException || it instanceof AwsServiceException));
   }
 
   private static boolean isRefusal(Throwable e) {

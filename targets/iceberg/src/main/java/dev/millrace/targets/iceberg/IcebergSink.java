@@ -11,6 +11,8 @@ import dev.millrace.sink.Parcel;
 import dev.millrace.sink.SuspendingSink;
 import dev.millrace.sink.TableSink;
 import dev.millrace.sink.WrittenBeside;
+import dev.millrace.sink.internal.Escalation;
+import dev.millrace.sink.internal.RecoveringSink;
 import dev.millrace.table.TableParcel;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -31,9 +33,11 @@ import org.jspecify.annotations.Nullable;
  * Runs a {@link LakeWriter} on a thread of its own: batches, commits and maintenance take turns. It
  * asks for no retries of dead letters, because invalid BSON stays invalid until it changes.
  */
-final class IcebergSink implements BufferingSink, TableSink, SuspendingSink {
+final class IcebergSink implements BufferingSink, TableSink, SuspendingSink, RecoveringSink {
   /** Usually enough to unlock the index, which spares the next start from building another one. */
   private static final Duration CLOSE_WITHIN = Duration.ofSeconds(2);
+
+  private static final Duration STALLED_AFTER = Duration.ofSeconds(10);
 
   private final IcebergTarget target;
   private final Lake lake;
@@ -104,8 +108,7 @@ final class IcebergSink implements BufferingSink, TableSink, SuspendingSink {
   }
 
   private static <T> T resultOf(Future<T> result) {
-    return WrittenBeside.await(
-        result, "Iceberg", e -> IcebergFailures.retry("the connection to Iceberg was closed"));
+    return WrittenBeside.await(result, "Iceberg", e -> IcebergFailures.closed());
   }
 
   /** Queues a turn of maintenance. The next batch reports its error. */
@@ -114,6 +117,18 @@ final class IcebergSink implements BufferingSink, TableSink, SuspendingSink {
       writer.maintain();
       return true;
     });
+  }
+
+  @Override
+  public void escalateWith(Escalation escalation) {
+    lake.escalateWith(escalation);
+  }
+
+  /** Building an index, compacting, and a commit to many tables can each take minutes. */
+  @Override
+  public boolean isMakingProgress() {
+    return unfinished.stream().anyMatch(it -> !it.isDone())
+        && lake.sinceProgress().compareTo(STALLED_AFTER) < 0;
   }
 
   @Override
@@ -200,6 +215,7 @@ final class IcebergSink implements BufferingSink, TableSink, SuspendingSink {
   public void close() {
     cancelAll();
     thread.interrupt();
+    lake.close();
     target.tables().columns().declared().close();
     try {
       thread.join(CLOSE_WITHIN);

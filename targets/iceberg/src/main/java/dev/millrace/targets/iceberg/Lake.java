@@ -1,9 +1,12 @@
 package dev.millrace.targets.iceberg;
 
+import dev.millrace.sink.internal.Escalation;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,11 +38,17 @@ final class Lake implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Lake.class);
   private static final String CHECKSUMS = "aws.requestChecksumCalculation";
 
+  /** A JDBC catalog closes only when its requests have ended. */
+  private static final Duration CLOSE_WITHIN = Duration.ofMillis(500);
+
   private final CatalogSettings settings;
   private final String pipeline;
   private final org.apache.iceberg.catalog.Namespace namespace;
   private final IcebergFailures failures;
+  private final AnswerLimit limit;
   private volatile @Nullable Catalog catalog;
+  private volatile Escalation escalation = new Escalation();
+  private volatile long progressAtNanos = System.nanoTime();
   private volatile boolean closed;
 
   Lake(CatalogSettings settings, String pipeline) {
@@ -47,6 +56,7 @@ final class Lake implements AutoCloseable {
     this.pipeline = pipeline;
     this.namespace = org.apache.iceberg.catalog.Namespace.of(settings.namespace().split("\\."));
     this.failures = new IcebergFailures(settings);
+    this.limit = AnswerLimit.of(settings.describe(), Instant.now());
   }
 
   String pipeline() {
@@ -57,6 +67,25 @@ final class Lake implements AutoCloseable {
     return failures;
   }
 
+  Escalation escalation() {
+    return escalation;
+  }
+
+  void escalateWith(Escalation next) {
+    escalation = next;
+  }
+
+  /** The time since the last answer of the catalog, or the last transfer of a file. */
+  Duration sinceProgress() {
+    return Duration.ofNanos(System.nanoTime() - progressAtNanos);
+  }
+
+  /** Also ends the work of a thread that has outlived its connection. */
+  private void progressed() {
+    requireOpen();
+    progressAtNanos = System.nanoTime();
+  }
+
   /** Runs work, and reports its error as a {@link dev.millrace.model.MillraceException}. */
   <T> T call(Supplier<T> work) {
     requireOpen();
@@ -64,32 +93,42 @@ final class Lake implements AutoCloseable {
       return work.get();
     } catch (RuntimeException e) {
       requireOpen();
-      throw failures.of(e);
+      throw failed(e);
     }
+  }
+
+  private RuntimeException failed(RuntimeException e) {
+    if (IcebergFailures.isTimeout(e)) {
+      limit.reached(Instant.now());
+    }
+    return failures.of(e);
   }
 
   private void requireOpen() {
     if (closed) {
-      throw IcebergFailures.retry("the connection to the Iceberg catalog was closed");
+      throw IcebergFailures.closed();
     }
   }
 
   synchronized Catalog catalog() {
-    requireOpen();
+    progressed();
     Catalog open = catalog;
     if (open == null) {
       settings
           .catalogFile()
           .map(Path::getParent)
           .ifPresent(it -> Unchecked.get(() -> Files.createDirectories(it)));
-      open = isRest() ? new RESTCatalog() : new JdbcCatalog();
+      open =
+          isRest()
+              ? new RESTCatalog(it -> CatalogClient.open(it, this::escalation))
+              : new JdbcCatalog();
       try {
         open.initialize(settings.connection().name(), properties());
         catalog = open;
         requireOpen();
       } catch (RuntimeException e) {
         close(open);
-        throw failures.of(e);
+        throw failed(e);
       }
     }
     return open;
@@ -111,17 +150,21 @@ final class Lake implements AutoCloseable {
             ? LocalFileIO.class.getName()
             : "org.apache.iceberg.aws.s3.S3FileIO");
     all.put("http-client.type", "urlconnection");
+    // S3's client repeats a request after this time, so the shorter limit spares a restart.
+    all.put(
+        "http-client.urlconnection.socket-timeout-ms",
+        Long.toString(limit.duration().toMillis() / 2));
     if (isRest()) {
       all.put("rest.client.connection-timeout-ms", "10000");
-      all.put("rest.client.socket-timeout-ms", "60000");
-      // The engine retries, and shows the reason meanwhile.
+      all.put("rest.client.socket-timeout-ms", Long.toString(limit.duration().toMillis()));
+      // The least that the library accepts. The engine retries, and shows the reason meanwhile.
       all.put("rest.client.max-retries", "1");
       all.put("rest-metrics-reporting-enabled", "false");
     } else if (settings.catalogFile().isPresent()) {
       all.put("jdbc.schema-version", "V1");
       all.put("jdbc.busy_timeout", "60000");
     } else {
-      all.put("jdbc.socketTimeout", "60");
+      all.put("jdbc.socketTimeout", Long.toString(limit.duration().toSeconds()));
     }
     settings.connection().properties().forEach((key, value) -> all.put(key, value.reveal()));
     if (all.containsKey("s3.endpoint")
@@ -156,10 +199,22 @@ final class Lake implements AutoCloseable {
 
   Optional<Table> find(String name) {
     try {
-      return isUncreated() ? Optional.empty() : Optional.of(catalog().loadTable(identifier(name)));
+      return isUncreated()
+          ? Optional.empty()
+          : Optional.of(checked(catalog().loadTable(identifier(name))));
     } catch (NoSuchTableException | NoSuchNamespaceException e) {
       return Optional.empty();
+    } catch (CatalogClient.UnavailableException e) {
+      // A catalog that ignores the format of errors looks like a gateway, but it can list tables.
+      if (e.status() == 404 && !tableNames().contains(name)) {
+        return Optional.empty();
+      }
+      throw e;
     }
+  }
+
+  private Table checked(Table table) {
+    return CheckedOperations.around(table, this::progressed);
   }
 
   /** Empty also if another table has taken the name. */
@@ -202,7 +257,7 @@ final class Lake implements AutoCloseable {
                       name.replaceAll("\\W", "_"),
                       tableId));
     }
-    return table.create();
+    return checked(table.create());
   }
 
   void rename(String from, String to) {
@@ -213,17 +268,8 @@ final class Lake implements AutoCloseable {
   void drop(String name, String tableId) {
     find(name, tableId)
         .ifPresent(table -> {
-          try {
-            catalog().dropTable(identifier(name), true);
-          } catch (ForbiddenException | BadRequestException e) {
-            catalog().dropTable(identifier(name), false);
-            LOG.warn(
-                "MR-ICEBERG-MAINTENANCE: the files of the dropped table {} remain in {}, because the catalog refuses to purge them: {}",
-                name,
-                table.location(),
-                failures.reason(e));
-          }
-          if (Cleanup.isAllowed(table)
+          if (dropFromCatalog(name, table)
+              && Cleanup.isAllowed(table)
               && Cleanup.hasOwnFolder(table)
               && table.io() instanceof SupportsPrefixOperations files) {
             files.deletePrefix(table.location() + "/");
@@ -231,10 +277,27 @@ final class Lake implements AutoCloseable {
         });
   }
 
+  /** Returns false if the catalog has no such table: it may live on under another name. */
+  private boolean dropFromCatalog(String name, Table table) {
+    try {
+      return catalog().dropTable(identifier(name), true);
+    } catch (ForbiddenException | BadRequestException e) {
+      boolean dropped = catalog().dropTable(identifier(name), false);
+      LOG.warn(
+          "MR-ICEBERG-MAINTENANCE: the files of the dropped table {} remain in {}, because the catalog refuses to purge them: {}",
+          name,
+          table.location(),
+          failures.reason(e));
+      return dropped;
+    }
+  }
+
   @Override
   public void close() {
-    closed = true;
-    close(catalog);
+    if (!closed) {
+      closed = true;
+      BackgroundCalls.awaitAtMost(CLOSE_WITHIN, () -> close(catalog));
+    }
   }
 
   private static void close(@Nullable Catalog catalog) {

@@ -89,7 +89,8 @@ final class LakeWriter implements AutoCloseable {
     if (hasPendingCommit) {
       return resumed;
     }
-    List<CollectionTable> recovered = tables.recoverUnlisted(protocol::read);
+    List<CollectionTable> recovered =
+        tables.recoverUnlisted(protocol::read, protocol::hasTriedToRename);
     RowIndex.retain(index, tables.entries());
     if (resumed.isPresent()) {
       if (resumed.get().copy().active()) {
@@ -99,7 +100,7 @@ final class LakeWriter implements AutoCloseable {
                 "the pipeline's state is older than table %s, so it needs a new snapshot"
                     .formatted(it.name())));
       }
-      tables.all().forEach(this::inspect);
+      TableErrors.forEach(tables.all(), this::inspect);
       // The next start would find the same, so the engine may know it before it is stored.
       suspensions.restore(suspensions.all());
     }
@@ -255,9 +256,9 @@ final class LakeWriter implements AutoCloseable {
   Checkpoint commit() {
     String id = IcebergNames.randomId();
     List<PendingCommit.TableChange> changes = new ArrayList<>();
-    tables.all().stream()
-        .filter(CollectionTable::isChanged)
-        .forEach(table -> guarded(table, () -> changes.add(table.prepare(id))));
+    TableErrors.forEach(
+        tables.all().stream().filter(CollectionTable::isChanged).toList(),
+        table -> guarded(table, () -> changes.add(table.prepare(id))));
     requireRepairable();
     mark = mark.next();
     Checkpoint through = checkpoint().marked(mark.text());
@@ -310,7 +311,7 @@ final class LakeWriter implements AutoCloseable {
   private void failed(CollectionTable table, RuntimeException e) {
     suspend(
         table.collection(),
-        lake.failures().suspension(e, table.name(), checkpoint().copy().active()));
+        TableErrors.blame(lake, e, table.collection(), table.name(), checkpoint().copy().active()));
     table.discard();
   }
 

@@ -15,19 +15,18 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.apache.iceberg.exceptions.AlreadyExistsException;
 import org.apache.iceberg.exceptions.NotFoundException;
+import org.apache.iceberg.io.DelegateFileIO;
 import org.apache.iceberg.io.FileInfo;
 import org.apache.iceberg.io.InputFile;
 import org.apache.iceberg.io.OutputFile;
 import org.apache.iceberg.io.PositionOutputStream;
 import org.apache.iceberg.io.SeekableInputStream;
-import org.apache.iceberg.io.SupportsBulkOperations;
-import org.apache.iceberg.io.SupportsPrefixOperations;
 
 /**
  * Files on this machine, without Hadoop. A closed file is on disk, so a commit survives a power
  * failure.
  */
-public final class LocalFileIO implements SupportsPrefixOperations, SupportsBulkOperations {
+public final class LocalFileIO implements DelegateFileIO {
   private static Path path(String location) {
     if (!location.startsWith("file:") && !location.startsWith("/")) {
       throw new IllegalArgumentException(

@@ -1,5 +1,6 @@
 package dev.millrace.targets.iceberg;
 
+import dev.millrace.model.MillraceException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -64,6 +65,10 @@ final class Maintenance {
         return;
       }
       if (needsCompaction(table) || lastVisit(table).at().isBefore(idleSince)) {
+        // A table that cannot be loaded has had its turn too.
+        Visit last = lastVisit(table);
+        visits.put(
+            table.id(), new Visit(clock.instant(), last.compactedCommit(), last.orphansDue()));
         inspect.apply(table).ifPresent(loaded -> visits.put(table.id(), visit(table, loaded, end)));
       }
     }
@@ -110,7 +115,7 @@ final class Maintenance {
       work.run();
       return true;
     } catch (RuntimeException e) {
-      if (Thread.currentThread().isInterrupted()) {
+      if (Thread.currentThread().isInterrupted() || e instanceof MillraceException) {
         throw e;
       }
       warnings.warn(

@@ -33,7 +33,8 @@ final class TableCommitter {
         file.inTransaction(() -> new TableCommit(table, index, change).commitAfter(base));
         return;
       } catch (RuntimeException e) {
-        if (e instanceof MillraceException || !Snapshots.hasMovedFrom(table, base)) {
+        if (e instanceof MillraceException
+            || !(IcebergFailures.isConflict(e) || Snapshots.hasMovedFrom(table, base))) {
           throw e;
         }
         if (attempt == ATTEMPTS) {

@@ -13,6 +13,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.iceberg.Table;
 import org.slf4j.Logger;
@@ -76,12 +77,14 @@ final class TableSet {
    * has left. It takes the others back, because the state was lost or rolled back.
    *
    * @param requireFence fails if a newer writer exists, whose new tables are unlisted too
+   * @param isLeftBehind whether a table is unlisted because the catalog refuses to rename it
    * @return the tables that it has taken back
    */
-  List<CollectionTable> recoverUnlisted(Runnable requireFence) {
+  List<CollectionTable> recoverUnlisted(Runnable requireFence, Predicate<String> isLeftBehind) {
     Lake lake = context.lake();
     Set<String> names = new TreeSet<>(lake.tableNames());
     tables.values().forEach(it -> names.remove(it.name()));
+    names.removeIf(isLeftBehind);
     names.removeIf(
         it -> it.startsWith(IcebergNames.OWN) && !it.startsWith(IcebergNames.temporary("")));
     List<CollectionTable> recovered = new ArrayList<>();

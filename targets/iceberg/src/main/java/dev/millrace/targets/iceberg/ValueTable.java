@@ -11,7 +11,6 @@ import org.apache.iceberg.Transaction;
 import org.apache.iceberg.data.GenericRecord;
 import org.apache.iceberg.data.Record;
 import org.apache.iceberg.exceptions.AlreadyExistsException;
-import org.apache.iceberg.exceptions.CommitFailedException;
 import org.apache.iceberg.exceptions.ValidationException;
 import org.apache.iceberg.expressions.Expressions;
 import org.apache.iceberg.io.DataWriter;
@@ -103,8 +102,12 @@ final class ValueTable<T> {
               after);
         }
         return after;
-      } catch (ValidationException | CommitFailedException | AlreadyExistsException e) {
-        if (attempt == ATTEMPTS) {
+      } catch (RuntimeException e) {
+        boolean wasOvertaken =
+            e instanceof ValidationException
+                || e instanceof AlreadyExistsException
+                || IcebergFailures.isConflict(e);
+        if (!wasOvertaken || attempt == ATTEMPTS) {
           throw e;
         }
         LOG.debug("another writer has changed table {}", name);

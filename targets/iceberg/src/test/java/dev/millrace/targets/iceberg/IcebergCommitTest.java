@@ -11,6 +11,7 @@ import dev.millrace.model.CopyState;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
+import dev.millrace.sink.internal.Escalation;
 import dev.millrace.targets.iceberg.RestServer.Fate;
 import dev.millrace.testing.CopyStates;
 import dev.millrace.testing.Repeats;
@@ -275,7 +276,10 @@ class IcebergCommitTest extends LakeFixture {
     commit(put(ORDERS, 1, "old"), put(ITEMS, 2, "new"));
     rest.onRequest(it ->
         (it.getMethod() + it.getRequestURI()).matches(refused) ? Fate.FORBIDDEN : Fate.SERVED);
-    commit(source.rename(ITEMS, ORDERS));
+    assertThatThrownBy(() -> commit(source.rename(ITEMS, ORDERS)))
+        .hasMessageContaining("MR-ICEBERG-ACCESS");
+    lake.advance(Escalation.PATIENCE);
+    start("");
     assertThat(sink.suspended()).containsOnlyKeys(ORDERS);
     snapshot("{_id: 2, value: 'new'}");
     assertThat(lake.values("orders")).containsExactly("2 new");

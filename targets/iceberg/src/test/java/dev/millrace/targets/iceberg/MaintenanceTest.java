@@ -80,8 +80,9 @@ class MaintenanceTest extends LakeFixture {
     commit(put(ORDERS, 1, "a"));
     TestLake.foreignFile(lake.table("orders"), lake.rows("orders"));
     List<Path> kept = dataFolder();
-    rest.beforeCommitOf("millrace_state_shop", () -> RestServer.Fate.FAILED);
+    rest.onRequest(it -> RestServer.isWrite(it) ? RestServer.Fate.FAILED : RestServer.Fate.SERVED);
     assertThatThrownBy(() -> commit(put(ORDERS, 2, "lost"))).isInstanceOf(MillraceException.class);
+    rest.onRequest(it -> RestServer.Fate.SERVED);
     start("");
     commit();
     assertThat(dataFolder()).hasSize(kept.size() + 1);

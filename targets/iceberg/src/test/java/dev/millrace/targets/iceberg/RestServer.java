@@ -32,6 +32,9 @@ final class RestServer implements Closeable {
     SERVED,
     FAILED,
     SERVED_BUT_REPORTED_AS_FAILED,
+    SERVED_BUT_REPORTED_AS_CONFLICT,
+    THROTTLED,
+    NO_ROUTE,
     FORBIDDEN
   }
 
@@ -94,9 +97,15 @@ final class RestServer implements Closeable {
     @Override
     protected void service(HttpServletRequest request, HttpServletResponse response)
         throws IOException, ServletException {
-      switch (fate.apply(request)) {
+      Fate chosen = fate.apply(request);
+      switch (chosen) {
         case SERVED -> super.service(request, response);
         case FAILED -> response.setStatus(500);
+        case NO_ROUTE -> response.setStatus(404);
+        case THROTTLED -> {
+          response.setStatus(400);
+          response.getWriter().write("{\"message\": \"Rate exceeded\"}");
+        }
         case FORBIDDEN -> {
           response.setStatus(403);
           response
@@ -105,7 +114,7 @@ final class RestServer implements Closeable {
                   "{\"error\": {\"message\": \"not for %s\", \"type\": \"Forbidden\", \"code\": 403}}"
                       .formatted(request.getHeader("Authorization")));
         }
-        case SERVED_BUT_REPORTED_AS_FAILED -> {
+        case SERVED_BUT_REPORTED_AS_FAILED, SERVED_BUT_REPORTED_AS_CONFLICT -> {
           super.service(
               request,
               new HttpServletResponseWrapper(response) {
@@ -114,7 +123,7 @@ final class RestServer implements Closeable {
                   return new PrintWriter(new StringWriter());
                 }
               });
-          response.setStatus(500);
+          response.setStatus(chosen == Fate.SERVED_BUT_REPORTED_AS_FAILED ? 500 : 409);
         }
       }
     }

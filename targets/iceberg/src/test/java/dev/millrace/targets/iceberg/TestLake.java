@@ -6,6 +6,7 @@ import dev.millrace.config.ConfigReader;
 import dev.millrace.config.ConfigResult;
 import dev.millrace.model.Namespace;
 import dev.millrace.sink.Sink;
+import dev.millrace.sink.internal.Escalation;
 import java.io.Closeable;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.apache.iceberg.DataFile;
 import org.apache.iceberg.RewriteFiles;
@@ -39,6 +41,9 @@ final class TestLake implements Closeable {
 
   /** The sinks' clock. It stands still, so no budget runs out. */
   private volatile Instant now = Instant.now();
+
+  private final Escalation escalation =
+      new Escalation(() -> TimeUnit.MILLISECONDS.toNanos(now.toEpochMilli()), pause -> {});
 
   TestLake(Path folder) {
     this(folder, "warehouse: '%s'".formatted(folder.resolve("lake")));
@@ -82,6 +87,7 @@ final class TestLake implements Closeable {
 
   CommittingSink open(IcebergTarget target) {
     IcebergSink sink = new IcebergSink(target, PIPELINE, () -> now);
+    escalation.connected(sink);
     sinks.add(sink);
     return new CommittingSink(sink);
   }

@@ -1,0 +1,107 @@
+package dev.millrace.targets.iceberg;
+
+import org.apache.iceberg.BaseTable;
+import org.apache.iceberg.Snapshot;
+import org.apache.iceberg.Table;
+import org.apache.iceberg.TableMetadata;
+import org.apache.iceberg.TableOperations;
+import org.apache.iceberg.encryption.EncryptionManager;
+import org.apache.iceberg.exceptions.CommitFailedException;
+import org.apache.iceberg.io.FileIO;
+import org.apache.iceberg.io.LocationProvider;
+
+/**
+ * Keeps the library from deleting the files of a commit that has been sent. The library takes a
+ * conflict as proof of failure. But its HTTP client, its JDBC pool and gateways all repeat
+ * requests, so a stored commit can conflict with itself.
+ *
+ * @param progress runs after each answer and transfer, and throws if the connection is closed
+ */
+record CheckedOperations(TableOperations inner, Runnable progress) implements TableOperations {
+
+  /** After an exception that it does not know, the library neither cleans up nor retries. */
+  static final class UnconfirmedCommitException extends RuntimeException {
+    UnconfirmedCommitException(RuntimeException cause) {
+      super("the catalog has not confirmed a commit", cause);
+    }
+  }
+
+  static Table around(Table loaded, Runnable progress) {
+    BaseTable table = (BaseTable) loaded;
+    return new BaseTable(
+        new CheckedOperations(table.operations(), progress), table.name(), table.reporter());
+  }
+
+  @Override
+  public void commit(TableMetadata base, TableMetadata next) {
+    Snapshot snapshot = next.currentSnapshot();
+    if (snapshot == null || base.snapshot(snapshot.snapshotId()) != null) {
+      // It adds no files.
+      inner.commit(base, next);
+      return;
+    }
+    try {
+      commitUnlessStored(base, next, snapshot.snapshotId());
+    } catch (RuntimeException e) {
+      throw new UnconfirmedCommitException(e);
+    }
+  }
+
+  private void commitUnlessStored(TableMetadata base, TableMetadata next, long snapshotId) {
+    try {
+      inner.commit(base, next);
+    } catch (CommitFailedException e) {
+      if (refresh().snapshot(snapshotId) == null) {
+        throw e;
+      }
+    }
+  }
+
+  @Override
+  public boolean requireStrictCleanup() {
+    return true;
+  }
+
+  /** In an outdated answer, the files of the newest snapshots would look unused. */
+  @Override
+  public TableMetadata refresh() {
+    long known = inner.current().lastSequenceNumber();
+    TableMetadata found = inner.refresh();
+    progress.run();
+    if (found.lastSequenceNumber() < known) {
+      throw IcebergFailures.retry(
+          "the catalog has returned an outdated version of the table in " + found.location());
+    }
+    return found;
+  }
+
+  @Override
+  public FileIO io() {
+    return CheckedFileIO.around(inner.io(), progress);
+  }
+
+  @Override
+  public TableOperations temp(TableMetadata uncommitted) {
+    return new CheckedOperations(inner.temp(uncommitted), progress);
+  }
+
+  @Override
+  public TableMetadata current() {
+    return inner.current();
+  }
+
+  @Override
+  public EncryptionManager encryption() {
+    return inner.encryption();
+  }
+
+  @Override
+  public String metadataFileLocation(String fileName) {
+    return inner.metadataFileLocation(fileName);
+  }
+
+  @Override
+  public LocationProvider locationProvider() {
+    return inner.locationProvider();
+  }
+}

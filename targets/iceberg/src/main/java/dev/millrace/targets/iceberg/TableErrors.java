@@ -1,0 +1,59 @@
+package dev.millrace.targets.iceberg;
+
+import dev.millrace.model.MillraceException;
+import dev.millrace.model.Namespace;
+import dev.millrace.sink.internal.Diagnosis;
+import dev.millrace.sink.internal.Escalation;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Asks the {@link Escalation} whether the error of a table suspends its collection. */
+final class TableErrors {
+  private TableErrors() {}
+
+  /** The table may be the cause, but a new connection comes first. */
+  private static final class SuspectedTableException extends RuntimeException {
+    SuspectedTableException(String table, RuntimeException cause) {
+      super("table " + table, cause);
+    }
+  }
+
+  /**
+   * Returns the reason for suspending a collection, after work on its table has failed. The clients
+   * of catalog and storage have repeated the request already.
+   *
+   * @throws RuntimeException if the pipeline must reconnect instead
+   */
+  static String blame(
+      Lake lake, RuntimeException e, Namespace collection, String table, boolean takesSnapshots) {
+    Diagnosis diagnosis = IcebergFailures.diagnose(e, collection);
+    boolean isUnexplained = diagnosis instanceof Diagnosis.Unexplained;
+    // Without snapshots a suspension stops the pipeline, which no unknown error may do.
+    if ((takesSnapshots || !isUnexplained)
+        && lake.escalation().afterRepeats(diagnosis) == Escalation.Cure.BLAME) {
+      return lake.failures().suspension(e, table);
+    }
+    if (isUnexplained) {
+      throw new SuspectedTableException(table, e);
+    }
+    throw e instanceof MillraceException ? e : new IllegalStateException("table " + table, e);
+  }
+
+  /**
+   * Gives each table its turn before a suspected one ends the connection. Otherwise each broken
+   * table would cost a restart.
+   */
+  static <T> void forEach(List<T> tables, Consumer<T> work) {
+    SuspectedTableException suspected = null;
+    for (T table : tables) {
+      try {
+        work.accept(table);
+      } catch (SuspectedTableException e) {
+        suspected = e;
+      }
+    }
+    if (suspected != null) {
+      throw suspected;
+    }
+  }
+}
