@@ -4,13 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.millrace.model.Change;
+import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Generation;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.sink.Sink;
+import dev.millrace.sink.internal.Bookmark;
 import java.util.Optional;
+import java.util.Set;
 import org.bson.BsonInt32;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -29,6 +32,11 @@ public abstract class SuspendedCollectionContractTest extends RejectionFixture {
 
   /** Undoes {@link #breakOrders}. */
   protected abstract void repairOrders();
+
+  /** Whether {@link #breakOrders} may have lost values, which only a snapshot restores. */
+  protected boolean breakingLosesValues() {
+    return false;
+  }
 
   /** A part of the reason that is shown for {@code ORDERS}. */
   protected abstract String reason();
@@ -86,6 +94,24 @@ public abstract class SuspendedCollectionContractTest extends RejectionFixture {
     repairOrders();
     deliver(source.update(ORDERS, doc(1, "c")));
     assertThat(documents(ORDERS)).containsExactly("1 a");
+  }
+
+  @Test
+  void resumesFromItsBookmarkUnlessValuesMayBeLost() {
+    Checkpoint before = deliver(sink, COPIED);
+    Change missed = source.update(ORDERS, doc(1, "b"));
+    sink.continuesFrom(before, Set.of());
+    deliver(missed);
+    reopen();
+    assertThat(sink.bookmarks().get(ORDERS))
+        .isEqualTo(breakingLosesValues() ? null : Bookmark.after(before, ORDERS));
+
+    repairOrders();
+    sink.continuesFrom(before, Set.of(ORDERS));
+    deliver();
+    reopen();
+    deliver(missed);
+    assertThat(documents(ORDERS)).containsExactly(breakingLosesValues() ? "1 a" : "1 b");
   }
 
   @Test

@@ -14,6 +14,7 @@ import java.sql.DriverManager;
 import java.sql.Statement;
 import java.util.List;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -104,5 +105,26 @@ class SuspendedCollectionTest extends Scenario {
     origin.delete("a", 3);
     pipe.start().awaitCommit(origin.time());
     assertThat(pipe.judge().documents()).isEqualTo(58);
+  }
+
+  @Test
+  void readsMissedChangesFromTheOplogDespiteCrashes() throws Exception {
+    Origin origin = origin().fill("a", 0, 30).fill("b", 0, 30);
+    Pipe pipe = pipe(Pipe.Target.SQLITE);
+    pipe.start().awaitCommit(origin.time());
+    execute(
+        pipe, "CREATE TRIGGER note AFTER INSERT ON a BEGIN INSERT INTO seen VALUES (new.id); END");
+    origin.insert("a", 100, "comes and goes");
+    pipe.await("the suspended collection", SuspendedCollectionTest::isSuspended);
+    pipe.hooks.crashAt(Point.AFTER_ACK, Moment.with(Change.Delete.class));
+    origin.fill("a", 200, 230).update("a", 1, "left out").delete("a", 100).delete("b", 1);
+    pipe.awaitKilled();
+
+    execute(pipe, "CREATE TABLE seen (id TEXT)");
+    pipe.hooks.crashAt(Point.AFTER_ACK, Moment.with(Change.Upsert.class));
+    pipe.start().awaitKilled();
+    pipe.start().awaitCommit(origin.time());
+    assertThat(pipe.judge().documents()).isEqualTo(89);
+    assertThat(first(pipe, Change.Reset.class, "a")).isNegative();
   }
 }

@@ -711,6 +711,12 @@ final class Catalog {
     return found;
   }
 
+  /** Whether the collection has a table with the columns that Millrace needs. */
+  boolean hasOwnColumns(Namespace namespace) throws SQLException {
+    Optional<String> name = nameOf(namespace);
+    return name.isPresent() && dialect.columns(connection, name.get()).isPresent();
+  }
+
   /** Whether somebody dropped the collection's table, and no new one is due. */
   boolean isGone(Namespace namespace) throws SQLException {
     Optional<String> name = nameOf(namespace);

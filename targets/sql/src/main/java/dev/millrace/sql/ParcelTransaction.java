@@ -141,6 +141,7 @@ final class ParcelTransaction {
     if (through.copy().isAnyPending()) {
       parts.commits().withdraw(connection, "a snapshot is not complete");
     }
+    parts.suspended().resume();
     for (TableStep step : steps) {
       apply(step);
     }
@@ -453,13 +454,17 @@ final class ParcelTransaction {
     for (Namespace name : names) {
       LOG.warn(
           "{}: {}: the table of collection {} rejects writes: {}. The other collections continue."
-              + " Millrace tries again by itself and then takes a new snapshot of {}",
+              + " Millrace tries again by itself and then brings {} up to date",
           dialect().code("TABLE-SUSPENDED"),
           parts.database().name(),
           name,
           reason,
           name);
-      parts.suspended().suspend(name, reason, through);
+      if (parts.tables().hasOwnColumns(name)) {
+        parts.suspended().leaveOut(name, reason, through);
+      } else {
+        parts.suspended().suspend(name, reason, through);
+      }
     }
   }
 }

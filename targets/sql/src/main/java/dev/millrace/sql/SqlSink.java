@@ -208,6 +208,13 @@ public final class SqlSink implements TableSink, DeadLetterSink, SuspendingSink,
     }
     Map<Namespace, String> mine = tables.known();
     mine.keySet().retainAll(own(tables, own.get()));
+    if (before.isPresent()) {
+      // These tables cannot be reviewed, so their missed changes may not be enough.
+      mine.keySet().stream()
+          .filter(suspended::contains)
+          .forEach(it -> suspended.requestSnapshot(it, "the settings have changed", own.get()));
+      suspended.saveIn(connection);
+    }
     mine.keySet().removeIf(suspended::contains);
     // Review tables now: the user may have restored a column, and the next write may come much
     // later.
@@ -343,6 +350,16 @@ public final class SqlSink implements TableSink, DeadLetterSink, SuspendingSink,
   @Override
   public boolean handlesKeptRows() {
     return true;
+  }
+
+  @Override
+  public Map<Namespace, String> bookmarks() {
+    return suspended.bookmarks();
+  }
+
+  @Override
+  public void continuesFrom(Checkpoint stored, Set<Namespace> resumed) {
+    suspended.continuesFrom(stored, resumed);
   }
 
   @Override

@@ -81,7 +81,8 @@ final class SuspendedTables extends Suspensions {
             .formatted(table());
     Map<Namespace, Suspension> stored = new HashMap<>();
     for (List<String> row : Queries.rows(connection, sql, it -> it, pipeline)) {
-      Suspension suspension = new Suspension(row.get(2), RowVersion.time(row.get(3)));
+      Suspension suspension =
+          new Suspension(row.get(2), RowVersion.time(row.get(3))).withBookmarkOf(row.get(3));
       if (!isTrial || !suspension.reason().startsWith(INCOMPLETE)) {
         stored.put(new Namespace(row.get(0), row.get(1)), suspension);
       }
@@ -134,7 +135,7 @@ final class SuspendedTables extends Suspensions {
             name.collection(),
             it.reason(),
             ClusterTime.iso(it.time()),
-            RowVersion.digits(it.time()));
+            it.place());
       }
     });
   }

@@ -28,6 +28,11 @@ public abstract class SuspendedTableCases extends SuspendedCollectionContractTes
   }
 
   @Override
+  protected boolean breakingLosesValues() {
+    return true;
+  }
+
+  @Override
   protected void repairOrders() {
     reading().execute("ALTER TABLE orders RENAME COLUMN hidden TO document");
   }

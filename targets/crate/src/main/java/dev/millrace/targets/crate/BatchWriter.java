@@ -26,6 +26,8 @@ import org.slf4j.LoggerFactory;
 final class BatchWriter {
   private static final Logger LOG = LoggerFactory.getLogger(BatchWriter.class);
 
+  private static final Set<String> LOSE_NO_ROWS = Set.of("MR-CRATE-BLOCKED", "MR-CRATE-PRIVILEGE");
+
   private final CrateClient client;
   private final CrateCatalog tables;
   private final DeadLetters letters;
@@ -52,6 +54,7 @@ final class BatchWriter {
           "%s: the tables of these collections lack changes, because they rejected writes: %s. With `snapshot: never` Millrace cannot read them again. Set `snapshot: initial`, or, to accept missing changes, delete the rows of these collections from the table millrace_suspended"
               .formatted(client.name(), suspended.reasons().keySet()));
     }
+    suspended.resume();
     steps.forEach(step -> apply(step, through));
     suspended.flush();
     letters.prepareCommit(client);
@@ -172,10 +175,14 @@ final class BatchWriter {
     commits.withdraw("a collection is suspended");
     tables.close(name);
     suspended.abortRefill(name);
-    suspended.suspend(name, reason, through);
+    if (LOSE_NO_ROWS.contains(failure.code())) {
+      suspended.leaveOut(name, reason, through);
+    } else {
+      suspended.suspend(name, reason, through);
+    }
     suspended.flush();
     LOG.warn(
-        "MR-CRATE-SUSPENDED: the table of collection {} rejects writes: {}. The other collections continue. Millrace tries again by itself and then takes a new snapshot of it",
+        "MR-CRATE-SUSPENDED: the table of collection {} rejects writes: {}. The other collections continue. Millrace tries again by itself and then brings it up to date",
         name,
         reason);
   }

@@ -58,7 +58,8 @@ final class SuspendedTables extends Suspensions {
     for (JsonNode row : client.run("reading from", NAME, select, pipeline).rows()) {
       stored.put(
           new Namespace(row.get(0).asString(), row.get(1).asString()),
-          new Suspension(row.get(2).asString(), RowVersion.time(row.get(3).asString())));
+          new Suspension(row.get(2).asString(), RowVersion.time(row.get(3).asString()))
+              .withBookmarkOf(row.get(3).asString()));
     }
     restore(stored);
   }
@@ -133,7 +134,7 @@ final class SuspendedTables extends Suspensions {
             name.collection(),
             suspension.reason(),
             ClusterTime.iso(suspension.time()),
-            RowVersion.digits(suspension.time()));
+            suspension.place());
     // CrateDB can drop a row without an error.
     if (reply.rowCount() != 1) {
       throw Failure.transientFailure("MR-CRATE", "CrateDB did not store a row in " + table, null);

@@ -38,6 +38,11 @@ class IcebergSuspensionTest extends SuspendedCollectionContractTest {
   }
 
   @Override
+  protected boolean breakingLosesValues() {
+    return true;
+  }
+
+  @Override
   protected void repairOrders() {
     lake.table("orders").updateSchema().renameColumn("other", "document").commit();
   }
