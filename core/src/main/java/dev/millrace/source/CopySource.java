@@ -29,6 +29,11 @@ public interface CopySource extends AutoCloseable {
   /** Whether the pipeline follows this name. The collection need not exist. */
   boolean follows(Namespace namespace);
 
+  /** Whether a filter leaves out some documents of this collection. */
+  default boolean filters(Namespace namespace) {
+    return false;
+  }
+
   /**
    * Lists the followed collections.
    *

@@ -83,6 +83,11 @@ record HookedOpener(Hooks hooks, SourceOpener inner) implements SourceOpener {
     }
 
     @Override
+    public boolean filters(Namespace namespace) {
+      return inner.filters(namespace);
+    }
+
+    @Override
     public Listing list(long after) {
       return list(after, Map.of());
     }

@@ -87,6 +87,7 @@ final class Pipe implements AutoCloseable {
   private List<String> collections = List.of();
   private CopyPlan.Snapshot snapshot = CopyPlan.Snapshot.INITIAL;
   private CopyPlan.HistoryLost historyLost = CopyPlan.HistoryLost.RESNAPSHOT;
+  private Subset subset = Subset.ALL;
   private FullDocument fullDocument = FullDocument.LOOKUP;
   private Set<Operation> operations = EnumSet.allOf(Operation.class);
   private boolean tellsCommitPoints = true;
@@ -130,6 +131,11 @@ final class Pipe implements AutoCloseable {
 
   private Secret targetOr(String usual) {
     return new Secret(login == null ? usual : login);
+  }
+
+  Pipe subset(Subset wanted) {
+    subset = wanted;
+    return this;
   }
 
   Pipe readers(int count) {
@@ -208,7 +214,7 @@ final class Pipe implements AutoCloseable {
                 new MongoSourceOptions(
                     uri,
                     new Scope(database, collections, Set.of(new Namespace(database, TOKENS))),
-                    Subset.ALL,
+                    subset,
                     EnumSet.allOf(Operation.class),
                     fullDocument,
                     PreImage.OFF,

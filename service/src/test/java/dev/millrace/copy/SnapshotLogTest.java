@@ -9,13 +9,16 @@ import ch.qos.logback.core.AppenderBase;
 import dev.millrace.engine.CopyPlan;
 import dev.millrace.engine.PipelineState;
 import dev.millrace.engine.internal.snapshot.SnapshotLog;
+import dev.millrace.source.Subset;
 import dev.millrace.testing.Patience;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import org.bson.BsonDocument;
 import org.bson.Document;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
 /** What a user who watches the log learns about snapshots. */
@@ -93,5 +96,17 @@ class SnapshotLogTest extends Scenario {
 
     pipe.until("the second end", () -> log().contains(".a is complete: 7 documents"));
     assertThat(log()).contains(".a begins: about 7 documents");
+  }
+
+  @Test
+  void warnsOfAFilledCollectionThatTheFilterLeavesEmpty() throws Exception {
+    origin().fill("matching", 0, 50).fill("other", 0, 20).create("empty");
+    Subset late = new Subset(BsonDocument.parse("{_id: {$gte: 49}}"), new BsonDocument());
+
+    assertThat(logOfOneRun(pipe(Pipe.Target.SQLITE).subset(late)).lines())
+        .filteredOn(it -> it.startsWith("MR-FILTER-EMPTY"))
+        .singleElement()
+        .asString()
+        .contains(".other,", "20 documents");
   }
 }

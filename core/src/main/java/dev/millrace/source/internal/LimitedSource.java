@@ -164,6 +164,11 @@ final class LimitedSource implements CopySource {
   }
 
   @Override
+  public boolean filters(Namespace namespace) {
+    return source.filters(namespace);
+  }
+
+  @Override
   public Listing list(long after) {
     return source.list(after);
   }

@@ -60,7 +60,7 @@ public final class SourceCodes implements CodeSection {
         new Code(
             "MR-FILTER-EMPTY",
             Reaction.REPORTS,
-            "None of the last 1,000 documents of a collection matches its filter. The target keeps only documents that match.",
+            "A collection's filter matches no document in its snapshot, or none of the last 1,000 in `check`. The target keeps only documents that match.",
             "If the filter is meant for other collections, move it to `source.per_collection`. Write dates as `{$date: …}` and ObjectIds as `{$oid: …}`. If matches are rare, nothing."),
         new Code(
             "MR-FILTER-COLLATION",

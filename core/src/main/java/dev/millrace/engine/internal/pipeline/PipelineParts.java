@@ -82,7 +82,7 @@ record PipelineParts(
     SaveStage saver =
         new SaveStage(plan.name(), opened.store(), metrics, nanoClock, saveEvery, queue::wake);
     DurableState durable = new DurableState(context.sink(), opened.start(), saver::saved);
-    SnapshotLog log = new SnapshotLog(plan.name(), opened.followed(), context);
+    SnapshotLog log = new SnapshotLog(plan.name(), opened.followed(), opened::filters, context);
     SnapshotCoordinator coordinator =
         new SnapshotCoordinator(
             context,

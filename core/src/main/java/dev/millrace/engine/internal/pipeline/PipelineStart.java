@@ -180,6 +180,10 @@ public record PipelineStart(
     return scope.substring(DocumentFingerprints.in(scope).text().length()).strip();
   }
 
+  boolean filters(Namespace collection) {
+    return copySource != null && copySource.filters(collection);
+  }
+
   /** If the checkpoint has no snapshot progress, the first snapshot begins with this start. */
   private static CopyState copyState(
       PipelinePlan plan, Optional<Checkpoint> stored, Sink sink, boolean historyLost) {

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,10 +22,16 @@ public final class SnapshotLog {
 
   private final String pipeline;
   private final String scope;
+  private final Predicate<Namespace> isFiltered;
   private final SnapshotContext context;
   private final SnapshotProgress progress;
   private final List<Snapshot> running = new ArrayList<>();
   private final Set<Namespace> announced = new HashSet<>();
+
+  /**
+   * Running snapshots that have read a document. Their progress omits those that a change replaced.
+   */
+  private final Set<Namespace> withDocuments = new HashSet<>();
 
   /** Whether an earlier start completed every snapshot, and this one has begun none. */
   private boolean wasComplete;
@@ -43,9 +50,11 @@ public final class SnapshotLog {
   /**
    * @param scope the database and the collections that the pipeline follows, for messages
    */
-  public SnapshotLog(String pipeline, String scope, SnapshotContext context) {
+  public SnapshotLog(
+      String pipeline, String scope, Predicate<Namespace> isFiltered, SnapshotContext context) {
     this.pipeline = pipeline;
     this.scope = scope;
+    this.isFiltered = isFiltered;
     this.context = context;
     this.progress = context.progress();
     this.wasComplete = progress.isConsistent();
@@ -101,6 +110,24 @@ public final class SnapshotLog {
     }
     if (!begun.isEmpty()) {
       begin(begun);
+    }
+  }
+
+  /** Call it after each chunk. After the last one, it warns if the filter has matched nothing. */
+  void read(CollectionSnapshot it, int documents) {
+    if (documents > 0 || it.copy().copied() > 0) {
+      withDocuments.add(it.namespace);
+    }
+    if (!it.isAllCopied()) {
+      return;
+    }
+    boolean isEmpty = !withDocuments.remove(it.namespace);
+    if (isEmpty && it.copy().estimated() > 0 && isFiltered.test(it.namespace)) {
+      LOG.warn(
+          "MR-FILTER-EMPTY: the target of pipeline {} gets no document of {}, because the filter matches none of about {}. Check its paths and the types of its values. If it is meant for other collections, move it to `source.per_collection`",
+          pipeline,
+          it.namespace,
+          count(it.copy().estimated(), "document"));
     }
   }
 

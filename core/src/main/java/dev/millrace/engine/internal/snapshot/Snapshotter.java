@@ -192,6 +192,7 @@ final class Snapshotter {
     CollectionSnapshot collection = window.collection;
     Outcome.Rows read = Objects.requireNonNull(window.rows);
     collection.emitted(window, read, rows);
+    log.read(collection, read.count());
     progress.changed();
     progress.raiseBarrier(read.readAt());
     collection.changedKeys.prune(collection.oldestWindow(watermarks.emitted()));

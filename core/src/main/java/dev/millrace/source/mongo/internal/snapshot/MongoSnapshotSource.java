@@ -146,6 +146,11 @@ public final class MongoSnapshotSource implements CopySource {
   }
 
   @Override
+  public boolean filters(Namespace namespace) {
+    return options.subset().of(namespace).isFiltering();
+  }
+
+  @Override
   public Listing list(long after) {
     return list(after, Map.of());
   }
