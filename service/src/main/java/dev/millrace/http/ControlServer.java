@@ -10,6 +10,7 @@ import io.javalin.config.JavalinConfig;
 import io.javalin.http.Context;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -152,6 +153,7 @@ public final class ControlServer implements AutoCloseable {
   private void ready(Context context) {
     Map<String, String> states = new LinkedHashMap<>();
     Map<String, List<String>> suspended = new LinkedHashMap<>();
+    List<String> silent = new ArrayList<>();
     boolean running = true;
     for (PipelineHandle one : watched) {
       List<Namespace> names = one.copy().suspended();
@@ -159,17 +161,21 @@ public final class ControlServer implements AutoCloseable {
         suspended.put(one.name(), names.stream().map(Namespace::toString).toList());
       }
       PipelineState state = one.state();
-      running &= state instanceof PipelineState.Running && one.silence().isEmpty();
+      running &= state instanceof PipelineState.Running;
+      one.silence().ifPresent(it -> silent.add(one.name()));
       states.put(one.name(), state.name());
     }
     Optional<Role> role = instance.cluster().get().map(ClusterView::role);
-    boolean ready = running || role.equals(Optional.of(Role.FOLLOWER));
+    boolean ready = (running && silent.isEmpty()) || role.equals(Optional.of(Role.FOLLOWER));
     Map<String, Object> view = new LinkedHashMap<>();
     view.put("status", ready ? "UP" : "DOWN");
     role.ifPresent(it -> view.put("role", Views.word(it)));
     view.put("pipelines", states);
     if (!suspended.isEmpty()) {
       view.put("suspended", suspended);
+    }
+    if (!silent.isEmpty()) {
+      view.put("target_silent", silent);
     }
     context.status(ready ? 200 : UNAVAILABLE);
     Json.answer(context, view);

@@ -36,6 +36,7 @@ final class Views {
     view.put("state", watched.state().name());
     view.put("since", watched.since().toString());
     Optional<Failure> silence = watched.silence();
+    view.put("target_silent", silence.isPresent());
     view.put(
         "detail",
         silence.map(it -> it.code() + ": " + it.message()).orElse(watched.state().detail()));

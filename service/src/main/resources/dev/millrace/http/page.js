@@ -65,8 +65,10 @@ const show = ([all, instance, cluster]) => {
   showPipelines(all);
   const stopped = all.filter(p => p.state === "stopped").length;
   const late = cluster.role === "follower" ? 0 : all.filter(p => p.state !== "running" && p.state !== "ended").length;
+  const silent = all.filter(p => p.target_silent).length;
   if (stopped) showInTab("c4192a", stopped + " stopped");
   else if (late) showInTab("d29922", late + " not running");
+  else if (silent) showInTab("d29922", silent + " waiting for a target");
   else showInTab("1a7f37", "");
 };
 

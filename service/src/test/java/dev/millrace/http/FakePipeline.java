@@ -14,6 +14,7 @@ import dev.millrace.json.JsonMode;
 import dev.millrace.model.CollectionCopy.Status;
 import dev.millrace.model.CommitPoint;
 import dev.millrace.model.CopyState;
+import dev.millrace.model.Failure;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Operation;
 import dev.millrace.model.Term;
@@ -39,6 +40,7 @@ public final class FakePipeline implements PipelineHandle {
   public volatile CopyView copy = CopyView.NONE;
   public volatile Optional<DeadLetterStore> letters = Optional.empty();
   public volatile long deadLetters;
+  public volatile Optional<Failure> silence = Optional.empty();
   private final PipelineConfig config;
   private final PipelineMetrics metrics = new PipelineMetrics();
 
@@ -97,6 +99,11 @@ public final class FakePipeline implements PipelineHandle {
   @Override
   public PipelineState state() {
     return new PipelineState.Running(new Term(1));
+  }
+
+  @Override
+  public Optional<Failure> silence() {
+    return silence;
   }
 
   @Override

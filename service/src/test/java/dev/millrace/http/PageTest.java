@@ -83,6 +83,7 @@ class PageTest {
     private final PipelineMetrics metrics = new PipelineMetrics();
     private final List<DeadLetter> letters = new CopyOnWriteArrayList<>();
     private volatile PipelineState state = new PipelineState.Running(new Term(1));
+    private volatile Optional<Failure> silence = Optional.empty();
     private volatile CopyView copy = CopyView.NONE;
     private volatile Optional<AuditView> audit = Optional.empty();
     private volatile Predicate<DeadLetter> accepts = any -> true;
@@ -104,6 +105,11 @@ class PageTest {
     @Override
     public Instant since() {
       return Instant.now().minusSeconds(300);
+    }
+
+    @Override
+    public Optional<Failure> silence() {
+      return silence;
     }
 
     @Override
@@ -385,6 +391,18 @@ class PageTest {
     seesBeside("Restart: pipeline shop", "result good: Restart: restarted shop");
     assertThat(reload.restarts).containsExactly("shop");
     shop.state = new PipelineState.Running(new Term(2));
+    await().until(() -> browser.run("document.title").asString().equals("Millrace"));
+  }
+
+  @Test
+  void aSilentTargetShowsAlthoughItsPipelineRuns() {
+    shop.silence = Optional.of(new Failure.Transient("MR-SINK-SILENT", "no answer for 21 s"));
+    browser.open(listener.url());
+    sees("no answer for 21 s");
+    sees("What to do: ");
+    assertThat(browser.run("document.title").asString()).startsWith("1 waiting for a target");
+
+    shop.silence = Optional.empty();
     await().until(() -> browser.run("document.title").asString().equals("Millrace"));
   }
 

@@ -9,8 +9,8 @@ import { age, bytes, count, counted, duration, orDash, rate, secondsAgo } from "
 import { DeadLetters } from "./letters.js";
 
 const TONES = { running: "good", stopped: "bad", ended: "quiet" };
-const toneOf = p => TONES[p.state] ?? "warn";
-const problemOf = p => p.state === "running" ? "" : p.detail;
+const toneOf = p => p.target_silent ? "warn" : TONES[p.state] ?? "warn";
+const problemOf = p => p.state === "running" && !p.target_silent ? "" : p.detail;
 
 const SHORT_OPLOG_SECONDS = 4 * 3600;
 

@@ -19,6 +19,10 @@ import dev.millrace.settings.Secret;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -114,6 +118,24 @@ class RequestCommandTest {
             new CopyRequest.Resume(List.of()));
     assertThat(text(out))
         .isEqualTo("request applied and saved; `millrace status` shows the progress\n".repeat(6));
+  }
+
+  @Test
+  void statusAndReadinessShowASilentTargetUntilItAnswers() throws Exception {
+    HttpRequest ready =
+        HttpRequest.newBuilder(URI.create(listener.url()).resolve("/health/ready")).build();
+    try (HttpClient client = HttpClient.newHttpClient()) {
+      pipeline.silence = Optional.of(new Failure.Transient("MR-SINK-SILENT", "no answer for 21 s"));
+      done("status");
+      assertThat(text(out)).contains("MR-SINK-SILENT: no answer for 21 s", "p: what to do: ");
+      HttpResponse<String> silent = client.send(ready, HttpResponse.BodyHandlers.ofString());
+      assertThat(silent.statusCode()).isEqualTo(503);
+      assertThat(silent.body()).contains("\"target_silent\":[\"p\"]");
+
+      pipeline.silence = Optional.empty();
+      assertThat(client.send(ready, HttpResponse.BodyHandlers.discarding()).statusCode())
+          .isEqualTo(200);
+    }
   }
 
   @Test
