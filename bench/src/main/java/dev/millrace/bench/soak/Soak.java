@@ -84,7 +84,8 @@ public final class Soak {
     return "bench/soak NAME [--rounds N] [--minutes N] [--seed N] [--sink NAME]\n\n"
         + TRIALS.stream()
             .map(entry -> "  %-10s %s\n".formatted(entry.name(), entry.what()))
-            .collect(Collectors.joining());
+            .collect(Collectors.joining())
+        + "\nbench/soak faults [TARGET] fails each request to a target in turn, in every way\n";
   }
 
   /** Returns whether the trial passed. */
