@@ -26,6 +26,8 @@ import org.bson.BsonTimestamp;
  * @param committed the last commit point; 0 before the first
  * @param consistent whether the last commit point is still valid
  * @param edits what was changed while running
+ * @param keptBy the settings with which the last start kept rows without documents, so that a
+ *     command without the pipeline's file can respect them
  */
 public record CopyState(
     boolean active,
@@ -35,7 +37,8 @@ public record CopyState(
     long barrier,
     long committed,
     boolean consistent,
-    Edits edits) {
+    Edits edits,
+    Set<String> keptBy) {
 
   /** The smallest barrier. Any barrier means that the target may have unlisted collections. */
   private static final long EARLIEST = 1;
@@ -50,6 +53,20 @@ public record CopyState(
 
   public CopyState {
     collections = CollectionCopies.of(collections);
+    keptBy = Set.copyOf(keptBy);
+  }
+
+  /** Of a pipeline that keeps no rows without documents. */
+  public CopyState(
+      boolean active,
+      long revision,
+      boolean listed,
+      Map<Namespace, CollectionCopy> collections,
+      long barrier,
+      long committed,
+      boolean consistent,
+      Edits edits) {
+    this(active, revision, listed, collections, barrier, committed, consistent, edits, Set.of());
   }
 
   /**
@@ -107,7 +124,8 @@ public record CopyState(
       }
     });
     long marked = ClusterTime.later(barrier, EARLIEST);
-    return new CopyState(true, revision + 1, false, anew, marked, committed, consistent, edits);
+    return new CopyState(
+        true, revision + 1, false, anew, marked, committed, consistent, edits, keptBy);
   }
 
   /** As this, but what of these is or was copied is to be copied anew: a sink lost their rows. */
@@ -118,17 +136,34 @@ public record CopyState(
             ? copy.again()
             : copy);
     return new CopyState(
-        active, revision + 1, listed, changed, barrier, committed, consistent, edits);
+        active, revision + 1, listed, changed, barrier, committed, consistent, edits, keptBy);
+  }
+
+  /** Returns this state with another {@link #keptBy}. */
+  public CopyState keeping(Set<String> settings) {
+    return settings.equals(keptBy)
+        ? this
+        : new CopyState(
+            active,
+            revision + 1,
+            listed,
+            collections,
+            barrier,
+            committed,
+            consistent,
+            edits,
+            settings);
   }
 
   /** What is followed was changed: what is new in it is known only once all is listed again. */
   public CopyState unlisted() {
     return new CopyState(
-        active, revision + 1, false, collections, barrier, committed, consistent, edits);
+        active, revision + 1, false, collections, barrier, committed, consistent, edits, keptBy);
   }
 
   CopyState with(Map<Namespace, CollectionCopy> others) {
-    return new CopyState(active, revision, listed, others, barrier, committed, consistent, edits);
+    return new CopyState(
+        active, revision, listed, others, barrier, committed, consistent, edits, keptBy);
   }
 
   public boolean isAnyPending() {
@@ -162,6 +197,9 @@ public record CopyState(
               .append("removed", texts(edits.removed()))
               .append("paused", texts(edits.paused())));
     }
+    if (!keptBy.isEmpty()) {
+      document.append("kept_by", texts(new TreeSet<>(keptBy)));
+    }
     return document;
   }
 
@@ -176,7 +214,8 @@ public record CopyState(
         document.getTimestamp("barrier").getValue(),
         document.getTimestamp("committed").getValue(),
         document.getBoolean("consistent").getValue(),
-        new Edits(texts(edits, "added"), texts(edits, "removed"), texts(edits, "paused")));
+        new Edits(texts(edits, "added"), texts(edits, "removed"), texts(edits, "paused")),
+        texts(document, "kept_by"));
   }
 
   private static BsonArray texts(NavigableSet<String> texts) {

@@ -2,6 +2,7 @@ package dev.millrace.sink.internal;
 
 import dev.millrace.model.Operation;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -39,6 +40,15 @@ public record KeptRows(Set<Operation> operations, boolean keepsOnDrop) {
       settings.add("`on_drop: keep`");
     }
     return String.join("; ", settings);
+  }
+
+  /** Identifies the settings that keep rows. Checkpoints store these names. */
+  public Set<String> names() {
+    Set<String> names = new HashSet<>(omitted());
+    if (keepsOnDrop) {
+      names.add("on_drop");
+    }
+    return names;
   }
 
   private List<String> omitted() {

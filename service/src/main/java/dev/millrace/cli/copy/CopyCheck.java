@@ -13,6 +13,8 @@ import dev.millrace.model.CopyState;
 import dev.millrace.model.Finding;
 import dev.millrace.model.NamePattern;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.Operation;
+import dev.millrace.sink.internal.KeptRows;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.CopySource.Entry;
 import dev.millrace.table.TableView;
@@ -62,6 +64,7 @@ final class CopyCheck {
     source.stored().ifPresent(this::refuseIfRunning);
     Optional<Checkpoint> checkpoint = source.stored().flatMap(Stored::checkpoint);
     checkpoint.ifPresent(this::refuseOtherDocuments);
+    checkpoint.ifPresent(this::refuseArchive);
     Map<Namespace, Entry.Copyable> collections = collections();
     refuseErrors(checks.sink(pipeline, source));
 
@@ -162,6 +165,30 @@ final class CopyCheck {
    */
   private static String documentsOf(String scope) {
     return scope.split("/", 2)[0];
+  }
+
+  private void refuseArchive(Checkpoint stored) {
+    if (!pipeline.keptRows().names().containsAll(stored.copy().keptBy())
+        || omitsRemovals(stored.scope())) {
+      throw refusal(
+          CopyCodes.OCCUPIED,
+          "this copy would DELETE rows that pipeline %s keeps in this target, with `source.operations` or `on_drop: keep`. Continue it with `millrace run` and its file, or choose another target"
+              .formatted(pipeline.name()));
+    }
+  }
+
+  /**
+   * For checkpoints without {@link CopyState#keptBy}: a scope ends with the operations, unless the
+   * stream has all.
+   */
+  private static boolean omitsRemovals(String scope) {
+    List<String> parts = List.of(scope.split("/", -1));
+    List<String> words = List.of(parts.getLast().split(",", -1));
+    Set<Operation> operations =
+        words.stream().map(Operation::named).flatMap(Optional::stream).collect(Collectors.toSet());
+    return parts.size() > 2
+        && operations.size() == words.size()
+        && new KeptRows(operations, false).any();
   }
 
   /** Lists the collections to copy. Unlike {@code run}, a copy does not wait for missing ones. */

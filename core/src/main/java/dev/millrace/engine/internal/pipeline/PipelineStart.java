@@ -13,6 +13,7 @@ import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
 import dev.millrace.sink.Sink;
+import dev.millrace.sink.internal.KeptRows;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.Source;
 import dev.millrace.source.SourceOpener.Connecting;
@@ -194,7 +195,8 @@ public record PipelineStart(
         stored
             .map(Checkpoint::copy)
             .filter(CopyState::active)
-            .orElseGet(() -> CopyState.over(sink.collections()));
+            .orElseGet(() -> CopyState.over(sink.collections()))
+            .keeping(new KeptRows(plan.operations(), sink.keepsDropped()).names());
     return historyLost ? copy.lost() : copy;
   }
 }

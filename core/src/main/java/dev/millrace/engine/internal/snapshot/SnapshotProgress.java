@@ -69,7 +69,16 @@ final class SnapshotProgress {
   CopyState state() {
     if (state.revision() != revision) {
       state =
-          new CopyState(active, revision, listed, copies(), barrier, committed, consistent, edits);
+          new CopyState(
+              active,
+              revision,
+              listed,
+              copies(),
+              barrier,
+              committed,
+              consistent,
+              edits,
+              state.keptBy());
       collectionChanged = false;
     }
     return state;
