@@ -68,7 +68,7 @@ final class AuditReader {
       pipeline.fault(
           KEY,
           "an audit, although source.operations leaves out changes of documents",
-          "insert, update, replace and delete in source.operations, or no audit (the target would always differ from the source)");
+          "insert, update and replace in source.operations, or no audit (the target would always differ from the source)");
     } else if (copy.snapshot() == Snapshot.ONLY) {
       pipeline.fault(
           KEY,

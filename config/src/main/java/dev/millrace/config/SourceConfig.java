@@ -152,9 +152,8 @@ public record SourceConfig(
         !exclude.isEmpty() || !subset.rules().isEmpty());
   }
 
-  /** Whether every change of a document reaches the target, so that it can equal the source. */
+  /** Whether the target gets the current state of every document that exists. */
   public boolean replicatesEveryWrite() {
-    return operations.containsAll(
-        Set.of(Operation.INSERT, Operation.UPDATE, Operation.REPLACE, Operation.DELETE));
+    return operations.containsAll(Set.of(Operation.INSERT, Operation.UPDATE, Operation.REPLACE));
   }
 }

@@ -108,4 +108,9 @@ public record TableOptions(
       default -> Optional.empty();
     };
   }
+
+  /** Whether the settings of the target or of its source keep rows without documents. */
+  public boolean keepsRows() {
+    return keepOnDrop || columns.declared().omitsDeletes();
+  }
 }

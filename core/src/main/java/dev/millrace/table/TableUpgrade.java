@@ -26,6 +26,11 @@ public interface TableUpgrade extends AutoCloseable {
   /** The tables that are not as configured. */
   List<Part> left();
 
+  /** Whether the upgrade can empty columns, which only a new snapshot fills again. */
+  default boolean needsSnapshot() {
+    return false;
+  }
+
   /**
    * Upgrades some rows of a table.
    *

@@ -6,6 +6,7 @@ import dev.millrace.model.Failure;
 import dev.millrace.model.Finding;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Probe;
+import dev.millrace.table.DeclaredTypes;
 import dev.millrace.table.TableUpgrade;
 import dev.millrace.table.TableView;
 import dev.millrace.targets.Target.Exclusive;
@@ -34,6 +35,11 @@ public interface TargetDefaults {
   /** Returns a warning if the first start of the pipeline would delete existing data. */
   default Optional<Finding> existingRows(String pipeline) {
     return Optional.empty();
+  }
+
+  /** As {@link #existingRows(String)}, for a warning that depends on the source's settings. */
+  default Optional<Finding> existingRows(String pipeline, DeclaredTypes types) {
+    return existingRows(pipeline);
   }
 
   /**

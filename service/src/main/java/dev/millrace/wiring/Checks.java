@@ -213,8 +213,8 @@ public final class Checks {
                 .noneMatch(it -> it.level() == Level.FAULT && it.code().equals(error.code())))
         .ifPresent(findings::add);
     if (findings.stream().noneMatch(finding -> finding.level() == Level.FAULT)) {
-      try {
-        target.existingRows(pipeline.name()).ifPresent(findings::add);
+      try (SchemaTypes types = wiring.schemaTypes(pipeline)) {
+        target.existingRows(pipeline.name(), types).ifPresent(findings::add);
       } catch (MillraceException e) {
         findings.add(Finding.fault(e.failure()));
       }

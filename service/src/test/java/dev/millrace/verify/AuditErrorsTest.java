@@ -15,6 +15,7 @@ import dev.millrace.model.Namespace;
 import dev.millrace.model.Operation;
 import dev.millrace.model.Term;
 import dev.millrace.sink.Sink;
+import dev.millrace.sink.internal.KeptRows;
 import dev.millrace.source.FullDocument;
 import dev.millrace.source.PreImage;
 import dev.millrace.source.Source;
@@ -75,8 +76,7 @@ class AuditErrorsTest implements AuditedPipeline {
     source.getCollection("orders").insertOne(new Document("_id", 1));
     beginWithAnEmptyTarget();
     AuditSettings settings =
-        new AuditSettings(
-            100_000, Duration.ofMillis(200), Duration.ZERO, false, 0, true, any -> false);
+        new AuditSettings(100_000, Duration.ofMillis(200), Duration.ZERO, false, 0, any -> false);
     try (Audit audit = new Audit(this, settings)) {
       audit.start();
       await().until(() -> audit.view().differing() == 1);
@@ -127,7 +127,13 @@ class AuditErrorsTest implements AuditedPipeline {
                   }
                   return method.invoke(tables, arguments);
                 });
-    return new VerificationParts(store(), opener, edits -> scope, failing, any -> true);
+    return new VerificationParts(
+        store(),
+        opener,
+        edits -> scope,
+        failing,
+        new KeptRows(EnumSet.allOf(Operation.class), false),
+        any -> true);
   }
 
   @Override

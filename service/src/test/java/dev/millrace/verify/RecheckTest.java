@@ -19,6 +19,7 @@ import dev.millrace.model.Operation;
 import dev.millrace.model.Term;
 import dev.millrace.sink.Parcel;
 import dev.millrace.sink.Sink;
+import dev.millrace.sink.internal.KeptRows;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.FullDocument;
 import dev.millrace.source.PreImage;
@@ -125,7 +126,13 @@ class RecheckTest {
 
     RecheckResult settle(TableView view, Duration wait) {
       VerificationParts parts =
-          new VerificationParts(store, opener, edits -> "", view, any -> true);
+          new VerificationParts(
+              store,
+              opener,
+              edits -> "",
+              view,
+              new KeptRows(EnumSet.allOf(Operation.class), false),
+              any -> true);
       return new Recheck(parts, copying, true, Progress.NONE, wait)
           .settle(Map.of(row, new BsonInt32(1)));
     }

@@ -61,13 +61,12 @@ public final class RangeComparison implements AutoCloseable {
   /**
    * Opens the source. The caller closes the parts.
    *
-   * @param drops whether dropping a collection deletes its rows
    * @param wait how long to recheck rows that keep changing
    */
-  public RangeComparison(VerificationParts parts, boolean drops, Duration wait) {
+  public RangeComparison(VerificationParts parts, Duration wait) {
     this.parts = parts;
     this.tables = parts.tables();
-    this.extras = drops && !tables.keepsDropped();
+    this.extras = !parts.kept().any();
     this.wait = wait;
     this.edits = Verification.checkpoint(parts).copy().edits();
     this.source = parts.opener().copying(edits);

@@ -21,7 +21,7 @@ import org.bson.BsonValue;
 public final class Verification implements AutoCloseable {
   private final VerificationParts parts;
   private final Progress progress;
-  private final boolean drops;
+  private final boolean extras;
   private final Duration wait;
   private final Checkpoint checkpoint;
   private final CopySource source;
@@ -32,13 +32,12 @@ public final class Verification implements AutoCloseable {
   /**
    * Reads the pipeline's checkpoint and opens the source.
    *
-   * @param drops whether dropping a collection deletes its rows
    * @param wait how long to recheck rows that keep changing
    * @throws MillraceException {@code Fatal} if the pipeline never ran
    */
-  public Verification(VerificationParts parts, boolean drops, Duration wait, Progress progress) {
+  public Verification(VerificationParts parts, Duration wait, Progress progress) {
     this.parts = parts;
-    this.drops = drops && !parts.tables().keepsDropped();
+    this.extras = !parts.kept().any();
     this.wait = wait;
     this.progress = progress;
     this.checkpoint = checkpoint(parts);
@@ -68,10 +67,11 @@ public final class Verification implements AutoCloseable {
     long time = source.now();
     Listing listing = source.list(time);
     Selection selection =
-        Selection.of(listing, checkpoint.copy(), source, parts.tables(), drops, progress);
-    if (!drops) {
+        Selection.of(listing, checkpoint.copy(), source, parts.tables(), extras, progress);
+    if (!extras) {
       progress.say(
-          "rows without a document are not reported, because the configuration keeps rows of dropped collections");
+          "rows without a document are not reported, because the settings keep such rows (%s)"
+              .formatted(parts.kept().settings()));
     }
     SuspectedDifferences suspects = new SuspectedDifferences();
     long documents = 0;
@@ -82,7 +82,7 @@ public final class Verification implements AutoCloseable {
       SourcePages pages =
           new SourcePages(source, reader, each.getKey(), each.getValue().uuid(), listing.time());
       if (scan.documents(pages, each.getValue().rows())) {
-        if (drops) {
+        if (extras) {
           scan.rows(scan.documentsSeen());
         }
       } else {
@@ -119,7 +119,7 @@ public final class Verification implements AutoCloseable {
   }
 
   private RecheckResult settle(Map<RowId, BsonValue> suspects) {
-    return new Recheck(parts, source, drops, progress, wait).settle(suspects);
+    return new Recheck(parts, source, extras, progress, wait).settle(suspects);
   }
 
   /** Checks rows again after a repair, and returns how many are equal. */

@@ -3,6 +3,7 @@ package dev.millrace.verify;
 import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.checkpoint.CheckpointStore.Stored;
 import dev.millrace.model.CopyState;
+import dev.millrace.sink.internal.KeptRows;
 import dev.millrace.source.SourceOpener;
 import dev.millrace.table.TableView;
 import java.util.function.Function;
@@ -15,6 +16,7 @@ import java.util.function.Predicate;
  * @param opener opens the source's collections and change stream
  * @param scope computes a checkpoint's scope from the configuration and these edits
  * @param tables the target's rows
+ * @param kept the rows that are no difference although they have no document
  * @param moving whether an instance runs the pipeline, so that its position will advance
  */
 public record VerificationParts(
@@ -22,4 +24,10 @@ public record VerificationParts(
     SourceOpener opener,
     Function<CopyState.Edits, String> scope,
     TableView tables,
-    Predicate<Stored> moving) {}
+    KeptRows kept,
+    Predicate<Stored> moving) {
+  public VerificationParts {
+    // An older plugin declares this only in its view.
+    kept = new KeptRows(kept.operations(), kept.keepsOnDrop() || tables.keepsDropped());
+  }
+}

@@ -5,6 +5,7 @@ import com.mongodb.client.MongoClient;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Operation;
 import dev.millrace.model.RawValue;
+import dev.millrace.sink.internal.KeptRows;
 import dev.millrace.source.FullDocument;
 import dev.millrace.source.PrivateFields;
 import dev.millrace.source.mongo.internal.connection.ConcurrentRequests;
@@ -180,7 +181,7 @@ public final class SchemaTypes implements DeclaredTypes {
 
   @Override
   public boolean omitsDeletes() {
-    return !delivered.containsAll(Set.of(Operation.DELETE, Operation.DROP));
+    return new KeptRows(delivered, false).any();
   }
 
   private MongoClient client() {

@@ -203,7 +203,7 @@ class SchemaTypesTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"DELETE,true", "DROP,true", "CREATE,false"})
+  @CsvSource({"DELETE,true", "DROP,true", "RENAME,true", "CREATE,false"})
   void knowsWhetherATargetKeepsRows(Operation omitted, boolean keeps) {
     try (SchemaTypes types =
         new SchemaTypes(options(Lab.mongo().uri()), EnumSet.complementOf(EnumSet.of(omitted)))) {

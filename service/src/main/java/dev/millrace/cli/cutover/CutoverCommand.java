@@ -10,11 +10,10 @@ import dev.millrace.cli.verify.Comparison;
 import dev.millrace.config.LogConfig;
 import dev.millrace.config.MillraceConfig;
 import dev.millrace.config.PipelineConfig;
-import dev.millrace.model.Operation;
 import dev.millrace.settings.Values;
+import dev.millrace.sink.internal.KeptRows;
 import dev.millrace.wiring.Wiring;
 import java.time.Duration;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -40,8 +39,6 @@ import picocli.CommandLine.Option;
       "  ./millrace cutover millrace.yaml > way-back.yaml"
     })
 public final class CutoverCommand implements Callable<Integer> {
-  private static final Set<Operation> REMOVING_COLLECTIONS =
-      Set.of(Operation.DROP, Operation.RENAME, Operation.DROP_DATABASE);
 
   private final Console console;
 
@@ -89,11 +86,12 @@ public final class CutoverCommand implements Callable<Integer> {
         .ifPresent(why -> {
           throw CommandFailure.usage(why);
         });
-    // Without these, the comparison accepts documents that the source no longer has.
-    if (!pipeline.source().operations().containsAll(REMOVING_COLLECTIONS)) {
+    // The comparison would accept documents that the source no longer has.
+    KeptRows kept = pipeline.keptRows();
+    if (kept.any()) {
       throw CommandFailure.usage(
-          "pipeline %s does not replicate every drop and rename, so its target may have documents that the source has not. Remove `source.operations`, and run the pipeline again first"
-              .formatted(pipeline.name()));
+          "the target of pipeline %s keeps documents that the source no longer has (%s). Remove `source.operations`, run the pipeline again, and DELETE these documents with `millrace snapshot`"
+              .formatted(pipeline.name(), kept.settings()));
     }
     try (CutoverSteps steps = new CutoverSteps(new Wiring(config), pipeline, choices, console)) {
       if (dryRun) {

@@ -2,6 +2,7 @@ package dev.millrace.cli.deadletters;
 
 import dev.millrace.cli.common.CommandFailure;
 import dev.millrace.cli.common.ConfigFileOptions;
+import dev.millrace.cli.common.Confirmation;
 import dev.millrace.cli.common.Console;
 import dev.millrace.cli.common.ExitCode;
 import dev.millrace.cli.common.PipelineOption;
@@ -61,7 +62,15 @@ final class DeadLettersDiscard implements Callable<Integer> {
       if (count == 0 && !all) {
         throw selection.none(pipeline);
       }
-      if (count > 1 && !yes) {
+      boolean mayBeLastCopy = count > 0 && pipeline.keptRows().any();
+      if (mayBeLastCopy) {
+        console
+            .err()
+            .println(
+                "This can DELETE the last copy of a document that MongoDB no longer has, and that the settings keep (%s)."
+                    .formatted(pipeline.keptRows().settings()));
+      }
+      if (!yes && (count > 1 || (mayBeLastCopy && Confirmation.isRefused()))) {
         throw CommandFailure.usage(
             "this permanently deletes %s: add --yes to confirm"
                 .formatted(DeadLetterText.counted(count)));

@@ -94,7 +94,15 @@ final class DeadLettersReplay implements Callable<Integer> {
     if (tally.replayed == 0 && !all) {
       throw selection.none(pipeline);
     }
-    return tally.response();
+    int exitCode = tally.response();
+    if (exitCode != ExitCode.OK && pipeline.keptRows().any()) {
+      console
+          .out()
+          .println(
+              "a dead letter whose document no longer exists cannot be replayed. It stays, because the settings keep such documents (%s): see `millrace deadletters show`"
+                  .formatted(pipeline.keptRows().settings()));
+    }
+    return exitCode;
   }
 
   /** Adds up the results of all replay requests. */
@@ -134,7 +142,7 @@ final class DeadLettersReplay implements Callable<Integer> {
         console
             .out()
             .println(
-                "%,d of them cannot be replayed, because their _id is unknown; take a new snapshot of the collection with `millrace snapshot`"
+                "%,d of them cannot be replayed, because their _id is unknown; take a new snapshot of the collection with `millrace snapshot --keep-rows`"
                     .formatted(unknown));
       }
       if (!remaining.isEmpty()) {

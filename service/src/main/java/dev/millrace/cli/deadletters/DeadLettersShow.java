@@ -84,7 +84,9 @@ final class DeadLettersShow implements Callable<Integer> {
     String document = letter.document();
     line("document", document == null ? "not stored" : document);
     if (letter.key().isEmpty()) {
-      line("replay", "not possible, because the _id is unknown; use `millrace snapshot`");
+      line(
+          "replay",
+          "not possible, because the _id is unknown; use `millrace snapshot --keep-rows`");
     }
   }
 

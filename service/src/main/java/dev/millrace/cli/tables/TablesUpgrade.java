@@ -4,6 +4,7 @@ import dev.millrace.checkpoint.CheckpointStore.Begun;
 import dev.millrace.cli.common.CommandFailure;
 import dev.millrace.cli.common.ConfigFileOptions;
 import dev.millrace.cli.common.ConfigOptions;
+import dev.millrace.cli.common.Confirmation;
 import dev.millrace.cli.common.Console;
 import dev.millrace.cli.common.ExitCode;
 import dev.millrace.cli.common.PipelineOption;
@@ -13,6 +14,7 @@ import dev.millrace.config.LogConfig;
 import dev.millrace.config.MillraceConfig;
 import dev.millrace.config.PipelineConfig;
 import dev.millrace.model.Term;
+import dev.millrace.sink.internal.KeptRows;
 import dev.millrace.table.TableUpgrade;
 import dev.millrace.table.TableUpgrade.Part;
 import dev.millrace.wiring.Wiring;
@@ -74,6 +76,9 @@ final class TablesUpgrade implements Callable<Integer> {
         return ExitCode.OK;
       }
       forecast(parts);
+      if (pipeline.keptRows().any() && upgrade.needsSnapshot()) {
+        confirmLoss(pipeline.keptRows());
+      }
       if (dryRun) {
         return ExitCode.OK;
       }
@@ -88,6 +93,17 @@ final class TablesUpgrade implements Callable<Integer> {
     }
     console.out().println("Complete. Start the pipeline again.");
     return ExitCode.OK;
+  }
+
+  private void confirmLoss(KeptRows kept) {
+    console
+        .err()
+        .println(
+            "Rows that the settings keep (%s) can LOSE their values in the changed columns, because a snapshot fills only rows whose documents exist. To keep these values, copy the tables first."
+                .formatted(kept.settings()));
+    if (!dryRun && Confirmation.isRefused()) {
+      throw CommandFailure.usage("the upgrade was not confirmed, so nothing has changed");
+    }
   }
 
   private void forecast(List<Part> parts) {

@@ -4,7 +4,6 @@ import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.checkpoint.CheckpointStore.Stored;
 import dev.millrace.cli.common.PipelineOwners;
 import dev.millrace.config.PipelineConfig;
-import dev.millrace.model.Operation;
 import dev.millrace.source.internal.ScanLimiter;
 import dev.millrace.table.TableView;
 import dev.millrace.verify.Progress;
@@ -32,7 +31,7 @@ public final class Comparison implements AutoCloseable {
     return pipeline.source().replicatesEveryWrite()
         ? Optional.empty()
         : Optional.of(
-            "pipeline %s does not replicate every insert, update, replace and delete, so its target always differs from the source"
+            "pipeline %s does not replicate every insert, update and replace, so its target always differs from the source"
                 .formatted(pipeline.name()));
   }
 
@@ -53,9 +52,9 @@ public final class Comparison implements AutoCloseable {
             limiter,
             stored -> new PipelineOwners(wiring.http()).isMoving(stored, pipeline.name()));
     try {
-      boolean drops = pipeline.source().operations().contains(Operation.DROP);
+
       return new Comparison(
-          parts.tables(), parts.store(), new Verification(parts, drops, patience, progress));
+          parts.tables(), parts.store(), new Verification(parts, patience, progress));
     } catch (RuntimeException e) {
       parts.tables().close();
       parts.store().close();
@@ -73,6 +72,7 @@ public final class Comparison implements AutoCloseable {
           limiter.ofAllReads(wiring.changes(pipeline)),
           edits -> wiring.scope(pipeline, edits),
           tables,
+          pipeline.keptRows(),
           moving);
     } catch (RuntimeException e) {
       tables.close();

@@ -7,7 +7,6 @@ import dev.millrace.engine.CopyView;
 import dev.millrace.engine.PipelineState;
 import dev.millrace.engine.Supervisor;
 import dev.millrace.model.Namespace;
-import dev.millrace.model.Operation;
 import dev.millrace.model.Term;
 import dev.millrace.source.internal.ScanLimiter;
 import dev.millrace.verify.VerificationParts;
@@ -24,9 +23,6 @@ import org.bson.BsonValue;
 
 /** Connects an audit to a pipeline of this process. */
 public final class SupervisedAudit implements AuditedPipeline {
-  /** Without one of these, rows stay whose documents no longer exist. */
-  private static final Set<Operation> REMOVING_ROWS =
-      Set.of(Operation.DROP, Operation.RENAME, Operation.DROP_DATABASE);
 
   private final PipelineConfig config;
   private final Wiring wiring;
@@ -62,7 +58,6 @@ public final class SupervisedAudit implements AuditedPipeline {
         audit.maxLag().plus(pipeline.target().commitDelay()),
         audit.repair(),
         audit.maxDeletes(),
-        pipeline.source().operations().containsAll(REMOVING_ROWS),
         name -> pipeline.source().subset().of(name).isFiltering());
   }
 

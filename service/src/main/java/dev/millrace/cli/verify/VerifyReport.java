@@ -79,7 +79,7 @@ public final class VerifyReport {
     }
     if (!found.complete()) {
       lines.add(
-          "too many rows differ, so the comparison stopped: take a new snapshot with `millrace snapshot`");
+          "too many rows differ, so the comparison stopped: take a new snapshot with `millrace snapshot --keep-rows`");
     }
     return lines;
   }

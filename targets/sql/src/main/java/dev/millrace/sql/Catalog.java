@@ -264,11 +264,12 @@ final class Catalog {
       foreign.add(name);
       privateRows.takenOver(name);
       LOG.warn(
-          "{}: {}: table {} contains rows that Millrace did not write. A snapshot of collection {} will DELETE every row whose document does not exist in MongoDB, and save it in table {}. To keep the table as it is, stop the pipeline now and choose other table names with `sink.table`",
+          "{}: {}: table {} contains rows that Millrace did not write. A snapshot of collection {} {} every row whose document does not exist in MongoDB, and save it in table {}. To keep the table as it is, stop the pipeline now and choose other table names with `sink.table`",
           dialect.code(OVER),
           database,
           name,
           namespace,
+          ExistingRows.effect(config),
           names.unused(name + BEFORE));
     }
     assign(namespace, name);

@@ -32,6 +32,7 @@ public final class ExistingRows {
               return wrote
                   ? Optional.<String>empty()
                   : of(
+                      config,
                       new Catalog(database, connection, config)
                           .inventory()
                           .filled(dialect.tables(connection)),
@@ -65,16 +66,24 @@ public final class ExistingRows {
   /**
    * @param advice what to do before other names are chosen: the beginning of a sentence's end
    */
-  static Optional<String> of(Set<String> filled, String advice) {
+  static Optional<String> of(TableOptions config, Set<String> filled, String advice) {
     List<String> names = List.copyOf(filled);
     int more = names.size() - SHOWN;
     return names.isEmpty()
         ? Optional.empty()
         : Optional.of(
-            "These tables already contain rows that this pipeline did not write: %s%s. If a collection belongs to such a table, a snapshot will DELETE every row whose document does not exist in the pipeline's source. To keep them, %s other table names with `sink.table`"
+            "These tables already contain rows that this pipeline did not write: %s%s. If a collection belongs to such a table, a snapshot %s every row whose document does not exist in the pipeline's source. To keep them, %s other table names with `sink.table`"
                 .formatted(
                     String.join(", ", names.subList(0, Math.min(SHOWN, names.size()))),
                     more > 0 ? " and %d more".formatted(more) : "",
+                    effect(config),
                     advice));
+  }
+
+  /** What a snapshot does, in a sentence that continues with the rows that have no document. */
+  static String effect(TableOptions config) {
+    return config.keepsRows()
+        ? "will REPLACE rows with the same id. The others stay, but `millrace snapshot` would DELETE"
+        : "will DELETE";
   }
 }

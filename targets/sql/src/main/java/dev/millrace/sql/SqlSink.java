@@ -166,7 +166,7 @@ public final class SqlSink implements TableSink, DeadLetterSink, SuspendingSink,
     form = form(layout);
     TableInventory.Findings found = opened.inventory().take();
     List<Namespace> unversioned = found.unversioned();
-    if (!unversioned.isEmpty()) {
+    if (!unversioned.isEmpty() && !config.keepsRows()) {
       LOG.warn(
           "{}: a snapshot of {} will first DELETE all rows of their tables, because these tables have"
               + " no version column. To prevent this, stop the pipeline and run for each table:"
@@ -178,7 +178,9 @@ public final class SqlSink implements TableSink, DeadLetterSink, SuspendingSink,
       Map<Namespace, String> reachable = opened.known();
       reachable.keySet().removeIf(it -> !config.columns().declared().readsDatabase(it.database()));
       ExistingRows.of(
-              opened.inventory().filled(reachable.values()), "stop the pipeline now and choose")
+              config,
+              opened.inventory().filled(reachable.values()),
+              "stop the pipeline now and choose")
           .ifPresent(rows ->
               LOG.warn("{}: {}: {}", database.dialect().code(Catalog.OVER), database.name(), rows));
     }

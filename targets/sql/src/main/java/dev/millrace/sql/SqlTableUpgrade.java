@@ -90,7 +90,7 @@ public final class SqlTableUpgrade implements TableUpgrade {
           if (!tables.isThere()) {
             return parts;
           }
-          if (layout == Layout.TYPED || layout == Layout.UPGRADED) {
+          if (changesOnlyTypes(layout)) {
             return changedTypes(connection).left(own(connection, tables));
           }
           for (Map.Entry<Namespace, String> entry : own(connection, tables).entrySet()) {
@@ -100,6 +100,15 @@ public final class SqlTableUpgrade implements TableUpgrade {
           }
           return parts;
         });
+  }
+
+  @Override
+  public boolean needsSnapshot() {
+    return changesOnlyTypes(database.read("reading tables in", state::layout));
+  }
+
+  private static boolean changesOnlyTypes(Layout layout) {
+    return layout == Layout.TYPED || layout == Layout.UPGRADED;
   }
 
   /** Other pipelines may have tables in the same place. */
@@ -161,7 +170,7 @@ public final class SqlTableUpgrade implements TableUpgrade {
         connection -> {
           Optional<Stored> stored = hold(connection, term);
           Layout layout = state.layout(connection);
-          if (layout == Layout.TYPED || layout == Layout.UPGRADED) {
+          if (changesOnlyTypes(layout)) {
             return changedTypes(connection)
                 .apply(
                     part,

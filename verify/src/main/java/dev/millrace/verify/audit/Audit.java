@@ -115,7 +115,7 @@ public final class Audit implements AutoCloseable {
       VerificationParts parts = pipeline.connect();
       try (CheckpointStore store = parts.store();
           TableView tables = parts.tables();
-          RangeComparison comparison = new RangeComparison(parts, settings.drops(), PATIENCE)) {
+          RangeComparison comparison = new RangeComparison(parts, PATIENCE)) {
         Session session = new Session(context(term, store, comparison), schedule, counts);
         for (boolean continues = true; continues && !closed; ) {
           continues = session.step();

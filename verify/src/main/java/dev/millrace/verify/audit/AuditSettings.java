@@ -12,7 +12,6 @@ import java.util.function.Predicate;
  * @param maxLag the audit waits while the pipeline is further behind
  * @param repair whether rows that differ are refreshed
  * @param maxDeletes a person decides if a repair would delete more rows of a collection
- * @param drops whether the pipeline removes the rows of dropped and renamed collections
  * @param filtered whether a filter leaves out documents of a collection, so that counts cannot be
  *     compared
  */
@@ -22,7 +21,6 @@ public record AuditSettings(
     Duration maxLag,
     boolean repair,
     int maxDeletes,
-    boolean drops,
     Predicate<Namespace> filtered) {
 
   /** The period of a routine task: a short interval makes all of the audit quicker. */

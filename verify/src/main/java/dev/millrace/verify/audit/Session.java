@@ -132,7 +132,8 @@ final class Session {
       try {
         OptionalLong rows = context.comparison().countRows(name, Counts.MOST_ROWS);
         boolean isDue = schedule.isDue(ledger.of(name), Instant.now());
-        if (rows.isPresent() && counts.isSuspicious(each, rows.getAsLong(), isDue)) {
+        if (rows.isPresent()
+            && counts.isSuspicious(each, withoutKept(rows.getAsLong(), each), isDue)) {
           ledger.put(name, ledger.of(name).with(Urgency.COUNTS));
         }
       } catch (MillraceException e) {
@@ -141,6 +142,11 @@ final class Session {
       }
     }
     return true;
+  }
+
+  /** An archive's surplus grows with each delete, and is no reason for an early pass. */
+  private long withoutKept(long rows, ComparedCollection collection) {
+    return context.comparison().findsExtraRows() ? rows : Math.min(rows, collection.documents());
   }
 
   private Optional<ComparedCollection> nextReview() {

@@ -25,8 +25,7 @@ class PaceTest implements AuditedPipeline {
       new Pace(
           this,
           new Term(1),
-          new AuditSettings(
-              1_000, Duration.ZERO, Duration.ofSeconds(5), false, 0, true, any -> false),
+          new AuditSettings(1_000, Duration.ZERO, Duration.ofSeconds(5), false, 0, any -> false),
           gaveWay::add);
 
   /** After so many looks, another term has begun. */

@@ -112,7 +112,7 @@ record IcebergTarget(CatalogSettings catalog, LakeOptions lake, TableOptions tab
 
   /** Whether tables have rows without documents on purpose. A snapshot would delete them. */
   boolean keepsRowsOfDeletedDocuments() {
-    return tables.keepOnDrop() || tables.columns().declared().omitsDeletes();
+    return tables.keepsRows();
   }
 
   boolean hasTypedColumns() {

@@ -64,6 +64,11 @@ public record PostgresTarget(
   }
 
   @Override
+  public Optional<Finding> existingRows(String pipeline, DeclaredTypes types) {
+    return new PostgresTarget(url, login, schema, tables.with(types)).existingRows(pipeline);
+  }
+
+  @Override
   public Optional<Finding> existingRows(String pipeline) {
     try (PostgresDatabase database = PostgresDatabase.open(this, pipeline)) {
       return ExistingRows.look(database, tables, pipeline);

@@ -76,6 +76,11 @@ public record SqliteTarget(Path file, TableOptions tables)
   }
 
   @Override
+  public Optional<Finding> existingRows(String pipeline, DeclaredTypes types) {
+    return new SqliteTarget(file, tables.with(types)).existingRows(pipeline);
+  }
+
+  @Override
   public Optional<Finding> existingRows(String pipeline) {
     if (!Files.exists(file)) {
       return Optional.empty();

@@ -1,0 +1,151 @@
+package dev.millrace.cli.copy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.millrace.cli.Ran;
+import dev.millrace.cli.run.RunningProgram;
+import dev.millrace.config.ConfigReader;
+import dev.millrace.config.ConfigResult;
+import dev.millrace.lab.Ports;
+import dev.millrace.testing.NeedsServers;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What commands do to a target whose settings keep rows without documents. */
+@NeedsServers
+class KeptRowsCommandsTest extends CopyFixture {
+  private static final String NO_DELETES = "insert update replace";
+  private static final String ALL = "insert update replace delete create drop rename dropDatabase";
+
+  private final int port = Ports.free();
+
+  private Path configure(String operations, String sinkSetting) throws IOException {
+    Path file = init();
+    String settings =
+        "      operations: [%s]\n    sink:\n      %s"
+            .formatted(operations.replace(' ', ','), sinkSetting);
+    return Files.writeString(
+        file,
+        Files.readString(file).replace("    sink:", settings)
+            + "http: {port: %d, token: hunter2}\n".formatted(port));
+  }
+
+  private static RunningProgram start(Path file) {
+    return RunningProgram.start(
+        ((ConfigResult.Valid) new ConfigReader(Map.of()).file(file)).config());
+  }
+
+  private static void awaitCopied(RunningProgram running) {
+    await().until(() -> running.supervisors().getFirst().copy().commit().consistent());
+  }
+
+  private static void runOnce(Path file) {
+    try (RunningProgram running = start(file)) {
+      awaitCopied(running);
+    }
+  }
+
+  private static String output(int exitCode, Path file, String... command) {
+    Ran ran = Ran.of(List.of(command), file.toString());
+    assertThat(ran.code()).as(ran.toString()).isEqualTo(exitCode);
+    return ran.out() + ran.err();
+  }
+
+  @ParameterizedTest
+  @CsvSource({NO_DELETES + ", apply", NO_DELETES + " delete, apply", ALL + ", keep"})
+  void copyRefusesAnArchive(String operations, String onDrop) throws Exception {
+    runOnce(configure(operations, "on_drop: " + onDrop));
+    change(source);
+
+    assertThat(failed(1, "--overwrite")).contains("MR-COPY-OCCUPIED", "would DELETE rows");
+    assertThat(sql("SELECT name FROM carts")).hasSize(2);
+  }
+
+  @Test
+  void aCheckpointThatLacksTheSettingsIsProtectedAndNeedsNoSnapshot() throws Exception {
+    Path file = configure(NO_DELETES, "");
+    runOnce(file);
+    assertThat(sql("SELECT checkpoint FROM millrace_state").getFirst()).contains("kept_by");
+    sql("UPDATE millrace_state SET checkpoint = json_remove(checkpoint, '$.copy.kept_by')");
+    List<String> versions = sql("SELECT version FROM orders");
+    change(source);
+
+    assertThat(failed(1)).contains("would DELETE rows");
+    try (RunningProgram running = start(file)) {
+      await().until(() -> sql("SELECT name FROM users").contains("Edsger"));
+      awaitCopied(running);
+    }
+    assertThat(sql("SELECT version FROM orders")).isEqualTo(versions);
+  }
+
+  @Test
+  void copyContinuesWithTheSettingThatKeepsTheRows() throws Exception {
+    copied("--set", "on_drop=keep");
+    change(source);
+    copied("--set", "on_drop=keep");
+
+    assertThat(sql("SELECT name FROM carts")).hasSize(2);
+  }
+
+  @Test
+  void verifyRepairsAnArchiveAndLeavesItsKeptRows() throws Exception {
+    Path file = configure(NO_DELETES + " drop", "");
+    try (RunningProgram running = start(file)) {
+      awaitCopied(running);
+      change(source);
+      await().until(() -> sql("SELECT name FROM users").contains("Edsger"));
+      assertThat(output(0, file, "verify")).contains("without delete", "\"extra\":0");
+
+      sql("DELETE FROM orders WHERE name = 'Ada'");
+      assertThat(output(0, file, "verify", "--repair")).contains("\"repaired\":1");
+    }
+    assertThat(sql("SELECT name FROM users")).contains("Linus");
+    assertThat(output(2, file, "cutover")).contains("keeps documents");
+  }
+
+  @Test
+  void theDeadLetterOfADeletedDocumentOutlastsAReplayAndDiscardWarns() throws Exception {
+    Path file = configure(NO_DELETES, "");
+    try (RunningProgram running = start(file)) {
+      awaitCopied(running);
+      sql("CREATE UNIQUE INDEX one_name ON users (name)");
+      source.getCollection("users").insertOne(document(3, "Ada"));
+      source.getCollection("users").deleteOne(document(3, "Ada"));
+      await().until(() -> output(0, file, "deadletters", "list").contains(".users"));
+
+      assertThat(output(1, file, "deadletters", "replay", "--all")).contains("no longer exists");
+    }
+    assertThat(output(0, file, "deadletters", "discard", "--all", "--yes"))
+        .contains("last copy", "1 discarded");
+  }
+
+  @Test
+  void upgradeWarnsThatKeptRowsCanLoseValues() throws Exception {
+    runOnce(configure(NO_DELETES, ""));
+    String retyped = "collections: {users: {types: {name: json}}}";
+
+    assertThat(output(0, configure(NO_DELETES, retyped), "tables", "upgrade", "--dry-run"))
+        .contains("can LOSE");
+    assertThat(output(0, configure(ALL, retyped), "tables", "upgrade", "--dry-run"))
+        .doesNotContain("can LOSE");
+  }
+
+  @Test
+  void checkDoesNotAnnounceTheDeletionOfRowsThatStay() throws Exception {
+    sql("CREATE TABLE users (id TEXT PRIMARY KEY, document TEXT)");
+    sql("INSERT INTO users VALUES ('9', '{}')");
+    Path archive = configure(NO_DELETES, "");
+
+    assertThat(output(0, configure(ALL, ""), "check")).contains("will DELETE");
+    assertThat(output(0, archive, "check")).contains("will REPLACE").doesNotContain("will DELETE");
+    runOnce(archive);
+    assertThat(sql("SELECT id FROM users")).containsExactlyInAnyOrder("1", "2", "9");
+  }
+}
