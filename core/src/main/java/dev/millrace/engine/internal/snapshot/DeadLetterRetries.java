@@ -46,10 +46,14 @@ final class DeadLetterRetries {
     long current = sink.deadLetters();
     if (current != count) {
       // If some were accepted, try the others at once. The cause of new ones may pass soon.
-      boolean isLess = current < count;
+      if (current < count) {
+        dueAt = now;
+      } else if (count == 0 || dueAt - now > FIRST_PAUSE) {
+        // Never later than planned, or a steady flow of new ones would prevent every attempt.
+        dueAt = now + FIRST_PAUSE;
+      }
       count = current;
       pause = FIRST_PAUSE;
-      dueAt = isLess ? now : now + pause;
     }
     if (current > 0 && now - dueAt >= 0) {
       pause = Math.min(LONGEST_PAUSE, 2 * pause);

@@ -75,6 +75,15 @@ class DeadLetterRetriesTest {
   }
 
   @Test
+  void retriesWhileNewDeadLettersKeepArriving() {
+    while (seconds < 20) {
+      sink.count++;
+      until(seconds + 1);
+    }
+    assertThat(sentAt).containsExactly(5L, 11L, 17L);
+  }
+
+  @Test
   void waitsLongerAfterEachAttemptThatBringsNothing() {
     sink.count = 2;
     until(100);
