@@ -39,11 +39,15 @@ public final class ReadCommands {
     return nothing(after("majority", time), maxMillis);
   }
 
-  /** A read of no document, which the server answers once it has all up to this time. */
+  /**
+   * A read of no document, which the server answers once it has all up to this time. Its batch is
+   * empty: for a filter that matches nothing, MongoDB 7.0 scans a clustered collection.
+   */
   static BsonDocument none(Namespace namespace, long time, long maxMillis) {
     return kept(time, maxMillis)
         .append("find", new BsonString(namespace.collection()))
-        .append("filter", new BsonDocument("_id", new BsonDocument("$in", new BsonArray())));
+        .append("batchSize", new BsonInt32(0))
+        .append("singleBatch", BsonBoolean.TRUE);
   }
 
   private static BsonDocument nothing(BsonDocument concern, long maxMillis) {

@@ -86,7 +86,7 @@ final class SecondaryReads implements DocumentReads {
     String level = concern.getString("level").getValue();
     if (concern.containsKey(AT)) {
       await(namespace, session, time(concern, AT));
-      return read(database, session, command);
+      return read(namespace, session, command);
     }
     boolean throughMongos = isThroughMongos();
     if (floor.get() == ClusterTime.NONE || (throughMongos && !level.equals("snapshot"))) {
@@ -98,14 +98,14 @@ final class SecondaryReads implements DocumentReads {
     if (throughMongos && !ofStream) {
       try {
         // A shard's secondary deletes a moved chunk without waiting for the reads of it.
-        return read(database, session, with(command, ReadCommands.after("snapshot", after)));
+        return read(namespace, session, with(command, ReadCommands.after("snapshot", after)));
       } catch (MongoCommandException e) {
         if (!MongoFailures.isNotAtThatTime(e)) {
           throw e;
         }
       }
     }
-    return read(database, session, with(command, ReadCommands.after(level, after)));
+    return read(namespace, session, with(command, ReadCommands.after(level, after)));
   }
 
   private boolean isThroughMongos() {
@@ -128,18 +128,25 @@ final class SecondaryReads implements DocumentReads {
     return copy;
   }
 
-  private RawReply read(String database, @Nullable ClientSession session, BsonDocument command) {
+  private RawReply read(
+      Namespace namespace, @Nullable ClientSession session, BsonDocument command) {
     BsonDocument limited = copy(command);
     limited.putIfAbsent("maxTimeMS", new BsonInt64(COMMAND_MILLIS));
+    RawReply reply;
     try {
-      RawReply reply = send(database, session, limited);
-      long readAt = reply.readAt();
-      notBefore(readAt);
-      applied.accumulateAndGet(readAt, ClusterTime::later);
-      return reply;
+      reply = send(namespace.database(), session, limited);
     } catch (MongoExecutionTimeoutException e) {
-      throw members.behind(e);
+      if (command.containsKey("maxTimeMS")) {
+        throw members.behind(e);
+      }
+      // If the member is not behind, the read is slow. Only the client's timeout adapts to that.
+      BsonDocument concern = command.getDocument("readConcern");
+      awaitMember(namespace, session, ClusterTime.later(time(concern, AT), time(concern, AFTER)));
+      reply = send(namespace.database(), session, command);
     }
+    notBefore(reply.readAt());
+    applied.accumulateAndGet(reply.readAt(), ClusterTime::later);
+    return reply;
   }
 
   /** The driver passes on the newest time that it has seen, so a member hears the primary's. */
@@ -174,11 +181,18 @@ final class SecondaryReads implements DocumentReads {
     if (!ClusterTime.isAfter(time, applied.get())) {
       return;
     }
+    awaitMember(namespace, session, time);
+  }
+
+  private void awaitMember(Namespace namespace, @Nullable ClientSession session, long time) {
     long each = isThroughMongos() ? WAIT_THROUGH_MONGOS_MILLIS : WAIT_MILLIS;
     BsonDocument noDocument = ReadCommands.none(namespace, time, each);
     for (long waited = each; ; waited += each) {
       try {
-        send(namespace.database(), session, noDocument);
+        long cursor = send(namespace.database(), session, noDocument).cursorId;
+        if (cursor != 0) {
+          close(namespace, session, cursor);
+        }
         applied.accumulateAndGet(time, ClusterTime::later);
         return;
       } catch (MongoExecutionTimeoutException e) {
