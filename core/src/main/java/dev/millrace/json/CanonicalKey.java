@@ -2,12 +2,7 @@ package dev.millrace.json;
 
 import dev.millrace.model.RawValue;
 import java.nio.charset.StandardCharsets;
-import org.bson.BsonBinaryWriter;
-import org.bson.BsonDocument;
 import org.bson.BsonValue;
-import org.bson.codecs.BsonDocumentCodec;
-import org.bson.codecs.EncoderContext;
-import org.bson.io.BasicOutputBuffer;
 
 /**
  * One text for a document's {@code _id}: two values have the same text exactly when MongoDB's
@@ -69,13 +64,7 @@ public final class CanonicalKey {
   }
 
   public static String of(BsonValue value) {
-    BasicOutputBuffer buffer = new BasicOutputBuffer();
-    try (BsonBinaryWriter writer = new BsonBinaryWriter(buffer)) {
-      new BsonDocumentCodec()
-          .encode(writer, new BsonDocument("", value), EncoderContext.builder().build());
-    }
-    byte[] bson = buffer.toByteArray();
-    return of(bson[4], bson, 6);
+    return of(RawValue.of(value));
   }
 
   /** Whether a string's text stands for itself at the top level. */

@@ -1,7 +1,7 @@
 package dev.millrace.json;
 
+import dev.millrace.model.ExactBson;
 import java.math.BigDecimal;
-import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import org.bson.BsonArray;
 import org.bson.BsonBinary;
@@ -32,9 +32,9 @@ import org.jspecify.annotations.Nullable;
  * Reads a {@link CanonicalKey} back, as a value that MongoDB takes for the same {@code _id}: of
  * numbers the smallest integer type that holds them, for a symbol a string.
  *
- * <p>What no value of the driver holds comes back as another one: text that is not UTF-8 with
- * replacement characters, options of a regular expression sorted. Whoever needs the very {@code
- * _id} compares the key of what came back.
+ * <p>Text that is not UTF-8 is read as by {@link ExactBson}. A repeated field name and unsorted
+ * options of a regular expression are lost, so a caller that needs the same {@code _id} compares
+ * its key.
  */
 public final class KeyReader {
   /** MongoDB stores nothing that is nested deeper than 200 levels, and each takes stack here. */
@@ -298,7 +298,7 @@ public final class KeyReader {
   }
 
   private static String utf8(String base64) {
-    return new String(Base64.getDecoder().decode(base64), StandardCharsets.UTF_8);
+    return ExactBson.text(Base64.getDecoder().decode(base64));
   }
 
   private String string() {

@@ -182,6 +182,6 @@ final class CollectionCopies extends AbstractMap<Namespace, CollectionCopy> {
       return null;
     }
     byte[] bytes = held.asBinary().getData();
-    return RawValue.document(bytes, 0, bytes.length).toDocument().get("k");
+    return ExactBson.document(RawValue.document(bytes, 0, bytes.length)).get("k");
   }
 }

@@ -8,7 +8,6 @@ import org.bson.BsonBinaryReader;
 import org.bson.BsonDocument;
 import org.bson.BsonType;
 import org.bson.BsonValue;
-import org.bson.RawBsonDocument;
 import org.bson.codecs.BsonDocumentCodec;
 import org.bson.codecs.DecoderContext;
 
@@ -37,11 +36,7 @@ public record RawValue(byte type, byte[] bytes, int offset, int length) {
   }
 
   public static RawValue of(BsonDocument document) {
-    RawBsonDocument raw =
-        document instanceof RawBsonDocument already
-            ? already
-            : new RawBsonDocument(document, new BsonDocumentCodec());
-    ByteBuffer buffer = raw.getByteBuffer().asNIO();
+    ByteBuffer buffer = ExactBson.encode(document).getByteBuffer().asNIO();
     byte[] copy = new byte[buffer.remaining()];
     buffer.get(copy);
     return document(copy, 0, copy.length);
@@ -56,12 +51,19 @@ public record RawValue(byte type, byte[] bytes, int offset, int length) {
     return Arrays.copyOfRange(bytes, offset, offset + length);
   }
 
-  /** The value as an object of its own, from which nothing leads back to the bytes. */
+  /**
+   * A copy of the value as the driver reads it. To name a document, use {@link ExactBson#value}.
+   */
   public BsonValue toValue() {
+    return Objects.requireNonNull(inDocument().toDocument().get(""));
+  }
+
+  /** A document with this value in its only field, whose name is empty. */
+  RawValue inDocument() {
     byte[] alone = new byte[VALUE_ALONE + length + 1];
     ByteBuffer.wrap(alone).order(ByteOrder.LITTLE_ENDIAN).putInt(alone.length).put(type);
     System.arraycopy(bytes, offset, alone, VALUE_ALONE, length);
-    return Objects.requireNonNull(document(alone, 0, alone.length).toDocument().get(""));
+    return document(alone, 0, alone.length);
   }
 
   /** The document as a tree of its own; for the rare paths, never per event. */

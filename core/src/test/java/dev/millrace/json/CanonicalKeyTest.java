@@ -212,11 +212,11 @@ class CanonicalKeyTest {
   void keepsTextsThatAreNotUtf8Apart() {
     byte[] bson = {8, 0, 0, 0, 2, 'a', 0, 2, 0, 0, 0, (byte) 0xff, 0};
     assertThat(CanonicalKey.of(BsonBytes.STRING, bson, 7)).isEqualTo("{\"$utf8\":\"/w==\"}");
-    assertThat(KeyReader.read("{\"$utf8\":\"/w==\"}")).isEqualTo(new BsonString("\uFFFD"));
+    assertThat(KeyReader.read("{\"$utf8\":\"/w==\"}")).isEqualTo(new BsonString("\uDCFF"));
     byte[] name = {8, 0, 0, 0, 10, (byte) 0xfe, 0, 0};
     assertThat(CanonicalKey.of(BsonBytes.DOCUMENT, name, 0)).isEqualTo("{\"$utf8:/g==\":null}");
     assertThat(KeyReader.read("{\"$utf8:/g==\":null}"))
-        .isEqualTo(new BsonDocument("\uFFFD", BsonNull.VALUE));
+        .isEqualTo(new BsonDocument("\uDCFE", BsonNull.VALUE));
   }
 
   @Test

@@ -255,7 +255,7 @@ public final class Changes {
   }
 
   private static RawValue inTheMiddle(BsonDocument document) {
-    byte[] bare = Encoded.of(document).bytes();
+    byte[] bare = RawValue.of(document).copy();
     byte[] bytes = new byte[bare.length + 2 * MARGIN];
     Arrays.fill(bytes, (byte) 0x55);
     System.arraycopy(bare, 0, bytes, MARGIN, bare.length);

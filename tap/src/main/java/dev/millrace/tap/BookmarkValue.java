@@ -1,5 +1,6 @@
 package dev.millrace.tap;
 
+import dev.millrace.model.ExactBson;
 import dev.millrace.model.Failure;
 import java.time.Instant;
 import java.time.OffsetDateTime;
@@ -40,7 +41,10 @@ record BookmarkValue(String text, String type) {
   static BookmarkValue of(BsonValue value) {
     return switch (value.getBsonType()) {
       case OBJECT_ID -> new BookmarkValue(value.asObjectId().getValue().toHexString(), "ObjectId");
-      case STRING -> new BookmarkValue(value.asString().getValue(), "str");
+      case STRING ->
+          ExactBson.hasEscapes(value.asString().getValue())
+              ? any(value)
+              : new BookmarkValue(value.asString().getValue(), "str");
       case INT32 -> new BookmarkValue(Integer.toString(value.asInt32().getValue()), "int");
       case INT64 -> new BookmarkValue(Long.toString(value.asInt64().getValue()), "Int64");
       case DOUBLE -> ofDouble(value.asDouble().getValue(), value);

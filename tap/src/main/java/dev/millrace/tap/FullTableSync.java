@@ -3,6 +3,7 @@ package dev.millrace.tap;
 import dev.millrace.json.CanonicalKey;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.CopyState;
+import dev.millrace.model.ExactBson;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.source.CopySource;
@@ -208,7 +209,7 @@ final class FullTableSync {
   }
 
   private void emitted(Row row) {
-    context.state().lastId(stream, row.id().toValue());
+    context.state().lastId(stream, ExactBson.value(row.id()));
     context.messages().state(context.state());
   }
 

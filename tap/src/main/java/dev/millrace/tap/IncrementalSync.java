@@ -2,6 +2,7 @@ package dev.millrace.tap;
 
 import dev.millrace.json.BsonBytes;
 import dev.millrace.json.CanonicalKey;
+import dev.millrace.model.ExactBson;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.RawValue;
 import dev.millrace.source.CopySource.Row;
@@ -136,7 +137,7 @@ final class IncrementalSync {
   private void reached(Row row) {
     RawValue key = key(row);
     if (key != null && !key.isNull()) {
-      context.state().keyValue(stream, key.toValue());
+      context.state().keyValue(stream, ExactBson.value(key));
     }
     context.messages().state(context.state());
   }

@@ -1,5 +1,6 @@
 package dev.millrace.verify;
 
+import dev.millrace.model.ExactBson;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
 import dev.millrace.source.CopySource.Outcome;
@@ -109,7 +110,7 @@ final class Scan {
         });
     wanted.forEach((key, row) -> {
       if (!same.getOrDefault(key, false)) {
-        suspect(key, row.id());
+        suspects.add(new RowId(namespace, key), ExactBson.value(row.id()));
       }
     });
   }
@@ -117,16 +118,6 @@ final class Scan {
   private void pair(String key) {
     if (RowIds.mayBeUnreadable(key) && paired.size() < MOST_PAIRED) {
       paired.add(key);
-    }
-  }
-
-  private void suspect(String key, RawValue id) {
-    BsonValue value = id.toValue();
-    if (tables.key(RawValue.of(value)).equals(key)) {
-      suspects.add(new RowId(namespace, key), value);
-    } else {
-      // The _id contains invalid UTF-8, so no query can name it.
-      unreadable++;
     }
   }
 
@@ -166,7 +157,7 @@ final class Scan {
     return documentsSeen;
   }
 
-  /** The number of unmatched rows and documents whose {@code _id} cannot be queried. */
+  /** The number of unmatched rows whose {@code _id} cannot be recovered. */
   long unreadable() {
     return unreadable;
   }

@@ -1,5 +1,6 @@
 package dev.millrace.connect.offsets;
 
+import dev.millrace.model.ExactBson;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
 import dev.millrace.source.mongo.IdRange;
@@ -111,7 +112,7 @@ public record DividedCollections(Map<Namespace, List<BsonValue>> cuts) {
     BsonDocument.parse(json)
         .forEach((name, value) -> {
           byte[] bytes = value.asBinary().getData();
-          BsonDocument held = RawValue.document(bytes, 0, bytes.length).toDocument();
+          BsonDocument held = ExactBson.document(RawValue.document(bytes, 0, bytes.length));
           cuts.put(Namespace.parse(name), List.copyOf(held.getArray(CUTS)));
         });
     return new DividedCollections(cuts);

@@ -64,7 +64,11 @@ public final class LoggedDeadLetters {
         new BsonDocument("operationType", new BsonString(OPERATION))
             .append("clusterTime", new BsonTimestamp(letter.time()))
             .append("ns", ns);
-    letter.key().ifPresent(key -> body.append("documentKey", new BsonDocument("_id", key)));
+    // Strict parsers refuse the escapes of an exact _id. The field `id` has its bytes.
+    letter
+        .key()
+        .map(key -> RawValue.of(key).toValue())
+        .ifPresent(key -> body.append("documentKey", new BsonDocument("_id", key)));
     return body.append("id", new BsonString(letter.id()))
         .append("change", new BsonString(letter.change()))
         .append("code", new BsonString(letter.code()))

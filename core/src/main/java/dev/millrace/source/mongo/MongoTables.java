@@ -8,6 +8,7 @@ import com.mongodb.client.ListDatabasesIterable;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoCollection;
 import com.mongodb.client.MongoDatabase;
+import dev.millrace.model.ExactBson;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Namespace;
 import dev.millrace.source.Secondaries;
@@ -32,6 +33,7 @@ import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonString;
 import org.bson.BsonValue;
+import org.bson.RawBsonDocument;
 import org.jspecify.annotations.Nullable;
 
 /** Implements {@link Tables} for MongoDB, over one connection. */
@@ -179,18 +181,18 @@ public final class MongoTables implements Tables {
     return asking(
         "reading the greatest _id of " + namespace,
         () -> {
-          BsonDocument last =
-              reads.<@Nullable BsonDocument>current(
+          RawBsonDocument last =
+              reads.<@Nullable RawBsonDocument>current(
                   namespace,
                   (database, session) ->
                       database
-                          .getCollection(namespace.collection(), BsonDocument.class)
+                          .getCollection(namespace.collection(), RawBsonDocument.class)
                           .withReadConcern(ReadConcern.MAJORITY)
                           .find(session)
                           .projection(ID_ALONE)
                           .sort(BY_ID_DOWN)
                           .first());
-          return Optional.ofNullable(last).map(document -> document.get("_id"));
+          return Optional.ofNullable(last).map(ExactBson::id);
         });
   }
 

@@ -7,6 +7,7 @@ import com.mongodb.client.MongoCollection;
 import com.mongodb.client.model.InsertManyOptions;
 import dev.millrace.json.CanonicalKey;
 import dev.millrace.lab.EdgeValues;
+import dev.millrace.model.ExactBson;
 import dev.millrace.model.Namespace;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.CopySource.Chunk;
@@ -69,7 +70,7 @@ record Copying(CopySource source, Namespace namespace, Entry.Copyable facts) {
     List<String> keys = new ArrayList<>();
     for (CopySource.Row row : ((Outcome.Rows) outcome).rows()) {
       keys.add(CanonicalKey.of(row.id()));
-      assertThat(key(row.document().toDocument())).isEqualTo(keys.get(keys.size() - 1));
+      assertThat(key(ExactBson.document(row.document()))).isEqualTo(keys.get(keys.size() - 1));
     }
     assertThat(keys).hasSize(((Outcome.Rows) outcome).count());
     return keys;

@@ -3,6 +3,7 @@ package dev.millrace.targets.mongodb;
 import com.mongodb.client.FindIterable;
 import com.mongodb.client.MongoCollection;
 import com.mongodb.client.MongoCursor;
+import dev.millrace.model.ExactBson;
 import dev.millrace.model.Namespace;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,7 +13,6 @@ import java.util.stream.Stream;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
-import org.bson.BsonNull;
 import org.bson.BsonString;
 import org.bson.RawBsonDocument;
 
@@ -145,16 +145,16 @@ final class CollectionRebuild {
    * A snapshot inserts by {@code _id}, but a capped collection deletes in the order of insertion.
    */
   private void inOrderOf(MongoCollection<BsonDocument> order, DocumentCopy copy) {
-    FindIterable<BsonDocument> natural =
+    FindIterable<RawBsonDocument> natural =
         order
-            .find()
+            .find(RawBsonDocument.class)
             .projection(TargetClient.BY_ID)
             .hint(new BsonDocument("$natural", new BsonInt32(1)))
             .batchSize(DocumentCopy.MOST_DOCUMENTS);
-    try (MongoCursor<BsonDocument> all = natural.iterator()) {
+    try (MongoCursor<RawBsonDocument> all = natural.iterator()) {
       BsonArray ids = new BsonArray();
       while (all.hasNext()) {
-        ids.add(all.next().getOrDefault("_id", BsonNull.VALUE));
+        ids.add(ExactBson.id(all.next()));
         if (ids.size() == DocumentCopy.MOST_DOCUMENTS || !all.hasNext()) {
           inOrderOf(ids, copy);
           ids.clear();
@@ -166,14 +166,17 @@ final class CollectionRebuild {
   /** The server sorts, so that large documents need not be in memory together. */
   private void inOrderOf(BsonArray ids, DocumentCopy copy) {
     BsonArray search =
-        new BsonArray(List.of(new BsonDocument("$literal", ids), new BsonString("$_id")));
+        new BsonArray(
+            List.of(ExactBson.encode(new BsonDocument("$literal", ids)), new BsonString("$_id")));
     BsonDocument placed =
         new BsonDocument("place", new BsonDocument("$indexOfArray", search))
             .append("document", new BsonString("$$ROOT"));
     stored()
         .aggregate(
             List.of(
-                new BsonDocument("$match", new BsonDocument("_id", new BsonDocument("$in", ids))),
+                new BsonDocument(
+                    "$match",
+                    new BsonDocument("_id", ExactBson.encode(new BsonDocument("$in", ids)))),
                 new BsonDocument("$replaceWith", placed),
                 new BsonDocument("$sort", new BsonDocument("place", new BsonInt32(1))),
                 new BsonDocument("$replaceWith", new BsonString("$document"))))

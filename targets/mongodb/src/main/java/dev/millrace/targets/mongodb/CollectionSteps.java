@@ -7,6 +7,7 @@ import com.mongodb.client.FindIterable;
 import com.mongodb.client.MongoCursor;
 import dev.millrace.json.CanonicalKey;
 import dev.millrace.model.Checkpoint;
+import dev.millrace.model.ExactBson;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
@@ -25,6 +26,7 @@ import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonString;
 import org.bson.BsonValue;
+import org.bson.RawBsonDocument;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -307,10 +309,10 @@ final class CollectionSteps {
 
   /** Deletes the documents that were not written since the snapshot began. */
   private void sweep(Held it, Held touched) {
-    try (MongoCursor<BsonDocument> all = ids(it)) {
+    try (MongoCursor<RawBsonDocument> all = ids(it)) {
       List<BsonValue> ids = new ArrayList<>();
       while (all.hasNext()) {
-        ids.add(all.next().get("_id"));
+        ids.add(ExactBson.id(all.next()));
         if (ids.size() == IDS_AT_ONCE || !all.hasNext()) {
           target.inTransaction(
               "deleting documents of " + it.at() + " in", in -> sweep(in, it, touched, ids));
@@ -321,9 +323,13 @@ final class CollectionSteps {
     collections.drop(touched);
   }
 
-  private MongoCursor<BsonDocument> ids(Held it) {
-    FindIterable<BsonDocument> all =
-        target.collection(it.at()).find().projection(TargetClient.BY_ID).batchSize(IDS_AT_ONCE);
+  private MongoCursor<RawBsonDocument> ids(Held it) {
+    FindIterable<RawBsonDocument> all =
+        target
+            .collection(it.at())
+            .find(RawBsonDocument.class)
+            .projection(TargetClient.BY_ID)
+            .batchSize(IDS_AT_ONCE);
     try {
       return all.noCursorTimeout(true).iterator();
     } catch (MongoCommandException e) {
@@ -345,7 +351,8 @@ final class CollectionSteps {
     ids.stream().filter(id -> !alive.contains(CanonicalKey.of(id))).forEach(gone::add);
     if (!gone.isEmpty()) {
       BsonDocument delete =
-          new BsonDocument("q", new BsonDocument("_id", new BsonDocument("$in", gone)))
+          new BsonDocument(
+                  "q", new BsonDocument("_id", ExactBson.encode(new BsonDocument("$in", gone))))
               .append("limit", new BsonInt32(0));
       target.write(
           in,

@@ -43,7 +43,7 @@ final class CollectionWriter {
     List<Statement> replacements = new ArrayList<>();
     List<Statement> updates = new ArrayList<>();
     edits.forEach((key, edit) -> {
-      BsonDocument byId = new BsonDocument("_id", edit.id());
+      BsonDocument byId = edit.byId();
       long bytes = edit.bytes();
       if (edit.base() == DocumentEdit.Base.GONE
           || (moving && edit.base() != DocumentEdit.Base.FOUND)) {
@@ -94,7 +94,7 @@ final class CollectionWriter {
     List<Statement> alive = new ArrayList<>();
     for (DocumentEdit edit : edits.values()) {
       if (edit.base() != DocumentEdit.Base.GONE) {
-        BsonDocument byId = new BsonDocument("_id", edit.id());
+        BsonDocument byId = edit.byId();
         alive.add(new Statement(null, upsert(byId, byId), edit.bytes()));
       }
     }

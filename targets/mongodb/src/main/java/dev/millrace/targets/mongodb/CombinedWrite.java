@@ -83,7 +83,7 @@ final class CombinedWrite {
     Writes writes = new Writes(source, at, new ArrayList<>(), new ArrayList<>());
     List<Update> alive = new ArrayList<>();
     for (DocumentEdit edit : edits) {
-      BsonDocument byId = new BsonDocument("_id", edit.id());
+      BsonDocument byId = edit.byId();
       switch (edit.base()) {
         case FOUND -> {}
         case GONE -> writes.deletes().add(byId);

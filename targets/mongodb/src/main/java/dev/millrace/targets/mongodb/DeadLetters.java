@@ -18,6 +18,7 @@ import dev.millrace.json.JsonBuffer;
 import dev.millrace.json.JsonMode;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.RawValue;
 import dev.millrace.table.RowVersion;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -153,7 +154,8 @@ final class DeadLetters extends DeadLetterRules<ClientSession, RuntimeException>
     List<WriteModel<BsonDocument>> writes = new ArrayList<>();
     for (DeadLetter letter : rejected) {
       BsonDocument filter = of(pipeline, letter.address());
-      BsonDocument stored = filter.clone().append(KEY, letter.key().orElseThrow());
+      BsonDocument stored =
+          filter.clone().append(KEY, RawValue.of(letter.key().orElseThrow()).toValue());
       stored.putAll(versionFields(letter.version()));
       stored.putAll(reasonFields(letter));
       writes.add(new ReplaceOneModel<>(filter, stored, new ReplaceOptions().upsert(true)));

@@ -2,11 +2,11 @@ package dev.millrace.targets.mongodb;
 
 import com.mongodb.client.MongoCollection;
 import com.mongodb.client.model.BulkWriteOptions;
-import com.mongodb.client.model.Filters;
 import com.mongodb.client.model.InsertOneModel;
 import com.mongodb.client.model.UpdateOneModel;
 import com.mongodb.client.model.UpdateOptions;
 import com.mongodb.client.model.WriteModel;
+import dev.millrace.model.ExactBson;
 import dev.millrace.model.RawValue;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,7 +37,7 @@ final class DocumentCopy {
     } else {
       waiting.add(
           new UpdateOneModel<>(
-              Filters.eq("_id", raw.get("_id")),
+              ExactBson.encode(new BsonDocument("_id", ExactBson.id(raw))),
               List.of(new BsonDocument("$replaceWith", new BsonDocument("$literal", raw))),
               new UpdateOptions().upsert(true)));
     }

@@ -2,9 +2,11 @@ package dev.millrace.targets.mongodb;
 
 import dev.millrace.json.BsonBytes;
 import dev.millrace.json.MalformedBsonException;
+import dev.millrace.model.ExactBson;
 import dev.millrace.model.RawValue;
 import java.util.ArrayList;
 import java.util.List;
+import org.bson.BsonDocument;
 import org.bson.BsonValue;
 import org.bson.RawBsonDocument;
 import org.jspecify.annotations.Nullable;
@@ -42,11 +44,13 @@ record DocumentEdit(
   }
 
   static DocumentEdit found(RawValue id, String version) {
-    return new DocumentEdit(id.toValue(), Base.FOUND, null, new ArrayList<>(), version, false);
+    return new DocumentEdit(
+        ExactBson.value(id), Base.FOUND, null, new ArrayList<>(), version, false);
   }
 
   static DocumentEdit gone(RawValue id, String version) {
-    return new DocumentEdit(id.toValue(), Base.GONE, null, new ArrayList<>(), version, false);
+    return new DocumentEdit(
+        ExactBson.value(id), Base.GONE, null, new ArrayList<>(), version, false);
   }
 
   /**
@@ -55,7 +59,7 @@ record DocumentEdit(
   static DocumentEdit whole(RawValue id, RawValue document, String version) {
     Base base = isPlain(document) ? Base.WHOLE : Base.LITERAL;
     return new DocumentEdit(
-        id.toValue(),
+        ExactBson.value(id),
         base,
         new RawBsonDocument(document.copy()),
         new ArrayList<>(),
@@ -102,5 +106,11 @@ record DocumentEdit(
 
   private static int size(@Nullable RawBsonDocument document) {
     return document == null ? 0 : document.getByteBuffer().remaining();
+  }
+
+  /** The filter for this document. */
+  BsonDocument byId() {
+    BsonDocument filter = new BsonDocument("_id", id);
+    return id.isObjectId() || id.isNumber() ? filter : ExactBson.encode(filter);
   }
 }

@@ -3,6 +3,7 @@ package dev.millrace.targets.mongodb;
 import com.mongodb.client.MongoCollection;
 import com.mongodb.client.model.Filters;
 import dev.millrace.model.ClusterTime;
+import dev.millrace.model.ExactBson;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -49,7 +50,8 @@ final class Expiry {
     return !expired.isEmpty()
         && copy.find(
                     Filters.and(
-                        new BsonDocument("_id", new BsonDocument("$eq", id)), Filters.nor(expired)))
+                        new BsonDocument("_id", ExactBson.encode(new BsonDocument("$eq", id))),
+                        Filters.nor(expired)))
                 .first()
             == null;
   }

@@ -1,6 +1,7 @@
 package dev.millrace.targets.mongodb;
 
 import dev.millrace.model.Checkpoint;
+import dev.millrace.model.ExactBson;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
 import dev.millrace.source.mongo.internal.connection.MongoClients;
@@ -158,7 +159,8 @@ final class MongoCutover implements Cutover {
     return answering(() ->
         definition
             .filter(it ->
-                Expiry.explains(it, target.collection(names.of(collection)), id.toValue(), time))
+                Expiry.explains(
+                    it, target.collection(names.of(collection)), ExactBson.value(id), time))
             .isPresent());
   }
 

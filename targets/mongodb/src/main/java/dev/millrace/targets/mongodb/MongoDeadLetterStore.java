@@ -11,6 +11,8 @@ import dev.millrace.deadletters.DeadLetterFilter;
 import dev.millrace.deadletters.DeadLetterId;
 import dev.millrace.deadletters.DeadLetterStore;
 import dev.millrace.model.Namespace;
+import dev.millrace.table.DocumentKey;
+import dev.millrace.table.RowKey;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -132,9 +134,13 @@ final class MongoDeadLetterStore implements DeadLetterStore {
   }
 
   private static DeadLetter letter(BsonDocument found) {
+    String id = found.getString(DeadLetters.ID).getValue();
     return DeadLetter.ofRow(
-        new DeadLetterId(DeadLetters.namespace(found), found.getString(DeadLetters.ID).getValue()),
-        Optional.ofNullable(found.get(DeadLetters.KEY)),
+        new DeadLetterId(DeadLetters.namespace(found), id),
+        // Only the id has the bytes of text that is not UTF-8.
+        Optional.ofNullable(found.get(DeadLetters.KEY))
+            .filter(key -> RowKey.isOf(key, id))
+            .or(() -> DocumentKey.of(id, null)),
         found.getString(DeadLetters.VERSION).getValue(),
         found.getString(DeadLetters.CODE).getValue(),
         found.getString(DeadLetters.REASON).getValue(),

@@ -6,6 +6,7 @@ import dev.millrace.json.CanonicalKey;
 import dev.millrace.json.JsonBuffer;
 import dev.millrace.json.JsonMode;
 import dev.millrace.json.KeyReader;
+import dev.millrace.model.ExactBson;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
 import dev.millrace.table.TableView;
@@ -82,12 +83,14 @@ final class MongoTableView implements TableView {
           List<String> keys = new ArrayList<>();
           target
               .collection(names.of(namespace))
-              .find(after == null ? new BsonDocument() : behind(after))
+              .find(
+                  after == null ? new BsonDocument() : ExactBson.encode(behind(after)),
+                  RawBsonDocument.class)
               .projection(TargetClient.BY_ID)
               .sort(TargetClient.BY_ID)
               .limit(most)
               .forEach(found -> {
-                BsonValue id = found.getOrDefault("_id", BsonNull.VALUE);
+                BsonValue id = ExactBson.id(found);
                 last = Map.entry(CanonicalKey.of(id), id);
                 keys.add(last.getKey());
               });
@@ -121,12 +124,8 @@ final class MongoTableView implements TableView {
           target
               .collection(names.of(namespace))
               .withDocumentClass(RawBsonDocument.class)
-              .find(new BsonDocument("_id", new BsonDocument("$in", ids)))
-              .forEach(found ->
-                  shown.row(
-                      CanonicalKey.of(found.getOrDefault("_id", BsonNull.VALUE)),
-                      text(found),
-                      null));
+              .find(ExactBson.encode(new BsonDocument("_id", new BsonDocument("$in", ids))))
+              .forEach(found -> shown.row(CanonicalKey.of(ExactBson.id(found)), text(found), null));
           return true;
         });
   }

@@ -15,6 +15,7 @@ import com.mongodb.client.MongoCollection;
 import com.mongodb.client.MongoDatabase;
 import com.mongodb.connection.ServerType;
 import dev.millrace.json.CanonicalKey;
+import dev.millrace.model.ExactBson;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
@@ -37,9 +38,9 @@ import org.bson.BsonArray;
 import org.bson.BsonBinary;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
-import org.bson.BsonNull;
 import org.bson.BsonString;
 import org.bson.BsonValue;
+import org.bson.RawBsonDocument;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -186,10 +187,14 @@ final class TargetClient implements AutoCloseable {
     Set<String> keys = new HashSet<>();
     if (!ids.isEmpty()) {
       collection(at)
-          .find(in, new BsonDocument("_id", new BsonDocument("$in", new BsonArray(ids))))
+          .find(
+              in,
+              ExactBson.encode(
+                  new BsonDocument("_id", new BsonDocument("$in", new BsonArray(ids)))),
+              RawBsonDocument.class)
           .projection(BY_ID)
           .batchSize(ids.size() + 1)
-          .forEach(found -> keys.add(CanonicalKey.of(found.getOrDefault("_id", BsonNull.VALUE))));
+          .forEach(found -> keys.add(CanonicalKey.of(ExactBson.id(found))));
     }
     return keys;
   }

@@ -1,6 +1,7 @@
 package dev.millrace.targets.mongodb;
 
 import dev.millrace.model.Change;
+import dev.millrace.model.ExactBson;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import java.util.ArrayList;
@@ -10,7 +11,6 @@ import org.bson.BsonDocument;
 import org.bson.BsonString;
 import org.bson.BsonValue;
 import org.bson.RawBsonDocument;
-import org.bson.codecs.BsonDocumentCodec;
 
 /**
  * What an event tells of an update, as updates that do the same to the same document. A path with a
@@ -29,7 +29,8 @@ final class Updates {
    */
   static List<RawBsonDocument> of(Change.Patch patch) {
     BsonDocument told =
-        patch.event().raw().toDocument().getDocument("updateDescription", new BsonDocument());
+        ExactBson.document(patch.event().raw())
+            .getDocument("updateDescription", new BsonDocument());
     told.getDocument("disambiguatedPaths", new BsonDocument())
         .forEach((path, names) -> demandPlain(patch, path, names.asArray()));
     List<RawBsonDocument> updates = new ArrayList<>();
@@ -53,7 +54,7 @@ final class Updates {
   }
 
   private static RawBsonDocument raw(String operator, BsonDocument fields) {
-    return new RawBsonDocument(new BsonDocument(operator, fields), new BsonDocumentCodec());
+    return ExactBson.encode(new BsonDocument(operator, fields));
   }
 
   private static void demandPlain(Change.Patch patch, String path, BsonArray names) {

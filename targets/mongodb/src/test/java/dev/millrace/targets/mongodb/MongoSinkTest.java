@@ -4,13 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.json.CanonicalKey;
 import dev.millrace.lab.Lab;
+import dev.millrace.model.Change;
 import dev.millrace.model.CommitPoint;
+import dev.millrace.model.CopyState;
+import dev.millrace.model.ExactBson;
+import dev.millrace.model.Generation;
 import dev.millrace.model.Namespace;
 import dev.millrace.sink.Sink;
 import dev.millrace.testing.DeliveryCost;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.SinkContractTest;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -18,6 +23,8 @@ import java.util.Set;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.bson.BsonDocument;
 import org.bson.BsonNull;
+import org.bson.BsonString;
+import org.bson.RawBsonDocument;
 import org.junit.jupiter.api.Test;
 
 /** What every sink keeps to, by collections of another MongoDB. */
@@ -81,6 +88,23 @@ class MongoSinkTest extends SinkContractTest {
                 point.getBoolean("consistent").getValue(),
                 point.getString("reason").getValue(),
                 point.getArray("excluded").stream().map(it -> it.asString().getValue()).toList()));
+  }
+
+  @Test
+  void replacesAndSweepsDocumentsWhoseIdIsNotUtf8() {
+    BsonDocument kept = new BsonDocument("_id", new BsonString(ExactBson.text(new byte[] {-23})));
+    BsonDocument gone = new BsonDocument("_id", new BsonString(ExactBson.text(new byte[] {-24})));
+    Sink sink = started();
+    deliver(sink, FIRST, source.insert(ORDERS, kept), source.insert(ORDERS, gone));
+    Generation snapshot = source.generation();
+    deliverCopy(sink, CopyState.NEW, new Change.Reset(ORDERS, snapshot));
+    deliverCopy(sink, CopyState.NEW, source.read(ORDERS, kept.append("n", id(1)), snapshot));
+    deliverCopy(sink, CopyState.NEW, new Change.Swept(ORDERS, snapshot));
+
+    assertThat(place.collection(ORDERS).find(RawBsonDocument.class).into(new ArrayList<>()))
+        .singleElement()
+        .satisfies(
+            found -> assertThat(ExactBson.document(DocumentCopy.bytesOf(found))).isEqualTo(kept));
   }
 
   @Test

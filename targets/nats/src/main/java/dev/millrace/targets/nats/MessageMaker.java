@@ -10,6 +10,7 @@ import dev.millrace.json.JsonMode;
 import dev.millrace.json.MalformedBsonException;
 import dev.millrace.model.Change;
 import dev.millrace.model.ClusterTime;
+import dev.millrace.model.ExactBson;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
@@ -121,7 +122,8 @@ final class MessageMaker {
       Change.OnDocument change, NoMessageException why, int idBefore) {
     for (boolean withKey : new boolean[] {true, false}) {
       try {
-        Optional<BsonValue> key = withKey ? Optional.of(change.id().toValue()) : Optional.empty();
+        Optional<BsonValue> key =
+            withKey ? Optional.of(ExactBson.value(change.id())) : Optional.empty();
         DeadLetter content = LoggedDeadLetters.of(change, key, why.code(), why.reason());
         OutgoingMessage letter =
             deadLetter(content, eventId(change), idOfLetter(change, content.id()));

@@ -1,6 +1,7 @@
 package dev.millrace.source.mongo.internal.lookup;
 
 import com.mongodb.MongoCommandException;
+import dev.millrace.model.ExactBson;
 import dev.millrace.model.RawValue;
 import dev.millrace.source.mongo.internal.protocol.EventFields;
 import dev.millrace.source.mongo.internal.protocol.IdQuery;
@@ -98,7 +99,7 @@ final class CollectionLookup {
     then.add(id, delete.id());
     List<String> ids = List.of(id);
     RawReply reply =
-        reader.findAsOf(collection, delete.id().toValue(), delete.clusterTime(), mostBytes);
+        reader.findAsOf(collection, ExactBson.value(delete.id()), delete.clusterTime(), mostBytes);
     AsOf key = new AsOf(id, delete.clusterTime());
     if (reply == null) {
       earlier.put(key, Optional.of(current));

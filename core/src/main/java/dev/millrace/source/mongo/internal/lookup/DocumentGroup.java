@@ -2,6 +2,7 @@ package dev.millrace.source.mongo.internal.lookup;
 
 import dev.millrace.json.BsonBytes;
 import dev.millrace.json.CanonicalKey;
+import dev.millrace.model.ExactBson;
 import dev.millrace.model.RawValue;
 import dev.millrace.source.CopySource.Row;
 import dev.millrace.source.mongo.internal.protocol.IdQuery;
@@ -39,7 +40,7 @@ final class DocumentGroup {
 
   /** Returns whether the {@code _id} is new. */
   boolean add(String id, RawValue value) {
-    return !ids.containsKey(id) && ids.put(id, value.toValue()) == null;
+    return !ids.containsKey(id) && ids.put(id, ExactBson.value(value)) == null;
   }
 
   int size() {

@@ -2,6 +2,7 @@ package dev.millrace.source.mongo.internal.protocol;
 
 import dev.millrace.json.BsonBytes;
 import dev.millrace.model.Event;
+import dev.millrace.model.ExactBson;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Operation;
@@ -141,7 +142,7 @@ public final class EventFields {
 
   /** The event as another operation on the same key, without a document. */
   public EventFields as(Operation operation) {
-    BsonDocument event = raw.toDocument();
+    BsonDocument event = ExactBson.document(raw);
     event.put("operationType", new BsonString(operation.wireName()));
     event.remove("fullDocument");
     event.remove("updateDescription");
@@ -149,7 +150,7 @@ public final class EventFields {
   }
 
   public EventFields without(String field) {
-    BsonDocument event = raw.toDocument();
+    BsonDocument event = ExactBson.document(raw);
     event.remove(field);
     return new EventFields(RawValue.of(event).bytes(), 0);
   }

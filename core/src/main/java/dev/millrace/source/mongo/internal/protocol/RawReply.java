@@ -4,6 +4,7 @@ import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoDatabase;
 import dev.millrace.json.BsonBytes;
 import dev.millrace.model.ClusterTime;
+import dev.millrace.model.ExactBson;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Position;
 import dev.millrace.model.RawValue;
@@ -130,14 +131,15 @@ public final class RawReply {
   public static RawReply run(MongoDatabase database, ClientSession session, BsonDocument command) {
     return database
         .withCodecRegistry(REGISTRY)
-        .runCommand(session, command, database.getReadPreference(), RawReply.class);
+        .runCommand(
+            session, ExactBson.encode(command), database.getReadPreference(), RawReply.class);
   }
 
   /** As {@link #run(MongoDatabase, ClientSession, BsonDocument)}, in an implicit session. */
   public static RawReply run(MongoDatabase database, BsonDocument command) {
     return database
         .withCodecRegistry(REGISTRY)
-        .runCommand(command, database.getReadPreference(), RawReply.class);
+        .runCommand(ExactBson.encode(command), database.getReadPreference(), RawReply.class);
   }
 
   /**

@@ -2,6 +2,7 @@ package dev.millrace.source.mongo.internal.protocol;
 
 import dev.millrace.json.BsonBytes;
 import dev.millrace.json.CanonicalKey;
+import dev.millrace.model.ExactBson;
 import dev.millrace.model.Failure;
 import dev.millrace.model.RawValue;
 import dev.millrace.source.CopySource.Row;
@@ -87,7 +88,7 @@ public final class ReplyRows implements Iterable<Row> {
 
   /** A copy of the last row's {@code _id}, which does not retain the reply; null without rows. */
   public @Nullable BsonValue last() {
-    return count() == 0 ? null : row(documents[end - 1]).id().toValue();
+    return count() == 0 ? null : ExactBson.value(row(documents[end - 1]).id());
   }
 
   @Override

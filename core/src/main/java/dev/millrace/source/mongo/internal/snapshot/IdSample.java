@@ -8,6 +8,7 @@ import com.mongodb.client.MongoCollection;
 import com.mongodb.client.model.Projections;
 import com.mongodb.client.model.Sorts;
 import com.mongodb.connection.ClusterType;
+import dev.millrace.model.ExactBson;
 import dev.millrace.model.Namespace;
 import dev.millrace.source.CopySource.Span;
 import dev.millrace.source.mongo.internal.connection.MongoFailures;
@@ -19,6 +20,7 @@ import java.util.concurrent.TimeUnit;
 import org.bson.BsonDocument;
 import org.bson.BsonInt64;
 import org.bson.BsonValue;
+import org.bson.RawBsonDocument;
 
 /**
  * Finds the ids that split a collection into ranges of about equal size, from a random sample or by
@@ -78,7 +80,7 @@ final class IdSample {
     }
     BsonDocument last =
         collection
-            .find(session, new BsonDocument("_id", bounds))
+            .find(session, ExactBson.encode(new BsonDocument("_id", bounds)))
             .projection(Projections.include("_id"))
             .sort(Sorts.descending("_id"))
             .maxTime(MAX_SECONDS, TimeUnit.SECONDS)
@@ -88,10 +90,15 @@ final class IdSample {
   }
 
   private List<BsonValue> sampledCuts(Span span, int parts, int size) {
-    List<BsonDocument> ids =
+    List<RawBsonDocument> ids =
         collection
             .withReadConcern(ReadConcern.MAJORITY)
-            .aggregate(session, ReadCommands.sample(span, size, isIndexCheaper(size)))
+            .aggregate(
+                session,
+                ReadCommands.sample(span, size, isIndexCheaper(size)).stream()
+                    .map(ExactBson::encode)
+                    .toList(),
+                RawBsonDocument.class)
             .allowDiskUse(true)
             // In one reply: behind a load balancer, getMore may reach another mongos.
             .batchSize(size + 1)
@@ -102,7 +109,7 @@ final class IdSample {
     for (int part = 1; part < parts; part++) {
       int at = (int) ((long) part * ids.size() / parts);
       if (at > before) {
-        cuts.add(ids.get(at).get("_id"));
+        cuts.add(ExactBson.id(ids.get(at)));
         before = at;
       }
     }
