@@ -103,9 +103,14 @@ public final class Supervisor implements AutoCloseable {
         : state;
   }
 
-  /** Describes a wait for the target that is too long. The pipeline is not healthy then. */
+  /**
+   * Describes a wait for the target or the source that is too long. The pipeline is not healthy
+   * then.
+   */
   public Optional<Failure> silence() {
-    return watchdog.silence();
+    return watchdog
+        .silence()
+        .or(() -> Optional.ofNullable(running).flatMap(it -> it.opened().source().silence()));
   }
 
   public PipelineMetrics metrics() {

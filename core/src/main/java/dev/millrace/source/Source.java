@@ -1,8 +1,10 @@
 package dev.millrace.source;
 
 import dev.millrace.model.Batch;
+import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Position;
+import java.util.Optional;
 import java.util.function.DoubleSupplier;
 
 /**
@@ -53,6 +55,13 @@ public interface Source extends AutoCloseable {
    * waits while other pipelines hold such documents. Called once, before the first {@link #poll}.
    */
   default void beforeLargeDocument(Runnable awaitRoom) {}
+
+  /**
+   * Describes the current wait for the server, if it is too long for a healthy one. Thread-safe.
+   */
+  default Optional<Failure> silence() {
+    return Optional.empty();
+  }
 
   @Override
   void close();

@@ -5,6 +5,7 @@ import dev.millrace.model.Change;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Event;
+import dev.millrace.model.Failure;
 import dev.millrace.model.Position;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.Source;
@@ -122,6 +123,11 @@ public final class ResumedOpener implements SourceOpener {
     @Override
     public void keepAlive() {
       source.keepAlive();
+    }
+
+    @Override
+    public Optional<Failure> silence() {
+      return source.silence();
     }
 
     @Override

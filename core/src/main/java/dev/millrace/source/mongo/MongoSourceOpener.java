@@ -17,6 +17,7 @@ import dev.millrace.source.SourceOpener;
 import dev.millrace.source.StartFrom;
 import dev.millrace.source.mongo.internal.connection.MongoClients;
 import dev.millrace.source.mongo.internal.connection.MongoFailures;
+import dev.millrace.source.mongo.internal.connection.RequestTimes;
 import dev.millrace.source.mongo.internal.connection.ServerFacts;
 import dev.millrace.source.mongo.internal.lookup.PositionCollections;
 import dev.millrace.source.mongo.internal.protocol.StreamCommands.From;
@@ -49,6 +50,8 @@ public final class MongoSourceOpener implements SourceOpener {
   private final MajorityWatch majority = new MajorityWatch(System::nanoTime);
 
   private final ShardWatch shards = new ShardWatch(System::nanoTime);
+  private final RequestTimes streamTimes = new RequestTimes(System::nanoTime);
+  private final RequestTimes snapshotTimes = new RequestTimes(System::nanoTime);
   private volatile boolean hasReachedServer;
 
   public MongoSourceOpener(MongoSourceOptions options) {
@@ -88,7 +91,7 @@ public final class MongoSourceOpener implements SourceOpener {
   private record Server(MongoClient client, ServerFacts facts) {}
 
   private MongoClient newClient() {
-    return MongoClients.connect(options.uri());
+    return MongoClients.connect(options.uri(), MongoClients.SILENCE, streamTimes);
   }
 
   private Server reach(MongoClient client) {
@@ -138,11 +141,12 @@ public final class MongoSourceOpener implements SourceOpener {
         edited = edited.leavingOut(PositionCollections.withoutImages(client, edited));
       }
       if (sharded) {
-        cursorClient = MongoClients.forStreamOfShards(options.uri());
+        cursorClient = MongoClients.forStreamOfShards(options.uri(), streamTimes);
       }
       session = cursorClient.startSession(MongoClients.PLAIN_SESSION);
       MongoSource.Context context =
-          new MongoSource.Context(client, cursorClient, session, server.facts(), edited, watch);
+          new MongoSource.Context(
+              client, cursorClient, session, server.facts(), edited, watch, streamTimes);
       return checkpoint.isPresent() ? resume(context, checkpoint.get()) : begin(context, first);
     } catch (MongoException e) {
       close(client, cursorClient, session);
@@ -168,7 +172,7 @@ public final class MongoSourceOpener implements SourceOpener {
 
   @Override
   public CopySource copying(CopyState.Edits edits) {
-    return opened(() -> new MongoSnapshotSource(options.edited(edits)));
+    return opened(() -> new MongoSnapshotSource(options.edited(edits), snapshotTimes));
   }
 
   private static <T> T opened(Supplier<T> maker) {

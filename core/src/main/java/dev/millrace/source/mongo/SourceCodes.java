@@ -38,6 +38,11 @@ public final class SourceCodes implements CodeSection {
                 + " then.",
             "Start the secondaries that are down: `rs.status()`."),
         new Code(
+            "MR-SOURCE-SILENT",
+            Reaction.CONTINUES,
+            "MongoDB takes long to answer, for example while it scans many writes of other databases. The pipeline is not ready meanwhile. Millrace waits while MongoDB works on the change stream, and otherwise connects again.",
+            "Check MongoDB's load with `db.currentOp()`, and the network."),
+        new Code(
             "MR-SOURCE-SHARD-SILENT",
             Reaction.RETRIES,
             "A shard or the config server does not answer. Until it does, MongoDB reports no changes of any shard.",

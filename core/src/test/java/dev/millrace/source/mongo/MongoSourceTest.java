@@ -26,6 +26,7 @@ import dev.millrace.source.PreImage;
 import dev.millrace.source.Source;
 import dev.millrace.source.StartFrom;
 import dev.millrace.source.mongo.internal.connection.MongoClients;
+import dev.millrace.source.mongo.internal.connection.RequestTimes;
 import dev.millrace.source.mongo.internal.connection.ServerFacts;
 import dev.millrace.source.mongo.internal.protocol.StreamCommands;
 import dev.millrace.source.mongo.internal.stream.ChangeDecoder;
@@ -218,7 +219,8 @@ class MongoSourceTest {
             client.startSession(ClientSessionOptions.builder().causallyConsistent(false).build()),
             old,
             r.options(),
-            new MajorityWatch(System::nanoTime)),
+            new MajorityWatch(System::nanoTime),
+            new RequestTimes(System::nanoTime)),
         new StreamCommands.From.Opening(),
         null);
   }

@@ -112,7 +112,11 @@ class SecondCursorTest {
     Read read = new Read(new ArrayList<>(), new HashSet<>());
     CursorSession session =
         new CursorSession(
-            client, client.getDatabase(r.database), client.startSession(), Duration.ofMinutes(30));
+            client,
+            client.getDatabase(r.database),
+            client.startSession(),
+            Duration.ofMinutes(30),
+            RawReply::run);
     try (StreamCursors cursors =
         new StreamCursors(
             session,
@@ -125,7 +129,7 @@ class SecondCursorTest {
         RawReply reply = cursors.more(cursor, BATCH, 1);
         cursor = reply.cursorId;
         if (!reply.hasDocuments()) {
-          cursors.kill(cursor);
+          cursors.kill();
           break;
         }
         for (ReplyOffsets at = new ReplyOffsets(reply); at.hasNext(); ) {

@@ -32,7 +32,11 @@ public final class MongoClients {
   public static final ClientSessionOptions PLAIN_SESSION =
       ClientSessionOptions.builder().causallyConsistent(false).build();
 
-  private static final Duration SILENCE = Duration.ofSeconds(30);
+  /** The usual read timeout. */
+  public static final Duration SILENCE = Duration.ofSeconds(30);
+
+  /** Longer than a poll of the change stream, which may occupy a client's only connection. */
+  private static final Duration CLOSE_WITHIN = Duration.ofMillis(1_500);
 
   private MongoClients() {}
 
@@ -81,9 +85,9 @@ public final class MongoClients {
   /**
    * As {@link #withOneConnection}, but the connection never expires, whatever the URI specifies.
    */
-  public static MongoClient forStreamOfShards(String uri) {
+  public static MongoClient forStreamOfShards(String uri, RequestTimes times) {
     return com.mongodb.client.MongoClients.create(
-        oneConnection(uri)
+        adapting(oneConnection(uri), times)
             .applyToConnectionPoolSettings(pool ->
                 pool.maxConnectionIdleTime(0, TimeUnit.SECONDS)
                     .maxConnectionLifeTime(0, TimeUnit.SECONDS))
@@ -109,6 +113,42 @@ public final class MongoClients {
         settings(uri, silence)
             .applyToConnectionPoolSettings(pool -> growsAndShrinks(pool, uri))
             .build());
+  }
+
+  /** As {@link #connect(String, Duration)}, with a longer timeout if recent requests were slow. */
+  public static MongoClient connect(String uri, Duration silence, RequestTimes times) {
+    return com.mongodb.client.MongoClients.create(
+        adapting(settings(uri, silence), times)
+            .applyToConnectionPoolSettings(pool -> growsAndShrinks(pool, uri))
+            .build());
+  }
+
+  private static MongoClientSettings.Builder adapting(
+      MongoClientSettings.Builder settings, RequestTimes times) {
+    return settings
+        .applyToConnectionPoolSettings(pool -> pool.addConnectionPoolListener(times))
+        .applyToSocketSettings(socket -> {
+          Duration usual = Duration.ofMillis(socket.build().getReadTimeout(TimeUnit.MILLISECONDS));
+          if (!usual.isZero()) {
+            socket.readTimeout(times.limit(usual).toMillis(), TimeUnit.MILLISECONDS);
+          }
+        });
+  }
+
+  /** The read timeout that the URI sets, or the usual one; zero for none. */
+  public static Duration readTimeout(String uri) {
+    Integer socket = ConnectionStrings.parse(uri).getSocketTimeout();
+    Integer millis = socket != null ? socket : timeoutMillis(uri);
+    return millis == null ? SILENCE : Duration.ofMillis(millis);
+  }
+
+  /** Runs the last requests of a client. If the server is slow, they end in the background. */
+  public static void closePromptly(Runnable closing) {
+    try {
+      Thread.ofPlatform().daemon().name("millrace-disconnect").start(closing).join(CLOSE_WITHIN);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
   }
 
   /**

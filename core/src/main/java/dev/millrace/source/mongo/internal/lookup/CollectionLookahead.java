@@ -6,6 +6,7 @@ import com.mongodb.client.MongoDatabase;
 import com.mongodb.client.model.Filters;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.Position;
 import dev.millrace.source.mongo.internal.connection.MongoClients;
 import dev.millrace.source.mongo.internal.connection.MongoFailures;
 import dev.millrace.source.mongo.internal.connection.ServerFacts;
@@ -23,6 +24,7 @@ import java.util.Optional;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.bson.BsonArray;
@@ -39,7 +41,8 @@ public final class CollectionLookahead implements AutoCloseable {
   private static final int WAIT_MILLIS = 200;
 
   private final MongoClient client;
-  private final String uri;
+  private final Supplier<MongoClient> cursorClients;
+  private final Consumer<Position> watch;
   private final Map<String, Known> byDatabase = new HashMap<>();
   private final Lock lock = new ReentrantLock();
   private volatile boolean closed;
@@ -58,10 +61,13 @@ public final class CollectionLookahead implements AutoCloseable {
 
   /**
    * @param client results cover at least the newest cluster time that this client has seen
+   * @param watch gets the position after each reply, and throws if a shard hangs
    */
-  public CollectionLookahead(MongoClient client, String uri) {
+  public CollectionLookahead(
+      MongoClient client, Supplier<MongoClient> cursorClients, Consumer<Position> watch) {
     this.client = client;
-    this.uri = uri;
+    this.cursorClients = cursorClients;
+    this.watch = watch;
   }
 
   /** The first wanted event after a time; empty if there is none up to the present. */
@@ -102,27 +108,31 @@ public final class CollectionLookahead implements AutoCloseable {
   }
 
   private void readOn(String name, Known known, BooleanSupplier isAnswered) {
-    try (MongoClient own = MongoClients.forStreamOfShards(uri);
+    try (MongoClient own = cursorClients.get();
         ClientSession session = own.startSession(MongoClients.PLAIN_SESSION)) {
       MongoDatabase database = own.getDatabase(name);
       long cursor = RawReply.run(database, session, opening(known.until)).cursorId;
-      while (cursor != 0 && !isAnswered.getAsBoolean()) {
-        if (closed) {
-          throw MongoFailures.closed("reading the change stream", null);
+      try {
+        while (cursor != 0 && !isAnswered.getAsBoolean()) {
+          if (closed) {
+            throw MongoFailures.closed("reading the change stream", null);
+          }
+          RawReply reply =
+              RawReply.run(database, session, StreamCommands.getMore(cursor, 0, WAIT_MILLIS));
+          for (ReplyOffsets at = new ReplyOffsets(reply); at.hasNext(); ) {
+            known.events.add(CollectionEvent.of(new EventFields(reply.bytes, at.next())));
+          }
+          cursor = reply.cursorId;
+          long reached = reply.position().clusterTime();
+          // The drop of the database closes the cursor; the next one begins after it.
+          known.until = ClusterTime.later(known.until, cursor == 0 ? reached + 1 : reached);
+          watch.accept(reply.position());
         }
-        RawReply reply =
-            RawReply.run(database, session, StreamCommands.getMore(cursor, 0, WAIT_MILLIS));
-        for (ReplyOffsets at = new ReplyOffsets(reply); at.hasNext(); ) {
-          known.events.add(CollectionEvent.of(new EventFields(reply.bytes, at.next())));
+      } finally {
+        if (cursor != 0) {
+          database.runCommand(
+              session, ReadCommands.closing(new Namespace(name, "$cmd.aggregate"), cursor));
         }
-        cursor = reply.cursorId;
-        long reached = reply.position().clusterTime();
-        // The drop of the database closes the cursor; the next one begins after it.
-        known.until = ClusterTime.later(known.until, cursor == 0 ? reached + 1 : reached);
-      }
-      if (cursor != 0) {
-        database.runCommand(
-            session, ReadCommands.closing(new Namespace(name, "$cmd.aggregate"), cursor));
       }
     }
   }

@@ -30,13 +30,13 @@ import org.bson.BsonTimestamp;
 
 /** Lists the collections of a scope, with their sizes. Each instance makes one listing. */
 final class CollectionList {
-  private static final long MAX_MILLIS = 30_000;
 
   private final MongoClient client;
   private final ClientSession session;
   private final Scope scope;
   private final PositionCollections positions;
   private final long after;
+  private final long maxMillis;
   private final Map<Namespace, Entry> found = new ConcurrentHashMap<>();
   private final ConcurrentRequests requests;
   private final AtomicLong time;
@@ -52,7 +52,9 @@ final class CollectionList {
       ClientSession session,
       Scope scope,
       PositionCollections positions,
-      long after) {
+      long after,
+      long maxMillis) {
+    this.maxMillis = maxMillis;
     this.positions = positions;
     this.client = client;
     this.session = session;
@@ -124,7 +126,7 @@ final class CollectionList {
   private void examine(List<Listed> collections) {
     Set<Namespace> withPositions =
         positions.among(collections.stream().map(Listed::name).toList(), requests);
-    CollectionSizes sizes = new CollectionSizes(client, MAX_MILLIS);
+    CollectionSizes sizes = new CollectionSizes(client, maxMillis);
     requests.forEach(
         collections.stream().filter(each -> !withPositions.contains(each.name())).toList(),
         each -> {
@@ -147,8 +149,7 @@ final class CollectionList {
       return List.of(database);
     }
     BsonDocument command =
-        ReadCommands.listed("listDatabases", after, MAX_MILLIS)
-            .append("nameOnly", BsonBoolean.TRUE);
+        ReadCommands.listed("listDatabases", after, maxMillis).append("nameOnly", BsonBoolean.TRUE);
     return run(session, "admin", command).getArray("databases").stream()
         .map(listed -> listed.asDocument().getString("name").getValue())
         .filter(scope::includesDatabase)
@@ -158,7 +159,7 @@ final class CollectionList {
   private List<Listed> collections(ClientSession in, String database) {
     List<BsonDocument> infos = new ArrayList<>();
     BsonDocument command =
-        ReadCommands.listed("listCollections", after, MAX_MILLIS)
+        ReadCommands.listed("listCollections", after, maxMillis)
             .append("cursor", new BsonDocument());
     BsonDocument cursor = listing(in, database, command);
     cursor.getArray("firstBatch").forEach(info -> infos.add(info.asDocument()));

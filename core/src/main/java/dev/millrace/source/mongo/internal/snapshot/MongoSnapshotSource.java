@@ -19,6 +19,7 @@ import dev.millrace.source.mongo.Scope;
 import dev.millrace.source.mongo.internal.connection.ConcurrentRequests;
 import dev.millrace.source.mongo.internal.connection.MongoClients;
 import dev.millrace.source.mongo.internal.connection.MongoFailures;
+import dev.millrace.source.mongo.internal.connection.RequestTimes;
 import dev.millrace.source.mongo.internal.connection.ServerFacts;
 import dev.millrace.source.mongo.internal.lookup.PositionCollections;
 import dev.millrace.source.mongo.internal.lookup.SharedIds;
@@ -63,6 +64,7 @@ public final class MongoSnapshotSource implements CopySource {
   /** The timeout with a filter, because a read may then scan its whole range. */
   private static final Duration SEARCH = Duration.ofMinutes(4);
 
+  private static final Duration LIST = Duration.ofSeconds(30);
   private static final Duration CONFIRM = Duration.ofSeconds(10);
 
   private static final Set<Integer> GONE =
@@ -81,6 +83,7 @@ public final class MongoSnapshotSource implements CopySource {
   private final MongoSourceOptions options;
 
   private final Duration readTimeout;
+  private final RequestTimes times;
 
   private final Set<ClientSession> activeSessions = ConcurrentHashMap.newKeySet();
 
@@ -98,11 +101,13 @@ public final class MongoSnapshotSource implements CopySource {
   private volatile boolean closed;
 
   /** Connects when first asked. */
-  public MongoSnapshotSource(MongoSourceOptions options) {
+  public MongoSnapshotSource(MongoSourceOptions options, RequestTimes times) {
+    this.times = times;
     this.options = options;
     this.readTimeout =
         options.subset().filtersAny() || options.rules().filtersSnapshots() ? SEARCH : READ;
-    this.client = MongoClients.connect(options.uri(), readTimeout.plusSeconds(15));
+    this.client =
+        MongoClients.connect(options.uri(), times.limit(readTimeout).plusSeconds(15), times);
     this.reads = DocumentReads.ofSnapshots(client, options);
     this.requests = new ConcurrentRequests(client, options.uri());
     this.scope = options.scope();
@@ -117,7 +122,7 @@ public final class MongoSnapshotSource implements CopySource {
     return call(
         "reading the current cluster time",
         session -> {
-          RawReply reply = readingNothing(session, ReadCommands.confirmed(CONFIRM.toMillis()));
+          RawReply reply = readingNothing(session, ReadCommands.confirmed(limitMillis(CONFIRM)));
           return ClusterTime.before(reply.operationTime().getValue());
         });
   }
@@ -168,7 +173,7 @@ public final class MongoSnapshotSource implements CopySource {
           readingNothing(
               session,
               ReadCommands.kept(
-                  ClusterTime.later(listing.time(), shown.getValue()), CONFIRM.toMillis()));
+                  ClusterTime.later(listing.time(), shown.getValue()), limitMillis(CONFIRM)));
           reads.notBefore(shown.getValue());
           if (!primary.equals(primary(session))) {
             throw Failure.transientFailure(
@@ -191,7 +196,8 @@ public final class MongoSnapshotSource implements CopySource {
                     session,
                     scope,
                     new PositionCollections(reads, scope, true),
-                    ClusterTime.NONE)
+                    ClusterTime.NONE,
+                    limitMillis(LIST))
                 .names());
   }
 
@@ -206,7 +212,7 @@ public final class MongoSnapshotSource implements CopySource {
           .getDatabase("config")
           .getCollection("shards")
           .distinct(session, "_id", String.class)
-          .maxTime(CONFIRM.toMillis(), TimeUnit.MILLISECONDS)
+          .maxTime(limitMillis(CONFIRM), TimeUnit.MILLISECONDS)
           .into(new HashSet<>());
     } catch (MongoCommandException notAllowed) {
       MongoFailures.throwIfWorthRetrying(notAllowed);
@@ -218,7 +224,8 @@ public final class MongoSnapshotSource implements CopySource {
     try {
       PositionCollections found = new PositionCollections(reads, scope, true);
       Listing listing =
-          new CollectionList(client, requests, session, scope, found, after).look(copied);
+          new CollectionList(client, requests, session, scope, found, after, limitMillis(LIST))
+              .look(copied);
       positions = found.all();
       if (isSharded()) {
         noteComplete(listing);
@@ -324,7 +331,11 @@ public final class MongoSnapshotSource implements CopySource {
         "reading " + chunk.namespace(),
         session -> {
           Outcome read =
-              rows(session, chunk, ReadCommands.read(chunk, subset, readTimeout.toMillis()), false);
+              rows(
+                  session,
+                  chunk,
+                  ReadCommands.read(chunk, subset, limitMillis(readTimeout)),
+                  false);
           boolean greatestIsLeft =
               read instanceof Outcome.Rows rows
                   && rows.count() == 0
@@ -333,7 +344,7 @@ public final class MongoSnapshotSource implements CopySource {
               ? rows(
                   session,
                   chunk,
-                  ReadCommands.greatest(chunk, subset, readTimeout.toMillis()),
+                  ReadCommands.greatest(chunk, subset, limitMillis(readTimeout)),
                   true)
               : read;
         });
@@ -357,7 +368,7 @@ public final class MongoSnapshotSource implements CopySource {
                 reads.run(
                     namespace.database(),
                     session,
-                    ReadCommands.byIds(wanted, subset, oneByOne, readTimeout.toMillis()));
+                    ReadCommands.byIds(wanted, subset, oneByOne, limitMillis(readTimeout)));
           } catch (MongoCommandException e) {
             return refusal(namespace, wanted.at(), wanted.exact(), e);
           }
@@ -471,7 +482,7 @@ public final class MongoSnapshotSource implements CopySource {
                     .find(session)
                     .sort(new BsonDocument("$natural", new BsonInt32(1)))
                     .projection(new BsonDocument("ts", new BsonInt32(1)))
-                    .maxTime(CONFIRM.toMillis(), TimeUnit.MILLISECONDS)
+                    .maxTime(limitMillis(CONFIRM), TimeUnit.MILLISECONDS)
                     .first();
             return first == null
                 ? Optional.<Long>empty()
@@ -481,6 +492,10 @@ public final class MongoSnapshotSource implements CopySource {
             return Optional.empty();
           }
         });
+  }
+
+  private long limitMillis(Duration usual) {
+    return times.limit(usual).toMillis();
   }
 
   private <T> T call(String doing, Function<ClientSession, T> body) {
@@ -501,16 +516,17 @@ public final class MongoSnapshotSource implements CopySource {
     }
   }
 
-  /**
-   * Kills running commands, which closing the client would not end. Blocks for about ten seconds if
-   * the server does not respond.
-   */
+  /** Kills running commands, which closing the client would not end. */
   @Override
   public void close() {
     if (closed) {
       return;
     }
     closed = true;
+    MongoClients.closePromptly(this::disconnect);
+  }
+
+  private void disconnect() {
     try {
       BsonArray sessions = new BsonArray();
       activeSessions.forEach(session -> sessions.add(session.getServerSession().getIdentifier()));

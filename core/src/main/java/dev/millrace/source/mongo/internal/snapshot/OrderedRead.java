@@ -16,9 +16,12 @@ import java.util.function.UnaryOperator;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Reads a sorted query through one cursor, and keeps its session alive. Not thread-safe. */
 public final class OrderedRead implements Tables.Ordered {
+  private static final Logger LOG = LoggerFactory.getLogger(OrderedRead.class);
   private static final int ROWS = 5_000;
 
   private final MongoDatabase database;
@@ -26,6 +29,9 @@ public final class OrderedRead implements Tables.Ordered {
   private final KeepAlive keepAlive;
   private final Namespace namespace;
   private @Nullable BsonDocument next;
+
+  /** Zero while none is open. */
+  private long cursor;
 
   public OrderedRead(
       MongoDatabase database,
@@ -54,6 +60,7 @@ public final class OrderedRead implements Tables.Ordered {
     try {
       RawReply reply = RawReply.run(database, session, command);
       keepAlive.used();
+      cursor = reply.cursorId;
       next = reply.cursorId == 0 ? null : ReadCommands.more(namespace, reply.cursorId, ROWS);
       return new ReplyRows(reply, ROWS, null, UnaryOperator.identity());
     } catch (MongoException e) {
@@ -74,9 +81,14 @@ public final class OrderedRead implements Tables.Ordered {
     }
   }
 
-  /** Releases the session. An open cursor ends when the client is closed. */
   @Override
   public void close() {
-    session.close();
+    try (session) {
+      if (cursor != 0) {
+        RawReply.run(database, session, ReadCommands.closing(namespace, cursor));
+      }
+    } catch (MongoException | IllegalStateException e) {
+      LOG.debug("could not close a cursor; it ends with its session", e);
+    }
   }
 }

@@ -6,9 +6,12 @@ import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoDatabase;
 import dev.millrace.model.Namespace;
 import dev.millrace.source.mongo.internal.connection.KeepAlive;
+import dev.millrace.source.mongo.internal.connection.MongoFailures;
 import dev.millrace.source.mongo.internal.protocol.RawReply;
 import dev.millrace.source.mongo.internal.protocol.ReadCommands;
+import dev.millrace.source.mongo.internal.protocol.StreamCommands;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLong;
 import org.bson.BsonDocument;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,12 +25,29 @@ public final class CursorSession implements AutoCloseable {
   private final ClientSession session;
   private final Duration timeout;
   private final KeepAlive keepAlive;
+  private final Request getMore;
+
+  /** Zero while none is open. */
+  private final AtomicLong openCursor = new AtomicLong();
+
+  private volatile boolean closed;
+
+  /** Sends a command and waits for its reply. */
+  @FunctionalInterface
+  public interface Request {
+    RawReply run(MongoDatabase database, ClientSession session, BsonDocument command);
+  }
 
   /**
    * @param timeout after which the server forgets an unused session
    */
   public CursorSession(
-      MongoClient client, MongoDatabase database, ClientSession session, Duration timeout) {
+      MongoClient client,
+      MongoDatabase database,
+      ClientSession session,
+      Duration timeout,
+      Request getMore) {
+    this.getMore = getMore;
     this.client = client;
     this.database = database;
     this.session = session;
@@ -37,27 +57,41 @@ public final class CursorSession implements AutoCloseable {
 
   /** A new session like this one. */
   CursorSession another() {
-    return new CursorSession(client, database, client.startSession(session.getOptions()), timeout);
+    return new CursorSession(
+        client, database, client.startSession(session.getOptions()), timeout, getMore);
   }
 
-  RawReply run(BsonDocument command) {
-    RawReply reply = RawReply.run(database, session, command);
+  RawReply open(BsonDocument aggregate) {
+    return noted(RawReply.run(database, session, aggregate));
+  }
+
+  RawReply more(long cursor, int batchSize, long waitMillis) {
+    return noted(
+        getMore.run(database, session, StreamCommands.getMore(cursor, batchSize, waitMillis)));
+  }
+
+  private RawReply noted(RawReply reply) {
     keepAlive.used();
+    openCursor.set(reply.cursorId);
+    if (closed) {
+      killCursor();
+      throw MongoFailures.closed("reading the change stream", null);
+    }
     return reply;
   }
 
-  void kill(long cursor) {
-    run(ReadCommands.closing(new Namespace(database.getName(), "$cmd.aggregate"), cursor));
-  }
-
-  /** Closes the session, and the cursor unless it is 0. Ignores errors. */
-  void discard(long cursor) {
-    try (session) {
-      if (cursor != 0) {
-        kill(cursor);
-      }
+  /** Also ends a running {@code getMore}. That may occupy the session, so this uses another. */
+  void killCursor() {
+    long cursor = openCursor.getAndSet(0);
+    if (cursor == 0) {
+      return;
+    }
+    try {
+      RawReply.run(
+          database,
+          ReadCommands.closing(new Namespace(database.getName(), "$cmd.aggregate"), cursor));
     } catch (MongoException | IllegalStateException e) {
-      LOG.debug("could not close a cursor; it ends after the client is closed", e);
+      LOG.debug("could not close a cursor; it ends with its session", e);
     }
   }
 
@@ -65,9 +99,11 @@ public final class CursorSession implements AutoCloseable {
     keepAlive.whenDue();
   }
 
-  /** Thread-safe. */
+  /** Closes the cursor too. Ignores errors. Thread-safe. */
   @Override
   public void close() {
+    closed = true;
+    killCursor();
     session.close();
   }
 }

@@ -17,8 +17,10 @@ import dev.millrace.source.mongo.MongoSourceOptions;
 import dev.millrace.source.mongo.Scope;
 import dev.millrace.source.mongo.internal.connection.ConcurrentRequests;
 import dev.millrace.source.mongo.internal.connection.ConnectionStrings;
+import dev.millrace.source.mongo.internal.connection.MongoClients;
 import dev.millrace.source.mongo.internal.connection.MongoFailures;
 import dev.millrace.source.mongo.internal.connection.RemovedShards;
+import dev.millrace.source.mongo.internal.connection.RequestTimes;
 import dev.millrace.source.mongo.internal.connection.ServerFacts;
 import dev.millrace.source.mongo.internal.lookup.CollectionLookahead;
 import dev.millrace.source.mongo.internal.lookup.CollectionReader;
@@ -32,9 +34,11 @@ import dev.millrace.source.mongo.internal.protocol.RawReply;
 import dev.millrace.source.mongo.internal.protocol.ReplyOffsets;
 import dev.millrace.source.mongo.internal.protocol.StreamCommands;
 import dev.millrace.source.mongo.internal.protocol.StreamCommands.From;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.DoubleSupplier;
 import org.bson.BsonTimestamp;
 import org.jspecify.annotations.Nullable;
@@ -66,6 +70,8 @@ public final class MongoSource implements Source {
    */
   private static final List<Integer> FIRST_BATCHES = List.of(10, 1_000, 4_000);
 
+  private static final Duration REPORTS_SILENCE_AFTER = Duration.ofSeconds(20);
+
   private final MongoClient client;
   private final MongoClient cursorClient;
   private final StreamCursors cursors;
@@ -85,6 +91,7 @@ public final class MongoSource implements Source {
   private final MongoSourceOptions options;
   private final ServerFacts facts;
   private final StreamWatch watch;
+  private final RequestTimes times;
   private final String fingerprint;
   private final int batchSize;
   private final Position opened;
@@ -139,6 +146,7 @@ public final class MongoSource implements Source {
     this.client = context.client;
     this.facts = context.facts;
     this.watch = context.watch;
+    this.times = context.times;
     this.cursorClient = context.cursorClient;
     Scope scope = context.options.scope();
     this.options = context.options;
@@ -153,7 +161,7 @@ public final class MongoSource implements Source {
         secondary == null
             ? cursorClient.getDatabase(databaseName)
             : secondary.database(databaseName);
-    this.lookahead = facts.isSharded() ? new CollectionLookahead(client, options.uri()) : null;
+    this.lookahead = facts.isSharded() ? lookahead(context) : null;
     this.transactions = facts.isSharded() ? new ShardTransactions() : null;
     PositionCollections positions =
         new PositionCollections(
@@ -183,7 +191,8 @@ public final class MongoSource implements Source {
             context.options.rules());
     this.cursors =
         new StreamCursors(
-            new CursorSession(cursorClient, database, context.session, facts.sessionTimeout()),
+            new CursorSession(
+                cursorClient, database, context.session, facts.sessionTimeout(), getMore(context)),
             commands,
             allowsSecondCursor(ofServer, facts) ? new Backlog() : StreamCursors.Planner.ONE_CURSOR);
     Stream.Open open = open(secondary == null ? from : secondary.start(from, facts), false);
@@ -204,11 +213,29 @@ public final class MongoSource implements Source {
       ClientSession session,
       ServerFacts facts,
       MongoSourceOptions options,
-      StreamWatch watch) {
+      StreamWatch watch,
+      RequestTimes times) {
     public Context remembering(String deployment) {
       return new Context(
-          client, cursorClient, session, facts.remembering(deployment), options, watch);
+          client, cursorClient, session, facts.remembering(deployment), options, watch, times);
     }
+  }
+
+  /** It has a watch of its own, because the stream is not read while its queue is full. */
+  private static CollectionLookahead lookahead(Context context) {
+    ShardWatch shards = new ShardWatch(System::nanoTime);
+    return new CollectionLookahead(
+        context.client,
+        () -> MongoClients.forStreamOfShards(context.options.uri(), context.times),
+        at -> shards.quiet(at, context.client));
+  }
+
+  /** mongos answers in time, without events, while its shards scan their oplogs. */
+  private static CursorSession.Request getMore(Context context) {
+    Duration usual = MongoClients.readTimeout(context.options.uri());
+    return context.facts.isSharded() || usual.isZero()
+        ? RawReply::run
+        : new OplogScanWait(context.cursorClient, () -> context.times.limit(usual));
   }
 
   /**
@@ -234,9 +261,14 @@ public final class MongoSource implements Source {
     resumedAfter = from instanceof From.After after ? after.position() : null;
     Position at = from instanceof From.After after ? after.position() : reply.position();
     if (facts.isSharded()) {
-      RemovedShards.requireNoneAfter(
-          from instanceof From.Time(BsonTimestamp time) ? time.getValue() : at.clusterTime(),
-          client);
+      try {
+        RemovedShards.requireNoneAfter(
+            from instanceof From.Time(BsonTimestamp time) ? time.getValue() : at.clusterTime(),
+            client);
+      } catch (RuntimeException e) {
+        cursors.close();
+        throw e;
+      }
     }
     return new Stream.Open(reply.cursorId, at, slim, 0);
   }
@@ -335,7 +367,7 @@ public final class MongoSource implements Source {
           reply.hasDocuments() ? ChangeDecoder.position(reply.bytes, lastOffset(reply)) : at;
       stream = new Stream.ToOpen(last, open.slim() && !pastTheLargeOne);
     } else if (pastTheLargeOne) {
-      cursors.kill(reply.cursorId);
+      cursors.kill();
       stream = new Stream.ToOpen(at, false);
     } else {
       stream = new Stream.Open(reply.cursorId, at, open.slim(), open.answers() + 1);
@@ -479,9 +511,25 @@ public final class MongoSource implements Source {
     }
   }
 
+  @Override
+  public Optional<Failure> silence() {
+    Duration waited = times.longestWait();
+    return waited.compareTo(REPORTS_SILENCE_AFTER) < 0
+        ? Optional.empty()
+        : Optional.of(
+            new Failure.Transient(
+                "MR-SOURCE-SILENT",
+                "MongoDB has not answered for %d s. Check its load with db.currentOp(), and the network"
+                    .formatted(waited.toSeconds())));
+  }
+
   /** Closes the clients too. */
   @Override
   public void close() {
+    MongoClients.closePromptly(this::disconnect);
+  }
+
+  private void disconnect() {
     try (client;
         cursorClient;
         lookahead;

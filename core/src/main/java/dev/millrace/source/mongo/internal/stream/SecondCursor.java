@@ -36,9 +36,6 @@ final class SecondCursor {
   private final CursorSession session;
   private final CompletableFuture<Optional<RawReply>> reply;
 
-  /** Zero while none is open. */
-  private volatile long cursor;
-
   /** Begins to read. */
   SecondCursor(CursorSession session, StreamCommands commands, Share share) {
     this.share = share;
@@ -54,12 +51,10 @@ final class SecondCursor {
 
   private RawReply read(StreamCommands commands) {
     From from = new From.Time(new BsonTimestamp(share.from()));
-    cursor = session.run(commands.open(from, false)).cursorId;
+    long cursor = session.open(commands.open(from, false)).cursorId;
     // Read less than the first cursor, which is already open, so that both finish together.
     int most = Math.ceilDiv(share.events() * 3, 4);
-    RawReply events = session.run(StreamCommands.getMore(cursor, most, 1));
-    cursor = events.cursorId;
-    return events;
+    return session.more(cursor, most, 1);
   }
 
   /** Sizes the first cursor's requests up to the start of this one. */
@@ -68,8 +63,8 @@ final class SecondCursor {
   }
 
   /** Closes the first cursor in the background, and returns the session of this one. */
-  CursorSession replace(CursorSession first, long firstCursor) {
-    OWN_THREAD.execute(() -> first.discard(firstCursor));
+  CursorSession replace(CursorSession first) {
+    OWN_THREAD.execute(first::close);
     return session;
   }
 
@@ -102,6 +97,6 @@ final class SecondCursor {
 
   /** Closes the cursor and its session as soon as it has read; does not wait for that. */
   void discard() {
-    CompletableFuture<?> unused = reply.thenRun(() -> session.discard(cursor));
+    CompletableFuture<?> unused = reply.thenRun(session::close);
   }
 }

@@ -9,6 +9,7 @@ import dev.millrace.source.mongo.internal.connection.MongoFailures;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.bson.BsonDocument;
+import org.bson.BsonInt64;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,11 +21,16 @@ public final class ShardWatch implements StreamWatch {
   private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(3);
 
   /** Every user may run it. */
-  private static final String ASK_EVERY_SHARD =
-      "{listDatabases: 1, nameOnly: true, maxTimeMS: 5000}";
+  private static final String ASK_EVERY_SHARD = "{listDatabases: 1, nameOnly: true}";
+
+  private static final long FIRST_LIMIT_MILLIS = 5_000;
 
   private final LongSupplier nanoClock;
   private volatile boolean hangs;
+
+  /** Twice the time of the last request, so that a slow shard is not taken for a hanging one. */
+  private volatile long limitMillis = FIRST_LIMIT_MILLIS;
+
   private @Nullable Position quietAt;
   private long quietSince;
 
@@ -52,8 +58,12 @@ public final class ShardWatch implements StreamWatch {
   }
 
   private void ask(MongoClient client) {
+    long began = nanoClock.getAsLong();
     try {
-      client.getDatabase("admin").runCommand(BsonDocument.parse(ASK_EVERY_SHARD));
+      client
+          .getDatabase("admin")
+          .runCommand(
+              BsonDocument.parse(ASK_EVERY_SHARD).append("maxTimeMS", new BsonInt64(limitMillis)));
     } catch (MongoExecutionTimeoutException | MongoCommandException e) {
       if (MongoFailures.isTransient(e)) {
         hangs = true;
@@ -62,6 +72,10 @@ public final class ShardWatch implements StreamWatch {
             "a shard or the config server does not answer, so MongoDB reports no changes of any shard: check each of them with rs.status()",
             e);
       }
+    } finally {
+      limitMillis =
+          Math.max(
+              FIRST_LIMIT_MILLIS, 2 * TimeUnit.NANOSECONDS.toMillis(nanoClock.getAsLong() - began));
     }
     hangs = false;
   }

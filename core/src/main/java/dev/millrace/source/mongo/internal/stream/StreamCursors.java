@@ -61,7 +61,7 @@ public final class StreamCursors implements AutoCloseable {
     planned = null;
     next = null;
     isSlim = slim;
-    return session.run(commands.open(from, slim));
+    return session.open(commands.open(from, slim));
   }
 
   /**
@@ -79,7 +79,7 @@ public final class StreamCursors implements AutoCloseable {
       SecondCursor ahead = second;
       reply =
           ahead == null
-              ? session.run(StreamCommands.getMore(cursor, batchSize, waitMillis))
+              ? session.more(cursor, batchSize, waitMillis)
               : stepTowards(ahead, cursor, waitMillis);
     }
     bytesToReadAlone -= reply.bytes.length;
@@ -89,7 +89,7 @@ public final class StreamCursors implements AutoCloseable {
 
   private RawReply stepTowards(SecondCursor ahead, long cursor, long waitMillis) {
     HandoverSteps approach = ahead.approach();
-    RawReply reply = session.run(StreamCommands.getMore(cursor, approach.step(), waitMillis));
+    RawReply reply = session.more(cursor, approach.step(), waitMillis);
     if (!reply.hasDocuments() || reply.cursorId == 0) {
       discardSecond();
       return reply;
@@ -119,7 +119,7 @@ public final class StreamCursors implements AutoCloseable {
       discardSecond();
       return reply;
     }
-    session = ahead.replace(session, reply.cursorId);
+    session = ahead.replace(session);
     second = null;
     if (before == 0) {
       return rest;
@@ -143,8 +143,8 @@ public final class StreamCursors implements AutoCloseable {
     discardSecond();
   }
 
-  public void kill(long cursor) {
-    session.kill(cursor);
+  public void kill() {
+    session.killCursor();
   }
 
   /** Called while the target is slower than the stream, so it also postpones a second cursor. */

@@ -1,0 +1,114 @@
+package dev.millrace.source.mongo.internal.stream;
+
+import com.mongodb.MongoException;
+import com.mongodb.ReadConcern;
+import com.mongodb.client.ClientSession;
+import com.mongodb.client.MongoClient;
+import com.mongodb.client.MongoDatabase;
+import com.mongodb.client.model.Aggregates;
+import com.mongodb.client.model.Filters;
+import dev.millrace.model.Failure;
+import dev.millrace.source.mongo.internal.connection.MongoFailures;
+import dev.millrace.source.mongo.internal.protocol.RawReply;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.bson.BsonDocument;
+import org.bson.BsonValue;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Waits for a {@code getMore} as long as the server works on it. A replica set answers only when it
+ * has a batch of events or has reached the end of its oplog, whatever {@code maxTimeMS} is. After
+ * many writes to other databases that takes minutes, and a new cursor would scan them all again.
+ */
+final class OplogScanWait implements CursorSession.Request {
+  private static final Logger LOG = LoggerFactory.getLogger(OplogScanWait.class);
+
+  private final MongoClient client;
+  private final Supplier<Duration> limit;
+
+  /**
+   * @param limit the longest wait without a sign that the server works on the request
+   */
+  OplogScanWait(MongoClient client, Supplier<Duration> limit) {
+    this.client = client;
+    this.limit = limit;
+  }
+
+  @Override
+  public RawReply run(MongoDatabase database, ClientSession session, BsonDocument getMore) {
+    MongoDatabase unlimited = database.withTimeout(0, TimeUnit.MILLISECONDS);
+    FutureTask<RawReply> reply = new FutureTask<>(() -> RawReply.run(unlimited, session, getMore));
+    // Only in a virtual thread does an interrupt end the read from a socket.
+    Thread.ofVirtual().name("millrace-get-more").start(reply);
+    try {
+      return await(reply, () -> isRunning(database, getMore.getInt64("getMore")));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw MongoFailures.closed("reading the change stream", null);
+    } catch (ExecutionException e) {
+      if (e.getCause() instanceof Error error) {
+        throw error;
+      }
+      throw e.getCause() instanceof RuntimeException cause ? cause : Failure.fault(e);
+    } finally {
+      reply.cancel(true);
+    }
+  }
+
+  private RawReply await(Future<RawReply> reply, BooleanSupplier isRunning)
+      throws InterruptedException, ExecutionException {
+    Duration most = limit.get();
+    long deadline = System.nanoTime() + most.toNanos();
+    boolean reported = false;
+    while (true) {
+      try {
+        return reply.get(
+            Math.min(most.toNanos() / 2, deadline - System.nanoTime()), TimeUnit.NANOSECONDS);
+      } catch (TimeoutException e) {
+        if (System.nanoTime() - deadline >= 0) {
+          throw Failure.transientFailure(
+              "MR-SOURCE-UNAVAILABLE",
+              "MongoDB cannot be reached while reading the change stream: it did not respond in time",
+              e);
+        }
+      }
+      if (isRunning.getAsBoolean()) {
+        deadline = System.nanoTime() + most.toNanos();
+        if (!reported) {
+          reported = true;
+          LOG.warn(
+              "MR-SOURCE-SILENT: changes are delayed, because MongoDB is still searching its oplog for the next ones. Millrace waits");
+        }
+      }
+    }
+  }
+
+  /** Users may list their own operations without a privilege. */
+  private boolean isRunning(MongoDatabase database, BsonValue cursor) {
+    try {
+      return client
+              .getDatabase("admin")
+              .withReadPreference(database.getReadPreference())
+              .withReadConcern(ReadConcern.DEFAULT)
+              .aggregate(
+                  List.of(
+                      new BsonDocument("$currentOp", new BsonDocument()),
+                      Aggregates.match(Filters.eq("command.getMore", cursor)),
+                      Aggregates.count()))
+              .first()
+          != null;
+    } catch (MongoException e) {
+      LOG.debug("could not ask whether MongoDB works on the change stream", e);
+      return false;
+    }
+  }
+}
