@@ -18,6 +18,7 @@ import dev.millrace.testing.SystemTest;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.bson.BsonDocument;
 import org.bson.Document;
@@ -67,6 +68,23 @@ class ReplacedConnectorTest {
         .map(SourceRecord::key)
         .map(key -> key.toString().replaceAll("\\D", ""))
         .toList();
+  }
+
+  @Test
+  void changesWaitForTheSnapshotOfDebezium() {
+    int existing = 3_000;
+    items.insertMany(IntStream.range(0, existing).mapToObj(id -> new Document("_id", id)).toList());
+    String settings =
+        "mongodb.connection.string=%s topic.prefix=a collection.include.list=%s.items scan.limit.documents.per.second=1500"
+            .formatted(Lab.mongo().uri(), database);
+    try (SimulatedWorker worker = new SimulatedWorker()) {
+      worker.start(new DebeziumSourceConnector(), WorkerSteps.settings(settings));
+      worker.pollUntil(() -> !keys(worker).isEmpty());
+      items.insertOne(new Document("_id", existing));
+      worker.pollUntil(() -> keys(worker).contains(Integer.toString(existing)));
+      assertThat(keys(worker).stream().distinct().map(Integer::valueOf).toList())
+          .isEqualTo(IntStream.rangeClosed(0, existing).boxed().toList());
+    }
   }
 
   @Test

@@ -31,6 +31,15 @@ public interface SinkDefaults {
   }
 
   /**
+   * Whether consumers depend on the order of different documents, as those of an outbox do. The
+   * stream then waits for snapshots, which read each collection in the order of {@code _id}. A
+   * change can follow a row that already contains it.
+   */
+  default boolean needsOrderedSnapshots() {
+    return false;
+  }
+
+  /**
    * Whether every snapshot begins with {@link Change.Reset} and ends with {@link Change.Swept}. If
    * false, only a snapshot that replaces existing rows does.
    */

@@ -60,6 +60,12 @@ final class DebeziumFormat implements RecordFormat {
     this.clock = clock;
   }
 
+  /** Debezium's outbox router gives the records of many documents one key. */
+  @Override
+  public boolean needsOrderedSnapshots() {
+    return true;
+  }
+
   @Override
   public String topic(Namespace collection) {
     return options.topics().of(collection);

@@ -36,6 +36,11 @@ public interface RecordFormat {
    */
   void write(Change change, Consumer<OutgoingRecord> records);
 
+  /** As {@link dev.millrace.sink.Sink#needsOrderedSnapshots}. */
+  default boolean needsOrderedSnapshots() {
+    return false;
+  }
+
   /** The topic of a collection's records, before transforms. */
   String topic(Namespace collection);
 }

@@ -65,6 +65,11 @@ final class RecordSink implements Sink {
   }
 
   @Override
+  public boolean needsOrderedSnapshots() {
+    return format.needsOrderedSnapshots();
+  }
+
+  @Override
   public Parcel newParcel() {
     return new Filling();
   }

@@ -160,7 +160,8 @@ public final class DeliverStage implements Stage {
       send();
       return Progress.WORKED;
     }
-    boolean isDrained = queue.isDrained();
+    // A stop does not wait for a snapshot. The next start reads the events behind it again.
+    boolean isDrained = queue.isDrained() || (queue.isClosed() && coordinator.holdsStream());
     if (isDrained || coordinator.isFinished()) {
       commit();
     }
@@ -379,7 +380,12 @@ public final class DeliverStage implements Stage {
 
   @Override
   public void awaitWork() throws InterruptedException {
-    queue.awaitItem(waitsForStream() ? 20 : LONGEST_WAIT_MILLIS);
+    long millis = waitsForStream() ? 20 : LONGEST_WAIT_MILLIS;
+    if (coordinator.holdsStream()) {
+      queue.awaitWake(millis);
+    } else {
+      queue.awaitItem(millis);
+    }
   }
 
   private boolean waitsForStream() {

@@ -82,10 +82,22 @@ final class EventQueue implements StreamInput {
     woken = false;
   }
 
+  /** As {@link #awaitItem}, for a consumer that takes no batch at present. */
+  synchronized void awaitWake(long millis) throws InterruptedException {
+    if (!closed && !woken) {
+      wait(millis);
+    }
+    woken = false;
+  }
+
   /** Rejects further batches. Queued batches can still be polled. */
   synchronized void close() {
     closed = true;
     notifyAll();
+  }
+
+  synchronized boolean isClosed() {
+    return closed;
   }
 
   synchronized boolean isDrained() {

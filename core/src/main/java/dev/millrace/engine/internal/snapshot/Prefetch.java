@@ -217,7 +217,7 @@ final class Prefetch {
       return false;
     }
     it.notBeforeNanos = null;
-    return it.cut || !beginsWithCut(it, facts);
+    return it.cut || context.sink().needsOrderedSnapshots() || !beginsWithCut(it, facts);
   }
 
   /** Requests the split of a large collection before its first read; returns whether it did. */
@@ -252,7 +252,7 @@ final class Prefetch {
 
   /** Splits a remaining range again if readers are idle. */
   private void cutWhatLags() {
-    if (reading >= plan.parallelism()) {
+    if (reading >= plan.parallelism() || context.sink().needsOrderedSnapshots()) {
       return;
     }
     for (CollectionSnapshot each : progress.pending()) {

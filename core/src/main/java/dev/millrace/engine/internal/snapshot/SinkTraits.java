@@ -16,6 +16,7 @@ import org.bson.BsonValue;
 public final class SinkTraits {
   private final Sink sink;
   private final boolean movesRenamed;
+  private final boolean needsOrderedSnapshots;
   private final KeptRows keptRows;
 
   /** Caches {@link Sink#copiesBeside}, which may query the target. */
@@ -26,6 +27,7 @@ public final class SinkTraits {
    */
   public SinkTraits(Sink sink, Set<Operation> operations) {
     this.sink = sink;
+    this.needsOrderedSnapshots = sink.needsOrderedSnapshots();
     this.movesRenamed = sink.movesRenamed() && operations.contains(Operation.RENAME);
     this.keptRows = new KeptRows(operations, sink.keepsDropped());
   }
@@ -45,6 +47,15 @@ public final class SinkTraits {
   /** Whether the sink receives renames and moves the rows. */
   boolean movesRenamed() {
     return movesRenamed;
+  }
+
+  boolean needsOrderedSnapshots() {
+    return needsOrderedSnapshots;
+  }
+
+  /** Whether the stream must wait for a snapshot of this collection. */
+  boolean needsSnapshotFirst(Namespace namespace) {
+    return needsOrderedSnapshots || !copiesBeside(namespace);
   }
 
   boolean needsSnapshotMarkers() {

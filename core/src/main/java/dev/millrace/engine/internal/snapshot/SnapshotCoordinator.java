@@ -140,7 +140,7 @@ public final class SnapshotCoordinator {
         requests.caughtUp();
       }
     }
-    boolean waits = waitsForStream(covered);
+    boolean waits = waitsForStream(covered) && !holdsStream();
     Long since = waitingSince;
     if (!waits) {
       waitingSince = null;
@@ -165,6 +165,11 @@ public final class SnapshotCoordinator {
             || requests.isCatchingUp()
             || requests.refreshes().waitsForStream()
             || commits.waitsForStream(covered));
+  }
+
+  /** Whether queued events must wait for a snapshot. */
+  public boolean holdsStream() {
+    return snapshotter.holdsStream();
   }
 
   /** Whether a commit point waits for the checkpoint store to save the position. */

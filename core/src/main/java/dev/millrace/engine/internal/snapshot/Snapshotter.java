@@ -6,6 +6,7 @@ import dev.millrace.model.Change;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CollectionCopy.Status;
+import dev.millrace.model.ExactBson;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
@@ -171,7 +172,7 @@ final class Snapshotter {
   /** Returns a window whose rows may be emitted, or null. */
   @Nullable ChunkWindow ready() {
     boolean holds = holdsStream();
-    return prefetch.ready(window -> holds && !sink.copiesBeside(window.collection.namespace));
+    return prefetch.ready(window -> holds && sink.needsSnapshotFirst(window.collection.namespace));
   }
 
   /** Whether to skip this row, because its document changed after the window was opened. */
@@ -181,7 +182,7 @@ final class Snapshotter {
 
   /** Records that the rows of a window up to this {@code _id} were emitted or skipped. */
   void emittedThrough(ChunkWindow window, RawValue id) {
-    window.collection.emittedThrough(window, id.toValue());
+    window.collection.emittedThrough(window, ExactBson.value(id));
     progress.changed();
     progress.raiseBarrier(Objects.requireNonNull(window.rows).readAt());
   }
@@ -224,17 +225,20 @@ final class Snapshotter {
   }
 
   /**
-   * Whether the stream must wait, because a table needs its whole snapshot before any change. It
+   * Whether the stream must wait, because the target needs a whole snapshot before any change. It
    * never waits for a snapshot that is itself waiting for the stream or for an operator.
    */
   boolean holdsStream() {
+    if (sink.needsOrderedSnapshots() && progress.isActive() && !progress.isListed()) {
+      return true;
+    }
     for (Iterator<CollectionSnapshot> all = progress.mayHoldStream().iterator(); all.hasNext(); ) {
       CollectionSnapshot each = all.next();
       if (each.copy().status() == Status.PENDING
           && !each.isMissing()
           && !progress.isPaused(each.namespace)
           && !suspended.isWaiting(each.namespace)) {
-        if (!sink.copiesBeside(each.namespace)) {
+        if (sink.needsSnapshotFirst(each.namespace)) {
           return true;
         }
         all.remove();
