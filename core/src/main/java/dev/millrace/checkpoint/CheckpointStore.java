@@ -14,6 +14,12 @@ import org.bson.BsonTimestamp;
  * transient errors, so the store must reconnect by itself.
  */
 public interface CheckpointStore extends AutoCloseable {
+  /**
+   * The code of a {@code Transient} error of {@link #save} that makes the pipeline start again: the
+   * store is in the target, and that lacks batches which the checkpoint covers.
+   */
+  String TARGET_BEHIND = "MR-SINK-BEHIND";
+
   /** Increments the term and reads the checkpoint, in one atomic operation. */
   Begun begin(Owner owner);
 

@@ -27,7 +27,7 @@ public record Checkpoint(
     this(position, term, deployment, scope, mark, CopyState.NONE);
   }
 
-  /** Raised when an older Millrace could no longer read what this one writes. */
+  /** Raised when an older Millrace could no longer read what this one writes. Deltas use 3. */
   public static final int FORMAT = 2;
 
   public Checkpoint at(Position next) {

@@ -161,7 +161,8 @@ public record CopyState(
         active, revision + 1, false, collections, barrier, committed, consistent, edits, keptBy);
   }
 
-  CopyState with(Map<Namespace, CollectionCopy> others) {
+  /** Returns this state with other collections, and the same revision. */
+  public CopyState with(Map<Namespace, CollectionCopy> others) {
     return new CopyState(
         active, revision, listed, others, barrier, committed, consistent, edits, keptBy);
   }

@@ -25,7 +25,11 @@ public record DataMark(String place, long written) {
 
   /** Empty where there is no checkpoint, or its mark is none of a database. */
   private static Optional<DataMark> in(Optional<Checkpoint> checkpoint) {
-    String text = checkpoint.map(Checkpoint::mark).orElse("");
+    return checkpoint.map(Checkpoint::mark).flatMap(DataMark::parse);
+  }
+
+  /** Reads {@link #text}; empty for any other text. */
+  public static Optional<DataMark> parse(String text) {
     int blank = text.indexOf(' ');
     try {
       return blank < 0

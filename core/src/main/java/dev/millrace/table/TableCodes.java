@@ -25,8 +25,7 @@ public final class TableCodes implements CodeSection {
         new Code(
             "MR-SINK-BEHIND",
             Reaction.CONTINUES,
-            "The tables are older than the stored resume position, as after restoring a"
-                + " backup. Millrace resumes from the tables.",
+            "The target lacks batches that it had confirmed, as after a failover to a lagging standby or a restore. Millrace delivers them again, from the position that is stored with the data.",
             "Nothing."),
         new Code(
             "MR-ROWS-KEPT",

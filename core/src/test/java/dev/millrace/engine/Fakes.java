@@ -175,6 +175,7 @@ public final class Fakes {
     volatile Consumer<Integer> onAdd = n -> {};
     volatile Consumer<Term> beforeFence = term -> {};
     volatile boolean needsParcel;
+    volatile Optional<Checkpoint> own = Optional.empty();
     int full = 10;
 
     public Sink open() {
@@ -183,7 +184,7 @@ public final class Fakes {
         @Override
         public Optional<Checkpoint> fence(Term term, Optional<Checkpoint> stored) {
           beforeFence.accept(term);
-          return stored;
+          return own.or(() -> stored);
         }
 
         @Override

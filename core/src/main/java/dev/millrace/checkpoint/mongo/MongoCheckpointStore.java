@@ -11,10 +11,14 @@ import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoCollection;
 import com.mongodb.client.model.FindOneAndUpdateOptions;
+import com.mongodb.client.model.Projections;
 import com.mongodb.client.model.ReturnDocument;
 import com.mongodb.client.result.UpdateResult;
 import dev.millrace.checkpoint.AuditStore;
 import dev.millrace.checkpoint.CheckpointStore;
+import dev.millrace.checkpoint.internal.CheckpointDelta;
+import dev.millrace.checkpoint.internal.CheckpointUpdate;
+import dev.millrace.checkpoint.internal.Continuity;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
@@ -25,6 +29,7 @@ import dev.millrace.source.mongo.Members;
 import dev.millrace.source.mongo.internal.connection.MongoClients;
 import dev.millrace.source.mongo.internal.connection.MongoFailures;
 import dev.millrace.source.mongo.internal.connection.ServerFacts;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -79,11 +84,17 @@ public final class MongoCheckpointStore implements CheckpointStore, AuditStore {
 
   /**
    * @param write the id of the last write; BSON null if an older version of Millrace wrote it
+   * @param base a checkpoint whose parts that write has left; empty if they are not known
    */
-  private record Held(Term term, BsonValue write, @Nullable BsonValue owner) {
-    static Held in(BsonDocument found) {
+  private record Held(
+      Term term, BsonValue write, @Nullable BsonValue owner, Optional<Checkpoint> base) {
+    static Held in(BsonDocument found, Optional<Checkpoint> base) {
       return new Held(
-          termIn(found), found.getOrDefault("write", BsonNull.VALUE), found.get("owner"));
+          termIn(found), found.getOrDefault("write", BsonNull.VALUE), found.get("owner"), base);
+    }
+
+    Held after(Checkpoint saved) {
+      return new Held(term, new BsonObjectId(), owner, Optional.of(saved));
     }
   }
 
@@ -186,7 +197,7 @@ public final class MongoCheckpointStore implements CheckpointStore, AuditStore {
           null);
     }
     Optional<Checkpoint> checkpoint = checkpointIn(found);
-    held = Held.in(found);
+    held = Held.in(found, checkpoint);
     return new Begun(termIn(found), checkpoint.isPresent() ? checkpoint : leftByTheConnector());
   }
 
@@ -210,10 +221,10 @@ public final class MongoCheckpointStore implements CheckpointStore, AuditStore {
                   new BsonDocument("$set", new BsonDocument("write", new BsonObjectId())),
                   new FindOneAndUpdateOptions().returnDocument(ReturnDocument.AFTER));
           if (found == null) {
-            throw lost(term);
+            throw newestHead() == null ? deleted() : lost(term);
           }
           Optional<Checkpoint> checkpoint = checkpointIn(found);
-          held = Held.in(found);
+          held = Held.in(found, checkpoint);
           return new Begun(term, checkpoint);
         });
   }
@@ -245,31 +256,63 @@ public final class MongoCheckpointStore implements CheckpointStore, AuditStore {
     Term term = checkpoint.term();
     Held last = held;
     Held mine = last != null && last.term().equals(term) ? last : null;
-    BsonObjectId write = new BsonObjectId();
-    if (mine != null) {
-      BsonDocument set =
-          new BsonDocument("checkpoint", checkpoint.toDocument()).append("write", write);
-      UpdateResult result =
-          collection.updateOne(
-              session,
-              mine(term).append("write", mine.write()),
-              new BsonDocument("$set", set).append("$currentDate", UPDATED_AT));
-      if (result.getMatchedCount() > 0) {
-        held = new Held(term, write, mine.owner());
-        return true;
-      }
+    // In a target the write id proves nothing: a failover can bring back an earlier one.
+    if (inSource && mine != null && isReplaced(session, mine, checkpoint)) {
+      return true;
     }
-    BsonDocument found = newest();
+    BsonDocument found = newestHead();
+    Optional<Checkpoint> head = found == null ? Optional.empty() : checkpointIn(found);
+    if (!inSource && (found == null || termIn(found).compareTo(term) <= 0)) {
+      Continuity.require(head, checkpoint.mark(), "the target MongoDB");
+    }
     if (found == null && mine != null) {
-      return isMadeAgain(session, checkpoint, new Held(term, write, mine.owner()));
+      return isMadeAgain(session, checkpoint, mine.after(checkpoint));
     }
     if (found == null || !termIn(found).equals(term)) {
       throw lost(term);
     }
-    held = Held.in(found);
-    return checkpointIn(found)
-        .filter(there -> there.equals(checkpoint) || there.supersedes(checkpoint))
-        .isPresent();
+    Held now =
+        Held.in(
+            found,
+            head.flatMap(it ->
+                Continuity.baseOf(it, checkpoint, mine == null ? Optional.empty() : mine.base())));
+    held = now;
+    return head.filter(it -> !Continuity.isNews(CheckpointDelta.headOf(checkpoint), it)).isPresent()
+        || isReplaced(session, now, checkpoint);
+  }
+
+  private boolean isReplaced(ClientSession session, Held before, Checkpoint checkpoint) {
+    Held after = before.after(checkpoint);
+    BsonDocument set =
+        new BsonDocument("checkpoint", CheckpointUpdate.expression(before.base(), checkpoint))
+            .append("write", after.write())
+            .append("updatedAt", new BsonString("$$NOW"));
+    UpdateResult result =
+        collection.updateOne(
+            session,
+            mine(before.term()).append("write", before.write()),
+            List.of(new BsonDocument("$set", set)));
+    if (result.getMatchedCount() == 0) {
+      return false;
+    }
+    held = after;
+    return true;
+  }
+
+  /** As {@link #newest}, with only the head of the checkpoint. */
+  private @Nullable BsonDocument newestHead() {
+    BsonDocument found =
+        collection
+            .withReadConcern(ReadConcern.LOCAL)
+            .find(new BsonDocument("_id", id))
+            .projection(Projections.exclude("checkpoint.scope", "checkpoint.copy.collections"))
+            .first();
+    if (found != null
+        && found.get("checkpoint") instanceof BsonDocument checkpoint
+        && checkpoint.get("copy") instanceof BsonDocument copy) {
+      copy.put("collections", new BsonDocument());
+    }
+    return found;
   }
 
   /**
@@ -380,6 +423,12 @@ public final class MongoCheckpointStore implements CheckpointStore, AuditStore {
     return Failure.fenced(
         "another instance has taken over pipeline %s, so this instance (term %s) stops writing"
             .formatted(id.getValue(), term));
+  }
+
+  private MillraceException deleted() {
+    return Failure.fenced(
+        "collection %s no longer contains the resume position of pipeline %s. Restore it, or run `millrace restart` to start without it"
+            .formatted(collection.getNamespace(), id.getValue()));
   }
 
   private static BsonDocument documentOf(Owner owner) {

@@ -15,8 +15,9 @@ import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Position;
 import dev.millrace.model.Term;
-import dev.millrace.testing.CheckpointStoreContractTest;
+import dev.millrace.testing.CheckpointCostContractTest;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.OplogBytes;
 import java.util.ArrayList;
 import java.util.concurrent.CompletableFuture;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -29,7 +30,7 @@ import org.bson.types.ObjectId;
 import org.junit.jupiter.api.Test;
 
 @NeedsServers
-class MongoCheckpointStoreTest extends CheckpointStoreContractTest {
+class MongoCheckpointStoreTest extends CheckpointCostContractTest {
   private static final String IMPATIENT = "impatient";
 
   private final Namespace place = new Namespace(Lab.freshName("checkpoints"), "cs_resume_tokens");
@@ -57,6 +58,11 @@ class MongoCheckpointStoreTest extends CheckpointStoreContractTest {
             new BsonDocument("_id", new BsonString(pipeline)),
             new BsonDocument(
                 "$set", new BsonDocument("format", newer).append("checkpoint.format", newer)));
+  }
+
+  @Override
+  protected long bytesWrittenBy(String pipeline, Runnable work) throws Exception {
+    return OplogBytes.of(collection(), work);
   }
 
   @Override

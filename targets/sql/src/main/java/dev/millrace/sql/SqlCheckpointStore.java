@@ -2,11 +2,16 @@ package dev.millrace.sql;
 
 import dev.millrace.checkpoint.AuditStore;
 import dev.millrace.checkpoint.CheckpointStore;
+import dev.millrace.checkpoint.internal.BatchChain;
+import dev.millrace.checkpoint.internal.CheckpointDelta;
+import dev.millrace.checkpoint.internal.Continuity;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
@@ -27,6 +32,7 @@ public final class SqlCheckpointStore implements CheckpointStore, AuditStore {
   private final AuditTable audit;
   private volatile @Nullable Database open;
   private volatile boolean closed;
+  private volatile Optional<Checkpoint> saved = Optional.empty();
 
   /** Where the database is. */
   public interface Place {
@@ -36,6 +42,11 @@ public final class SqlCheckpointStore implements CheckpointStore, AuditStore {
     boolean isThere();
 
     Database open();
+
+    /** Whether the pipeline's sink writes its rows and checkpoints to this database. */
+    default boolean isTarget() {
+      return true;
+    }
 
     /** What is said of work on a store that is closed. */
     MillraceException closed();
@@ -123,27 +134,45 @@ public final class SqlCheckpointStore implements CheckpointStore, AuditStore {
   @Override
   public Optional<BsonTimestamp> save(Checkpoint checkpoint) {
     // Looks first without a lock: beside a sink there is mostly nothing to do.
-    if (isNews(stored(), checkpoint)) {
-      write(
-          "saving the resume position to",
-          connection -> {
-            if (isNews(state.readToWrite(connection), checkpoint)) {
-              state.save(connection, checkpoint);
-            }
-            return true;
-          });
+    Optional<Stored> seen =
+        on(database ->
+            database.read(
+                "reading the resume position from",
+                connection -> state.readHead(connection, false)));
+    String name = database().name();
+    if (isNews(seen, checkpoint, name)
+        && write(
+            "saving the resume position to",
+            connection -> saveIfNews(connection, checkpoint, name))) {
+      saved = Optional.of(checkpoint);
     }
     return Optional.empty();
   }
 
-  private boolean isNews(Optional<Stored> stored, Checkpoint checkpoint) {
-    if (stored.isEmpty() || !stored.get().term().equals(checkpoint.term())) {
-      throw state.lost(checkpoint.term());
+  private boolean saveIfNews(Connection connection, Checkpoint checkpoint, String database)
+      throws SQLException {
+    Optional<Stored> locked = state.readHead(connection, true);
+    if (!isNews(locked, checkpoint, database)) {
+      return false;
     }
-    return stored
-        .get()
-        .checkpoint()
-        .map(held -> !held.equals(checkpoint) && !held.supersedes(checkpoint))
+    Optional<Checkpoint> base =
+        locked.flatMap(Stored::checkpoint).flatMap(it -> Continuity.baseOf(it, checkpoint, saved));
+    state.save(connection, new BatchChain.Link(checkpoint, "", base), database);
+    return true;
+  }
+
+  private boolean isNews(Optional<Stored> stored, Checkpoint checkpoint, String database) {
+    Term term = checkpoint.term();
+    Stored row =
+        stored.filter(it -> it.term().compareTo(term) <= 0).orElseThrow(() -> state.lost(term));
+    if (place.isTarget()) {
+      Continuity.require(row.checkpoint(), checkpoint.mark(), database);
+    }
+    if (!row.term().equals(term)) {
+      throw state.lost(term);
+    }
+    return row.checkpoint()
+        .map(head -> Continuity.isNews(CheckpointDelta.headOf(checkpoint), head))
         .orElse(true);
   }
 

@@ -1,6 +1,7 @@
 package dev.millrace.sql;
 
 import dev.millrace.checkpoint.CheckpointStore.Stored;
+import dev.millrace.checkpoint.internal.BatchChain;
 import dev.millrace.deadletters.DeadLetterStore;
 import dev.millrace.deadletters.MisfitPolicy;
 import dev.millrace.deadletters.RetriedDocuments;
@@ -57,10 +58,11 @@ import org.slf4j.LoggerFactory;
  * the rows with older versions. And if the resume position is set back, old changes replace no
  * newer row.
  *
- * <p>A batch is one transaction. Its first statement checks the term and writes the checkpoint to
- * {@code millrace_state}. So rows and resume position always agree, and an old leader writes
- * nothing. A separate thread writes, so that the next batch is converted meanwhile. The first
- * attempt holds its statements back ({@link StatementQueue}), and usually costs two round trips.
+ * <p>A batch is one transaction. Its first statement checks the term and the previous batch, and
+ * writes the checkpoint to {@code millrace_state}. So rows and resume position always agree, and an
+ * old leader writes nothing. A separate thread writes, so that the next batch is converted
+ * meanwhile. The first attempt holds its statements back ({@link StatementQueue}), and usually
+ * costs two round trips.
  */
 public final class SqlSink implements TableSink, DeadLetterSink, SuspendingSink, RecoveringSink {
   private static final Logger LOG = LoggerFactory.getLogger(SqlSink.class);
@@ -82,8 +84,7 @@ public final class SqlSink implements TableSink, DeadLetterSink, SuspendingSink,
   private volatile Optional<Catalog> catalog = Optional.empty();
   private volatile TableParcel.Form form;
 
-  /** The mark of the last committed checkpoint. The writing thread advances it. */
-  private volatile DataMark mark = DataMark.of(Optional.empty());
+  private final BatchChain batches = new BatchChain(System::nanoTime);
 
   /**
    * Closing the sink closes the database.
@@ -148,7 +149,7 @@ public final class SqlSink implements TableSink, DeadLetterSink, SuspendingSink,
     Optional<Checkpoint> own = before.flatMap(Stored::checkpoint);
     Optional<Checkpoint> holding = DataMark.holding(own, stored, database.name());
     holding.ifPresent(suspended::retryIfTrial);
-    mark = DataMark.of(own);
+    batches.startAfter(own);
     state.raise(connection, term);
     if (layout.hasColumns()) {
       state.setLayout(connection, layout);
@@ -196,7 +197,7 @@ public final class SqlSink implements TableSink, DeadLetterSink, SuspendingSink,
     if (own.isPresent()) {
       opened.reviewPrivateRows(own.get().copy());
     }
-    return holding.map(checkpoint -> without(vanished, checkpoint).marked(mark.text()));
+    return holding.map(checkpoint -> without(vanished, checkpoint).marked(batches.mark()));
   }
 
   /** Creates related tables, and asks for the snapshots that changed settings require. */
@@ -379,7 +380,7 @@ public final class SqlSink implements TableSink, DeadLetterSink, SuspendingSink,
 
   @Override
   public boolean needsParcel() {
-    return database.isLost();
+    return database.isLost() || batches.isCheckDue();
   }
 
   private Delivery send(List<TableStep> steps, Checkpoint through) {
@@ -457,22 +458,21 @@ public final class SqlSink implements TableSink, DeadLetterSink, SuspendingSink,
     }
 
     private Checkpoint commit() {
-      DataMark next = mark.next();
-      Checkpoint marked = through.marked(next.toString());
-      database.write("writing to", connection -> apply(connection, marked));
-      mark = next;
+      BatchChain.Link link = batches.next(through);
+      database.write("writing to", connection -> apply(connection, link));
+      batches.committed(link);
       tables.committed();
       letters.committed();
       suspended.committed();
-      return marked;
+      return link.checkpoint();
     }
 
-    private boolean apply(Connection connection, Checkpoint marked) throws SQLException {
+    private boolean apply(Connection connection, BatchChain.Link link) throws SQLException {
       ParcelTransaction transaction =
           new ParcelTransaction(
               new Parts(database, tables, rowSteps, letters, commits, suspended, recovery),
               connection,
-              marked,
+              link.checkpoint(),
               care,
               unsafe);
       StatementQueue queue = StatementQueue.of(connection);
@@ -481,7 +481,7 @@ public final class SqlSink implements TableSink, DeadLetterSink, SuspendingSink,
       // A repeated attempt saves the state by itself, to tell its errors from those of the tables.
       boolean holdsState = isHeld && isFirst;
       if (!holdsState) {
-        state.save(connection, marked);
+        state.save(connection, link, database.name());
       }
       try {
         if (isHeld) {
@@ -489,7 +489,7 @@ public final class SqlSink implements TableSink, DeadLetterSink, SuspendingSink,
           // commit, so a batch that is still in the network cannot overtake the next start.
           queue.hold(() -> {
             if (holdsState) {
-              state.save(connection, marked);
+              state.save(connection, link, database.name());
             }
             transaction.apply(steps);
           });

@@ -2,6 +2,8 @@ package dev.millrace.sql;
 
 import dev.millrace.checkpoint.CheckpointStore.Owner;
 import dev.millrace.checkpoint.CheckpointStore.Stored;
+import dev.millrace.checkpoint.internal.BatchChain;
+import dev.millrace.checkpoint.internal.Continuity;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Failure;
@@ -29,10 +31,12 @@ final class StateTable {
 
   private final Dialect dialect;
   private final String pipeline;
+  private final StateParts parts;
 
   StateTable(Dialect dialect, String pipeline) {
     this.dialect = dialect;
     this.pipeline = pipeline;
+    this.parts = new StateParts(dialect, pipeline);
   }
 
   private String table() {
@@ -59,6 +63,7 @@ final class StateTable {
           """
               .formatted(table()));
     }
+    parts.create(connection);
   }
 
   /**
@@ -67,20 +72,24 @@ final class StateTable {
    * @throws MillraceException {@code Fatal} when a newer Millrace wrote it
    */
   Optional<Stored> read(Connection connection) throws SQLException {
-    return read(connection, "");
+    return read(connection, "", text -> parts.read(connection, table(), text));
+  }
+
+  /** As {@link #read} or {@link #readToWrite}, with only the head of the checkpoint. */
+  Optional<Stored> readHead(Connection connection, boolean toWrite) throws SQLException {
+    return read(connection, toWrite ? dialect.lockingRows() : "", StateParts::headIn);
   }
 
   /** The snapshot progress of all pipelines that have a checkpoint here, by their names. */
   Map<String, CopyState> snapshotsOfAll(Connection connection) throws SQLException {
     Map<String, CopyState> all = new HashMap<>();
     if (dialect.exists(connection, NAME)) {
-      Queries.select(
-          connection,
-          "SELECT * FROM " + table(),
-          row -> {
-            String name = row.getString("pipeline");
-            stored(row).checkpoint().ifPresent(it -> all.put(name, it.copy()));
-          });
+      for (String name : Queries.texts(connection, "SELECT pipeline FROM " + table())) {
+        new StateTable(dialect, name)
+            .read(connection)
+            .flatMap(Stored::checkpoint)
+            .ifPresent(it -> all.put(name, it.copy()));
+      }
     }
     return all;
   }
@@ -99,10 +108,16 @@ final class StateTable {
 
   /** As {@link #read}, and nobody else writes the row until this transaction ends. */
   Optional<Stored> readToWrite(Connection connection) throws SQLException {
-    return read(connection, dialect.lockingRows());
+    return read(connection, dialect.lockingRows(), text -> parts.read(connection, table(), text));
   }
 
-  private Optional<Stored> read(Connection connection, String clause) throws SQLException {
+  /** Converts the column {@code checkpoint}. */
+  private interface CheckpointReader {
+    Checkpoint read(String text) throws SQLException;
+  }
+
+  private Optional<Stored> read(Connection connection, String clause, CheckpointReader reader)
+      throws SQLException {
     if (!dialect.exists(connection, NAME)) {
       return Optional.empty();
     }
@@ -114,7 +129,7 @@ final class StateTable {
                 + clause)) {
       select.setString(1, pipeline);
       try (ResultSet row = select.executeQuery()) {
-        return row.next() ? Optional.of(stored(row)) : Optional.empty();
+        return row.next() ? Optional.of(stored(row, reader)) : Optional.empty();
       }
     }
   }
@@ -136,13 +151,14 @@ final class StateTable {
     }
   }
 
-  private Stored stored(ResultSet row) throws SQLException {
+  private Stored stored(ResultSet row, CheckpointReader reader) throws SQLException {
     Format.demand("the state of pipeline " + pipeline, row.getInt("format"), Checkpoint.FORMAT);
+    String text = row.getString("checkpoint");
     String instance = row.getString("owner_instance");
     String address = row.getString("owner_address");
     return new Stored(
         new Term(row.getLong("term")),
-        Optional.ofNullable(row.getString("checkpoint")).map(Checkpoint::ofJson),
+        text == null ? Optional.empty() : Optional.of(reader.read(text)),
         instance == null
             ? Optional.empty()
             : Optional.of(new Owner(instance, address == null ? "" : address)));
@@ -211,17 +227,28 @@ final class StateTable {
   }
 
   /**
-   * Writes the checkpoint where its term is the row's own.
+   * Writes the checkpoint if the row has its term and the mark before it.
    *
-   * @throws MillraceException {@code Fenced} where it is not
+   * @param database its name, for messages
+   * @throws MillraceException {@code Fenced} after a takeover; {@code Transient} if the database
+   *     has lost commits
    */
-  void save(Connection connection, Checkpoint checkpoint) throws SQLException {
-    String sql = "UPDATE %s SET checkpoint = ? WHERE pipeline = ? AND term = ?".formatted(table());
-    String json = dialect.storable(checkpoint.toJson());
+  void save(Connection connection, BatchChain.Link link, String database) throws SQLException {
+    Checkpoint checkpoint = link.checkpoint();
+    Term term = checkpoint.term();
+    String sql =
+        "UPDATE %s SET checkpoint = ? WHERE pipeline = ? AND term = ? AND COALESCE(checkpoint, '') LIKE ?"
+            .formatted(table());
+    // A mark is a random UUID and a number: it has no wildcard, and equals no other JSON string.
+    String pattern = link.previousMark().isEmpty() ? "%" : "%\"" + link.previousMark() + "\"%";
+    String json = dialect.storable(StateParts.textOf(checkpoint));
     if (!StatementQueue.of(connection)
-        .addUpdateOfRow(sql, json, pipeline, checkpoint.term().number())) {
-      throw lost(checkpoint.term());
+        .addUpdateOfRow(sql, json, pipeline, term.number(), pattern)) {
+      boolean isBehind =
+          readHead(connection, false).filter(it -> it.term().compareTo(term) <= 0).isPresent();
+      throw isBehind ? Continuity.broken(database) : lost(term);
     }
+    parts.write(connection, link.base(), checkpoint);
   }
 
   /** For whoever finds that a term is no longer the newest. */

@@ -70,7 +70,8 @@ public final class LeadershipTerm {
   Begun take(CheckpointStore store, Sink sink, boolean lost) {
     lead.confirm();
     Term mine = term;
-    Begun begun = mine == null ? store.begin(owner) : store.resume(mine);
+    Begun begun = mine == null ? store.begin(owner) : resume(store, sink, mine);
+    Optional<Checkpoint> stored = begun.checkpoint();
     term = begun.term();
     resumes |= begun.checkpoint().isPresent();
     try {
@@ -82,8 +83,47 @@ public final class LeadershipTerm {
       begun = raise(store, begun, by.by());
       begun = new Begun(begun.term(), fence(sink, begun, lost));
     }
+    if (stored.isPresent() && isSetBack(stored.get(), begun)) {
+      // Within this term, the stored checkpoint would supersede those of the repeated batches.
+      throw startInNewTerm("the target lacks batches that it had confirmed");
+    }
     fenced = true;
     return begun;
+  }
+
+  private Begun resume(CheckpointStore store, Sink sink, Term mine) {
+    try {
+      return store.resume(mine);
+    } catch (MillraceException e) {
+      if (e.failure() instanceof Failure.Fenced
+          && sink.keepsCheckpoint()
+          && hasOnlyOlderTerm(store, mine)) {
+        throw startInNewTerm("the stored resume position is older than the start of this pipeline");
+      }
+      throw e;
+    }
+  }
+
+  private static boolean hasOnlyOlderTerm(CheckpointStore store, Term mine) {
+    return store
+        .read()
+        .filter(it -> it.checkpoint().isPresent() && it.term().compareTo(mine) < 0)
+        .isPresent();
+  }
+
+  private static boolean isSetBack(Checkpoint stored, Begun start) {
+    return stored.term().equals(start.term())
+        && start.checkpoint().filter(it -> stored.supersedes(it.in(stored.term()))).isPresent();
+  }
+
+  private MillraceException startInNewTerm(String reason) {
+    term = null;
+    fenced = false;
+    return Failure.transientFailure(
+        CheckpointStore.TARGET_BEHIND,
+        reason
+            + ", as after a failover or a restore. Millrace resumes from the position that is stored with the data",
+        null);
   }
 
   /** Accepts a target that has lost data only if a new snapshot follows. */

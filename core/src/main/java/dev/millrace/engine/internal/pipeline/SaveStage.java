@@ -150,7 +150,8 @@ final class SaveStage implements Stage {
     try {
       ownWrite = store.save(checkpoint).map(BsonTimestamp::getValue).orElse(ownWrite);
     } catch (MillraceException e) {
-      if (!(e.failure() instanceof Failure.Transient)) {
+      if (!(e.failure() instanceof Failure.Transient)
+          || e.failure().code().equals(CheckpointStore.TARGET_BEHIND)) {
         throw e;
       }
       refusedAt = now;

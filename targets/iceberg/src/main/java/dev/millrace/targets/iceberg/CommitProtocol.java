@@ -1,5 +1,6 @@
 package dev.millrace.targets.iceberg;
 
+import dev.millrace.checkpoint.internal.Continuity;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.MillraceException;
@@ -21,6 +22,9 @@ final class CommitProtocol {
   private String writer = "";
   private Term term = Term.NONE;
 
+  /** The mark of the last completed commit. */
+  private String mark = "";
+
   /** The dead letters as of the last commit, to recognize those that a user has discarded since. */
   private List<Contents.Rejected> knownLetters = List.of();
 
@@ -38,6 +42,7 @@ final class CommitProtocol {
    */
   LakeState fence(Term next) {
     term = next;
+    mark = "";
     writer = IcebergNames.randomId();
     LakeState fenced = state.update(it -> it.fencedBy(term, writer));
     try {
@@ -81,7 +86,7 @@ final class CommitProtocol {
           state.update(it -> {
             PendingCommit stored = requireFence(it).pending();
             return stored == null
-                ? it
+                ? it.requireCommit(checkpoint.mark())
                 : completed(
                     it,
                     applied.without(discarded(applied.deadLetters(), stored.contents())),
@@ -89,6 +94,7 @@ final class CommitProtocol {
           });
     }
     knownLetters = result.contents().deadLetters();
+    mark = result.parsedCheckpoint().map(Checkpoint::mark).orElse("");
     return result;
   }
 
@@ -107,7 +113,7 @@ final class CommitProtocol {
     return lastRenames.stream().anyMatch(it -> it.from().equals(table));
   }
 
-  /** Reads the state, and fails if another writer has taken over. */
+  /** Reads the state, and fails if another writer has taken over or commits are lost. */
   LakeState read() {
     return requireFence(state.read());
   }
@@ -117,6 +123,7 @@ final class CommitProtocol {
       throw IcebergFailures.retry(
           "another start of this pipeline has taken over the Iceberg tables");
     }
+    Continuity.require(found.parsedCheckpoint(), mark, "the Iceberg catalog");
     return found;
   }
 }

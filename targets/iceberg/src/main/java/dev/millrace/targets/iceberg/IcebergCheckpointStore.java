@@ -52,7 +52,8 @@ final class IcebergCheckpointStore implements CheckpointStore, AuditStore {
 
   @Override
   public Optional<BsonTimestamp> save(Checkpoint checkpoint) {
-    update(it -> it.requireTerm(checkpoint.term()).advancedTo(checkpoint));
+    update(it ->
+        it.requireTerm(checkpoint.term()).requireCommit(checkpoint.mark()).advancedTo(checkpoint));
     return Optional.empty();
   }
 

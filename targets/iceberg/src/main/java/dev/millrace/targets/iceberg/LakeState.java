@@ -1,6 +1,7 @@
 package dev.millrace.targets.iceberg;
 
 import dev.millrace.checkpoint.CheckpointStore;
+import dev.millrace.checkpoint.internal.Continuity;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Term;
@@ -44,6 +45,15 @@ record LakeState(
     return this;
   }
 
+  /** Returns this state, if the commit with this mark is decided in it. */
+  LakeState requireCommit(String mark) {
+    Continuity.require(
+        pending == null ? parsedCheckpoint() : Optional.of(Checkpoint.ofJson(pending.checkpoint())),
+        mark,
+        "the Iceberg catalog");
+    return this;
+  }
+
   LakeState ownedBy(long nextTerm, CheckpointStore.@Nullable Owner next) {
     return new LakeState(nextTerm, next, writer, checkpoint, contents, pending);
   }
@@ -56,7 +66,7 @@ record LakeState(
 
   /** Sink and checkpoint store both write the checkpoint, and neither may move it back. */
   LakeState advancedTo(Checkpoint next) {
-    return parsedCheckpoint().filter(it -> it.supersedes(next)).isPresent()
+    return parsedCheckpoint().filter(it -> !Continuity.isNews(next, it)).isPresent()
         ? this
         : new LakeState(term, owner, writer, next.toJson(), contents, pending);
   }

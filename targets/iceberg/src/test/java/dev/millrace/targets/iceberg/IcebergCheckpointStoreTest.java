@@ -5,19 +5,26 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
-import dev.millrace.testing.CheckpointStoreContractTest;
+import dev.millrace.sink.Sink;
+import dev.millrace.testing.TargetStoreContractTest;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.data.GenericRecord;
 import org.apache.iceberg.data.Record;
 import org.apache.iceberg.expressions.Expressions;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class IcebergCheckpointStoreTest extends CheckpointStoreContractTest {
+class IcebergCheckpointStoreTest extends TargetStoreContractTest {
   @TempDir Path folder;
 
   @Override
@@ -35,6 +42,51 @@ class IcebergCheckpointStoreTest extends CheckpointStoreContractTest {
           .overwriteByRowFilter(Expressions.alwaysTrue())
           .addFile(TestLake.foreignFile(state, List.of(row)))
           .commit();
+    }
+  }
+
+  @Override
+  protected Sink openSink(String pipeline) {
+    return new CommittingSink(
+        new IcebergSink(new TestLake(folder).target(""), pipeline, InstantSource.system()));
+  }
+
+  @Override
+  protected ThrowingCallable backUp() throws Exception {
+    String name = "millrace_state_" + PIPELINE;
+    long snapshot;
+    try (TestLake lake = new TestLake(folder)) {
+      snapshot = Snapshots.currentId(lake.table(name));
+    }
+    return () -> {
+      try (TestLake lake = new TestLake(folder)) {
+        lake.table(name).manageSnapshots().rollbackTo(snapshot).commit();
+      }
+    };
+  }
+
+  @Override
+  protected long bytesWrittenBy(String pipeline, Runnable work) throws Exception {
+    Set<Path> before = files();
+    work.run();
+    return files().stream()
+        .filter(it -> !before.contains(it))
+        .mapToLong(it -> it.toFile().length())
+        .sum();
+  }
+
+  /**
+   * The state is one compressed row. It must stay well below the 65 KB that the commits cost
+   * anyway.
+   */
+  @Override
+  protected long allowedExtraBytes() {
+    return 30_000;
+  }
+
+  private Set<Path> files() throws IOException {
+    try (Stream<Path> all = Files.walk(folder.resolve("lake"))) {
+      return all.filter(Files::isRegularFile).collect(Collectors.toSet());
     }
   }
 

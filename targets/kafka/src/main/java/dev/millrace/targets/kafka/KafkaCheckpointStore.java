@@ -2,6 +2,7 @@ package dev.millrace.targets.kafka;
 
 import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.checkpoint.CheckpointStore.Owner;
+import dev.millrace.checkpoint.internal.Continuity;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
@@ -189,8 +190,9 @@ final class KafkaCheckpointStore implements CheckpointStore {
   public Optional<BsonTimestamp> save(Checkpoint checkpoint) {
     if (!isWrittenBySink(checkpoint)) {
       Optional<Checkpoint> held = newest(checkpoint.term()).checkpoint();
+      Continuity.require(held, checkpoint.mark(), config.where());
       if (held.isEmpty() || checkpoint.supersedes(held.get())) {
-        write("saving the resume position to", state.saved(checkpoint));
+        write("saving the resume position to", state.saved(checkpoint, held));
       }
     }
     mark = checkpoint.mark();

@@ -1,6 +1,8 @@
 package dev.millrace.targets.kafka;
 
 import dev.millrace.checkpoint.CheckpointStore.Owner;
+import dev.millrace.checkpoint.internal.CheckpointDelta;
+import dev.millrace.checkpoint.internal.DeltaBase;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Failure;
@@ -35,11 +37,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>{@code state}: all of it.
- *   <li>{@code position}: without the state of the snapshots and the catalog, which stand in the
- *       {@code state} record at the offset {@code copyAt}. With hundreds of collections it has
- *       hundreds of kilobytes, and changes rarely.
- *   <li>{@code saved}: a later position of the same term, written beside the transactions while
- *       there are no changes.
+ *   <li>{@code position}: what has changed since the {@code state} record at the offset {@code
+ *       copyAt}. With hundreds of collections, that record has hundreds of kilobytes.
+ *   <li>{@code saved}: a later checkpoint of the same term, written beside the transactions.
+ *   <li>{@code idle}: as {@code saved}, but only the head of a large checkpoint whose position has
+ *       advanced without changes.
  *   <li>{@code released}: the owner of this term has stopped.
  * </ul>
  */
@@ -47,6 +49,7 @@ final class StateTopic {
   private static final String WHOLE = "state";
   private static final String POSITION = "position";
   private static final String SAVED = "saved";
+  private static final String IDLE = "idle";
   private static final String RELEASED = "released";
 
   /** A state of fewer bytes is always written whole. */
@@ -63,7 +66,7 @@ final class StateTopic {
   /** The last whole state that is written, and where; null where a whole one is due. */
   private @Nullable Held held;
 
-  private record Held(CopyState copy, TopicCatalog catalog, long offset) {}
+  private record Held(DeltaBase base, TopicCatalog catalog) {}
 
   StateTopic(String topic) {
     this.topic = topic;
@@ -111,7 +114,7 @@ final class StateTopic {
   record Next(
       ProducerRecord<byte[], byte[]> record,
       boolean isWhole,
-      CopyState copy,
+      Optional<Checkpoint> checkpoint,
       TopicCatalog catalog) {}
 
   /** The state that holds, once all transactions have ended: for who began to write. */
@@ -139,7 +142,7 @@ final class StateTopic {
             .max(Comparator.comparingLong(ConsumerRecord::offset));
     if (newest.isEmpty()) {
       // These keys are written only after a state, so they are what is left of one.
-      return Stream.of(SAVED, RELEASED)
+      return Stream.of(SAVED, IDLE, RELEASED)
           .flatMap(key -> Stream.ofNullable(last.get(key)))
           .map(record -> term(parse(record)))
           .max(Comparator.naturalOrder())
@@ -154,8 +157,7 @@ final class StateTopic {
     if (whole == null) {
       return State.lost(term);
     }
-    Optional<Checkpoint> checkpoint =
-        checkpoint(state).map(it -> isWhole ? it : it.with(copy(whole)));
+    Optional<Checkpoint> checkpoint = isWhole ? checkpoint(state) : completed(state, whole);
     Optional<Checkpoint> saved =
         Optional.ofNullable(last.get(SAVED))
             .map(this::parse)
@@ -167,14 +169,13 @@ final class StateTopic {
             .map(this::parse)
             .filter(it -> term(it).equals(term))
             .isPresent();
-    Optional<Checkpoint> holding = saved.or(() -> checkpoint);
+    Optional<Checkpoint> holding =
+        saved.or(() -> checkpoint).map(it -> advanced(it, last.get(IDLE)));
     return new State(
         term,
         holding,
         isReleased ? Optional.empty() : owner(state),
-        whole.containsKey("catalog")
-            ? TopicCatalog.of(whole.getDocument("catalog"))
-            : TopicCatalog.EMPTY,
+        state.containsKey("catalog") ? catalog(state).addedTo(catalog(whole)) : catalog(whole),
         holding.isEmpty() && state.containsKey("lost"));
   }
 
@@ -189,8 +190,38 @@ final class StateTopic {
             .map(this::parse);
   }
 
-  private static CopyState copy(BsonDocument whole) {
-    return checkpoint(whole).map(Checkpoint::copy).orElse(CopyState.NONE);
+  /** Older versions wrote no delta, but a checkpoint without any snapshot progress. */
+  private static Optional<Checkpoint> completed(BsonDocument position, BsonDocument whole) {
+    Optional<Checkpoint> base = checkpoint(whole);
+    return delta(position)
+        .flatMap(it -> base.map(it::applyTo))
+        .or(() ->
+            checkpoint(position)
+                .map(it -> it.with(base.map(Checkpoint::copy).orElse(CopyState.NONE))));
+  }
+
+  private Checkpoint advanced(
+      Checkpoint checkpoint, @Nullable ConsumerRecord<byte[], byte[]> idle) {
+    return Optional.ofNullable(idle)
+        .map(this::parse)
+        .flatMap(StateTopic::delta)
+        .map(it -> it.applyTo(checkpoint))
+        .filter(it -> isOnlyLater(it, checkpoint))
+        .orElse(checkpoint);
+  }
+
+  private static boolean isOnlyLater(Checkpoint next, Checkpoint before) {
+    return next.supersedes(before) && before.at(next.position()).equals(next);
+  }
+
+  private static Optional<CheckpointDelta> delta(BsonDocument state) {
+    return CheckpointDelta.in(state.getDocument("checkpoint", new BsonDocument()));
+  }
+
+  private static TopicCatalog catalog(BsonDocument state) {
+    return state.containsKey("catalog")
+        ? TopicCatalog.of(state.getDocument("catalog"))
+        : TopicCatalog.EMPTY;
   }
 
   private static Term term(BsonDocument state) {
@@ -230,7 +261,6 @@ final class StateTopic {
 
   /** The record that ends a transaction. */
   Next next(State state) {
-    CopyState copy = state.checkpoint().map(Checkpoint::copy).orElse(CopyState.NONE);
     BsonDocument value = started(state.term());
     state
         .owner()
@@ -238,18 +268,11 @@ final class StateTopic {
             value
                 .append("instance", new BsonString(owner.instance()))
                 .append("address", new BsonString(owner.address())));
-    Held whole = held;
-    if (whole != null
-        && whole.copy().revision() == copy.revision()
-        && whole.copy().equals(copy)
-        && whole.catalog().equals(state.catalog())) {
-      state
-          .checkpoint()
-          .ifPresent(it ->
-              value
-                  .append("checkpoint", it.with(CopyState.NONE).toDocument())
-                  .append("copyAt", new BsonInt64(whole.offset())));
-      return new Next(record(POSITION, value), false, copy, state.catalog());
+    Optional<BsonDocument> changes =
+        Optional.ofNullable(held).flatMap(it -> changesSince(it, state));
+    if (changes.isPresent()) {
+      value.putAll(changes.get());
+      return new Next(record(POSITION, value), false, state.checkpoint(), state.catalog());
     }
     state.checkpoint().ifPresent(it -> value.append("checkpoint", it.toDocument()));
     if (!state.catalog().equals(TopicCatalog.EMPTY)) {
@@ -258,13 +281,33 @@ final class StateTopic {
     if (state.isLost()) {
       value.append("lost", BsonBoolean.TRUE);
     }
-    return new Next(record(WHOLE, value), true, copy, state.catalog());
+    return new Next(record(WHOLE, value), true, state.checkpoint(), state.catalog());
+  }
+
+  /** Returns the fields of a {@code position} record; empty if a whole state is due. */
+  private static Optional<BsonDocument> changesSince(Held whole, State state) {
+    BsonDocument fields = new BsonDocument();
+    if (!whole.catalog().equals(state.catalog())) {
+      fields.append("catalog", state.catalog().since(whole.catalog()).toDocument());
+    }
+    int catalogBytes = fields.isEmpty() ? 0 : fields.toJson(LOSSLESS).length();
+    return state
+        .checkpoint()
+        .flatMap(it -> whole.base().deltaTo(it, catalogBytes))
+        .map(it ->
+            fields
+                .append("checkpoint", it.toDocument())
+                .append("copyAt", new BsonInt64(whole.base().offset())));
   }
 
   /** It is committed at this offset. */
   void writtenWhole(Next next, long offset) {
-    boolean isLarge = next.record().value().length > SMALL_BYTES;
-    held = isLarge ? new Held(next.copy(), next.catalog(), offset) : null;
+    int bytes = next.record().value().length;
+    held =
+        next.checkpoint()
+            .filter(it -> bytes > SMALL_BYTES)
+            .map(it -> new Held(new DeltaBase(it, offset, bytes), next.catalog()))
+            .orElse(null);
   }
 
   /** The next record has the whole state. */
@@ -273,8 +316,15 @@ final class StateTopic {
   }
 
   /** A later position, to be written beside the transactions. */
-  ProducerRecord<byte[], byte[]> saved(Checkpoint checkpoint) {
-    return record(SAVED, started(checkpoint.term()).append("checkpoint", checkpoint.toDocument()));
+  ProducerRecord<byte[], byte[]> saved(Checkpoint checkpoint, Optional<Checkpoint> before) {
+    BsonDocument value = started(checkpoint.term());
+    return before
+        .filter(it -> CheckpointDelta.isLarge(it) && isOnlyLater(checkpoint, it))
+        .map(it ->
+            record(
+                IDLE,
+                value.append("checkpoint", CheckpointDelta.between(it, checkpoint).toDocument())))
+        .orElseGet(() -> record(SAVED, value.append("checkpoint", checkpoint.toDocument())));
   }
 
   /** That the owner of this term has stopped. */

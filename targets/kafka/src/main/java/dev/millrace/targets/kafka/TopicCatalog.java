@@ -58,6 +58,20 @@ record TopicCatalog(
     return Objects.requireNonNull(topics.get(configured), configured);
   }
 
+  /** Returns this catalog without the topics that an earlier one of the same start has. */
+  TopicCatalog since(TopicCatalog earlier) {
+    Map<String, Topic> added = new HashMap<>(topics);
+    earlier.topics.forEach(added::remove);
+    return new TopicCatalog(added, suspended, withDeadLetters);
+  }
+
+  /** The reverse of {@link #since}. */
+  TopicCatalog addedTo(TopicCatalog earlier) {
+    Map<String, Topic> all = new HashMap<>(earlier.topics);
+    all.putAll(topics);
+    return new TopicCatalog(all, suspended, withDeadLetters);
+  }
+
   BsonDocument toDocument() {
     BsonDocument allTopics = new BsonDocument();
     topics.forEach((configured, it) -> {

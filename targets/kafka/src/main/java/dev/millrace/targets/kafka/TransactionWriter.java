@@ -38,6 +38,7 @@ final class TransactionWriter {
   private final LargeRecords large;
   private final Readers readers;
   private final StateTopic state;
+  private final StateOffsets offsets;
   private final DeadLetters letters;
 
   /** The state of the last committed transaction, or that of the start. */
@@ -74,6 +75,7 @@ final class TransactionWriter {
     this.large = large;
     this.readers = readers;
     this.state = new StateTopic(config.stateTopic());
+    this.offsets = new StateOffsets(producer, config.where());
     this.letters = letters;
     this.current = start;
   }
@@ -206,7 +208,7 @@ final class TransactionWriter {
       }
       changes.records().forEach(record -> send(record, null));
       Future<RecordMetadata> last = send(next.record(), null);
-      producer.commitTransaction();
+      offsets.commit();
       if (next.isWhole()) {
         stateOffset = last.get().offset();
         state.writtenWhole(next, stateOffset);
@@ -263,6 +265,9 @@ final class TransactionWriter {
     return producer.send(
         record,
         (where, e) -> {
+          if (e == null && topic.equals(config.stateTopic())) {
+            offsets.acknowledged(where.offset());
+          }
           if (e != null && KafkaErrors.isTooLarge(e)) {
             tooLarge.compareAndSet(null, new TooLarge(topic, document));
           }

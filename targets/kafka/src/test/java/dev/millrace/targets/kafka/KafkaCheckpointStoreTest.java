@@ -3,18 +3,20 @@ package dev.millrace.targets.kafka;
 import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.deadletters.MisfitPolicy;
 import dev.millrace.lab.Lab;
-import dev.millrace.testing.CheckpointStoreContractTest;
+import dev.millrace.sink.Sink;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.TargetStoreContractTest;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 
 /**
  * What every checkpoint store keeps to, by the topic that the sink's transactions write as well.
  */
 @NeedsServers
-class KafkaCheckpointStoreTest extends CheckpointStoreContractTest {
+class KafkaCheckpointStoreTest extends TargetStoreContractTest {
   private final String name = Lab.freshName("store");
 
   private KafkaTarget config(String pipeline) {
@@ -36,6 +38,42 @@ class KafkaCheckpointStoreTest extends CheckpointStoreContractTest {
                     config.stateTopic(),
                     RecordMaker.utf8("state"),
                     RecordMaker.utf8("{\"format\": 2, \"term\": 1}"))));
+  }
+
+  @Override
+  protected Sink openSink(String pipeline) {
+    return new KafkaSink(config(pipeline), pipeline);
+  }
+
+  @Override
+  protected ThrowingCallable backUp() throws Exception {
+    KafkaTarget config = config(PIPELINE);
+    String topic = config.stateTopic();
+    List<ProducerRecord<byte[], byte[]>> records =
+        new Topics(config)
+            .records(topic).stream()
+                .map(it -> new ProducerRecord<>(topic, it.key(), it.value()))
+                .toList();
+    return () -> {
+      try (Administrator administrator = new Administrator(config);
+          Admin admin = new Clients(config, "test").admin()) {
+        administrator.delete(topic);
+        new TopicAdmin(config, admin).ensure(topic);
+      }
+      new Clients(config, "test").write(records);
+    };
+  }
+
+  @Override
+  protected long bytesWrittenBy(String pipeline, Runnable work) throws Exception {
+    long before = stateBytes(config(pipeline));
+    work.run();
+    return stateBytes(config(pipeline)) - before;
+  }
+
+  private static long stateBytes(KafkaTarget config) {
+    return new Topics(config)
+        .records(config.stateTopic()).stream().mapToLong(it -> it.value().length).sum();
   }
 
   @Override

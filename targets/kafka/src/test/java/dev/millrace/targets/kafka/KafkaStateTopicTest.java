@@ -12,6 +12,7 @@ import dev.millrace.testing.SystemTest;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.bson.BsonDocument;
 import org.junit.jupiter.api.Test;
 
 /** An administrator creates, changes and deletes the state topic. */
@@ -59,6 +60,23 @@ class KafkaStateTopicTest extends PipelineFixture {
     administrator.expire(state, -1);
     assertThat(checked(users)).contains("MR-SINK-RESET");
     assertReportsTheLossUntilItIsAccepted();
+  }
+
+  @Test
+  void storesANewTopicWithoutRepeatingTheWholeState() {
+    followManyCollections();
+    start();
+    deliver(inserts(1));
+    deliver(source.insert(items, document(0, 1)));
+    assertThat(records(state).getLast().value()).hasSizeLessThan(1_500);
+
+    start();
+
+    assertThat(
+            BsonDocument.parse(Topics.text(records(state).getLast().value()))
+                .getDocument("catalog")
+                .getDocument("topics"))
+        .containsKeys(topic, items.toString());
   }
 
   @Test

@@ -1,6 +1,7 @@
 package dev.millrace.targets.mongodb;
 
 import dev.millrace.checkpoint.CheckpointStore;
+import dev.millrace.checkpoint.internal.BatchChain;
 import dev.millrace.checkpoint.mongo.MongoCheckpointStore;
 import dev.millrace.deadletters.DeadLetterStore;
 import dev.millrace.deadletters.RetriedDocuments;
@@ -59,9 +60,6 @@ public final class MongoSink implements TableSink, DeadLetterSink, SuspendingSin
   private final Parts parts;
   private final CollectionSteps endings;
   private final ExecutorService writer;
-
-  /** The mark of the last committed checkpoint. The writing thread advances it. */
-  private volatile DataMark mark = DataMark.of(Optional.empty());
 
   /** The target's deployment id, if the user may read it. */
   private String deployment = "";
@@ -160,14 +158,13 @@ public final class MongoSink implements TableSink, DeadLetterSink, SuspendingSin
     endings.finish(taken.endings(), own);
     collections.tidy(written::isNoted);
     Optional<Checkpoint> holding = DataMark.holding(own, stored, target.name());
-    mark = DataMark.of(own);
     Set<Namespace> gone = collections.missing(written.read());
     if (!gone.isEmpty()) {
       withdrawCommitPoint("a target collection no longer exists");
     }
     fenced = true;
     follow(holding.map(Checkpoint::copy).orElse(CopyState.NONE));
-    return holding.map(checkpoint -> without(gone, checkpoint).marked(mark.text()));
+    return holding.map(checkpoint -> without(gone, checkpoint).marked(state.batches().mark()));
   }
 
   private void follow(CopyState copy) {
@@ -180,10 +177,11 @@ public final class MongoSink implements TableSink, DeadLetterSink, SuspendingSin
     return createsEmptyCollections;
   }
 
-  /** An empty batch makes an idle pipeline notice that it has ended. */
+  /** An empty batch makes an idle pipeline notice that it has ended, or that commits are lost. */
   @Override
   public boolean needsParcel() {
-    return definitions.filter(it -> it.follower().isCutOver()).isPresent();
+    return state.batches().isCheckDue()
+        || definitions.filter(it -> it.follower().isCutOver()).isPresent();
   }
 
   private void withdrawCommitPoint(String reason) {
@@ -297,15 +295,12 @@ public final class MongoSink implements TableSink, DeadLetterSink, SuspendingSin
   private Optional<Checkpoint> write(
       BatchPart part, Optional<Checkpoint> through, Checkpoint last) {
     definitions.ifPresent(it -> it.expect(part.created()));
-    DataMark next = mark.next();
-    Optional<Checkpoint> marked = through.map(it -> it.marked(next.toString()));
-    PartTransaction transaction = new PartTransaction(parts, part, marked, last);
+    Optional<BatchChain.Link> link = through.map(state.batches()::next);
+    PartTransaction transaction = new PartTransaction(parts, part, link, last);
     transaction.write();
-    if (marked.isPresent()) {
-      mark = next;
-    }
+    link.ifPresent(state.batches()::committed);
     endings.finish(transaction.steps(), Optional.of(last));
-    return marked;
+    return link.map(BatchChain.Link::checkpoint);
   }
 
   @Override

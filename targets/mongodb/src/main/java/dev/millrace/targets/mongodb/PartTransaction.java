@@ -2,6 +2,7 @@ package dev.millrace.targets.mongodb;
 
 import com.mongodb.MongoException;
 import com.mongodb.client.ClientSession;
+import dev.millrace.checkpoint.internal.BatchChain;
 import dev.millrace.deadletters.MisfitPolicy;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.MillraceException;
@@ -22,7 +23,7 @@ import org.bson.BsonBinary;
 final class PartTransaction {
   private final Parts parts;
   private final BatchPart part;
-  private final Optional<Checkpoint> through;
+  private final Optional<BatchChain.Link> through;
   private final Checkpoint last;
   private final Documents documents;
 
@@ -61,7 +62,7 @@ final class PartTransaction {
    * @param through the checkpoint that this transaction stores; empty keeps the stored one
    * @param last the checkpoint of the whole batch
    */
-  PartTransaction(Parts parts, BatchPart part, Optional<Checkpoint> through, Checkpoint last) {
+  PartTransaction(Parts parts, BatchPart part, Optional<BatchChain.Link> through, Checkpoint last) {
     this.parts = parts;
     this.part = part;
     this.through = through;

@@ -6,6 +6,9 @@ import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoCollection;
 import com.mongodb.client.model.FindOneAndUpdateOptions;
 import com.mongodb.client.model.ReturnDocument;
+import dev.millrace.checkpoint.internal.BatchChain;
+import dev.millrace.checkpoint.internal.CheckpointUpdate;
+import dev.millrace.checkpoint.internal.Continuity;
 import dev.millrace.checkpoint.mongo.WritingSession;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Failure;
@@ -13,6 +16,7 @@ import dev.millrace.model.Format;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
+import java.util.List;
 import java.util.Optional;
 import org.bson.BsonArray;
 import org.bson.BsonBoolean;
@@ -36,6 +40,7 @@ final class StateDocument {
   private final TargetClient target;
   private final MongoCollection<BsonDocument> states;
   private final BsonString pipeline;
+  private final BatchChain batches = new BatchChain(System::nanoTime);
   private Term term = Term.NONE;
 
   StateDocument(TargetClient target, Namespace states, String pipeline) {
@@ -87,7 +92,14 @@ final class StateDocument {
       throw lost(next);
     }
     term = next;
-    return new Taken(checkpointIn(found), found.getArray(ENDINGS, new BsonArray()));
+    Optional<Checkpoint> own = checkpointIn(found);
+    batches.startAfter(own);
+    return new Taken(own, found.getArray(ENDINGS, new BsonArray()));
+  }
+
+  /** The batches since {@link #take}. Each transaction requires the mark of the last one. */
+  BatchChain batches() {
+    return batches;
   }
 
   /**
@@ -123,12 +135,14 @@ final class StateDocument {
   /**
    * Saves the checkpoint and the endings in the caller's transaction.
    *
-   * @param checkpoint empty to keep the stored one
-   * @throws MillraceException {@code Fenced} or {@code Transient} if another session has taken over
+   * @param link empty to keep the stored checkpoint
+   * @throws MillraceException {@code Fenced} or {@code Transient} if another session has taken
+   *     over; {@code Transient} if the last batch is missing
    */
-  void save(ClientSession session, Optional<Checkpoint> checkpoint, BsonArray endings) {
-    BsonDocument fields = new BsonDocument(ENDINGS, endings);
-    checkpoint.ifPresent(it -> fields.append("checkpoint", it.toDocument()));
+  void save(ClientSession session, Optional<BatchChain.Link> link, BsonArray endings) {
+    BsonDocument fields = new BsonDocument(ENDINGS, CheckpointUpdate.literal(endings));
+    link.ifPresent(
+        it -> fields.append("checkpoint", CheckpointUpdate.expression(it.base(), it.checkpoint())));
     write(session, fields);
   }
 
@@ -163,8 +177,13 @@ final class StateDocument {
   }
 
   private void write(ClientSession session, BsonDocument fields) {
-    if (states.updateOne(session, mine(), set(fields)).getMatchedCount() == 0) {
-      throw lost(term);
+    BsonDocument unchanged = mine();
+    if (!batches.mark().isEmpty()) {
+      unchanged.append("checkpoint.mark", new BsonString(batches.mark()));
+    }
+    if (states.updateOne(session, unchanged, List.of(set(fields))).getMatchedCount() == 0) {
+      demandMine();
+      throw Continuity.broken(target.name());
     }
   }
 

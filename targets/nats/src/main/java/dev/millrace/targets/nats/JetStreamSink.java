@@ -135,7 +135,8 @@ public final class JetStreamSink implements DeadLetterSink {
 
   private Writing writing(StreamEnd end, StreamView stream) {
     MessageIds ids = new MessageIds();
-    StateWriter states = new StateWriter(end, subjects, ids, session.where());
+    StateWriter states =
+        new StateWriter(end, subjects, ids, session.where(), stream.deltaBaseNanos());
     Publisher publisher = publisher(stream, end, states, ids);
     PartialBatches partial = new PartialBatches(admin, subjects, end);
     MessageMaker maker =

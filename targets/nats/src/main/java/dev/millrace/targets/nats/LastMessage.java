@@ -1,5 +1,6 @@
 package dev.millrace.targets.nats;
 
+import dev.millrace.checkpoint.internal.CheckpointDelta;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Position;
 import dev.millrace.model.Term;
@@ -18,10 +19,12 @@ sealed interface LastMessage {
    *
    * @param copyAt the sequence of the message that stores the snapshot progress: this message or an
    *     earlier one
+   * @param delta what has changed since that message; the checkpoint is then only its head
    */
-  record State(long sequence, Checkpoint checkpoint, long copyAt) implements LastMessage {
+  record State(long sequence, Checkpoint checkpoint, long copyAt, Optional<CheckpointDelta> delta)
+      implements LastMessage {
     State(long sequence, Checkpoint checkpoint) {
-      this(sequence, checkpoint, sequence);
+      this(sequence, checkpoint, sequence, Optional.empty());
     }
 
     boolean isWhole() {
@@ -29,7 +32,11 @@ sealed interface LastMessage {
     }
 
     State with(State whole) {
-      return new State(sequence, checkpoint.with(whole.checkpoint.copy()), copyAt);
+      Checkpoint completed =
+          delta
+              .map(it -> it.applyTo(whole.checkpoint))
+              .orElseGet(() -> checkpoint.with(whole.checkpoint.copy()));
+      return new State(sequence, completed, copyAt, Optional.empty());
     }
   }
 
@@ -104,15 +111,17 @@ sealed interface LastMessage {
     if (isByServer(message)) {
       return new Foreign(sequence, true);
     }
+    Optional<String> json =
+        message.has(MessageHeader.STATE_IN_BODY)
+            ? Optional.of(message.body())
+            : message.header(MessageHeader.STATE);
+    Optional<CheckpointDelta> delta = json.flatMap(CheckpointDelta::inJson);
     Optional<Checkpoint> state =
-        (message.has(MessageHeader.STATE_IN_BODY)
-                ? Optional.of(message.body())
-                : message.header(MessageHeader.STATE))
-            .map(Checkpoint::ofJson);
+        delta.map(CheckpointDelta::head).or(() -> json.map(Checkpoint::ofJson));
     // If the server left out part of the batch, the checkpoint covers messages that are missing.
     if (state.isPresent() && !message.endsBatchWithGap()) {
       return new State(
-          sequence, state.get(), message.number(MessageHeader.COPY_AT).orElse(sequence));
+          sequence, state.get(), message.number(MessageHeader.COPY_AT).orElse(sequence), delta);
     }
     String id = MessageIds.original(message.header(MessageHeader.ID).orElse(""));
     Optional<Place> place =

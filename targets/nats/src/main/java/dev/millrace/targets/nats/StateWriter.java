@@ -4,6 +4,7 @@ import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Failure;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** Decides how a checkpoint goes into the stream: on the last message, or as one of its own. */
 final class StateWriter {
@@ -14,8 +15,13 @@ final class StateWriter {
   private final Subjects subjects;
   private final MessageIds ids;
   private final String where;
+  private final long deltaBaseNanos;
 
-  StateWriter(StreamEnd end, Subjects subjects, MessageIds ids, String where) {
+  /**
+   * @param deltaBaseNanos as {@link StreamView#deltaBaseNanos}
+   */
+  StateWriter(StreamEnd end, Subjects subjects, MessageIds ids, String where, long deltaBaseNanos) {
+    this.deltaBaseNanos = deltaBaseNanos;
     this.end = end;
     this.subjects = subjects;
     this.ids = ids;
@@ -31,10 +37,7 @@ final class StateWriter {
    * @param messages not empty
    */
   MessageBatch load(List<OutgoingMessage> messages, Checkpoint through) {
-    StateText state =
-        end.held().standsFor(through.copy(), end.sequence(), System.nanoTime())
-            ? StateText.withCopyAt(end.held().sequence(), through)
-            : StateText.whole(through);
+    StateText state = delta(through).orElseGet(() -> withoutDelta(through));
     // A letter may be removed, and what the stream goes on from must not go with it.
     boolean carries = !subjects.isDead(messages.getLast().subject());
     if (carries && fitsBeside(messages, state)) {
@@ -52,8 +55,20 @@ final class StateWriter {
 
   /** The state as a message, for where there is none to carry it. */
   MessageBatch alone(Checkpoint through) {
-    StateText state = StateText.whole(through);
+    StateText state = delta(through).orElseGet(() -> StateText.whole(through));
     return new MessageBatch(List.of(message(state)), state, MessageBatch.Place.BODY);
+  }
+
+  private Optional<StateText> delta(Checkpoint through) {
+    return end.base(deltaBaseNanos)
+        .flatMap(base ->
+            base.deltaTo(through, 0).map(it -> StateText.ofDelta(base.offset(), through, it)));
+  }
+
+  private StateText withoutDelta(Checkpoint through) {
+    return end.held().standsFor(through.copy(), end.sequence(), System.nanoTime())
+        ? StateText.withCopyAt(end.held().sequence(), through)
+        : StateText.whole(through);
   }
 
   private boolean fitsBeside(List<OutgoingMessage> messages, StateText state) {

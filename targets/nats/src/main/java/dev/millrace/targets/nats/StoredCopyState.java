@@ -16,7 +16,7 @@ record StoredCopyState(CopyState copy, long sequence, int bytes, long atNanos) {
 
   // Far inside what a stream keeps, so that the message which has it does not expire before those
   // that point to it.
-  private static final long FAR_MESSAGES = 10_000;
+  static final long FAR_MESSAGES = 10_000;
   private static final long FAR_NANOS = Duration.ofMinutes(1).toNanos();
 
   /** As it was found in the stream. */

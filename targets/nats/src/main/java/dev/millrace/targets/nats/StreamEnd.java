@@ -1,8 +1,12 @@
 package dev.millrace.targets.nats;
 
+import dev.millrace.checkpoint.internal.CheckpointDelta;
+import dev.millrace.checkpoint.internal.DeltaBase;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Term;
 import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks the last known sequence of a JetStream stream, which the next message expects to follow.
@@ -14,6 +18,11 @@ final class StreamEnd {
   private StreamMark mark;
   private StoredCopyState held;
   private long afterLastSent;
+
+  /** The last whole state that this start wrote, if it is large. */
+  private @Nullable DeltaBase base;
+
+  private long baseAtNanos;
 
   /**
    * @param maxMessage bytes, headers included
@@ -72,11 +81,27 @@ final class StreamEnd {
   /** Remembers the snapshot progress of a stored batch, if the batch's last message carries it. */
   void holds(MessageBatch load) {
     StateText state = load.state();
-    if (load.place() != MessageBatch.Place.NOWHERE && state.isWhole()) {
-      held =
-          new StoredCopyState(
-              state.checkpoint().copy(), sequence(), state.json().length, System.nanoTime());
+    if (load.place() == MessageBatch.Place.NOWHERE) {
+      return;
     }
+    Checkpoint checkpoint = state.checkpoint();
+    if (state.isWhole()) {
+      int bytes = state.json().length;
+      baseAtNanos = System.nanoTime();
+      base =
+          CheckpointDelta.isLarge(checkpoint) ? new DeltaBase(checkpoint, sequence(), bytes) : null;
+      held = new StoredCopyState(checkpoint.copy(), sequence(), bytes, baseAtNanos);
+    } else if (!held.is(checkpoint.copy())) {
+      held = StoredCopyState.found(checkpoint.copy());
+    }
+  }
+
+  /** The state that a delta may refer to; empty if the stream could remove it soon. */
+  Optional<DeltaBase> base(long mostAgeNanos) {
+    return Optional.ofNullable(base)
+        .filter(it ->
+            sequence() - it.offset() < StoredCopyState.FAR_MESSAGES
+                && System.nanoTime() - baseAtNanos < mostAgeNanos);
   }
 
   /** Returns the checkpoint of a stored batch, with the stream's current mark. */

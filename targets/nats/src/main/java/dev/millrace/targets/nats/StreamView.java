@@ -95,6 +95,11 @@ record StreamView(StreamMark mark, long first, BsonDocument config) {
         && limit("max_bytes") >= AMPLE_BYTES;
   }
 
+  /** How long a delta may refer to a message; 0 if the stream can remove that at any time. */
+  long deltaBaseNanos() {
+    return keepsRecentMessages() && retention().equals("limits") ? limit("max_age") / 10 : 0;
+  }
+
   private long limit(String setting) {
     long limit = config.getNumber(setting, NONE).longValue();
     return limit > 0 ? limit : Long.MAX_VALUE;

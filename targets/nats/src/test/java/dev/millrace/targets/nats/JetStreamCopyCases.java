@@ -16,6 +16,8 @@ import dev.millrace.model.Operation;
 import dev.millrace.model.RawValue;
 import dev.millrace.model.Term;
 import dev.millrace.sink.Parcel;
+import dev.millrace.testing.Changes;
+import dev.millrace.testing.ChangingCheckpoints;
 import io.nats.client.api.StreamConfiguration;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,12 +25,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonString;
 import org.bson.BsonValue;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Copied rows, marks, and what is still to be copied, on every server. */
 abstract class JetStreamCopyCases extends JetStreamFixture {
@@ -178,7 +183,7 @@ abstract class JetStreamCopyCases extends JetStreamFixture {
   }
 
   @Test
-  void sendsALargeStateAsAMessageAndRefersToItUntilItChanges() throws Exception {
+  void sendsALargeStateAsAMessageAndRefersToIt() throws Exception {
     JetStreamSink sink = sink();
     sink.fence(FIRST, Optional.empty());
     Checkpoint start = Samples.start(FIRST).with(manyCollections(3));
@@ -199,14 +204,39 @@ abstract class JetStreamCopyCases extends JetStreamFixture {
     assertThat(reader.header(6, "Millrace-Copy-At")).contains("3");
     Checkpoint four =
         put(sink, two.with(manyCollections(4)).at(Samples.position(5)), List.of(Samples.insert(5)));
-    assertThat(reader.message(8).getSubject()).isEqualTo(stream + ".$state");
+    assertThat(reader.header(7, "Millrace-Copy-At")).contains("3");
     assertThat(sink().fence(FIRST, Optional.empty())).contains(four);
 
     // Whoever begins writes it whole again.
     JetStreamSink next = sink();
     Checkpoint found = next.fence(SECOND, Optional.of(four)).orElseThrow().in(SECOND);
     put(next, found.at(Samples.position(6)), List.of(Samples.insert(6)));
-    assertThat(reader.message(10).getSubject()).isEqualTo(stream + ".$state");
+    assertThat(reader.message(9).getSubject()).isEqualTo(stream + ".$state");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 400})
+  void writesLittleForASmallChangeHoweverManyCollectionsExist(int collections) throws Exception {
+    JetStreamSink sink = sink();
+    sink.fence(FIRST, Optional.empty());
+    ChangingCheckpoints checkpoints = new ChangingCheckpoints(new Changes(), FIRST, collections);
+    put(sink, checkpoints.next(), List.of());
+    StreamReader reader = reader();
+    for (Supplier<Checkpoint> change : checkpoints.smallChanges()) {
+      Checkpoint stored = put(sink, change.get(), List.of());
+      assertThat(reader.message(reader.last()).getData()).hasSizeLessThan(1_200);
+      assertThat(sink().fence(FIRST, Optional.empty())).contains(stored);
+    }
+  }
+
+  @Test
+  void writesNoDeltaThatWouldPushItsBaseOutOfTheStream() throws Exception {
+    reader().make(StreamConfiguration.builder().subjects(stream + ".>").maxMessagesPerSubject(1));
+    JetStreamSink sink = sink();
+    sink.fence(FIRST, Optional.empty());
+    put(sink, Samples.start(FIRST).with(manyCollections(3)), List.of());
+    Checkpoint last = put(sink, Samples.start(FIRST).with(manyCollections(4)), List.of());
+    assertThat(sink().fence(FIRST, Optional.empty())).contains(last);
   }
 
   @Test

@@ -18,7 +18,12 @@ import java.util.Optional;
 public final class SqlitePositionFile implements PositionFile {
   @Override
   public CheckpointStore open(Path file, String pipeline) {
-    return new SqlCheckpointStore(new Place(file, pipeline), pipeline);
+    return new SqlCheckpointStore(new Place(file, pipeline, false), pipeline);
+  }
+
+  /** Opens the store in the file that the pipeline's sink writes to. */
+  static CheckpointStore inTarget(Path file, String pipeline) {
+    return new SqlCheckpointStore(new Place(file, pipeline, true), pipeline);
   }
 
   @Override
@@ -33,7 +38,8 @@ public final class SqlitePositionFile implements PositionFile {
         new Trial(trial.pipeline(), termOnly, trial.documents()));
   }
 
-  private record Place(Path file, String pipeline) implements SqlCheckpointStore.Place {
+  private record Place(Path file, String pipeline, boolean isTarget)
+      implements SqlCheckpointStore.Place {
     @Override
     public Dialect dialect() {
       return SqliteDialect.INSTANCE;

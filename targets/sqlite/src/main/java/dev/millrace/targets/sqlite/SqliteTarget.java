@@ -117,7 +117,7 @@ public record SqliteTarget(Path file, TableOptions tables)
 
   @Override
   public CheckpointStore positions(String pipeline) {
-    return new SqlitePositionFile().open(file, pipeline);
+    return SqlitePositionFile.inTarget(file, pipeline);
   }
 
   @Override

@@ -19,7 +19,7 @@ import dev.millrace.sink.Parcel;
 import dev.millrace.sink.Sink;
 import dev.millrace.table.TableOptions;
 import dev.millrace.testing.Changes;
-import dev.millrace.testing.CheckpointStoreContractTest;
+import dev.millrace.testing.CheckpointCostContractTest;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -34,7 +34,7 @@ import org.bson.BsonInt64;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class SqliteCheckpointStoreTest extends CheckpointStoreContractTest {
+class SqliteCheckpointStoreTest extends CheckpointCostContractTest {
   private static final Namespace ORDERS = new Namespace("shop", "orders");
 
   @TempDir Path folder;
@@ -54,6 +54,16 @@ class SqliteCheckpointStoreTest extends CheckpointStoreContractTest {
         Statement statement = connection.createStatement()) {
       statement.execute("UPDATE millrace_state SET format = " + (Checkpoint.FORMAT + 1));
     }
+  }
+
+  @Override
+  protected long bytesWrittenBy(String pipeline, Runnable work) throws Exception {
+    return SqliteTargetStoreTest.walBytes(file(), work);
+  }
+
+  @Override
+  protected long allowedExtraBytes() {
+    return SqliteTargetStoreTest.THREE_PAGES;
   }
 
   @Override

@@ -1,0 +1,64 @@
+package dev.millrace.checkpoint.internal;
+
+import dev.millrace.model.Checkpoint;
+import dev.millrace.table.DataMark;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/**
+ * Marks the batches of a sink, and links each to the one before. The sink makes its write of the
+ * checkpoint conditional on that link, so {@link Continuity} costs no request. One thread at a time
+ * writes; any thread may call {@link #isCheckDue}.
+ */
+public final class BatchChain {
+  private static final long LONGEST_IDLE_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+  private final LongSupplier nanoClock;
+  private volatile DataMark mark = DataMark.of(Optional.empty());
+  private volatile Optional<Checkpoint> last = Optional.empty();
+  private volatile long checkedAtNanos;
+
+  /**
+   * A checkpoint to write.
+   *
+   * @param previousMark the mark that the target must have; empty if any will do
+   * @param base a checkpoint whose parts the target has; empty if all must be written
+   */
+  public record Link(Checkpoint checkpoint, String previousMark, Optional<Checkpoint> base) {}
+
+  public BatchChain(LongSupplier nanoClock) {
+    this.nanoClock = nanoClock;
+    this.checkedAtNanos = nanoClock.getAsLong();
+  }
+
+  /** Continues from what the fence found. That is no base, because the start may replace it. */
+  public void startAfter(Optional<Checkpoint> own) {
+    mark = DataMark.of(own);
+    last = Optional.empty();
+    checkedAtNanos = nanoClock.getAsLong();
+  }
+
+  /** The mark of the last committed batch; empty before the pipeline's first. */
+  public String mark() {
+    return mark.text();
+  }
+
+  public Link next(Checkpoint through) {
+    return new Link(through.marked(mark.next().text()), mark(), last);
+  }
+
+  public void committed(Link link) {
+    last = Optional.of(link.checkpoint());
+    mark = DataMark.of(last);
+    checkedAtNanos = nanoClock.getAsLong();
+  }
+
+  /**
+   * Whether an idle sink should write an empty batch. If the checkpoint store is elsewhere, nothing
+   * else notices lost commits before the next change.
+   */
+  public boolean isCheckDue() {
+    return mark.written() > 0 && nanoClock.getAsLong() - checkedAtNanos >= LONGEST_IDLE_NANOS;
+  }
+}

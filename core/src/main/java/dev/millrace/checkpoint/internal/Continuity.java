@@ -1,0 +1,77 @@
+package dev.millrace.checkpoint.internal;
+
+import dev.millrace.checkpoint.CheckpointStore;
+import dev.millrace.model.Checkpoint;
+import dev.millrace.model.Failure;
+import dev.millrace.model.MillraceException;
+import dev.millrace.table.DataMark;
+import java.util.Optional;
+
+/**
+ * The rule for targets that store the checkpoint with their data: each write continues the last
+ * batch. A target can lose its last commits while the connection survives, as in a failover behind
+ * a proxy. The term is then still right, and only the {@link DataMark} shows the gap.
+ */
+public final class Continuity {
+  private Continuity() {}
+
+  /**
+   * Checks that the target has the batch with this mark, or a later one. Any target passes if the
+   * mark names no batch, as at the first start and after {@code position set}.
+   *
+   * @param held the checkpoint that the target has, or its head
+   * @throws MillraceException as {@link #broken}
+   */
+  public static void require(Optional<Checkpoint> held, String mark, String target) {
+    if (!covers(held.map(Checkpoint::mark).orElse(""), mark)) {
+      throw broken(target);
+    }
+  }
+
+  private static boolean covers(String held, String mark) {
+    Optional<DataMark> needed = DataMark.parse(mark);
+    return needed.isEmpty()
+        || DataMark.parse(held)
+            .filter(it ->
+                it.place().equals(needed.get().place()) && it.written() >= needed.get().written())
+            .isPresent();
+  }
+
+  /** Makes the pipeline start again, from the checkpoint that the target has. */
+  public static MillraceException broken(String target) {
+    return Failure.transientFailure(
+        CheckpointStore.TARGET_BEHIND,
+        "the last batch in %s is not the one that it confirmed last, as after a failover or a restore. Millrace resumes from the position that is stored with the data"
+            .formatted(target),
+        null);
+  }
+
+  /**
+   * Whether a store may replace a checkpoint that the sink writes too. An empty batch changes only
+   * the mark, so that must not move back either.
+   */
+  public static boolean isNews(Checkpoint next, Checkpoint held) {
+    return next.supersedes(held)
+        || (!held.supersedes(next) && !held.equals(next) && covers(next.mark(), held.mark()));
+  }
+
+  /** Whether both are checkpoints of one batch, and so differ at most in their positions. */
+  private static boolean isSameBatch(Checkpoint one, Checkpoint other) {
+    return DataMark.parse(one.mark()).isPresent()
+        && CheckpointDelta.headOf(one).at(other.position()).equals(CheckpointDelta.headOf(other));
+  }
+
+  /**
+   * Returns a checkpoint with the parts of the stored one, so that a store need not read them;
+   * empty if they are not known.
+   *
+   * @param head that of the stored checkpoint
+   * @param saved the checkpoint that this store wrote last
+   */
+  public static Optional<Checkpoint> baseOf(
+      Checkpoint head, Checkpoint next, Optional<Checkpoint> saved) {
+    return isSameBatch(head, next)
+        ? Optional.of(next)
+        : saved.filter(it -> CheckpointDelta.headOf(it).equals(head));
+  }
+}

@@ -1,0 +1,48 @@
+package dev.millrace.checkpoint.internal;
+
+import dev.millrace.model.Checkpoint;
+import java.util.Optional;
+
+/**
+ * The last whole checkpoint in a log. Later records have all that changed since, so a start reads
+ * only two records. These deltas grow, and the checkpoint is written whole again when their parts
+ * have cost as much as that does. Not thread-safe.
+ */
+public final class DeltaBase {
+  private final Checkpoint whole;
+  private final long offset;
+  private long bytesLeft;
+  private boolean wasInSnapshot;
+
+  /**
+   * @param offset the place of its record in the log
+   * @param bytes the size of that record
+   */
+  public DeltaBase(Checkpoint whole, long offset, int bytes) {
+    this.whole = whole;
+    this.offset = offset;
+    this.bytesLeft = bytes;
+    this.wasInSnapshot = whole.copy().isAnyPending();
+  }
+
+  public long offset() {
+    return offset;
+  }
+
+  /**
+   * Returns the delta for the next record, and counts its cost; empty if a whole checkpoint is due.
+   *
+   * @param otherBytes the size of other changes that the record repeats
+   */
+  public Optional<CheckpointDelta> deltaTo(Checkpoint next, int otherBytes) {
+    CheckpointDelta delta = CheckpointDelta.between(whole, next);
+    bytesLeft -= (long) delta.partsLength() + otherBytes;
+    boolean endsSnapshot = wasInSnapshot && !next.copy().isAnyPending();
+    wasInSnapshot = next.copy().isAnyPending();
+    if (endsSnapshot && delta.parts().size() > CheckpointDelta.FEW_COLLECTIONS) {
+      // These parts will not change again, and each small change would repeat them.
+      bytesLeft = 0;
+    }
+    return bytesLeft > 0 ? Optional.of(delta) : Optional.empty();
+  }
+}
