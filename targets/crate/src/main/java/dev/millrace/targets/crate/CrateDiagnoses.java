@@ -24,6 +24,8 @@ final class CrateDiagnoses {
               "is too long",
               "DocValuesField .* is too large",
               "immense term",
+              "vector dimensions",
+              "by zero",
               "Mixed dataTypes",
               "nested arrays",
               "Cannot (add|create) column",
@@ -62,8 +64,9 @@ final class CrateDiagnoses {
     return switch (refusal.code()) {
       case 4003, 4008 -> true;
       case 4000 -> INVALID_VALUE.matcher(refusal.message()).find();
-      // CrateDB's InsertFromValues takes this exception for an array of mixed types, too.
-      case 5000 -> refusal.exception().equals("ClassCastException");
+      // CrateDB's InsertFromValues takes a failed cast for an array of mixed types, too.
+      case 5000 ->
+          Set.of("ClassCastException", "InvalidShapeException").contains(refusal.exception());
       default -> false;
     };
   }

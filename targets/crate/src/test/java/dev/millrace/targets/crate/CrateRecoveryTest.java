@@ -123,6 +123,22 @@ class CrateRecoveryTest {
     assertThat(writes).containsExactly(writes.getFirst(), writes.getFirst());
   }
 
+  /** As CrateDB 6.4.3 reports them for columns that the user has declared. */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "5000 | InvalidShapeException[Self-intersection at or near point (0.5, 0.5, NaN)]",
+        "4000 | SQLParseException[The number of vector dimensions does not match the field type]",
+        "4000 | SQLParseException[/ by zero]",
+        "4000 | SQLParseException[Cannot add column `b` to strict object `data['o']`]"
+      })
+  void storesTheTextFormAtOnceIfTheErrorNamesAValue(int code, String message) {
+    replies = it -> writes.size() == 1 ? refusingRows(it, code, message) : "bulk-taken";
+    write(1);
+    assertThat(writes.get(1).body().at("/bulk_args/0/3").asString()).isEqualTo("{\"i\": 1}");
+  }
+
   @Test
   void neverBlamesATableForALackOfMemory() {
     replies = it -> refusingRows(it, 5000, NO_MEMORY);
