@@ -22,7 +22,7 @@ final class DrainingSocket extends Socket {
       CompletableFuture.delayedExecutor(20, TimeUnit.MILLISECONDS, Runnable::run);
 
   /** A large value is sent in parts, so that a slow network shows progress. */
-  private static final int PART_BYTES = 1 << 16;
+  private static final int PART_BYTES = 1 << 17;
 
   private volatile long lastTrafficNanos = System.nanoTime();
 
