@@ -31,6 +31,7 @@ public final class Escalation {
   private final LongSupplier nanoClock;
   private final Consumer<Duration> pause;
   private final Map<Namespace, Suspicion> suspicions = new HashMap<>();
+  private final Map<Duration, TimeLimit> timeLimits = new HashMap<>();
   private long connection;
 
   /** What the target does about a failed request. */
@@ -63,6 +64,11 @@ public final class Escalation {
   public synchronized void connected(RecoveringSink sink) {
     connection++;
     sink.escalateWith(this);
+  }
+
+  /** The pipeline's time limit that usually has this length. */
+  public synchronized TimeLimit timeLimit(Duration usual) {
+    return timeLimits.computeIfAbsent(usual, it -> new TimeLimit(it, nanoClock));
   }
 
   /** Begins to count the failures of one request. */
