@@ -6,8 +6,9 @@ import com.mongodb.MongoException;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
+import dev.millrace.sink.internal.Diagnosis;
+import dev.millrace.sink.internal.Escalation.Attempts;
 import dev.millrace.source.mongo.internal.connection.ConnectionStrings;
-import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,9 +25,6 @@ final class CollectionErrors {
   private static final String MISSING = "MR-MONGODB-MISSING";
   private static final String PRIVILEGE = "MR-MONGODB-PRIVILEGE";
 
-  private static final Set<String> OF_ONE_COLLECTION =
-      Set.of(MISSING, PRIVILEGE, "MR-MONGODB-REFUSED", "MR-MONGODB-SHARD-KEY", "MR-MONGODB-VIEW");
-
   private final TargetClient target;
   private final TargetCollections collections;
   private final ConnectionString uri;
@@ -38,6 +36,33 @@ final class CollectionErrors {
   }
 
   /**
+   * Whether to repeat a failed request for this collection. If not, the collection is to blame.
+   *
+   * @throws RuntimeException if the error needs a new transaction or a new connection
+   */
+  boolean mayRepeat(Namespace source, RuntimeException e, Attempts attempts) {
+    if (MongoDiagnoses.isRepeatedByDriver(e)) {
+      throw e;
+    }
+    MillraceException failure = failure(source, e);
+    return switch (attempts.after(MongoDiagnoses.of(failure, source))) {
+      case REPEAT -> true;
+      case RECONNECT -> throw failure;
+      case BLAME -> false;
+    };
+  }
+
+  private MillraceException failure(Namespace source, RuntimeException e) {
+    return switch (e) {
+      case MillraceException known -> known;
+      case MongoException view when view.getCode() == ON_VIEW ->
+          collections.notACollection(collections.nameOf(source));
+      case MongoException unknown -> TargetClient.failure(unknown, "writing to " + target.name());
+      default -> throw e;
+    };
+  }
+
+  /**
    * Why a collection cannot be written, and what a person does about it.
    *
    * @param e what came of writing to it, or of looking for it
@@ -46,17 +71,10 @@ final class CollectionErrors {
    *     one if nothing may be left out
    */
   String reason(Namespace source, RuntimeException e, boolean copying) {
-    MillraceException failure =
-        switch (e) {
-          case MillraceException known -> known;
-          case MongoException view when view.getCode() == ON_VIEW ->
-              collections.notACollection(collections.nameOf(source));
-          case MongoException unknown ->
-              TargetClient.failure(unknown, "writing to " + target.name());
-          default -> throw e;
-        };
+    MillraceException failure = failure(source, e);
     String code = failure.failure().code();
-    if (!OF_ONE_COLLECTION.contains(code)) {
+    Diagnosis diagnosis = MongoDiagnoses.of(failure, source);
+    if (diagnosis.equals(Diagnosis.PASSING) || diagnosis.equals(Diagnosis.DISCONNECTED)) {
       throw e;
     }
     String reason = code.equals(PRIVILEGE) ? lackOfPrivilege(source) : failure.failure().message();

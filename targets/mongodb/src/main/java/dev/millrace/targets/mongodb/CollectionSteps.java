@@ -11,6 +11,7 @@ import dev.millrace.model.ExactBson;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
+import dev.millrace.sink.internal.Escalation.Attempts;
 import dev.millrace.source.mongo.internal.connection.MongoFailures;
 import dev.millrace.targets.mongodb.TargetCollections.Held;
 import java.util.ArrayList;
@@ -198,26 +199,39 @@ final class CollectionSteps {
    */
   void finish(BsonArray planned, Optional<Checkpoint> behind) {
     for (BsonValue each : planned) {
-      BsonDocument step = each.asDocument();
-      try {
-        finish(step);
-      } catch (MongoException | MillraceException e) {
-        suspend(step.getArray(SOURCES, new BsonArray()), e, behind);
-      }
+      finishOrSuspend(each.asDocument(), behind);
     }
     if (!planned.isEmpty()) {
       collections.forget();
     }
   }
 
-  private void suspend(BsonArray sources, RuntimeException e, Optional<Checkpoint> behind) {
-    if (sources.isEmpty() || behind.isEmpty()) {
-      throw e;
+  private void finishOrSuspend(BsonDocument step, Optional<Checkpoint> behind) {
+    List<Namespace> sources =
+        step.getArray(SOURCES, new BsonArray()).stream()
+            .map(it -> Namespace.parse(it.asString().getValue()))
+            .toList();
+    Attempts attempts = target.attempts();
+    while (true) {
+      try {
+        finish(step);
+        target.noteProgress();
+        return;
+      } catch (MongoException | MillraceException e) {
+        if (sources.isEmpty() || behind.isEmpty()) {
+          throw e;
+        }
+        if (!troubles.mayRepeat(sources.getFirst(), e, attempts)) {
+          suspend(sources, e, behind.get());
+          return;
+        }
+      }
     }
-    Checkpoint checkpoint = behind.get();
+  }
+
+  private void suspend(List<Namespace> sources, RuntimeException e, Checkpoint checkpoint) {
     Map<Namespace, String> reasons = new HashMap<>();
-    for (BsonValue each : sources) {
-      Namespace source = Namespace.parse(each.asString().getValue());
+    for (Namespace source : sources) {
       reasons.put(source, troubles.reason(source, e, checkpoint.copy().active()));
     }
     target.inTransaction(
@@ -317,6 +331,7 @@ final class CollectionSteps {
           target.inTransaction(
               "deleting documents of " + it.at() + " in", in -> sweep(in, it, touched, ids));
           ids.clear();
+          target.noteProgress();
         }
       }
     }

@@ -83,11 +83,9 @@ final class DefinitionFollower implements AutoCloseable {
     this.names = new TargetNames(config.namespaces());
     this.all = config.definitions();
     this.guard = guard;
+    // Virtual, so that an interrupt ends its wait for the server.
     this.thread =
-        Thread.ofPlatform()
-            .daemon()
-            .name("millrace-" + pipeline + "-definitions")
-            .unstarted(this::run);
+        Thread.ofVirtual().name("millrace-" + pipeline + "-definitions").unstarted(this::run);
   }
 
   /** Marks a collection that has got the indexes of this source collection. */

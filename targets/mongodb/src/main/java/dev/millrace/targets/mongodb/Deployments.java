@@ -5,6 +5,7 @@ import com.mongodb.ReadPreference;
 import com.mongodb.client.MongoClient;
 import dev.millrace.settings.Secret;
 import dev.millrace.source.mongo.internal.connection.MongoClients;
+import dev.millrace.source.mongo.internal.connection.MongoFailures;
 import java.util.Collections;
 import java.util.Optional;
 import org.bson.BsonArray;
@@ -66,6 +67,9 @@ final class Deployments {
                   .first())
           .map(version -> version.get("clusterId"));
     } catch (MongoCommandException e) {
+      if (e.getCode() != TargetClient.UNAUTHORIZED && !MongoFailures.isRefusedByAtlas(e)) {
+        throw e;
+      }
       return Optional.empty();
     }
   }

@@ -19,12 +19,14 @@ final class DocumentCopy {
   static final int MOST_DOCUMENTS = 1_000;
   private static final long MOST_BYTES = 8L << 20;
 
+  private final TargetClient target;
   private final MongoCollection<RawBsonDocument> into;
   private final Definition definition;
   private final List<WriteModel<RawBsonDocument>> waiting = new ArrayList<>();
   private long bytes;
 
   DocumentCopy(TargetClient target, Definition into) {
+    this.target = target;
     this.into = target.collection(into.name()).withDocumentClass(RawBsonDocument.class);
     this.definition = into;
   }
@@ -51,6 +53,7 @@ final class DocumentCopy {
     if (!waiting.isEmpty()) {
       // Only a capped collection has an order, and ordered writes to shards are slow.
       into.bulkWrite(waiting, new BulkWriteOptions().ordered(definition.isCapped()));
+      target.noteProgress();
     }
     waiting.clear();
     bytes = 0;

@@ -238,6 +238,7 @@ final class Documents {
             e);
       }
       rejected.put(e.key(), letters.deadLetter(source, edit(e.key()), e));
+      target.noteProgress();
     }
 
     /**

@@ -17,7 +17,8 @@ import dev.millrace.sink.Parcel;
 import dev.millrace.sink.Sink;
 import dev.millrace.sink.SuspendingSink;
 import dev.millrace.sink.TableSink;
-import dev.millrace.sink.WrittenBeside;
+import dev.millrace.sink.internal.Escalation;
+import dev.millrace.sink.internal.RecoveringSink;
 import dev.millrace.source.mongo.internal.connection.ServerFacts;
 import dev.millrace.table.DataMark;
 import dev.millrace.table.MissingTables;
@@ -27,9 +28,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Future;
-import java.util.concurrent.RejectedExecutionException;
 import org.bson.BsonValue;
 
 /**
@@ -42,7 +40,7 @@ import org.bson.BsonValue;
  * <p>Documents get no version field: each change arrives once and in order. A repeated snapshot
  * records the ids that are written while it runs, and then deletes all other documents.
  */
-public final class MongoSink implements TableSink, DeadLetterSink, SuspendingSink {
+public final class MongoSink implements TableSink, DeadLetterSink, SuspendingSink, RecoveringSink {
   private static final String STATES = "state";
 
   private final TargetClient target;
@@ -59,17 +57,17 @@ public final class MongoSink implements TableSink, DeadLetterSink, SuspendingSin
   private final CommitDocument commits;
   private final Parts parts;
   private final CollectionSteps endings;
-  private final ExecutorService writer;
+  private final SinkCalls calls;
 
   /** The target's deployment id, if the user may read it. */
   private String deployment = "";
 
   private boolean asked;
   private volatile boolean fenced;
-  private volatile Optional<Future<?>> underWay = Optional.empty();
 
   private MongoSink(MongoTarget config, String pipeline) {
-    this.target = new TargetClient(config);
+    // The engine limits the waits. A rename to another database copies the whole collection.
+    this.target = TargetClient.patient(config);
     this.source = config.source();
     this.commits = new CommitDocument(target, config.database(), pipeline);
     this.state = new StateDocument(target, states(config), pipeline);
@@ -104,7 +102,7 @@ public final class MongoSink implements TableSink, DeadLetterSink, SuspendingSin
             endings,
             troubles,
             config.misfits());
-    this.writer = WrittenBeside.thread("millrace-" + pipeline + "-mongodb");
+    this.calls = new SinkCalls(target, "millrace-" + pipeline + "-mongodb");
   }
 
   static Namespace states(MongoTarget config) {
@@ -137,8 +135,18 @@ public final class MongoSink implements TableSink, DeadLetterSink, SuspendingSin
   }
 
   @Override
+  public void escalateWith(Escalation escalation) {
+    target.escalateWith(escalation);
+  }
+
+  @Override
+  public boolean isMakingProgress() {
+    return target.takeProgress();
+  }
+
+  @Override
   public Optional<Checkpoint> fence(Term term, Optional<Checkpoint> stored) {
-    return target.answering("taking over the pipeline in", () -> fenceOnce(term, stored));
+    return calls.call("taking over the pipeline in", () -> fenceOnce(term, stored));
   }
 
   private Optional<Checkpoint> fenceOnce(Term term, Optional<Checkpoint> stored) {
@@ -212,7 +220,7 @@ public final class MongoSink implements TableSink, DeadLetterSink, SuspendingSin
 
   @Override
   public Set<Namespace> collections() {
-    return target.answering("listing the collections in", collections::sources);
+    return calls.call("listing the collections in", collections::sources);
   }
 
   @Override
@@ -222,7 +230,9 @@ public final class MongoSink implements TableSink, DeadLetterSink, SuspendingSin
 
   @Override
   public Map<Namespace, List<BsonValue>> rejected() {
-    return retries.next(deadLetterStore::page, suspended.reasons().keySet());
+    return calls.call(
+        "reading dead letters from",
+        () -> retries.next(deadLetterStore::page, suspended.reasons().keySet()));
   }
 
   @Override
@@ -244,13 +254,7 @@ public final class MongoSink implements TableSink, DeadLetterSink, SuspendingSin
     if (!fenced) {
       throw new IllegalStateException("the pipeline was not taken over before the first write");
     }
-    try {
-      Future<Checkpoint> done = writer.submit(() -> write(parts, through));
-      underWay = Optional.of(done);
-      return () -> WrittenBeside.await(done, target.name(), target::closed);
-    } catch (RejectedExecutionException e) {
-      throw target.closed(e);
-    }
+    return calls.write(() -> write(parts, through));
   }
 
   private Checkpoint write(List<BatchPart> parts, Checkpoint through) {
@@ -305,9 +309,8 @@ public final class MongoSink implements TableSink, DeadLetterSink, SuspendingSin
 
   @Override
   public void close() {
+    calls.close();
     definitions.ifPresent(SinkDefinitions::close);
     target.close();
-    writer.shutdownNow();
-    underWay.ifPresent(it -> it.cancel(true));
   }
 }

@@ -7,6 +7,8 @@ import dev.millrace.deadletters.MisfitPolicy;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
+import dev.millrace.sink.internal.Escalation.Attempts;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -30,6 +32,8 @@ final class PartTransaction {
   /** The collections to suspend, each with the reason. */
   private final Map<Namespace, String> troubles = new HashMap<>();
 
+  private final Map<Namespace, Attempts> attempts = new HashMap<>();
+
   private CollectionSteps.Plan plan = new CollectionSteps.Plan();
   private Map<Namespace, Optional<BsonBinary>> news = Map.of();
 
@@ -49,7 +53,7 @@ final class PartTransaction {
       CollectionErrors troubles,
       MisfitPolicy misfits) {}
 
-  /** Asks to repeat the transaction without the document or collection that aborted it. */
+  /** Asks to repeat the transaction, without the document or collection that was blamed. */
   static final class Again extends RuntimeException {
     private static final long serialVersionUID = 1;
 
@@ -67,7 +71,8 @@ final class PartTransaction {
     this.part = part;
     this.through = through;
     this.last = last;
-    this.documents = new Documents(parts, part.edits(), this::isLeftOut, this::trouble);
+    this.documents =
+        new Documents(parts, part.edits(), this::isLeftOut, (name, e) -> trouble(Set.of(name), e));
   }
 
   void write() {
@@ -155,14 +160,22 @@ final class PartTransaction {
       work.run();
       return true;
     } catch (MongoException | MillraceException e) {
-      names.forEach(name -> trouble(name, e));
+      trouble(names, e);
       return false;
     }
   }
 
-  /** Records an error that concerns only this collection, and throws any other. */
-  private void trouble(Namespace name, RuntimeException e) {
-    troubles.put(name, parts.troubles().reason(name, e, last.copy().active()));
+  /**
+   * Records an error for which these collections are to blame. Throws if there is a milder cure.
+   */
+  private void trouble(Set<Namespace> names, RuntimeException e) {
+    Namespace first = Collections.min(names);
+    Attempts its = attempts.computeIfAbsent(first, any -> parts.target().attempts());
+    if (parts.troubles().mayRepeat(first, e, its)) {
+      throw new Again(e);
+    }
+    names.forEach(
+        name -> troubles.put(name, parts.troubles().reason(name, e, last.copy().active())));
   }
 
   private boolean write(ClientSession in) {

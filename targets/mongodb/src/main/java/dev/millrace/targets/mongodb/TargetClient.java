@@ -20,6 +20,9 @@ import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.settings.Secret;
+import dev.millrace.sink.internal.Escalation;
+import dev.millrace.sink.internal.Escalation.Attempts;
+import dev.millrace.sink.internal.Escalation.Cure;
 import dev.millrace.source.mongo.Members;
 import dev.millrace.source.mongo.internal.connection.ConnectionStrings;
 import dev.millrace.source.mongo.internal.connection.HandshakeFailures;
@@ -32,6 +35,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.bson.BsonArray;
@@ -63,6 +67,8 @@ final class TargetClient implements AutoCloseable {
   /** The read timeout for commands that take as long as a collection is large. */
   static final Duration LONGEST_COMMAND = Duration.ofDays(7);
 
+  private static final Duration CLOSING = Duration.ofMillis(500);
+
   private static final int OUT_OF_DISK_SPACE = 14031;
 
   /** Keeps a command within MongoDB's document size limit. A larger statement is sent alone. */
@@ -79,6 +85,8 @@ final class TargetClient implements AutoCloseable {
   private final ClientSession session;
   private final String name;
   private final Secret uri;
+  private final AtomicBoolean progressed = new AtomicBoolean();
+  private volatile Escalation escalation = new Escalation();
   private volatile boolean closed;
   private boolean refusesBulkWrite;
 
@@ -87,7 +95,7 @@ final class TargetClient implements AutoCloseable {
     this(config, MongoClients::connect);
   }
 
-  /** A client for index builds and copies. */
+  /** A client whose commands may take long, such as index builds and copies. */
   static TargetClient patient(MongoTarget config) {
     return new TargetClient(config, uri -> MongoClients.connect(uri, LONGEST_COMMAND));
   }
@@ -102,6 +110,24 @@ final class TargetClient implements AutoCloseable {
                 .causallyConsistent(false)
                 .defaultTransactionOptions(WHOLE)
                 .build());
+  }
+
+  void escalateWith(Escalation pipelines) {
+    escalation = pipelines;
+  }
+
+  Attempts attempts() {
+    return escalation.attempts();
+  }
+
+  /** Notes that one of many steps of a long task is complete. */
+  void noteProgress() {
+    progressed.set(true);
+  }
+
+  /** Whether there was progress since the last call. */
+  boolean takeProgress() {
+    return progressed.getAndSet(false);
   }
 
   /** Names the target in messages, without secrets. */
@@ -171,7 +197,25 @@ final class TargetClient implements AutoCloseable {
    * @param doing for messages, as in "writing to"
    */
   <T> T inTransaction(String doing, Function<ClientSession, T> work) {
-    return answering(doing, () -> session.withTransaction(() -> work.apply(session)));
+    return answering(doing, () -> repeating(work));
+  }
+
+  private <T> T repeating(Function<ClientSession, T> work) {
+    Attempts attempts = attempts();
+    AtomicBoolean mayBeCommitted = new AtomicBoolean();
+    while (true) {
+      try {
+        return session.withTransaction(() -> {
+          T result = work.apply(session);
+          mayBeCommitted.set(true);
+          return result;
+        });
+      } catch (MongoException e) {
+        if (mayBeCommitted.get() || attempts.after(MongoDiagnoses.of(e)) != Cure.REPEAT) {
+          throw e;
+        }
+      }
+    }
   }
 
   /** Fails the transaction unless the collection still exists with the same UUID. */
@@ -353,6 +397,12 @@ final class TargetClient implements AutoCloseable {
   @Override
   public void close() {
     closed = true;
-    client.close();
+    // The driver ends its sessions first, and would wait for a frozen server to confirm that.
+    Thread closing = Thread.ofPlatform().daemon().name("millrace-closing").start(client::close);
+    try {
+      closing.join(CLOSING.toMillis());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
   }
 }

@@ -92,6 +92,7 @@ final class TargetCollections {
         definitions.get().equip(source, at);
       }
       held.put(source, known);
+      target.noteProgress();
     }
     return known;
   }
