@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.function.Function;
@@ -56,14 +57,16 @@ final class Clients {
 
   private static final int BATCH_BYTES = 128 << 10;
 
-  /** Long before the engine's patience, and what people see, ends. */
-  private static final int BLOCKED_MILLIS = 20_000;
+  /** How long a closing producer may take to end its transaction. An open one blocks consumers. */
+  private static final Duration CLOSING = Duration.ofSeconds(1);
 
   /** Each start waits for it once, while the producer connects to its coordinator. */
   private static final long BACKOFF_MILLIS = 20;
 
   private final KafkaTarget config;
   private final String name;
+  private final Set<Producer<byte[], byte[]>> producers = ConcurrentHashMap.newKeySet();
+  private volatile boolean ended;
 
   /**
    * @param name that brokers know the clients by
@@ -107,6 +110,31 @@ final class Clients {
     return producer(Map.of(ProducerConfig.TRANSACTIONAL_ID_CONFIG, transactionalId));
   }
 
+  /** As {@link #producer(String)}, with other time limits. */
+  Producer<byte[], byte[]> producer(String transactionalId, Duration call, Duration transaction) {
+    return producer(
+        Map.of(
+            ProducerConfig.TRANSACTIONAL_ID_CONFIG,
+            transactionalId,
+            ProducerConfig.MAX_BLOCK_MS_CONFIG,
+            call.toMillis(),
+            ProducerConfig.TRANSACTION_TIMEOUT_CONFIG,
+            Math.toIntExact(transaction.toMillis())));
+  }
+
+  /** A producer's own {@code close()} waits for a silent broker without a limit. */
+  void close(Producer<byte[], byte[]> producer) {
+    if (producers.remove(producer)) {
+      producer.close(CLOSING);
+    }
+  }
+
+  /** Closes all producers, later ones too, which fails their waiting calls. Thread-safe. */
+  void end() {
+    ended = true;
+    producers.forEach(this::close);
+  }
+
   /**
    * Fails if the user may not take the transactional id, and does not take it: a broker checks the
    * permission first, and then rejects a timeout above its {@code transaction.max.timeout.ms}.
@@ -117,21 +145,24 @@ final class Clients {
             ProducerConfig.TRANSACTIONAL_ID_CONFIG,
             id,
             ProducerConfig.MAX_BLOCK_MS_CONFIG,
-            BLOCKED_MILLIS);
+            WriteLimits.CALL.toMillis());
     ByteArraySerializer bytes = new ByteArraySerializer();
-    try (Producer<byte[], byte[]> producer =
+    Producer<byte[], byte[]> producer =
         open(
             ProducerConfig.configNames(),
             own,
             all -> {
               all.put(ProducerConfig.TRANSACTION_TIMEOUT_CONFIG, Integer.MAX_VALUE);
               return new KafkaProducer<>(all, bytes, bytes);
-            })) {
+            });
+    try {
       producer.initTransactions();
     } catch (KafkaException e) {
       if (KafkaErrors.cause(e, AuthorizationException.class).isPresent()) {
         throw e;
       }
+    } finally {
+      producer.close(CLOSING);
     }
   }
 
@@ -139,9 +170,12 @@ final class Clients {
   void write(List<ProducerRecord<byte[], byte[]>> records)
       throws ExecutionException, InterruptedException {
     List<Future<RecordMetadata>> sent = new ArrayList<>();
-    try (Producer<byte[], byte[]> producer = producer(Map.of())) {
+    Producer<byte[], byte[]> producer = producer(Map.of());
+    try {
       records.forEach(record -> sent.add(producer.send(record)));
       producer.flush();
+    } finally {
+      close(producer);
     }
     for (Future<RecordMetadata> each : sent) {
       each.get();
@@ -154,10 +188,16 @@ final class Clients {
     own.put(ProducerConfig.MAX_REQUEST_SIZE_CONFIG, MOST_BYTES);
     own.put(ProducerConfig.BUFFER_MEMORY_CONFIG, (long) MOST_BYTES);
     own.put(ProducerConfig.COMPRESSION_TYPE_CONFIG, config.compression().type());
-    own.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, BLOCKED_MILLIS);
+    own.putIfAbsent(ProducerConfig.MAX_BLOCK_MS_CONFIG, WriteLimits.CALL.toMillis());
     own.put(ProducerConfig.RETRY_BACKOFF_MS_CONFIG, BACKOFF_MILLIS);
     ByteArraySerializer bytes = new ByteArraySerializer();
-    return open(ProducerConfig.configNames(), own, all -> new KafkaProducer<>(all, bytes, bytes));
+    Producer<byte[], byte[]> producer =
+        open(ProducerConfig.configNames(), own, all -> new KafkaProducer<>(all, bytes, bytes));
+    producers.add(producer);
+    if (ended) {
+      close(producer);
+    }
+    return producer;
   }
 
   /** One that sees what is committed, and belongs to no group. */

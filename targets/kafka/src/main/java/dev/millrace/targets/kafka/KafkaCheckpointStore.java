@@ -21,7 +21,9 @@ import org.apache.kafka.clients.admin.TransactionState;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.TransactionalIdNotFoundException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.bson.BsonTimestamp;
 import org.jspecify.annotations.Nullable;
 
@@ -93,13 +95,16 @@ final class KafkaCheckpointStore implements CheckpointStore {
   /** Takes the transactional id, so that no other write comes between reading and writing. */
   private StateTopic.State replaceState(UnaryOperator<StateTopic.State> change)
       throws ExecutionException, InterruptedException {
-    try (Producer<byte[], byte[]> producer = clients.producer(config.stateTopic())) {
+    Producer<byte[], byte[]> producer = clients.producer(config.stateTopic());
+    try {
       producer.initTransactions();
       StateTopic.State next = change.apply(readers.with(state::read));
       producer.beginTransaction();
       producer.send(state.next(next).record());
       producer.commitTransaction();
       return next;
+    } finally {
+      clients.close(producer);
     }
   }
 
@@ -125,10 +130,12 @@ final class KafkaCheckpointStore implements CheckpointStore {
     try {
       return Optional.of(admin.describeTransactions(List.of(id)).description(id).get().state());
     } catch (ExecutionException e) {
-      if (e.getCause() instanceof RetriableException) {
-        throw e;
+      if (e.getCause() instanceof TransactionalIdNotFoundException
+          || e.getCause() instanceof UnsupportedVersionException
+          || e.getCause() instanceof AuthorizationException) {
+        return Optional.empty();
       }
-      return Optional.empty();
+      throw e;
     }
   }
 
@@ -238,6 +245,7 @@ final class KafkaCheckpointStore implements CheckpointStore {
   public void close() {
     closed = true;
     readers.end();
+    clients.end();
     admin.close(Duration.ZERO);
   }
 }

@@ -4,25 +4,35 @@ import dev.millrace.internal.net.ConnectionProblem;
 import dev.millrace.internal.tls.TlsProblem;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
+import dev.millrace.model.Namespace;
+import dev.millrace.sink.internal.Diagnosis;
+import java.net.SocketException;
+import java.net.SocketTimeoutException;
+import java.net.UnknownHostException;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.DisconnectException;
 import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.InvalidProducerEpochException;
+import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.errors.InvalidTxnStateException;
-import org.apache.kafka.common.errors.InvalidTxnTimeoutException;
+import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.errors.ProducerFencedException;
 import org.apache.kafka.common.errors.RecordBatchTooLargeException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
+import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.SslAuthenticationException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.TransactionalIdAuthorizationException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
+import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /** What the clients' exceptions ask for. */
@@ -59,6 +69,30 @@ final class KafkaErrors {
   static boolean isTooLarge(Throwable e) {
     return cause(e, RecordTooLargeException.class).isPresent()
         || cause(e, RecordBatchTooLargeException.class).isPresent();
+  }
+
+  /** Translates an error of finding or creating the topic of a collection. */
+  static Diagnosis diagnose(MillraceException e, Namespace collection) {
+    return switch (e.failure().code()) {
+      case "MR-KAFKA-PERMISSION" -> Diagnosis.REJECTED;
+      case "MR-KAFKA-NO-TOPIC", "MR-KAFKA-REFUSED" ->
+          switch (cause(e, ApiException.class).orElse(null)) {
+            case null -> Diagnosis.DISCONNECTED;
+            case AuthorizationException it -> Diagnosis.REJECTED;
+            case PolicyViolationException it -> Diagnosis.REJECTED;
+            case InvalidTopicException it -> Diagnosis.REJECTED;
+            case RetriableException it -> Diagnosis.PASSING;
+            // An invalid replication factor too: the controller reports it while brokers are away.
+            default -> new Diagnosis.Unexplained(collection);
+          };
+      default -> Diagnosis.DISCONNECTED;
+    };
+  }
+
+  /** The producer reports this answer only in the text of a general exception. */
+  static boolean isTransactionTimeoutRejected(Throwable e) {
+    return String.valueOf(e.getMessage()).contains(Errors.INVALID_TRANSACTION_TIMEOUT.message())
+        || (e.getCause() != null && isTransactionTimeoutRejected(e.getCause()));
   }
 
   /** Has the pipeline start again, which acts on the change. */
@@ -110,7 +144,7 @@ final class KafkaErrors {
           "%s is too old: %s. Millrace needs Kafka 2.4 or newer".formatted(where, reason),
           e);
     }
-    if (cause(e, InvalidTxnTimeoutException.class).isPresent()) {
+    if (isTransactionTimeoutRejected(e)) {
       return Failure.fatal(
           "MR-KAFKA-PROPERTIES",
           "%s rejects `transaction.timeout.ms` in `sink.kafka`: it must not be above the broker's `transaction.max.timeout.ms`"
@@ -170,17 +204,32 @@ final class KafkaErrors {
         .formatted(config.servers().getFirst(), what);
   }
 
-  /** The clients reject what the configuration says. */
+  /** A client cannot be created: it rejects the configuration, or the network has failed. */
   static MillraceException properties(KafkaTarget config, KafkaException e) {
     Throwable last = e;
     while (last.getCause() != null) {
       last = last.getCause();
+    }
+    if (isOfNetwork(last)) {
+      return Failure.transientFailure(
+          "MR-KAFKA-UNREACHABLE",
+          "cannot connect to %s: %s".formatted(config.where(), reason(config, last)),
+          e);
     }
     return Failure.fatal(
         "MR-KAFKA-PROPERTIES",
         "the Kafka client rejects its properties: %s. Correct them in `sink.kafka`"
             .formatted(isOfLoginParser(last) ? INVALID_LOGIN : reason(config, last)),
         isOfLoginParser(last) ? null : e);
+  }
+
+  /** A new client resolves the names of the brokers, and may fetch a token for its login. */
+  private static boolean isOfNetwork(Throwable e) {
+    return e instanceof SocketException
+        || e instanceof SocketTimeoutException
+        || e instanceof UnknownHostException
+        || (e instanceof ConfigException
+            && String.valueOf(e.getMessage()).startsWith("No resolvable bootstrap"));
   }
 
   /** Its messages quote the word at which it stops, which can be a part of the password. */

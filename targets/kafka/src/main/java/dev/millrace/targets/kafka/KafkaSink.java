@@ -13,6 +13,8 @@ import dev.millrace.sink.Delivery;
 import dev.millrace.sink.Parcel;
 import dev.millrace.sink.SuspendingSink;
 import dev.millrace.sink.WrittenBeside;
+import dev.millrace.sink.internal.Escalation;
+import dev.millrace.sink.internal.RecoveringSink;
 import dev.millrace.table.DataMark;
 import java.time.Duration;
 import java.util.Iterator;
@@ -44,11 +46,8 @@ import org.slf4j.LoggerFactory;
  * <p>If the outcome of a write is unknown, the engine closes the sink. The next start reads the
  * state, which shows whether the last transaction was committed.
  */
-final class KafkaSink implements DeadLetterSink, SuspendingSink {
+final class KafkaSink implements DeadLetterSink, SuspendingSink, RecoveringSink {
   private static final Logger LOG = LoggerFactory.getLogger(KafkaSink.class);
-
-  /** How long a closing producer may take to end its transaction. An open one blocks consumers. */
-  private static final Duration CLOSING = Duration.ofSeconds(1);
 
   private final KafkaTarget config;
   private final Clients clients;
@@ -62,7 +61,8 @@ final class KafkaSink implements DeadLetterSink, SuspendingSink {
   private final TopicWarnings warnings;
   private volatile Optional<Future<?>> underWay = Optional.empty();
   private volatile boolean closed;
-  private @Nullable Producer<byte[], byte[]> producer;
+  private volatile WriteLimits writeLimits = new WriteLimits(new Escalation());
+  private volatile @Nullable Producer<byte[], byte[]> producer;
   private volatile @Nullable Taken taken;
   private @Nullable TopicWatch watch;
   private Map<String, Long> retriedLimits = Map.of();
@@ -100,6 +100,17 @@ final class KafkaSink implements DeadLetterSink, SuspendingSink {
   }
 
   @Override
+  public void escalateWith(Escalation escalation) {
+    topics.escalateWith(escalation);
+    writeLimits = new WriteLimits(escalation);
+  }
+
+  @Override
+  public boolean isMakingProgress() {
+    return readers.takeProgress();
+  }
+
+  @Override
   public Optional<Checkpoint> fence(Term term, Optional<Checkpoint> stored) {
     return clients.answering("taking over the pipeline in", () -> takeOver(term, stored));
   }
@@ -112,7 +123,6 @@ final class KafkaSink implements DeadLetterSink, SuspendingSink {
     // Check the term first: taking the transactional id would interrupt a newer leader.
     refuseOlder(term, readers.with(state::glance));
     Producer<byte[], byte[]> next = open();
-    next.initTransactions();
     // Earlier producers are now fenced, and their transactions are committed or aborted.
     StateTopic.State found = readers.with(state::read);
     refuseOlder(term, found);
@@ -189,12 +199,12 @@ final class KafkaSink implements DeadLetterSink, SuspendingSink {
     underWay.ifPresent(it -> it.cancel(true));
   }
 
-  private synchronized Producer<byte[], byte[]> open() {
+  private Producer<byte[], byte[]> open() {
     stopWriting();
     if (closed) {
       throw closedHere(null);
     }
-    Producer<byte[], byte[]> opened = clients.producer(config.stateTopic());
+    Producer<byte[], byte[]> opened = writeLimits.initProducer(clients, config.stateTopic());
     producer = opened;
     return opened;
   }
@@ -341,9 +351,11 @@ final class KafkaSink implements DeadLetterSink, SuspendingSink {
         () -> {
           DataMark next = ready.mark.next();
           Checkpoint marked = through.marked(next.toString());
+          long begunNanos = System.nanoTime();
           try {
             ready.writer.write(records, marked);
           } catch (org.apache.kafka.common.KafkaException e) {
+            writeLimits.failed(e, Duration.ofNanos(System.nanoTime() - begunNanos));
             if (KafkaErrors.isFenced(e)) {
               refuseOlder(ready.term, readers.with(new StateTopic(config.stateTopic())::read));
             }
@@ -366,6 +378,7 @@ final class KafkaSink implements DeadLetterSink, SuspendingSink {
     underWay.ifPresent(it -> it.cancel(true));
     writer.shutdownNow().forEach(waiting -> ((Future<?>) waiting).cancel(false));
     readers.end();
+    clients.end();
     stopWriting();
     admin.close(Duration.ZERO);
   }
@@ -375,7 +388,7 @@ final class KafkaSink implements DeadLetterSink, SuspendingSink {
       watch.close();
     }
     if (producer != null) {
-      producer.close(CLOSING);
+      clients.close(producer);
       producer = null;
     }
   }

@@ -1,7 +1,11 @@
 package dev.millrace.targets.kafka;
 
+import dev.millrace.model.MillraceException;
+import dev.millrace.model.Namespace;
+import dev.millrace.sink.internal.Escalation.Attempts;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 
 /** The topics that one start of a pipeline writes to. Creates missing ones. For one thread. */
@@ -56,6 +60,34 @@ final class OpenTopics {
       TopicCatalog.Topic topic = TopicCatalog.Topic.of(facts);
       topics.put(configured, topic);
       warnings.log(configured, topic, facts);
+    }
+  }
+
+  /**
+   * As {@link #open}, with repeats.
+   *
+   * @return the error, if this collection's topic is to blame for it
+   */
+  Optional<MillraceException> tryToOpen(Namespace collection, String configured, boolean reads)
+      throws InterruptedException {
+    Attempts attempts = admin.attempts();
+    while (true) {
+      try {
+        open(configured, reads);
+        return Optional.empty();
+      } catch (MillraceException | ExecutionException e) {
+        MillraceException failure =
+            e instanceof MillraceException known
+                ? known
+                : KafkaErrors.failure(config, "preparing topic " + configured + " in", e);
+        switch (attempts.after(KafkaErrors.diagnose(failure, collection))) {
+          case REPEAT -> {}
+          case RECONNECT -> throw failure;
+          case BLAME -> {
+            return Optional.of(failure);
+          }
+        }
+      }
     }
   }
 }

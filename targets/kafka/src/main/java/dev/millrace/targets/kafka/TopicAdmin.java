@@ -2,7 +2,12 @@ package dev.millrace.targets.kafka;
 
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
+import dev.millrace.sink.internal.Diagnosis;
+import dev.millrace.sink.internal.Escalation;
+import dev.millrace.sink.internal.Escalation.Attempts;
+import dev.millrace.sink.internal.Escalation.Cure;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -46,10 +51,19 @@ final class TopicAdmin {
 
   private final KafkaTarget config;
   private final Admin admin;
+  private volatile Escalation escalation = new Escalation();
 
   TopicAdmin(KafkaTarget config, Admin admin) {
     this.config = config;
     this.admin = admin;
+  }
+
+  void escalateWith(Escalation pipelines) {
+    escalation = pipelines;
+  }
+
+  Attempts attempts() {
+    return escalation.attempts();
   }
 
   /** The topic for records of collections with this configured name; creates it if necessary. */
@@ -136,18 +150,29 @@ final class TopicAdmin {
     return TopicSurvey.of(admin, List.copyOf(topics), config::isTable).found().values();
   }
 
-  /** Looks at topics that existed. One is missing only if the controller does not contradict. */
+  /**
+   * Looks at topics that existed. A broker that is behind does not know a topic, so one is missing
+   * only if the controller confirms that, or if it does not tell and the brokers keep reporting it.
+   */
   TopicSurvey survey(Collection<TopicCatalog.Topic> topics)
       throws ExecutionException, InterruptedException {
     TopicSurvey survey =
         TopicSurvey.of(
             admin, topics.stream().map(TopicCatalog.Topic::name).toList(), config::isTable);
     Set<String> missing = new HashSet<>();
+    List<String> unconfirmed = new ArrayList<>();
     for (String topic : survey.missing()) {
-      if (refusal(newTopic(topic), true).filter(TopicExistsException.class::isInstance).isEmpty()) {
-        missing.add(topic);
+      switch (refusal(newTopic(topic), true).orElse(null)) {
+        case null -> missing.add(topic);
+        case TopicExistsException exists -> {}
+        default -> unconfirmed.add(topic);
       }
     }
+    Attempts attempts = attempts();
+    while (!unconfirmed.isEmpty() && attempts.after(Diagnosis.PASSING) == Cure.REPEAT) {
+      unconfirmed.retainAll(TopicSurvey.of(admin, unconfirmed, any -> false).missing());
+    }
+    missing.addAll(unconfirmed);
     return new TopicSurvey(survey.found(), missing);
   }
 

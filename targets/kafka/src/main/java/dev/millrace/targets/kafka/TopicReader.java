@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
@@ -36,6 +37,7 @@ final class TopicReader implements AutoCloseable {
 
   private final Admin admin;
   private final Consumer<byte[], byte[]> consumer;
+  private final AtomicBoolean progressed = new AtomicBoolean();
 
   TopicReader(Clients clients, Admin admin) {
     this.admin = admin;
@@ -125,6 +127,7 @@ final class TopicReader implements AutoCloseable {
       }
       left = left.stream().filter(span -> consumer.position(span.place()) < span.end()).toList();
       if (!records.isEmpty()) {
+        progressed.set(true);
         heardNanos = System.nanoTime();
       } else if (!left.isEmpty() && System.nanoTime() - heardNanos > mostIdle.toNanos()) {
         return false;
@@ -160,6 +163,11 @@ final class TopicReader implements AutoCloseable {
     List<ConsumerRecord<byte[], byte[]>> found = new ArrayList<>();
     read(List.of(new Span(new TopicPartition(topic, 0), offset, offset + 1)), found::add);
     return found.stream().findFirst();
+  }
+
+  /** Whether records have arrived since the last call; any thread. */
+  boolean takeProgress() {
+    return progressed.getAndSet(false);
   }
 
   /** Has the one who reads fail; any thread. */

@@ -93,10 +93,10 @@ final class TopicRecovery {
       topics.put(configured, TopicCatalog.Topic.of(now));
     } else {
       warnings.log(configured, was, now);
-      // While the topic expires records, keep the old count. The loss then causes a snapshot as
-      // soon as expiry is turned off.
+      // While the topic expires records, or its settings are unknown, keep the old count. The loss
+      // then causes a snapshot as soon as expiry is known to be off.
       long removed =
-          now.has(TopicSettings::expires) ? was.removed() : Math.max(was.removed(), now.removed());
+          now.has(it -> !it.expires()) ? Math.max(was.removed(), now.removed()) : was.removed();
       topics.put(
           configured, new TopicCatalog.Topic(was.name(), now.id(), was.partitions(), removed));
     }

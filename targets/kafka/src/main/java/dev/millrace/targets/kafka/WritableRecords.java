@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 
 /**
@@ -136,17 +137,15 @@ final class WritableRecords {
     if (isLeftOut(name)) {
       return false;
     }
-    try {
-      topics.open(topic, reads);
-      return true;
-    } catch (MillraceException e) {
+    Optional<MillraceException> blamed = topics.tryToOpen(name, topic, reads);
+    blamed.ifPresent(e -> {
       if (!maySuspend()) {
         throw e;
       }
       String reason = e.failure().code() + ": " + e.failure().message();
       suspended.suspend(name, reason, through);
-      return false;
-    }
+    });
+    return blamed.isEmpty();
   }
 
   /** A suspension can date from before {@code value} was changed to events. */
