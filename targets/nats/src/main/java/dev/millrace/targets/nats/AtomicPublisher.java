@@ -2,6 +2,8 @@ package dev.millrace.targets.nats;
 
 import dev.millrace.model.Failure;
 import dev.millrace.sink.Delivery;
+import dev.millrace.sink.internal.Escalation.Attempts;
+import dev.millrace.sink.internal.Escalation.Cure;
 import io.nats.client.NUID;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -130,7 +132,8 @@ final class AtomicPublisher implements Publisher {
     long commit = commit(batch, part);
     return () -> {
       Reply reply = session.reply(commit);
-      for (boolean isRepeat = false; !isSettled(part, reply, isRepeat); isRepeat = true) {
+      Attempts attempts = session.attempts();
+      for (boolean isRepeat = false; !isSettled(part, reply, isRepeat, attempts); isRepeat = true) {
         reply = session.reply(commit(newBatch(end.sequence()), part));
       }
       return end.marked(part);
@@ -196,7 +199,7 @@ final class AtomicPublisher implements Publisher {
   }
 
   /** Whether the batch is in the stream now; if not it is to be published again. */
-  private boolean isSettled(MessageBatch load, Reply reply, boolean isRepeat) {
+  private boolean isSettled(MessageBatch load, Reply reply, boolean isRepeat, Attempts attempts) {
     if (!reply.isError()) {
       confirm(load, reply);
       return true;
@@ -208,6 +211,10 @@ final class AtomicPublisher implements Publisher {
         lowerLimit(load, reply);
         sendInParts(load, null).await();
       }
+      case NatsErrors.TOO_MANY_BATCHES -> {
+        awaitRepeat(reply, attempts);
+        return false;
+      }
       case NatsErrors.BATCH_INCOMPLETE, NatsErrors.QUEUE_FULL -> {
         // It waited too long, or the server refused one of its messages. A chain finds out why.
         storage.forget();
@@ -215,7 +222,8 @@ final class AtomicPublisher implements Publisher {
           return false;
         }
         if (load.hasTransaction()) {
-          throw NatsErrors.refused(reply, end.stream(), session.where());
+          awaitRepeat(reply, attempts);
+          return false;
         }
         sendChained(load).await();
       }
@@ -225,6 +233,12 @@ final class AtomicPublisher implements Publisher {
       }
     }
     return true;
+  }
+
+  private void awaitRepeat(Reply refusal, Attempts attempts) {
+    if (attempts.after(NatsErrors.diagnose(refusal)) != Cure.REPEAT) {
+      throw NatsErrors.refused(refusal, end.stream(), session.where());
+    }
   }
 
   /**

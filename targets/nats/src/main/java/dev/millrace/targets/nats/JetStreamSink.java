@@ -11,11 +11,14 @@ import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
 import dev.millrace.sink.DeadLetterSink;
 import dev.millrace.sink.Parcel;
+import dev.millrace.sink.internal.Escalation;
+import dev.millrace.sink.internal.RecoveringSink;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -35,7 +38,7 @@ import org.slf4j.LoggerFactory;
  * <p>The sink never reconnects. It fails if the outcome of a write is unknown, and the next start
  * reads the position from the stream.
  */
-public final class JetStreamSink implements DeadLetterSink {
+public final class JetStreamSink implements DeadLetterSink, RecoveringSink {
   private static final Logger LOG = LoggerFactory.getLogger(JetStreamSink.class);
 
   private final NatsTarget config;
@@ -45,6 +48,7 @@ public final class JetStreamSink implements DeadLetterSink {
   private final Subjects subjects;
   private final DeadLetterSubjects letters;
   private final RetriedDocuments retries = new RetriedDocuments();
+  private final AtomicLong bytesAtLastCheck = new AtomicLong();
   private @Nullable Writing writing;
 
   /**
@@ -84,6 +88,18 @@ public final class JetStreamSink implements DeadLetterSink {
    */
   public static DeadLetterStore letters(NatsTarget config, String pipeline) {
     return new JetStreamDeadLetterStore(config, pipeline);
+  }
+
+  @Override
+  public void escalateWith(Escalation escalation) {
+    session.escalateWith(escalation);
+  }
+
+  /** Any traffic counts, because the wait for each reply has a limit of its own. */
+  @Override
+  public boolean isMakingProgress() {
+    long bytes = session.bytesReceived();
+    return bytesAtLastCheck.getAndSet(bytes) != bytes;
   }
 
   @Override

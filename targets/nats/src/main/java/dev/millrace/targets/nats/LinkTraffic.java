@@ -1,5 +1,7 @@
 package dev.millrace.targets.nats;
 
+import dev.millrace.sink.internal.Escalation;
+import dev.millrace.sink.internal.TimeLimit;
 import io.nats.client.impl.NoOpStatistics;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -11,11 +13,11 @@ import java.util.function.LongSupplier;
  * Counts the bytes of one connection, to tell a slow link from a server that hangs. With a fixed
  * timeout, a batch that needs longer to arrive would fail again at each attempt.
  *
- * <p>The client's reader calls {@link #registerRead}; all other methods are for the session's
- * thread.
+ * <p>The client's reader calls {@link #registerRead}, and any thread {@link #bytesReceived}; all
+ * other methods are for the session's thread.
  */
 final class LinkTraffic extends NoOpStatistics {
-  /** How long the server may take for a reply, without the time of the transfer. */
+  /** How long the server usually may take for a reply, without the time of the transfer. */
   private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(5);
 
   /**
@@ -28,11 +30,23 @@ final class LinkTraffic extends NoOpStatistics {
   private final LongSupplier nanoClock;
   private final Queue<Request> unanswered = new ArrayDeque<>();
   private final AtomicLong bytesReceived = new AtomicLong();
+  private TimeLimit timeLimit = new Escalation().timeLimit(REPLY_TIMEOUT);
+  private Duration replyTimeout = REPLY_TIMEOUT;
   private long bytesSent;
   private long bytesConfirmed;
 
   LinkTraffic(LongSupplier nanoClock) {
     this.nanoClock = nanoClock;
+  }
+
+  void escalateWith(Escalation escalation) {
+    timeLimit = escalation.timeLimit(REPLY_TIMEOUT);
+    replyTimeout = timeLimit.next();
+  }
+
+  /** Gives the pipeline's next connection more time, because the server may only be slow. */
+  void timedOut() {
+    timeLimit.exceeded(replyTimeout);
   }
 
   @Override
@@ -76,7 +90,7 @@ final class LinkTraffic extends NoOpStatistics {
 
     Duration limit() {
       long bytes = bytesUnconfirmed + bytesReceived() - bytesReceivedEarlier;
-      return REPLY_TIMEOUT.plusNanos(bytes * NANOS_PER_BYTE);
+      return replyTimeout.plusNanos(bytes * NANOS_PER_BYTE);
     }
 
     boolean isOver() {

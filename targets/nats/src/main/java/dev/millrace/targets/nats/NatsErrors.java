@@ -3,7 +3,10 @@ package dev.millrace.targets.nats;
 import dev.millrace.internal.net.ConnectionProblem;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
+import dev.millrace.model.Namespace;
+import dev.millrace.sink.internal.Diagnosis;
 import java.util.Optional;
+import java.util.Set;
 
 /** What the server's error numbers ask for. Numbers only: the texts change between versions. */
 final class NatsErrors {
@@ -19,6 +22,8 @@ final class NatsErrors {
   static final int BATCH_INCOMPLETE = 10176;
   static final int BATCH_TOO_LARGE = 10199;
   static final int FAST_BATCH_UNKNOWN = 10208;
+  static final int TOO_MANY_BATCHES = 10210;
+  private static final int INVALID_CONFIG = 10052;
 
   private static final ConnectionProblem.Server SERVER =
       new ConnectionProblem.Server("nats-server", 4222, "tls:// in the URL");
@@ -39,6 +44,28 @@ final class NatsErrors {
             ? Optional.of(ConnectionProblem.OTHER_PROTOCOL)
             : ConnectionProblem.of(e))
         .map(problem -> problem.explain(SERVER));
+  }
+
+  /**
+   * Translates the error of a request that is safe to repeat. No error of the server names a
+   * document or a collection, so only the stream itself can be blamed.
+   */
+  static Diagnosis diagnose(Reply reply) {
+    int code = reply.errorCode();
+    if (reply.isUnheard() || isWithoutLeader(code) || isNoJetStream(code)) {
+      return Diagnosis.PASSING;
+    }
+    return switch (code) {
+      case QUEUE_FULL, BATCH_INCOMPLETE, TOO_MANY_BATCHES -> Diagnosis.PASSING;
+      case INVALID_CONFIG -> Diagnosis.REJECTED;
+      default -> new Diagnosis.Unexplained(Namespace.NONE);
+    };
+  }
+
+  /** Whether the request had no answer from the stream, so that a new connection can help. */
+  static boolean isUnanswered(MillraceException e) {
+    return Set.of("MR-NATS-UNREACHABLE", "MR-NATS-NO-STREAM", "MR-INTERRUPTED")
+        .contains(e.failure().code());
   }
 
   /**

@@ -35,7 +35,12 @@ final class NatsOptions {
 
   private NatsOptions() {}
 
-  static Options of(NatsTarget config, String name, ErrorListener listener, LinkTraffic traffic) {
+  static Options of(
+      NatsTarget config,
+      ServerOrder order,
+      String name,
+      ErrorListener listener,
+      LinkTraffic traffic) {
     Options.Builder builder =
         new Options.Builder()
             .noRandomize()
@@ -56,7 +61,7 @@ final class NatsOptions {
     }
     try {
       return builder
-          .servers(config.servers().stream().map(Secret::reveal).toArray(String[]::new))
+          .servers(order.servers().stream().map(Secret::reveal).toArray(String[]::new))
           .build();
     } catch (IllegalArgumentException | IllegalStateException e) {
       // The cause may quote the URL with its password.

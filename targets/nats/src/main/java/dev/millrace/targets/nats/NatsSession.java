@@ -3,6 +3,10 @@ package dev.millrace.targets.nats;
 import dev.millrace.internal.tls.TlsProblem;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
+import dev.millrace.sink.internal.Diagnosis;
+import dev.millrace.sink.internal.Escalation;
+import dev.millrace.sink.internal.Escalation.Attempts;
+import dev.millrace.sink.internal.Escalation.Cure;
 import io.nats.client.AuthenticationException;
 import io.nats.client.Connection;
 import io.nats.client.ErrorListener;
@@ -17,6 +21,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.bson.BSONException;
 import org.bson.BsonDocument;
 import org.bson.json.JsonParseException;
@@ -42,13 +48,21 @@ final class NatsSession implements AutoCloseable {
   private final String where;
   private final String inbox;
   private final Subscription replies;
+  private final ServerOrder order;
+  private Escalation escalation = new Escalation();
   private long number;
 
   /** As the stream last told; null while it never did. */
   private @Nullable StreamLeader leader;
 
   private NatsSession(
-      Connection connection, String stream, Troubles troubles, LinkTraffic traffic, String where) {
+      Connection connection,
+      String stream,
+      Troubles troubles,
+      LinkTraffic traffic,
+      ServerOrder order,
+      String where) {
+    this.order = order;
     this.connection = connection;
     this.stream = stream;
     this.troubles = troubles;
@@ -66,7 +80,8 @@ final class NatsSession implements AutoCloseable {
     ConnectAttempt attempt = new ConnectAttempt();
     Troubles troubles = new Troubles(attempt);
     LinkTraffic traffic = new LinkTraffic(System::nanoTime);
-    Options options = NatsOptions.of(config, name, troubles, traffic);
+    ServerOrder order = new ServerOrder(config);
+    Options options = NatsOptions.of(config, order, name, troubles, traffic);
     String where = NatsOptions.where(config);
     Connection connection;
     try {
@@ -88,13 +103,27 @@ final class NatsSession implements AutoCloseable {
           "MR-NATS-UNREACHABLE", "interrupted while connecting to NATS", e);
     }
     try {
-      return new NatsSession(connection, config.stream(), troubles, traffic, where);
+      return new NatsSession(connection, config.stream(), troubles, traffic, order, where);
     } catch (IllegalStateException e) {
       throw Failure.transientFailure(
           "MR-NATS-UNREACHABLE",
           "NATS at %s closed the new connection immediately".formatted(where),
           e);
     }
+  }
+
+  void escalateWith(Escalation pipelines) {
+    escalation = pipelines;
+    traffic.escalateWith(pipelines);
+  }
+
+  Attempts attempts() {
+    return escalation.attempts();
+  }
+
+  /** Thread-safe. */
+  long bytesReceived() {
+    return traffic.bytesReceived();
   }
 
   String where() {
@@ -161,6 +190,24 @@ final class NatsSession implements AutoCloseable {
    * @throws MillraceException also if the user may not make it
    */
   Reply read(String call, String body) {
+    return repeating(() -> readFromLeader(call, body));
+  }
+
+  private Reply repeating(Supplier<Reply> call) {
+    Attempts attempts = attempts();
+    LinkTraffic.Wait wait = traffic.beginWait();
+    Reply reply = call.get();
+    while (isPassing(reply) && !wait.isOver() && attempts.after(Diagnosis.PASSING) == Cure.REPEAT) {
+      reply = call.get();
+    }
+    return understood(reply);
+  }
+
+  private static boolean isPassing(Reply reply) {
+    return reply.isError() && NatsErrors.diagnose(reply).equals(Diagnosis.PASSING);
+  }
+
+  private Reply readFromLeader(String call, String body) {
     long first = nextNumber();
     LinkTraffic.Wait wait = traffic.beginWait();
     boolean isArriving = false;
@@ -174,7 +221,7 @@ final class NatsSession implements AutoCloseable {
       isArriving = reply == null && traffic.bytesReceived() > received;
       boolean isLate = wait.isOver();
       if (reply != null && (isLate || !isWithoutLeader(reply))) {
-        return understood(reply);
+        return reply;
       }
       refuseIfForbidden(API + call);
       if (isLate) {
@@ -187,14 +234,18 @@ final class NatsSession implements AutoCloseable {
     }
   }
 
-  /** As {@link #read}, but said once only. */
+  /** As {@link #read}, but repeated only if the server has refused it. */
   Reply change(String call, String body) {
+    return repeating(() -> changeOnce(call, body));
+  }
+
+  private Reply changeOnce(String call, String body) {
     long wanted = publishForReply(API + call, null, body.getBytes(StandardCharsets.UTF_8));
     LinkTraffic.Wait wait = traffic.beginWait();
     while (true) {
       Reply reply = pollFrom(wanted);
       if (reply != null) {
-        return understood(reply);
+        return reply;
       }
       refuseIfForbidden(API + call);
       if (wait.isOver()) {
@@ -208,7 +259,10 @@ final class NatsSession implements AutoCloseable {
     long first = nextNumber();
     bodies.forEach(
         body -> publishForReply(API + call, null, body.getBytes(StandardCharsets.UTF_8)));
-    return repliesFrom(first, bodies.size());
+    List<Reply> all = repliesFrom(first, bodies.size());
+    return IntStream.range(0, all.size())
+        .mapToObj(i -> isPassing(all.get(i)) ? read(call, bodies.get(i)) : all.get(i))
+        .toList();
   }
 
   /**
@@ -252,6 +306,9 @@ final class NatsSession implements AutoCloseable {
   }
 
   private Reply understood(Reply reply) {
+    if (isPassing(reply) || isWithoutLeader(reply)) {
+      order.advance();
+    }
     if (reply.isUnheard()) {
       throw hasJetStream()
           ? Failure.transientFailure(
@@ -364,6 +421,8 @@ final class NatsSession implements AutoCloseable {
   }
 
   private MillraceException silent(LinkTraffic.Wait wait) {
+    traffic.timedOut();
+    order.advance();
     return Failure.transientFailure(
         "MR-NATS-UNREACHABLE",
         "NATS at %s did not reply within %d s%s; Millrace connects again"

@@ -168,6 +168,9 @@ final class PartialBatches {
         }
       }
     } catch (MillraceException e) {
+      if (NatsErrors.isUnanswered(e)) {
+        throw e;
+      }
       early.clear();
       LOG.warn(
           "MR-NATS-GAP: stream {} keeps some changes twice, because Millrace cannot delete their first messages: {}",

@@ -2,6 +2,7 @@ package dev.millrace.targets.nats;
 
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
+import dev.millrace.sink.internal.Escalation.Attempts;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
@@ -195,8 +196,8 @@ final class StreamAdmin {
       return view;
     }
     BsonDocument config = view.config().clone().append("allow_atomic", BsonBoolean.TRUE);
-    Reply reply = session.change("STREAM.UPDATE." + stream, config.toJson());
-    if (reply.errorCode() != 0) {
+    Reply reply = update(config);
+    if (reply.isError()) {
       LOG.warn(
           "stream {} does not allow atomic batches, and the server refuses to allow them ({}). Millrace sends single messages instead, so a failure can leave part of a batch in the stream",
           stream,
@@ -205,6 +206,24 @@ final class StreamAdmin {
     }
     LOG.info("stream {}: set allow_atomic to true", stream);
     return StreamView.of(stream, reply.body());
+  }
+
+  /** Returns an error only if the stream is to blame for it. */
+  private Reply update(BsonDocument config) {
+    Attempts attempts = session.attempts();
+    while (true) {
+      Reply reply = session.change("STREAM.UPDATE." + stream, config.toJson());
+      if (!reply.isError()) {
+        return reply;
+      }
+      switch (attempts.after(NatsErrors.diagnose(reply))) {
+        case REPEAT -> {}
+        case RECONNECT -> throw refused(reply);
+        case BLAME -> {
+          return reply;
+        }
+      }
+    }
   }
 
   /**

@@ -2,6 +2,7 @@ package dev.millrace.targets.nats;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.millrace.sink.internal.Escalation;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -35,5 +36,15 @@ class LinkTrafficTest {
 
     time = Duration.ofSeconds(11);
     assertThat(wait.isOver()).isTrue();
+  }
+
+  @Test
+  void waitsLongerOnTheConnectionAfterATimeout() {
+    Escalation escalation = new Escalation();
+    traffic.escalateWith(escalation);
+    traffic.timedOut();
+    LinkTraffic next = new LinkTraffic(() -> time.toNanos());
+    next.escalateWith(escalation);
+    assertThat(next.beginWait().limit()).hasSeconds(10);
   }
 }

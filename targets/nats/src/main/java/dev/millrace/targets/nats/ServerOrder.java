@@ -1,0 +1,36 @@
+package dev.millrace.targets.nats;
+
+import dev.millrace.settings.Secret;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * The order in which one connection tries the servers. A server that is cut off from its cluster
+ * still accepts connections, so the next one gets its turn when JetStream does not answer.
+ */
+final class ServerOrder {
+  /** The index of the first server, by list of servers. All connections of the process share it. */
+  private static final Map<String, Integer> FIRST = new ConcurrentHashMap<>();
+
+  private final NatsTarget config;
+  private final int first;
+
+  ServerOrder(NatsTarget config) {
+    this.config = config;
+    this.first = FIRST.getOrDefault(NatsOptions.where(config), 0);
+  }
+
+  List<Secret> servers() {
+    List<Secret> servers = new ArrayList<>(config.servers());
+    Collections.rotate(servers, -first);
+    return servers;
+  }
+
+  /** Lets later connections begin with the next server. */
+  void advance() {
+    FIRST.put(NatsOptions.where(config), (first + 1) % config.servers().size());
+  }
+}
