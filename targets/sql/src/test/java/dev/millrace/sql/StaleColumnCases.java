@@ -5,6 +5,8 @@ import static dev.millrace.sql.ColumnSetup.settings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.millrace.model.Change;
+import dev.millrace.model.Generation;
 import dev.millrace.model.Namespace;
 import org.bson.BsonDocument;
 import org.junit.jupiter.api.Test;
@@ -197,6 +199,17 @@ public abstract class StaleColumnCases extends ColumnFixture {
     deliver(order("{_id: 77}"));
     assertThat(sink.suspended()).containsOnlyKeys(ORDERS);
     assertThat(lines("SELECT id FROM orders")).contains("77");
+  }
+
+  @Test
+  void keepsAndNamesRowsWithClearValuesInATableWithoutVersions() {
+    begin("{}");
+    execute("ALTER TABLE orders DROP COLUMN version");
+    restart(settings("{}").with(ColumnSetup.hiding("code")));
+    Generation next = source.generation();
+    deliver(new Change.Reset(ORDERS, next, true), new Change.Swept(ORDERS, next, true));
+    assertThat(lines("SELECT id FROM orders")).containsExactly("1");
+    assertThat(warnings("PRIVATE-KEPT")).contains("the settings keep them");
   }
 
   @Test

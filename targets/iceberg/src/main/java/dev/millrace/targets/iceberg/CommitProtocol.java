@@ -80,7 +80,13 @@ final class CommitProtocol {
       lastRenames = pending.renames();
       Checkpoint checkpoint = Checkpoint.ofJson(pending.checkpoint());
       Contents applied =
-          new CommitSteps(lake, committer, pending, forSuspensions.apply(checkpoint), this::read)
+          new CommitSteps(
+                  lake,
+                  committer,
+                  pending,
+                  decided.parsedCheckpoint(),
+                  forSuspensions.apply(checkpoint),
+                  this::read)
               .apply();
       result =
           state.update(it -> {

@@ -2,6 +2,7 @@ package dev.millrace.targets.iceberg;
 
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Namespace;
+import dev.millrace.sink.internal.Bookmark;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
@@ -20,6 +21,7 @@ final class CommitSteps {
   private final Lake lake;
   private final TableCommitter committer;
   private final PendingCommit commit;
+  private final Optional<Checkpoint> previous;
   private final Checkpoint checkpoint;
   private final Runnable requireFence;
   private final Set<String> failedTables = new HashSet<>();
@@ -32,11 +34,13 @@ final class CommitSteps {
       Lake lake,
       TableCommitter committer,
       PendingCommit commit,
+      Optional<Checkpoint> previous,
       Checkpoint checkpoint,
       Runnable requireFence) {
     this.lake = lake;
     this.committer = committer;
     this.commit = commit;
+    this.previous = previous;
     this.checkpoint = checkpoint;
     this.requireFence = requireFence;
     this.result = commit.contents();
@@ -106,17 +110,34 @@ final class CommitSteps {
               .orElseThrow(() -> TableException.missing(entry.name()));
       committer.apply(table, change);
     } catch (RuntimeException e) {
-      suspend(entry.collection(), entry.name(), e);
+      Namespace collection = entry.collection();
+      boolean canCatchUp =
+          TableErrors.losesNoRows(e, collection)
+              && !result.suspendedCollections().contains(collection);
+      String bookmark =
+          previous
+              .filter(it -> canCatchUp)
+              .map(it -> Bookmark.after(it, collection))
+              .orElse(Bookmark.NONE);
+      suspend(collection, entry.name(), e, bookmark);
+      if (canCatchUp && result.table(collection).equals(Optional.of(entry))) {
+        result = result.withTable(collection, Optional.of(entry.at(change.previousCommit())));
+      }
     }
   }
 
   private void suspend(Namespace collection, String table, RuntimeException e) {
+    suspend(collection, table, e, Bookmark.NONE);
+  }
+
+  private void suspend(Namespace collection, String table, RuntimeException e, String bookmark) {
     String reason = TableErrors.blame(lake, e, collection, table, checkpoint.copy().active());
     if (!checkpoint.copy().active()) {
       throw IcebergFailures.withoutSnapshots(reason);
     }
     result =
         result.with(
-            new Contents.Suspended(collection, reason, checkpoint.position().clusterTime()));
+            new Contents.Suspended(
+                collection, reason, checkpoint.position().clusterTime(), bookmark));
   }
 }

@@ -1,13 +1,16 @@
 package dev.millrace.targets.iceberg;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.millrace.deadletters.DeadLetter;
 import dev.millrace.deadletters.DeadLetterId;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CommitPoint;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Namespace;
+import dev.millrace.sink.internal.Bookmark;
 import dev.millrace.table.DocumentKey;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -36,10 +39,23 @@ record Contents(
       String id,
       String commit,
       String settings,
-      List<String> privatePaths) {}
+      List<String> privatePaths) {
+    Entry at(String other) {
+      return new Entry(collection, name, id, other, settings, privatePaths);
+    }
+  }
 
   /** A collection whose changes are left out since this cluster time. */
-  record Suspended(Namespace collection, String reason, long time) {}
+  record Suspended(
+      Namespace collection,
+      String reason,
+      long time,
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) String bookmark) {
+    Suspended {
+      // Older versions stored none.
+      bookmark = Objects.requireNonNullElse(bookmark, Bookmark.NONE);
+    }
+  }
 
   /** A dead letter. It has no document, because Iceberg accepts each one that is valid BSON. */
   record Rejected(Namespace collection, String id, String version, String code, String reason) {

@@ -192,6 +192,16 @@ final class IcebergSink implements BufferingSink, TableSink, SuspendingSink, Rec
   }
 
   @Override
+  public Map<Namespace, String> bookmarks() {
+    return writer.suspensions().bookmarks();
+  }
+
+  @Override
+  public void continuesFrom(Checkpoint stored, Set<Namespace> resumed) {
+    writer.suspensions().continuesFrom(stored, resumed);
+  }
+
+  @Override
   public Map<Namespace, String> suspended() {
     return writer.suspended();
   }

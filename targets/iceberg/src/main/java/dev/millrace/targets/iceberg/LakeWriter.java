@@ -85,6 +85,7 @@ final class LakeWriter implements AutoCloseable {
     Optional<Checkpoint> resumed = DataMark.holding(own, stored, target.catalog().describe());
     mark = DataMark.of(own);
     checkpoint = resumed.orElse(null);
+    resumed.ifPresent(it -> suspensions.continuesFrom(it, Set.of()));
     continueFrom(state.contents());
     if (hasPendingCommit) {
       return resumed;
@@ -119,7 +120,7 @@ final class LakeWriter implements AutoCloseable {
             .collect(
                 Collectors.toMap(
                     Contents.Suspended::collection,
-                    it -> new Suspensions.Suspension(it.reason(), it.time()))));
+                    it -> new Suspensions.Suspension(it.reason(), it.time(), it.bookmark()))));
     memory.committed();
     documentBytes = 0;
     deleteBytes = 0;
@@ -159,6 +160,9 @@ final class LakeWriter implements AutoCloseable {
         hasPendingCommit = false;
       }
       tables.all().forEach(CollectionTable::reviewSettings);
+    }
+    if (suspensions.resume()) {
+      needsCommit = true;
     }
     steps.forEach(this::apply);
     List<CollectionTable> all = tables.all();
@@ -265,7 +269,11 @@ final class LakeWriter implements AutoCloseable {
     List<Contents.Suspended> suspended =
         suspensions.all().entrySet().stream()
             .map(it ->
-                new Contents.Suspended(it.getKey(), it.getValue().reason(), it.getValue().time()))
+                new Contents.Suspended(
+                    it.getKey(),
+                    it.getValue().reason(),
+                    it.getValue().time(),
+                    it.getValue().bookmark()))
             .toList();
     Contents contents =
         new Contents(
@@ -275,6 +283,7 @@ final class LakeWriter implements AutoCloseable {
             new PendingCommit(
                 id, through.toJson(), contents, tables.drops(), tables.renames(), changes)));
     RowIndex.retain(index, tables.entries());
+    suspensions.continuesFrom(through, Set.of());
     return through;
   }
 
@@ -309,9 +318,16 @@ final class LakeWriter implements AutoCloseable {
   }
 
   private void failed(CollectionTable table, RuntimeException e) {
-    suspend(
-        table.collection(),
-        TableErrors.blame(lake, e, table.collection(), table.name(), checkpoint().copy().active()));
+    Namespace collection = table.collection();
+    String reason =
+        TableErrors.blame(lake, e, collection, table.name(), checkpoint().copy().active());
+    if (TableErrors.losesNoRows(e, collection)) {
+      logSuspension(collection, reason);
+      suspensions.leaveOut(collection, reason, checkpoint());
+      needsCommit = true;
+    } else {
+      suspend(collection, reason);
+    }
     table.discard();
   }
 
@@ -330,9 +346,11 @@ final class LakeWriter implements AutoCloseable {
         "MR-ICEBERG-COLUMNS",
         "older rows of the table of %s can lack values until a new snapshot completes, because %s. If `millrace status` shows no such snapshot, run `millrace snapshot`, which also deletes the rows whose documents no longer exist"
             .formatted(collection, reason));
-    if (checkpoint().copy().active() && !suspensions.contains(collection)) {
+    if (checkpoint().copy().active()) {
+      if (!suspensions.contains(collection)) {
+        needsCommit = true;
+      }
       suspensions.requestSnapshot(collection, reason, checkpoint());
-      needsCommit = true;
     }
   }
 
@@ -356,6 +374,10 @@ final class LakeWriter implements AutoCloseable {
 
   Map<Namespace, String> suspended() {
     return suspensions.reasons();
+  }
+
+  Suspensions suspensions() {
+    return suspensions;
   }
 
   long deadLetters() {

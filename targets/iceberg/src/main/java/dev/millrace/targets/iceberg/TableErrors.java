@@ -56,4 +56,9 @@ final class TableErrors {
       throw suspected;
     }
   }
+
+  /** Whether the table is intact as far as is known, so that it can catch up without a snapshot. */
+  static boolean losesNoRows(RuntimeException e, Namespace collection) {
+    return IcebergFailures.diagnose(e, collection) instanceof Diagnosis.Unexplained;
+  }
 }

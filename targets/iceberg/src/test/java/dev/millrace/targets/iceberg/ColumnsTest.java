@@ -175,7 +175,7 @@ class ColumnsTest extends LakeFixture {
         IntStream.range(1, 50)
             .mapToObj(id -> put("{_id: %d, visits: {k%d: 1}}".formatted(id, id)))
             .toArray(Change[]::new);
-    rest.beforeCommitOf("millrace_state_shop", () -> RestServer.Fate.FAILED);
+    rest.beforeCommitOf("millrace_state_shop", () -> RestServer.Fate.FORBIDDEN);
     assertThatThrownBy(() -> commit(rareKeys)).isInstanceOf(MillraceException.class);
     start("flatten: 1");
     commit(rareKeys);

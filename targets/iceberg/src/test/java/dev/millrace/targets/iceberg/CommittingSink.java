@@ -67,6 +67,16 @@ record CommittingSink(IcebergSink sink) implements Sink {
   }
 
   @Override
+  public Map<Namespace, String> bookmarks() {
+    return sink.bookmarks();
+  }
+
+  @Override
+  public void continuesFrom(Checkpoint stored, Set<Namespace> resumed) {
+    sink.continuesFrom(stored, resumed);
+  }
+
+  @Override
   public Map<Namespace, String> suspended() {
     return sink.suspended();
   }
@@ -79,5 +89,10 @@ record CommittingSink(IcebergSink sink) implements Sink {
   @Override
   public void close() {
     sink.close();
+  }
+
+  @Override
+  public boolean handlesKeptRows() {
+    return sink.handlesKeptRows();
   }
 }

@@ -11,6 +11,7 @@ import dev.millrace.model.CopyState;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
+import dev.millrace.sink.internal.Bookmark;
 import dev.millrace.sink.internal.Escalation;
 import dev.millrace.targets.iceberg.RestServer.Fate;
 import dev.millrace.testing.CopyStates;
@@ -283,6 +284,29 @@ class IcebergCommitTest extends LakeFixture {
     assertThat(sink.suspended()).containsOnlyKeys(ORDERS);
     snapshot("{_id: 2, value: 'new'}");
     assertThat(lake.values("orders")).containsExactly("2 new");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"POST.*/orders", ".*/orders.*"})
+  void catchesUpAfterTheCatalogRefusedATable(String refused) {
+    start("");
+    Checkpoint before = commit(put(ORDERS, 1, "a"));
+    Change missed = put(ORDERS, 2, "b");
+    rest.onRequest(it ->
+        (it.getMethod() + it.getRequestURI()).matches(refused) ? Fate.FORBIDDEN : Fate.SERVED);
+    assertThatThrownBy(() -> commit(missed)).hasMessageContaining("MR-ICEBERG-ACCESS");
+    lake.advance(Escalation.PATIENCE);
+    start("");
+    commit(missed);
+    rest.onRequest(it -> Fate.SERVED);
+    start("");
+    assertThat(sink.bookmarks()).containsEntry(ORDERS, Bookmark.after(before, ORDERS));
+
+    sink.continuesFrom(before, Set.of(ORDERS));
+    commit();
+    commit(missed);
+    assertThat(sink.suspended()).isEmpty();
+    assertThat(lake.values("orders")).containsExactly("1 a", "2 b");
   }
 
   @ParameterizedTest
