@@ -218,4 +218,9 @@ public final class SinkImage {
   public long outOfOrder() {
     return outOfOrder;
   }
+
+  /** The ids of a collection's documents, in a form that is the same in each image. */
+  public Set<String> ids(MongoNamespace namespace) {
+    return Set.copyOf(documents(namespace).keySet());
+  }
 }

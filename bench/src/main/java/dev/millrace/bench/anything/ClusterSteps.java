@@ -44,8 +44,11 @@ final class ClusterSteps {
           admin("moveCollection %s", 1, "{moveCollection: 'DB.NAME', toShard: 'SHARD'}"),
           admin("movePrimary", 5, "{movePrimary: 'DB', to: 'SHARD'}"),
           admin("start the balancer", 1, "{balancerStart: 1}"),
+          // Both share one row, and without the delete it may stay that of the deleted one.
           new Kind(
-              "give two shards the same _id in %s, then delete one", 3, DocumentSteps::insertTwin),
+                  "give two shards the same _id in %s, then delete one",
+                  3, DocumentSteps::insertTwin)
+              .onlyForMirrors(),
           new Kind(
               "move documents of %s to the other shard in transactions",
               4, DocumentSteps::moveInTransactions),

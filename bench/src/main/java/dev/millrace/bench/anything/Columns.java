@@ -62,7 +62,8 @@ final class Columns {
           exists(connection, check.table())
               ? column(connection, check.query(), check.field())
               : List.of();
-      if (!found.equals(check.expected())) {
+      boolean mayHaveMore = setup.has(Setup.Feature.ARCHIVE) && check.isOfValues();
+      if (mayHaveMore ? !includes(found, check.expected()) : !found.equals(check.expected())) {
         return Optional.of(
             "%s: %s is %.200s, not %.200s"
                 .formatted(check.query(), check.field(), found, check.expected()));
@@ -71,7 +72,18 @@ final class Columns {
     return Optional.empty();
   }
 
+  private static boolean includes(List<String> all, List<String> some) {
+    List<String> missing = new ArrayList<>(some);
+    all.forEach(missing::remove);
+    return missing.isEmpty();
+  }
+
   private record Check(String table, String where, String field, List<BsonDocument> documents) {
+    /** The other checks select the ids of rows that must not exist. */
+    boolean isOfValues() {
+      return !field.endsWith("id");
+    }
+
     String query() {
       return "SELECT * FROM \"%s\"%s".formatted(table, where);
     }

@@ -89,7 +89,12 @@ record KafkaTarget(String database) implements Target {
 
   @Override
   public Optional<String> difference(Setup setup, String collection, List<BsonDocument> expected) {
-    return compacted(topic(collection)::equals).size() > expected.size()
+    List<ConsumerRecord<String, String>> records = compacted(topic(collection)::equals);
+    long keys =
+        setup.has(Setup.Feature.ARCHIVE)
+            ? records.stream().map(ConsumerRecord::key).distinct().count()
+            : expected.size();
+    return records.size() > keys
         ? Optional.of("a key of %s is in two partitions".formatted(collection))
         : Optional.empty();
   }

@@ -170,9 +170,13 @@ final class MillraceProcess implements AutoCloseable {
 
   /** Lets it run, and sends a request until it is accepted. */
   void request(String what) {
+    request(what, "{}");
+  }
+
+  void request(String what, String body) {
     run();
     HttpRequest.Builder request =
-        to("/" + pipeline + "/" + what).POST(HttpRequest.BodyPublishers.ofString("{}"));
+        to("/" + pipeline + "/" + what).POST(HttpRequest.BodyPublishers.ofString(body));
     Poll.until(
         Oracle.PATIENCE,
         () -> send(request).isPresent(),

@@ -15,8 +15,9 @@ final class MillraceSteps {
           KILL,
           PAUSE,
           new Kind("let Millrace run", 3, turn -> turn.walk().millrace().run()),
-          new Kind("ask for a new snapshot", 2, turn -> turn.walk().millrace().request("snapshot")),
-          reload(Setup.Feature.FILTER),
+          new Kind("ask for a new snapshot", 2, turn -> turn.walk().snapshot()),
+          reload(Setup.Feature.FILTER).onlyForMirrors(),
+          reload(Setup.Feature.PER_COLLECTION),
           reload(Setup.Feature.PROJECTION),
           reload(Setup.Feature.IMAGES));
 

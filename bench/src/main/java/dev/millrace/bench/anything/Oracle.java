@@ -28,6 +28,9 @@ final class Oracle {
   /** Gets a new document for each comparison: a target that has it has got all earlier changes. */
   static final String MARKS = "marks";
 
+  /** Gets a document too if the settings leave it out. The target must have none. */
+  static final String UNWANTED = "unwanted";
+
   /** For a pipeline that admits to being behind. */
   static final Duration PATIENCE = Duration.ofMinutes(2);
 
@@ -42,7 +45,7 @@ final class Oracle {
    */
   private static final Pattern NO_EXCUSE =
       Pattern.compile(
-          "MR-(SOURCE|PRIVATE|AUDIT|ICEBERG)-|-(MISMATCH|JOIN|HISTORY-IMAGES|COLUMN-UNFILLED|TABLE-GONE|TOPIC-LOST|TOPIC-CHANGED|SUSPENDED)|writes documents to only");
+          "MR-(SOURCE|PRIVATE|AUDIT|ICEBERG|ROWS|FILTER)-|-(MISMATCH|JOIN|HISTORY-IMAGES|COLUMN-UNFILLED|TABLE-GONE|TOPIC-LOST|TOPIC-CHANGED|SUSPENDED)|writes documents to only");
 
   private static final Pattern AUDIT_REPORT =
       Pattern.compile("MR-AUDIT-(?!FAILED)|MR-AUDIT-FAILED.*MR-INTERNAL");
@@ -52,6 +55,7 @@ final class Oracle {
   private final Target target;
   private final MillraceProcess millrace;
   private final Set<String> excuses = new TreeSet<>();
+  private final ArchivedRows archived = new ArchivedRows();
 
   /** How many lines the log had at the last comparison without a difference. */
   private int linesWhenEqual;
@@ -72,6 +76,9 @@ final class Oracle {
    * @throws Violation with what differs
    */
   void compare(Setup setup) {
+    if (!setup.includes(UNWANTED)) {
+      client.getDatabase(database).getCollection(UNWANTED).insertOne(new Document());
+    }
     client.getDatabase(database).getCollection(MARKS).insertOne(new Document());
     long began = System.nanoTime();
     int claims = 0;
@@ -162,6 +169,12 @@ final class Oracle {
     Map<String, String> differences = new TreeMap<>();
     try {
       SinkImage image = target.documents();
+      if (setup.has(Setup.Feature.ARCHIVE)) {
+        archived.requireAllIn(image);
+      }
+      if (image.size(new MongoNamespace(database, UNWANTED)) > 0) {
+        throw new Violation("the target has a collection that the settings leave out");
+      }
       if (setup.has(Setup.Feature.PRIVATE_FIELDS)) {
         requireNoPrivateValue(target.everything());
       }
@@ -181,10 +194,10 @@ final class Oracle {
               .getDatabase(database)
               .getCollection(name, BsonDocument.class)
               .find()
-              .forEach(document -> setup.expected(document).ifPresent(expected::add));
+              .forEach(document -> setup.expected(name, document).ifPresent(expected::add));
         }
         Comparison found = Comparison.compare(new MongoNamespace(database, name), expected, image);
-        if (!found.exactlyOnceInOrder()) {
+        if (!isRight(setup, found)) {
           differences.put(name, found.toString());
         } else if (!name.equals(MARKS)) {
           target.difference(setup, name, expected).ifPresent(what -> differences.put(name, what));
@@ -197,5 +210,11 @@ final class Oracle {
       differences.put(MARKS, "cannot compare: " + e);
     }
     return differences;
+  }
+
+  private static boolean isRight(Setup setup, Comparison found) {
+    return setup.has(Setup.Feature.ARCHIVE)
+        ? found.missing() + found.stale() + found.duplicates() + found.outOfOrder() == 0
+        : found.exactlyOnceInOrder();
   }
 }

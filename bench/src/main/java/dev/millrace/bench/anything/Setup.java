@@ -34,6 +34,12 @@ record Setup(String mongodb, String topology, String sink, Set<Setup.Feature> fe
     FLATTEN,
     CHILD_TABLES,
     HISTORY,
+    /** The target gets no delete, drop or rename. It excludes filters, which need deletes. */
+    ARCHIVE,
+    /** Leaves out {@code c} by its name, and {@link Oracle#UNWANTED} by a pattern. */
+    EXCLUDE,
+    /** Collection {@code a} has no filter and its own projection, and {@code b} its own filter. */
+    PER_COLLECTION,
     STREAM_ON_SECONDARY,
     SCAN_LIMIT,
     AUDIT
@@ -46,8 +52,14 @@ record Setup(String mongodb, String topology, String sink, Set<Setup.Feature> fe
     String topology =
         Objects.requireNonNullElse(fixed.topology(), Step.any(Choices.TOPOLOGIES, random));
     String sink = Objects.requireNonNullElse(fixed.sink(), Step.any(Choices.SINKS, random));
-    Set<Feature> features = EnumSet.range(Feature.FILTER, Feature.HISTORY);
+    Set<Feature> features = EnumSet.range(Feature.FILTER, Feature.PER_COLLECTION);
     features.removeIf(feature -> random.nextInt(3) > (feature == Feature.PRIVATE_FIELDS ? 1 : 0));
+    if (features.contains(Feature.ARCHIVE)) {
+      features.remove(Feature.FILTER);
+    }
+    if (features.contains(Feature.EXCLUDE)) {
+      features.remove(Feature.NAMED_COLLECTIONS);
+    }
     if (sink.equals("iceberg")) {
       features.removeAll(EnumSet.of(Feature.NO_COLUMNS, Feature.CHILD_TABLES, Feature.HISTORY));
     } else if (!sink.equals("postgres") && !sink.equals("sqlite")) {
@@ -98,6 +110,20 @@ record Setup(String mongodb, String topology, String sink, Set<Setup.Feature> fe
     if (has(Feature.PROJECTION)) {
       source.append("projection", new Document("odd", 0));
     }
+    if (has(Feature.ARCHIVE)) {
+      source.append("operations", List.of("insert", "update", "replace"));
+    }
+    if (has(Feature.EXCLUDE)) {
+      source.append("exclude", List.of(prefix + "c", prefix + "unw*"));
+    }
+    if (has(Feature.PER_COLLECTION)) {
+      Document rules =
+          new Document(prefix + "a", Document.parse("{filter: {}, projection: {hidden: 0}}"));
+      if (!has(Feature.ARCHIVE)) {
+        rules.append(prefix + "b", Document.parse("{filter: {hidden: false}}"));
+      }
+      source.append("per_collection", rules);
+    }
     if (has(Feature.IMAGES)) {
       source
           .append("full_document", "post_image_when_available")
@@ -118,21 +144,37 @@ record Setup(String mongodb, String topology, String sink, Set<Setup.Feature> fe
   }
 
   boolean includes(String collection) {
+    if (has(Feature.EXCLUDE)) {
+      return !collection.equals("c") && !collection.equals(Oracle.UNWANTED);
+    }
     return !has(Feature.NAMED_COLLECTIONS) || NAMED.contains(collection);
   }
 
   /** What the target must have of a document of the source, which this changes. */
-  Optional<BsonDocument> expected(BsonDocument document) {
-    if (has(Feature.PROJECTION)) {
+  Optional<BsonDocument> expected(String collection, BsonDocument document) {
+    if (!passesFilter(collection, document)) {
+      return Optional.empty();
+    }
+    if (has(Feature.PER_COLLECTION) && collection.equals("a")) {
+      document.remove("hidden");
+    } else if (has(Feature.PROJECTION)) {
       document.remove("odd");
     }
     if (has(Feature.PRIVATE_FIELDS)) {
       document.replace("email", new BsonString("***"));
       document.getArray("items", new BsonArray()).forEach(item -> item.asDocument().remove("card"));
     }
-    return has(Feature.FILTER) && BsonBoolean.TRUE.equals(document.get("hidden"))
-        ? Optional.empty()
-        : Optional.of(document);
+    return Optional.of(document);
+  }
+
+  private boolean passesFilter(String collection, BsonDocument document) {
+    if (has(Feature.ARCHIVE) || (has(Feature.PER_COLLECTION) && collection.equals("a"))) {
+      return true;
+    }
+    if (has(Feature.PER_COLLECTION) && collection.equals("b")) {
+      return BsonBoolean.FALSE.equals(document.get("hidden"));
+    }
+    return !has(Feature.FILTER) || !BsonBoolean.TRUE.equals(document.get("hidden"));
   }
 
   @Override

@@ -21,7 +21,16 @@ record Step(Step.Kind kind, String collection, String other, long seed) {
    * @param name {@code %s} stands for the collection, a second one for the other
    * @param weight how often it is drawn, compared with the others
    */
-  record Kind(String name, int weight, Consumer<Turn> action) {}
+  record Kind(String name, int weight, Consumer<Turn> action, boolean suitsArchives) {
+    Kind(String name, int weight, Consumer<Turn> action) {
+      this(name, weight, action, true);
+    }
+
+    /** Marks a step that removes rows from the target, or needs deletes. */
+    Kind onlyForMirrors() {
+      return new Kind(name, weight, action, false);
+    }
+  }
 
   /** The target did not allow a step, for example on a table that does not exist yet. */
   static final class Refused extends RuntimeException {
@@ -44,7 +53,8 @@ record Step(Step.Kind kind, String collection, String other, long seed) {
                     TargetSteps.of(setup.sink()),
                     setup.readsSecondaries() ? SecondarySteps.ALL : List.<Kind>of(),
                     setup.isSharded() ? ClusterSteps.ON_SHARDS : ClusterSteps.ON_REPLICA_SET)
-                .flatMap(List::stream));
+                .flatMap(List::stream)
+                .filter(kind -> kind.suitsArchives() || !setup.has(Setup.Feature.ARCHIVE)));
     List<Step> steps = new ArrayList<>();
     while (steps.size() < count) {
       List<Kind> round = new ArrayList<>();

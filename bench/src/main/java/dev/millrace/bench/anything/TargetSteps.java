@@ -25,7 +25,8 @@ final class TargetSteps {
     return switch (sink) {
       case "postgres" ->
           List.of(
-              step("drop the table of %s", SqlTarget.class, sql("DROP TABLE NAME")),
+              step("drop the table of %s", SqlTarget.class, sql("DROP TABLE NAME"))
+                  .onlyForMirrors(),
               DROP_COLUMN,
               duringWrites(
                   "reject some rows of %s",
@@ -35,12 +36,14 @@ final class TargetSteps {
                   sql("ALTER TABLE NAME DROP CONSTRAINT even")));
       case "sqlite" ->
           List.of(
-              step("drop the table of %s", SqlTarget.class, sql("DROP TABLE NAME")),
+              step("drop the table of %s", SqlTarget.class, sql("DROP TABLE NAME"))
+                  .onlyForMirrors(),
               DROP_COLUMN,
               kind(
-                  "delete the file, and restart the pipeline",
-                  SqliteTarget.class,
-                  TargetSteps::deleteFile),
+                      "delete the file, and restart the pipeline",
+                      SqliteTarget.class,
+                      TargetSteps::deleteFile)
+                  .onlyForMirrors(),
               duringWrites(
                   "reject some rows of %s",
                   SqlTarget.class,
@@ -55,11 +58,13 @@ final class TargetSteps {
       case "iceberg" ->
           List.of(
               step(
-                  "drop the table of %s",
-                  IcebergTarget.class, (target, turn) -> target.drop(turn.name())),
+                      "drop the table of %s",
+                      IcebergTarget.class, (target, turn) -> target.drop(turn.name()))
+                  .onlyForMirrors(),
               step(
-                  "roll back the table of %s",
-                  IcebergTarget.class, (target, turn) -> target.rollBack(turn.name())),
+                      "roll back the table of %s",
+                      IcebergTarget.class, (target, turn) -> target.rollBack(turn.name()))
+                  .onlyForMirrors(),
               step(
                   "expire the snapshots of the table of %s",
                   IcebergTarget.class, (target, turn) -> target.expire(turn.name())),
@@ -77,9 +82,10 @@ final class TargetSteps {
       default ->
           List.of(
               step(
-                  "delete the topic of %s",
-                  KafkaTarget.class,
-                  (target, turn) -> KafkaTarget.delete(target.topic(turn.name()))),
+                      "delete the topic of %s",
+                      KafkaTarget.class,
+                      (target, turn) -> KafkaTarget.delete(target.topic(turn.name())))
+                  .onlyForMirrors(),
               step(
                   "delete the state topic",
                   KafkaTarget.class,
@@ -155,7 +161,7 @@ final class TargetSteps {
           begin.on(target, turn);
           try {
             if (turn.random().nextBoolean()) {
-              millrace.request("snapshot");
+              turn.walk().snapshot();
             }
             DocumentSteps.insertMany(turn);
             millrace.waitFor("MR-", lines, Duration.ofSeconds(5));

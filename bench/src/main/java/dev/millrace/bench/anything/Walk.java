@@ -120,6 +120,10 @@ final class Walk implements AutoCloseable {
     millrace.request("reload");
   }
 
+  void snapshot() {
+    millrace.request("snapshot", setup.has(Setup.Feature.ARCHIVE) ? "{\"keep_rows\": true}" : "{}");
+  }
+
   void compare() {
     millrace.run();
     oracle.compare(setup);

@@ -1,14 +1,19 @@
 package dev.millrace.bench.anything;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
+import com.mongodb.MongoNamespace;
 import dev.millrace.lab.Binaries;
 import dev.millrace.lab.Lab;
+import dev.millrace.lab.SinkImage;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.bson.BsonDocument;
+import org.bson.BsonInt32;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,5 +47,19 @@ class TesterTest {
                 steps -> Optional.of(steps).filter(it -> it.containsAll(needed)),
                 () -> true))
         .isEqualTo(needed);
+  }
+
+  @Test
+  void noticesARowThatAnArchiveLoses() {
+    MongoNamespace orders = new MongoNamespace("shop.orders");
+    SinkImage image = new SinkImage();
+    ArchivedRows archived = new ArchivedRows();
+    image.put(orders, BsonDocument.parse("{_id: 1}"));
+    archived.requireAllIn(image);
+
+    image.put(orders, BsonDocument.parse("{_id: 2}"));
+    image.remove(orders, new BsonInt32(1));
+
+    assertThatThrownBy(() -> archived.requireAllIn(image)).hasMessageContaining("lost 1 rows");
   }
 }
