@@ -175,8 +175,12 @@ class ColumnsTest extends LakeFixture {
         IntStream.range(1, 50)
             .mapToObj(id -> put("{_id: %d, visits: {k%d: 1}}".formatted(id, id)))
             .toArray(Change[]::new);
-    rest.beforeCommitOf("millrace_state_shop", () -> RestServer.Fate.FORBIDDEN);
+    rest.onRequest(it ->
+        (it.getMethod() + it.getRequestURI()).matches("POST.*/millrace_state_shop")
+            ? RestServer.Fate.FAILED
+            : RestServer.Fate.SERVED);
     assertThatThrownBy(() -> commit(rareKeys)).isInstanceOf(MillraceException.class);
+    rest.onRequest(it -> RestServer.Fate.SERVED);
     start("flatten: 1");
     commit(rareKeys);
     assertThat(sink.suspended()).containsOnlyKeys(ORDERS);
