@@ -163,7 +163,7 @@ public final class EngineCodes implements CodeSection {
         new Code(
             "MR-RENEW-CHANGED",
             Reaction.REFUSES,
-            "A collection was dropped, created or renamed while its documents were " + "refreshed.",
+            "A collection was dropped, created or renamed while its documents were refreshed, or has not caught up after a suspension.",
             "Run the command again."),
         new Code(
             "MR-RENEW-MANY",

@@ -1,6 +1,5 @@
 package dev.millrace.sink;
 
-import dev.millrace.internal.Internal;
 import dev.millrace.model.Change;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Namespace;
@@ -96,9 +95,8 @@ public interface SinkDefaults {
 
   /**
    * Returns the bookmark of each suspended collection that can catch up without a snapshot, as of
-   * the last stored batch. Thread-safe.
+   * the last stored batch. Thread-safe. Only Millrace's own targets can make bookmarks.
    */
-  @Internal
   default Map<Namespace, String> bookmarks() {
     return Map.of();
   }
@@ -109,6 +107,5 @@ public interface SinkDefaults {
    * @param stored the target has stored everything up to here; new bookmarks refer to it
    * @param resumed the batch ends the suspensions of these collections, if they have a bookmark
    */
-  @Internal
   default void continuesFrom(Checkpoint stored, Set<Namespace> resumed) {}
 }

@@ -6,8 +6,8 @@ import java.util.Map;
 
 /**
  * A sink that skips a collection whose table rejects all writes, so that the others continue. The
- * engine starts new snapshots of that collection, with growing pauses. The sink must follow these
- * rules:
+ * engine starts new snapshots of that collection, with growing pauses, unless it has one of the
+ * {@link #bookmarks}. The sink must follow these rules:
  *
  * <ul>
  *   <li>Suspend only if the checkpoint shows that the pipeline takes snapshots.

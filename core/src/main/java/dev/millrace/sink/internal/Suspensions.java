@@ -109,8 +109,12 @@ public class Suspensions {
 
   /** As {@link dev.millrace.sink.Sink#bookmarks}. */
   public final Map<Namespace, String> bookmarks() {
+    return bookmarksOf(committed);
+  }
+
+  public static Map<Namespace, String> bookmarksOf(Map<Namespace, Suspension> suspensions) {
     Map<Namespace, String> bookmarks = new TreeMap<>();
-    committed.forEach((collection, it) -> bookmarks.put(collection, it.bookmark()));
+    suspensions.forEach((collection, it) -> bookmarks.put(collection, it.bookmark()));
     bookmarks.values().removeIf(Bookmark.NONE::equals);
     return bookmarks;
   }

@@ -34,7 +34,7 @@ public final class CrateCodes implements CodeSection {
             "MR-CRATE-SUSPENDED",
             Reaction.SNAPSHOTS,
             "One table rejects every write. The other collections continue. With `snapshot: never`, the pipeline stops.",
-            "Correct the cause that `millrace status` shows. Millrace then takes a new snapshot of the collection."),
+            "Correct the cause that `millrace status` shows. Millrace then delivers the missed changes, or takes a new snapshot if they are not enough."),
         new Code(
             "MR-CRATE-CONTENDED",
             Reaction.RETRIES,

@@ -33,7 +33,7 @@ public final class IcebergCodes implements CodeSection {
         new Code(
             "MR-ICEBERG-TABLE",
             Reaction.SNAPSHOTS,
-            "A table rejects writes or is not Millrace's; or another program dropped it, changed its rows or rolled it back. Its collection is suspended until a new snapshot begins.",
+            "A table rejects writes or is not Millrace's; or another program dropped it, changed its rows or rolled it back. Its collection is suspended until it can catch up, or a new snapshot begins.",
             "Follow the message. If you drop a damaged table, Millrace creates and fills it again."),
         new Code(
             "MR-ICEBERG-CHANGED",

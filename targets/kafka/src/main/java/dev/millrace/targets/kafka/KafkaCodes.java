@@ -57,7 +57,7 @@ public final class KafkaCodes implements CodeSection {
             "MR-KAFKA-SUSPENDED",
             Reaction.SNAPSHOTS,
             "With `value: document`, Millrace cannot create or use the topic of one collection, and leaves out its changes. The other collections continue.",
-            "Run the command in the message. The new snapshot starts within 5 minutes."),
+            "Run the command in the message. Millrace then delivers the missed changes, or takes a new snapshot if they are not enough."),
         new Code(
             "MR-KAFKA-TOPIC-CHANGED",
             Reaction.RETRIES,

@@ -15,6 +15,7 @@ import dev.millrace.sink.SuspendingSink;
 import dev.millrace.sink.WrittenBeside;
 import dev.millrace.sink.internal.Escalation;
 import dev.millrace.sink.internal.RecoveringSink;
+import dev.millrace.sink.internal.Suspensions;
 import dev.millrace.table.DataMark;
 import java.time.Duration;
 import java.util.Iterator;
@@ -302,6 +303,17 @@ final class KafkaSink implements DeadLetterSink, SuspendingSink, RecoveringSink 
       topic.settings().ifPresent(it -> limits.put(topic.name(), it.mostBytes()));
     }
     return limits;
+  }
+
+  @Override
+  public Map<Namespace, String> bookmarks() {
+    Taken ready = taken;
+    return ready == null ? Map.of() : Suspensions.bookmarksOf(ready.writer.catalog().suspended());
+  }
+
+  @Override
+  public void continuesFrom(Checkpoint stored, Set<Namespace> resumed) {
+    Objects.requireNonNull(taken).writer.continuesFrom(stored, resumed);
   }
 
   @Override

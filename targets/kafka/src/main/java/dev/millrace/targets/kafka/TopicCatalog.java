@@ -1,6 +1,7 @@
 package dev.millrace.targets.kafka;
 
 import dev.millrace.model.Namespace;
+import dev.millrace.sink.internal.Bookmark;
 import dev.millrace.sink.internal.Suspensions.Suspension;
 import java.util.HashMap;
 import java.util.Map;
@@ -91,7 +92,8 @@ record TopicCatalog(
         allSuspended.append(
             name.toString(),
             new BsonDocument("reason", new BsonString(it.reason()))
-                .append("until", new BsonTimestamp(it.time()))));
+                .append("until", new BsonTimestamp(it.time()))
+                .append("bookmark", new BsonString(it.bookmark()))));
     return new BsonDocument("topics", allTopics)
         .append("suspended", allSuspended)
         .append(
@@ -128,6 +130,9 @@ record TopicCatalog(
   }
 
   private static Suspension readSuspension(BsonDocument it) {
-    return new Suspension(it.getString("reason").getValue(), it.getTimestamp("until").getValue());
+    return new Suspension(
+        it.getString("reason").getValue(),
+        it.getTimestamp("until").getValue(),
+        it.getString("bookmark", new BsonString(Bookmark.NONE)).getValue());
   }
 }

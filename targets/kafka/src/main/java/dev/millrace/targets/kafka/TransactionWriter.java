@@ -2,6 +2,7 @@ package dev.millrace.targets.kafka;
 
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Namespace;
+import dev.millrace.sink.internal.Suspensions;
 import dev.millrace.sink.internal.Suspensions.Suspension;
 import dev.millrace.targets.kafka.Outgoing.CollectionChange;
 import java.util.ArrayList;
@@ -35,6 +36,7 @@ final class TransactionWriter {
   private final KafkaTarget config;
   private final Producer<byte[], byte[]> producer;
   private final OpenTopics topics;
+  private final Suspensions suspensions = new Suspensions();
   private final LargeRecords large;
   private final Readers readers;
   private final StateTopic state;
@@ -103,6 +105,11 @@ final class TransactionWriter {
     commit(new ArrayList<>(), current, catalog().suspended());
   }
 
+  /** As {@link dev.millrace.sink.Sink#continuesFrom}. */
+  void continuesFrom(Checkpoint stored, Set<Namespace> resumed) {
+    suspensions.continuesFrom(stored, resumed);
+  }
+
   /** Writes the records and the checkpoint, and waits for the commit. */
   void write(List<Outgoing> records, Checkpoint through)
       throws ExecutionException, InterruptedException {
@@ -110,7 +117,9 @@ final class TransactionWriter {
       letters.load(readers);
     }
     Map<Namespace, Suspension> before = catalog().suspended();
-    WritableRecords writable = new WritableRecords(config, topics, before, through);
+    suspensions.restore(before);
+    suspensions.resume();
+    WritableRecords writable = new WritableRecords(config, topics, suspensions, through);
     for (Outgoing record : records) {
       writable.add(record);
     }
@@ -121,7 +130,7 @@ final class TransactionWriter {
         .forEach((name, it) -> {
           if (!it.equals(before.get(name))) {
             LOG.warn(
-                "MR-KAFKA-SUSPENDED: Millrace writes no changes of {} until it can use its topic, and then takes a new snapshot of it. {}",
+                "MR-KAFKA-SUSPENDED: Millrace writes no changes of {} until it can use its topic, and then brings it up to date. {}",
                 name,
                 it.reason());
           }

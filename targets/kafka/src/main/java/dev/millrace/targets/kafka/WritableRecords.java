@@ -23,19 +23,16 @@ final class WritableRecords {
   private final KafkaTarget config;
   private final OpenTopics topics;
   private final Checkpoint through;
-  private final Suspensions suspended = new Suspensions();
+  private final Suspensions suspended;
   private final List<Outgoing> records = new ArrayList<>();
 
   /**
-   * @param stored the suspensions before the batch
+   * @param suspended the suspensions before the batch
    * @param through the checkpoint of the batch
    */
   WritableRecords(
-      KafkaTarget config,
-      OpenTopics topics,
-      Map<Namespace, Suspension> stored,
-      Checkpoint through) {
-    suspended.restore(stored);
+      KafkaTarget config, OpenTopics topics, Suspensions suspended, Checkpoint through) {
+    this.suspended = suspended;
     if (suspended.cannotBeRepaired(through)) {
       throw Failure.fatal(
           "MR-KAFKA-SUSPENDED",
@@ -143,7 +140,7 @@ final class WritableRecords {
         throw e;
       }
       String reason = e.failure().code() + ": " + e.failure().message();
-      suspended.suspend(name, reason, through);
+      suspended.leaveOut(name, reason, through);
     });
     return blamed.isEmpty();
   }

@@ -10,6 +10,7 @@ import dev.millrace.lab.KafkaServer;
 import dev.millrace.lab.Lab;
 import dev.millrace.lab.PemFiles;
 import dev.millrace.model.Change;
+import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CommitPoint;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Failure;
@@ -21,6 +22,7 @@ import dev.millrace.model.Term;
 import dev.millrace.settings.Secret;
 import dev.millrace.sink.Parcel;
 import dev.millrace.sink.Sink;
+import dev.millrace.sink.internal.Bookmark;
 import dev.millrace.targets.Trial;
 import dev.millrace.testing.Authority;
 import dev.millrace.testing.Changes;
@@ -266,6 +268,29 @@ class KafkaLoginTest {
     }
     assertThat(PipelineFixture.failure(() -> deliver(config, copy, insert(orders, 2))))
         .isInstanceOf(Failure.Transient.class);
+  }
+
+  @Test
+  void resumesASuspendedCollectionFromItsBookmark() throws Exception {
+    KafkaTarget config = withAllPermissions(ValueForm.DOCUMENT);
+    Checkpoint before = source.checkpoint(new Term(1)).with(CopyStates.copied(orders, items));
+    AclBinding rule = deny(AclOperation.CREATE, ResourceType.TOPIC, orders.toString());
+    Change missed = insert(orders, 1);
+    for (boolean isRepaired : List.of(false, true)) {
+      if (isRepaired) {
+        remove(rule);
+      }
+      try (Sink sink = config.open("test")) {
+        sink.fence(new Term(1), Optional.empty());
+        assertThat(sink.bookmarks().get(orders))
+            .isEqualTo(isRepaired ? Bookmark.after(before, orders) : null);
+        sink.continuesFrom(before, isRepaired ? Set.of(orders) : Set.of());
+        Parcel parcel = sink.newParcel();
+        parcel.add(missed);
+        parcel.send(source.checkpoint(new Term(1)).with(before.copy())).await();
+      }
+    }
+    assertThat(new Topics(config).records(orders.toString())).hasSize(1);
   }
 
   @Test

@@ -9,6 +9,7 @@ import dev.millrace.model.Namespace;
 import dev.millrace.sink.internal.Diagnosis;
 import dev.millrace.sink.internal.Escalation.Attempts;
 import dev.millrace.source.mongo.internal.connection.ConnectionStrings;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -84,6 +85,12 @@ final class CollectionErrors {
     return reason;
   }
 
+  /** Whether the error shows that the collection was dropped or replaced. */
+  boolean showsLoss(Namespace source, RuntimeException e) {
+    return Set.of(MISSING, "MR-MONGODB-VIEW", "MR-MONGODB-SHARD-KEY")
+        .contains(failure(source, e).failure().code());
+  }
+
   private String lackOfPrivilege(Namespace source) {
     Namespace at = collections.nameOf(source);
     MongoCredential login = uri.getCredential();
@@ -100,7 +107,7 @@ final class CollectionErrors {
   void warn(Namespace source, String reason) {
     LOG.warn(
         "MR-MONGODB-SUSPENDED: the target collection of {} rejects writes: {}. The other collections"
-            + " continue. Millrace tries again by itself and then takes a new snapshot of {}",
+            + " continue. Millrace tries again by itself and then brings {} up to date",
         source,
         reason,
         source);

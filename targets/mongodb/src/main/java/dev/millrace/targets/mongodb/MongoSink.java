@@ -241,6 +241,16 @@ public final class MongoSink implements TableSink, DeadLetterSink, SuspendingSin
   }
 
   @Override
+  public Map<Namespace, String> bookmarks() {
+    return suspended.bookmarks();
+  }
+
+  @Override
+  public void continuesFrom(Checkpoint stored, Set<Namespace> resumed) {
+    suspended.continuesFrom(stored, resumed);
+  }
+
+  @Override
   public Map<Namespace, String> suspended() {
     return suspended.reasons();
   }

@@ -46,8 +46,7 @@ public final class MongoTargetCodes implements CodeSection {
             Reaction.SNAPSHOTS,
             "The target rejects all writes to one collection, for example because a "
                 + "view has its name or a privilege is missing. All others continue.",
-            "Do what the message says. Millrace then takes a new snapshot of the "
-                + "collection by itself."),
+            "Do what the message says. Millrace then delivers the missed changes, or takes a new snapshot if they are not enough."),
         new Code(
             "MR-MONGODB-GONE",
             Reaction.SNAPSHOTS,

@@ -10,6 +10,7 @@ import dev.millrace.model.Namespace;
 import dev.millrace.sink.internal.Escalation.Attempts;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -31,6 +32,9 @@ final class PartTransaction {
 
   /** The collections to suspend, each with the reason. */
   private final Map<Namespace, String> troubles = new HashMap<>();
+
+  /** Those of them that only a snapshot can repair. */
+  private final Set<Namespace> lost = new HashSet<>();
 
   private final Map<Namespace, Attempts> attempts = new HashMap<>();
 
@@ -176,19 +180,22 @@ final class PartTransaction {
     }
     names.forEach(
         name -> troubles.put(name, parts.troubles().reason(name, e, last.copy().active())));
+    if (parts.troubles().showsLoss(first, e)) {
+      lost.addAll(names);
+    }
   }
 
   private boolean write(ClientSession in) {
     // The driver repeats a transaction after a transient error.
     parts.letters().rolledBack();
     parts.suspended().rolledBack();
+    parts.suspended().resume();
     parts.commits().begin();
     parts.state().save(in, through, plan.steps());
     parts.written().note(in, news);
     documents.write(in);
     ending.ifPresent(step -> follow(in, step));
-    troubles.forEach((name, reason) ->
-        nameAfterStep(name).ifPresent(it -> parts.suspended().suspend(it, reason, last)));
+    troubles.forEach((name, reason) -> nameAfterStep(name).ifPresent(it -> suspend(it, reason)));
     parts.suspended().saveIn(in);
     parts.letters().prepareCommit(in);
     // The engine withdraws the commit point too, but other changes may come before that.
@@ -203,6 +210,14 @@ final class PartTransaction {
       parts.commits().withdraw(in, "a collection is suspended");
     }
     return true;
+  }
+
+  private void suspend(Namespace name, String reason) {
+    if (lost.contains(name)) {
+      parts.suspended().suspend(name, reason, last);
+    } else {
+      parts.suspended().leaveOut(name, reason, last);
+    }
   }
 
   /** Applies a step to the dead letters and suspensions. */

@@ -5,6 +5,7 @@ import com.mongodb.client.MongoCollection;
 import com.mongodb.client.model.ReplaceOptions;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.Namespace;
+import dev.millrace.sink.internal.Bookmark;
 import dev.millrace.sink.internal.Suspensions;
 import java.util.HashMap;
 import java.util.Map;
@@ -36,7 +37,9 @@ final class SuspendedCollections extends Suspensions {
       stored.put(
           Namespace.parse(it.getDocument("_id").getString("source").getValue()),
           new Suspension(
-              it.getString("reason").getValue(), it.getTimestamp("clusterTime").getValue()));
+              it.getString("reason").getValue(),
+              it.getTimestamp("clusterTime").getValue(),
+              it.getString("bookmark", new BsonString(Bookmark.NONE)).getValue()));
     }
     restore(stored);
   }
@@ -52,7 +55,8 @@ final class SuspendedCollections extends Suspensions {
           id(collection)
               .append("reason", new BsonString(suspension.reason()))
               .append("since", new BsonDateTime(millis))
-              .append("clusterTime", new BsonTimestamp(suspension.time()));
+              .append("clusterTime", new BsonTimestamp(suspension.time()))
+              .append("bookmark", new BsonString(suspension.bookmark()));
       records.replaceOne(session, id(collection), record, new ReplaceOptions().upsert(true));
     });
   }

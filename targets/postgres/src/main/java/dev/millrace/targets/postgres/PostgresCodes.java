@@ -99,8 +99,7 @@ public final class PostgresCodes implements CodeSection {
             Reaction.SNAPSHOTS,
             "One table rejects all writes, for example because a column is missing or a"
                 + " session locks it. All others continue.",
-            "Do what the message says. Millrace then takes a new snapshot of the "
-                + "collection by itself."),
+            "Do what the message says. Millrace then delivers the missed changes, or takes a new snapshot if they are not enough."),
         new Code(
             "MR-POSTGRES-TABLE-ALTERED",
             Reaction.RETRIES,
