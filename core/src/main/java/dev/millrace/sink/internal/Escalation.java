@@ -85,6 +85,7 @@ public final class Escalation {
 
   /** The failures of one request. For one thread. */
   public final class Attempts {
+    private final long beganNanos = nanoClock.getAsLong();
     private int repeats;
 
     private Attempts() {}
@@ -96,7 +97,7 @@ public final class Escalation {
         case Diagnosis.Disconnected() -> Cure.RECONNECT;
         case Diagnosis.Passing() -> mayRepeat() ? Cure.REPEAT : Cure.RECONNECT;
         case Diagnosis.Unexplained(Namespace collection) ->
-            mayRepeat() ? Cure.REPEAT : suspect(collection);
+            mayRepeat() ? Cure.REPEAT : suspect(collection, beganNanos);
       };
     }
 
@@ -115,9 +116,10 @@ public final class Escalation {
     }
   }
 
-  private synchronized Cure suspect(Namespace collection) {
+  private synchronized Cure suspect(Namespace collection, long requestBeganNanos) {
     long now = nanoClock.getAsLong();
-    suspicions.values().removeIf(it -> now - it.expiresNanos() > 0);
+    // The time that a request takes to fail is no time without the error.
+    suspicions.values().removeIf(it -> requestBeganNanos - it.expiresNanos() > 0);
     Suspicion first = suspicions.getOrDefault(collection, new Suspicion(connection, now, now));
     // Collections share the patience, or a hundred broken tables would each hold up the others.
     boolean persists =

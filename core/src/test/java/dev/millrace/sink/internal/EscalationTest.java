@@ -31,9 +31,14 @@ class EscalationTest {
 
   /** The cures for a request that always fails. */
   private List<Cure> cures(Diagnosis error) {
+    return cures(error, Duration.ZERO);
+  }
+
+  private List<Cure> cures(Diagnosis error, Duration failsAfter) {
     Escalation.Attempts attempts = escalation.attempts();
     List<Cure> cures = new ArrayList<>();
     do {
+      pass(failsAfter);
       cures.add(attempts.after(error));
     } while (cures.getLast() == REPEAT);
     return cures;
@@ -67,6 +72,14 @@ class EscalationTest {
     cures(ORDERS);
     pass(Escalation.PATIENCE);
     assertThat(cures(ORDERS)).endsWith(RECONNECT);
+  }
+
+  @Test
+  void blamesATableWhoseRequestsFailSlowly() {
+    Duration statementTimeout = Duration.ofSeconds(30);
+    assertThat(cures(ORDERS, statementTimeout)).endsWith(RECONNECT);
+    reconnectAfter(Duration.ofSeconds(1));
+    assertThat(cures(ORDERS, statementTimeout)).endsWith(BLAME);
   }
 
   @Test
