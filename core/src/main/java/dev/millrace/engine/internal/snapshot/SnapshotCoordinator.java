@@ -237,7 +237,9 @@ public final class SnapshotCoordinator {
         it.namespace,
         copy.status() == Status.DONE && !done ? Status.PENDING : copy.status(),
         suspended.isEmpty() ? reason : suspended,
-        readable == null ? 0 : Math.min(copy.copied(), readable.copied()),
+        readable == null || copy.recovery().gap() != null
+            ? 0
+            : Math.min(copy.copied(), readable.copied()),
         copy.estimated(),
         it.completeRanges(),
         copy.status() == Status.DONE ? 0 : it.ranges().size(),

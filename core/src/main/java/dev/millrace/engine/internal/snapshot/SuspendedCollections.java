@@ -14,6 +14,8 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Schedules the repair of the collections that a {@link dev.millrace.sink.SuspendingSink} skips: by
@@ -25,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * whose snapshot began or ended in a later batch.
  */
 final class SuspendedCollections {
+  private static final Logger LOG = LoggerFactory.getLogger(SuspendedCollections.class);
   private static final long FIRST_PAUSE = TimeUnit.SECONDS.toNanos(5);
   private static final long LONGEST_PAUSE = TimeUnit.MINUTES.toNanos(5);
 
@@ -176,7 +179,10 @@ final class SuspendedCollections {
       case Waiting waiting when (!isLeftOut || isOver(waiting, now)) && isPassed(waiting) ->
           new Trying(waiting.pause());
       case Resuming resuming when !reported.containsKey(name) -> new Trying(resuming.pause());
-      case Trying trying when !isLeftOut && !isPending(name) -> new Recovered(trying.pause(), now);
+      case Trying trying when !isLeftOut && !isPending(name) -> {
+        LOG.info("the suspension of collection {} has ended", name);
+        yield new Recovered(trying.pause(), now);
+      }
       default -> state;
     };
   }
