@@ -127,6 +127,7 @@ final class IcebergFailures {
   private static boolean isDisconnection(Throwable e) {
     boolean isOfOneFile =
         e instanceof AccessDeniedException
+            || causes(e).anyMatch(AwsServiceException.class::isInstance)
             || e instanceof InvalidAvroMagicException
             || e instanceof CheckedFileIO.ShortFileException;
     return e instanceof MillraceException

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.millrace.model.CopyState;
+import dev.millrace.sink.internal.Diagnosis;
 import dev.millrace.sink.internal.Escalation;
 import dev.millrace.targets.iceberg.RestServer.Fate;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,6 +21,7 @@ import org.apache.iceberg.io.SeekableInputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /** Errors that last longer than one request, and waits. */
 class IcebergRecoveryTest extends LakeFixture {
@@ -109,6 +112,18 @@ class IcebergRecoveryTest extends LakeFixture {
 
     assertThat(sink.suspended()).containsOnlyKeys(ORDERS, ITEMS);
     assertThat(lake.values("orders")).containsExactly("1 a");
+  }
+
+  @Test
+  void looksForTheAnswerOfS3InsideAnIoError() {
+    assertThat(diagnoseUpload(403)).isEqualTo(new Diagnosis.Unexplained(ORDERS));
+    assertThat(diagnoseUpload(503)).isEqualTo(Diagnosis.PASSING);
+  }
+
+  private static Diagnosis diagnoseUpload(int status) {
+    return IcebergFailures.diagnose(
+        new UncheckedIOException(new IOException(S3Exception.builder().statusCode(status).build())),
+        ORDERS);
   }
 
   @Test
