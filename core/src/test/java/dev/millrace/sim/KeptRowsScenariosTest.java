@@ -65,4 +65,27 @@ class KeptRowsScenariosTest {
           assertThat(s.inSink(B, 0)).isNotNull();
         });
   }
+
+  @ParameterizedTest
+  @EnumSource(names = "VERSIONED_TABLE_WITH_STATE")
+  void archivesWhatACollectionMissedBeforeItWasDropped(SinkKind kind) {
+    Scenario.play(
+        kind,
+        s -> {
+          s.world.operations.remove(Operation.DELETE);
+          startWithout(Operation.DROP, s);
+          s.world.chaos.unwritable(A, true);
+          s.put(A, 2);
+          s.untilStored(s.put(B, 0));
+          s.let(1);
+          s.drop(A);
+          s.given(A, 3);
+          s.let(20);
+          s.crash();
+          s.let(2);
+          s.world.chaos.unwritable(A, false);
+          s.settle();
+          assertThat(List.of(0, 1, 2, 3)).allMatch(key -> s.inSink(A, key) != null);
+        });
+  }
 }

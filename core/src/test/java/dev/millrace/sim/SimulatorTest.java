@@ -90,6 +90,17 @@ class SimulatorTest {
         world -> world.rejectsOften = true);
   }
 
+  @Test
+  void holdsEveryInvariantIfArchivesOftenRejectWrites() {
+    runSeeds(
+        Stream.of(SinkKind.values()).filter(SinkKind::suspends).toList(),
+        world -> {
+          world.rejectsOften = true;
+          world.operations.retainAll(
+              Set.of(Operation.INSERT, Operation.UPDATE, Operation.REPLACE, Operation.CREATE));
+        });
+  }
+
   private static void runSeeds(List<SinkKind> kinds, Consumer<World> setUp) {
     for (int seed = 1; seed <= Integer.getInteger("sim.seeds", SEEDS / 4); seed++) {
       Trace trace = new Trace(true);

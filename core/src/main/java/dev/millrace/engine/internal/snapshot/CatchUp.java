@@ -43,6 +43,9 @@ final class CatchUp {
   /** Since when the two streams are near each other, in nanoseconds; null if they are not. */
   private @Nullable Long nearSince;
 
+  /** The revision of the snapshot progress after the last replayed event. */
+  private long replayedRevision;
+
   private sealed interface State {}
 
   private record Closed() implements State {}
@@ -162,7 +165,7 @@ final class CatchUp {
 
   private void takeSnapshot(Namespace name, String reason) {
     LOG.warn(
-        "the target does not get the changes that {} missed while it was suspended, but a new snapshot, because {}",
+        "a new snapshot replaces the remaining changes that {} missed while it was suspended, because {}",
         name,
         reason);
     catalog.again(Objects.requireNonNull(progress.find(name)));
@@ -227,7 +230,12 @@ final class CatchUp {
       for (Namespace name : List.copyOf(gaps.keySet())) {
         if (isMissed(name, position) && DocumentRefreshes.isAbout(event, name)) {
           gaps.remove(name);
-          takeSnapshot(name, "it was created, dropped or renamed meanwhile");
+          if (context.suspended().hasAccepted(name, replayedRevision)) {
+            takeSnapshot(name, "it was created, dropped or renamed meanwhile");
+          } else {
+            // The table may reject the earlier events again, and no snapshot has their documents.
+            state = new Idle(context.nanoClock().getAsLong() + RETRY_AFTER);
+          }
         }
       }
     }
@@ -235,6 +243,7 @@ final class CatchUp {
     /** Confirms that an event is in the batch. */
     void taken(Change.Streamed event) {
       progress.narrowGap(event.namespace(), event.event().position());
+      replayedRevision = progress.revision();
     }
 
     private void passed(Namespace name) {

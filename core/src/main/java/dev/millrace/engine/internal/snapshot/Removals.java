@@ -115,7 +115,7 @@ final class Removals {
 
   private void warn(Namespace name) {
     LOG.warn(
-        "MR-ROWS-KEPT: rows and dead letters of {} whose documents no longer exist stay in the target, because the settings keep such rows ({}). They keep their old values, also of fields that became private.{} To DELETE them all, run `millrace snapshot {}`, or drop the table of a dropped collection",
+        "MR-ROWS-KEPT: rows and dead letters of {} whose documents no longer exist stay in the target, because the settings keep such rows ({}). They keep their old values, also of fields that became private.{} To DELETE them all, run `millrace snapshot {}`, or drop the table of a dropped collection. A document that left MongoDB before Millrace could deliver it has no row",
         name,
         kept.settings(),
         kept.ofDeletedDocuments()

@@ -141,7 +141,7 @@ public final class Sequencer {
         offered = announcements.next();
       } else if (event != null) {
         deferred = null;
-        offered = event;
+        offered = nextDeferred(event);
       } else if (now instanceof ChunkRun chunk) {
         offered = nextRow(chunk);
       } else if (now instanceof ReplayRun missed) {
@@ -210,15 +210,23 @@ public final class Sequencer {
       return null;
     }
     snapshotter.beforeEvent(event);
+    // Its announcements come first, even if the target does not get the event itself.
+    deferred = event;
+    return null;
+  }
+
+  private @Nullable Change nextDeferred(Change.Streamed event) {
     boolean getsNoTable =
         event instanceof Change.Created created
             && created.contents() == Change.Created.Contents.NOT_REPLICATED;
-    if (getsNoTable || !operations.contains(event.event().operation())) {
+    // The snapshot that follows the gap stands for this event.
+    boolean overtakesGap =
+        event instanceof Change.Created && progress.gap(event.namespace()) != null;
+    if (getsNoTable || overtakesGap || !operations.contains(event.event().operation())) {
       taken(event);
       return null;
     }
-    deferred = event;
-    return null;
+    return event;
   }
 
   /**

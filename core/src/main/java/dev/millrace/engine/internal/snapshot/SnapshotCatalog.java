@@ -443,8 +443,20 @@ final class SnapshotCatalog {
     }
   }
 
+  /**
+   * A table that does not get this event keeps its rows, so it still needs the changes of its gap.
+   * {@link CatchUp} meets the event after them, and requests a snapshot.
+   */
+  private boolean isLeftToCatchUp(Namespace name, Event event) {
+    return progress.gap(name) != null
+        && !context.sink().keptRows().operations().contains(event.operation());
+  }
+
   /** Cancels any snapshot of this name: from here on, events deliver all its documents. */
   private void end(Namespace name, Event event, @Nullable UUID uuid) {
+    if (isLeftToCatchUp(name, event)) {
+      return;
+    }
     if (uuid == null && progress.isListed()) {
       progress.forget(name);
     } else {
@@ -473,6 +485,9 @@ final class SnapshotCatalog {
   }
 
   private void arrived(Namespace name, Event event, boolean whole) {
+    if (isLeftToCatchUp(name, event)) {
+      return;
+    }
     UUID uuid = event.collectionUuid().orElse(null);
     if (whole) {
       end(name, event, uuid);

@@ -206,6 +206,11 @@ final class SuspendedCollections {
     return !reported.containsKey(name) && !(state instanceof Waiting || state instanceof Resuming);
   }
 
+  /** Whether the target has written the collection's changes up to this revision. */
+  boolean hasAccepted(Namespace name, long copyRevision) {
+    return revision >= copyRevision && isResumed(name);
+  }
+
   private static boolean isOver(Waiting waiting, long now) {
     return now - waiting.until() >= 0;
   }
