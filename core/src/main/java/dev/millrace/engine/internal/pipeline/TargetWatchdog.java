@@ -143,10 +143,20 @@ public final class TargetWatchdog {
     if (sink == null || Math.min(waited.toNanos(), now - progressAtNanos) < limit.toNanos()) {
       return;
     }
-    if (sink.isMakingProgress()) {
+    if (isMakingProgress(sink)) {
       progressAtNanos = now;
     } else if (connections.waits.longest().compareTo(waited) >= 0) {
       abandon(connections, new MillraceException(describe(waited), null));
+    }
+  }
+
+  /** A probe of a broken server may fail in any way, and must not end the watchdog. */
+  private boolean isMakingProgress(RecoveringSink sink) {
+    try {
+      return sink.isMakingProgress();
+    } catch (RuntimeException e) {
+      LOG.debug("pipeline {}: cannot ask the target for its progress", pipeline, e);
+      return false;
     }
   }
 

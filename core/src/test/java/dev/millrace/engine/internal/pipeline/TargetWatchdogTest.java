@@ -59,7 +59,7 @@ class TargetWatchdogTest {
     }
   }
 
-  private final class SlowServer extends SlowSink implements RecoveringSink {
+  private class SlowServer extends SlowSink implements RecoveringSink {
     private final boolean progresses;
 
     SlowServer(Duration takes, boolean progresses) {
@@ -100,6 +100,18 @@ class TargetWatchdogTest {
     nanos += RECOVERED_AFTER.toNanos();
     watchdog.check();
     assertThat(start(new SlowServer(FIRST_LIMIT, false)).closed).isTrue();
+  }
+
+  @Test
+  void reconnectsIfTheQuestionForProgressFails() {
+    SlowSink broken =
+        new SlowServer(FIRST_LIMIT, true) {
+          @Override
+          public boolean isMakingProgress() {
+            throw new IllegalStateException("no connection");
+          }
+        };
+    assertThat(start(broken).closed).isTrue();
   }
 
   @Test
