@@ -38,6 +38,16 @@ public final class TableCodes implements CodeSection {
             "The target has documents of a collection that the source does not have, and no stored progress shows that this pipeline wrote them. They stay until the source has such a collection.",
             "If no other pipeline writes them, delete their table or topic."),
         new Code(
+            "MR-NAMES-KEPT",
+            Reaction.CONTINUES,
+            "Existing tables or columns keep their names, although the settings ask for others. New ones get the configured names.",
+            "Restore the setting, or rename them as the message describes."),
+        new Code(
+            "MR-NAME-SHARED",
+            Reaction.CONTINUES,
+            "Collections of several databases ask for one table name. That table has the documents of only one of them.",
+            "Put `{database}` into `sink.table`, and follow the message."),
+        new Code(
             "MR-SINK-PATCH",
             Reaction.STOPS,
             "An update has no complete document, but the target needs one.",

@@ -1,0 +1,114 @@
+package dev.millrace.table;
+
+import dev.millrace.model.Finding;
+import dev.millrace.model.Namespace;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/**
+ * Warnings about tables and columns that have other names than a reader of the settings expects.
+ */
+public final class NameWarnings {
+  public static final String KEPT = "MR-NAMES-KEPT";
+  public static final String SHARED = "MR-NAME-SHARED";
+
+  /** The remedy in a target whose upgrade renames. */
+  public static final String UPGRADE =
+      "To rename them, stop the pipeline, run `millrace tables upgrade`, and change your queries";
+
+  private static final int SHOWN = 10;
+
+  private NameWarnings() {}
+
+  /**
+   * Returns nothing for an empty map.
+   *
+   * @param names the configured names of tables, by their present ones
+   * @param remedy a sentence without its full stop, such as {@link #UPGRADE}
+   */
+  public static Optional<Finding> tablesKept(Map<String, String> names, String remedy) {
+    return kept("existing tables", "`sink.table`", names, remedy);
+  }
+
+  /**
+   * Returns nothing for an empty map.
+   *
+   * @param names the configured names of columns and child tables, by their present ones
+   */
+  public static Optional<Finding> columnsKept(String table, Map<String, String> names) {
+    return kept("the fields of table " + table, "`snake_case`, `rename` or `key`", names, UPGRADE);
+  }
+
+  private static Optional<Finding> kept(
+      String what, String settings, Map<String, String> names, String remedy) {
+    if (names.isEmpty()) {
+      return Optional.empty();
+    }
+    String shown =
+        new TreeMap<>(names)
+            .entrySet().stream()
+                .limit(SHOWN)
+                .map(it -> "%s instead of %s".formatted(it.getKey(), it.getValue()))
+                .collect(Collectors.joining(", "));
+    String more = names.size() > SHOWN ? ", and %d more".formatted(names.size() - SHOWN) : "";
+    return Optional.of(
+        Finding.warning(
+            KEPT,
+            "%s keep their names, although %s asks for others: %s%s. %s"
+                .formatted(what, settings, shown, more, remedy)));
+  }
+
+  /**
+   * Warns once of each table whose name is also configured for a collection of another database.
+   *
+   * @param configured the name that a collection's table gets if it is free
+   * @param remedy as for {@link #tablesKept}
+   */
+  public static List<Finding> shared(
+      Map<Namespace, String> tables, Function<Namespace, String> configured, String remedy) {
+    Map<String, Namespace> owners = new HashMap<>();
+    tables.forEach((collection, table) -> owners.put(table, collection));
+    List<Finding> findings = new ArrayList<>();
+    for (Namespace collection : new TreeMap<>(tables).keySet()) {
+      String name = configured.apply(collection);
+      Namespace owner = owners.get(name);
+      if (owner != null && !owner.database().equals(collection.database())) {
+        owners.remove(name);
+        findings.add(shared(name, owner, remedy));
+      }
+    }
+    return findings;
+  }
+
+  /** The text does not name the other databases, so that many tenants cause one warning. */
+  public static Finding shared(String table, Namespace owner, String remedy) {
+    return Finding.warning(
+        SHARED,
+        "table %s has only the documents of %s. Collections of other databases ask for the same name, so their tables begin with the database's name. To name all tables alike, set `sink.table: \"{database}_{collection}\"`. Existing tables keep their names. %s"
+            .formatted(table, owner, remedy));
+  }
+
+  /**
+   * Returns both warnings about tables. A table whose configured name another one has is not
+   * reported as kept.
+   *
+   * @param configured the name that a collection's table gets if no other collection has it
+   */
+  public static List<Finding> ofTables(
+      Map<Namespace, String> tables, Function<Namespace, String> configured, String remedy) {
+    Set<String> taken = Set.copyOf(tables.values());
+    Map<String, String> kept = new HashMap<>();
+    tables.forEach((collection, table) -> kept.put(table, configured.apply(collection)));
+    kept.values().removeIf(taken::contains);
+    List<Finding> findings = new ArrayList<>(shared(tables, configured, remedy));
+    tablesKept(kept, remedy).ifPresent(findings::add);
+    return findings;
+  }
+}
