@@ -78,6 +78,16 @@ public interface SinkDefaults {
     return 0;
   }
 
+  /**
+   * The values that columns lack, by collection and field path. A target that cannot count its rows
+   * cheaply reports those that it has written since it was opened. Thread-safe; must not block.
+   *
+   * @see dev.millrace.table.MissingValues
+   */
+  default Map<Namespace, Map<String, Long>> missingValues() {
+    return Map.of();
+  }
+
   /** See {@link DeadLetterSink}. */
   default long deadLetters() {
     return 0;

@@ -18,8 +18,12 @@ import java.util.function.Function;
  *
  * @param usual of collections that no name in {@code named} matches
  * @param named by names and patterns of collections, with or without their database
+ * @param retyped types from the command line, by collection and field path
  */
-public record ColumnRules(FieldRules usual, Map<String, FieldRules> named) {
+public record ColumnRules(
+    FieldRules usual,
+    Map<String, FieldRules> named,
+    Map<Namespace, Map<String, ColumnType>> retyped) {
   /** What a configuration without any of the settings means. */
   public static final ColumnRules USUAL = new ColumnRules(FieldRules.USUAL, Map.of());
 
@@ -62,14 +66,18 @@ public record ColumnRules(FieldRules usual, Map<String, FieldRules> named) {
 
   public ColumnRules {
     named = Map.copyOf(named);
+    retyped = Map.copyOf(retyped);
+  }
+
+  public ColumnRules(FieldRules usual, Map<String, FieldRules> named) {
+    this(usual, named, Map.of());
   }
 
   /** Of the names that match, the longest counts. */
   public FieldRules of(Namespace namespace) {
-    if (named.isEmpty()) {
-      return usual;
-    }
-    return longestMatch(named, namespace).orElse(usual);
+    FieldRules rules = named.isEmpty() ? usual : longestMatch(named, namespace).orElse(usual);
+    Map<String, ColumnType> types = retyped.get(namespace);
+    return types == null ? rules : rules.withTypes(types);
   }
 
   /**

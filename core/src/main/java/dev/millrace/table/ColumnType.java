@@ -35,10 +35,10 @@ public enum ColumnType {
   }
 
   /** What {@link #named} accepts, for messages. */
-  static final String EXPECTED = Words.of(ColumnType.class).expected();
+  public static final String EXPECTED = Words.of(ColumnType.class).expected();
 
   /** As a person writes it, also as databases call it. */
-  static Optional<ColumnType> named(String word) {
+  public static Optional<ColumnType> named(String word) {
     return switch (Words.plain(word)) {
       case "numeric" -> Optional.of(NUMBER);
       case "string" -> Optional.of(TEXT);

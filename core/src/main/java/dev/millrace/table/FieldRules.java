@@ -2,6 +2,7 @@ package dev.millrace.table;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -88,6 +89,14 @@ public record FieldRules(
     types = Map.copyOf(types);
     key = List.copyOf(key);
     childTables = List.copyOf(childTables);
+  }
+
+  /** The same with further types, which take precedence. */
+  public FieldRules withTypes(Map<String, ColumnType> further) {
+    Map<String, ColumnType> all = new HashMap<>(types);
+    all.putAll(further);
+    return new FieldRules(
+        flatten, snakeCase, include, exclude, names, all, key, childTables, history, maxColumns);
   }
 
   /** Whether other tables follow the collection's own. */

@@ -2,11 +2,13 @@ package dev.millrace.table;
 
 import dev.millrace.deadletters.MisfitPolicy;
 import dev.millrace.json.JsonMode;
+import dev.millrace.model.Namespace;
 import dev.millrace.settings.Setting;
 import dev.millrace.settings.Settings;
 import dev.millrace.settings.Values;
 import dev.millrace.settings.Words;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -112,5 +114,11 @@ public record TableOptions(
   /** Whether the settings of the target or of its source keep rows without documents. */
   public boolean keepsRows() {
     return keepOnDrop || columns.declared().omitsDeletes();
+  }
+
+  /** The same as if the setting {@code types} had these too, by collection and field path. */
+  public TableOptions withTypes(Map<Namespace, Map<String, ColumnType>> types) {
+    return with(
+        columns.with(new ColumnRules(columns.rules().usual(), columns.rules().named(), types)));
   }
 }

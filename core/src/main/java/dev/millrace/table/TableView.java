@@ -43,6 +43,17 @@ public interface TableView extends AutoCloseable {
   /** Whether the rows of a collection that was dropped are to stay. */
   boolean keepsDropped();
 
+  /**
+   * Returns the path of each value of this document that its column cannot hold; in a child table,
+   * once for each element. Such a row is as Millrace writes it, but queries miss the value. Called
+   * for every compared document.
+   *
+   * @throws dev.millrace.json.MalformedBsonException for bytes that are not BSON
+   */
+  default List<String> missingValues(Namespace namespace, RawValue document) {
+    return List.of();
+  }
+
   /** What the row of an {@code _id} is known by. */
   String key(RawValue id);
 

@@ -6,6 +6,7 @@ import dev.millrace.model.Failure;
 import dev.millrace.model.Finding;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Probe;
+import dev.millrace.table.ColumnType;
 import dev.millrace.table.DeclaredTypes;
 import dev.millrace.table.TableUpgrade;
 import dev.millrace.table.TableView;
@@ -137,6 +138,18 @@ public interface TargetDefaults {
   /** See {@link ColumnTarget}. */
   default Optional<TableUpgrade> upgrade(String pipeline) {
     return Optional.empty();
+  }
+
+  /**
+   * Opens the upgrade as if the setting {@code types} had these types too. The columns keep them
+   * afterwards, without the setting.
+   *
+   * @param types by collection and field path
+   * @return empty if the target cannot change the types of columns
+   */
+  default Optional<TableUpgrade> upgrade(
+      String pipeline, Map<Namespace, Map<String, ColumnType>> types) {
+    return types.isEmpty() ? upgrade(pipeline) : Optional.empty();
   }
 
   /** Whether rows stay when their collection is dropped, as its sink reports too. */

@@ -1,0 +1,41 @@
+package dev.millrace.table;
+
+import dev.millrace.model.Namespace;
+import java.util.regex.Pattern;
+
+/**
+ * What every target advises about a column whose type is not that of its values.
+ *
+ * <p>The advice names no type. A target sees only some values, and a type that suits those can lose
+ * all others. The command chooses it after it has read every document.
+ */
+public final class ColumnAdvice {
+  private static final Pattern PLAIN_WORD = Pattern.compile("\\w[-\\w.=]*");
+
+  private ColumnAdvice() {}
+
+  /**
+   * Returns the last sentences of a warning, without a full stop.
+   *
+   * @param field its path, as in {@link FieldRules}
+   */
+  public static String retyping(Namespace namespace, String field) {
+    return "If the field has a new type, stop the pipeline and run `%s`. It changes the column only if all documents agree on the type"
+        .formatted(command(namespace, field));
+  }
+
+  /** Returns the command that gives a column the type of its values. */
+  public static String command(Namespace namespace, String field) {
+    String shown = MissingValues.shown(field);
+    boolean isNamed = !FieldRules.steps(shown).contains(MissingValues.UNNAMED);
+    return command(namespace + "." + (isNamed ? shown : "FIELD"));
+  }
+
+  /** Returns the command with this argument, quoted for a shell. */
+  public static String command(String argument) {
+    return "millrace tables upgrade --retype "
+        + (PLAIN_WORD.matcher(argument).matches()
+            ? argument
+            : "'" + argument.replace("'", "'\\''") + "'");
+  }
+}
