@@ -172,6 +172,7 @@ public interface CopySource extends AutoCloseable {
      *     empty
      * @param readAt no row is newer than this time
      * @param bytes the memory that the rows occupy
+     * @param sharedIds the ids of which {@link #read} has left out the documents of further shards
      */
     record Rows(
         Iterable<Row> rows,
@@ -179,8 +180,19 @@ public interface CopySource extends AutoCloseable {
         @Nullable BsonValue last,
         boolean complete,
         long readAt,
-        long bytes)
-        implements Outcome {}
+        long bytes,
+        List<BsonValue> sharedIds)
+        implements Outcome {
+      public Rows(
+          Iterable<Row> rows,
+          int count,
+          @Nullable BsonValue last,
+          boolean complete,
+          long readAt,
+          long bytes) {
+        this(rows, count, last, complete, readAt, bytes, List.of());
+      }
+    }
 
     /** The server cannot read at the requested time. Try another. */
     record NotAtThatTime() implements Outcome {}

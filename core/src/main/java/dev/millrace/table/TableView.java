@@ -40,6 +40,15 @@ public interface TableView extends AutoCloseable {
    */
   default void forgetColumns(Namespace namespace) {}
 
+  /**
+   * Returns what this document's row needs, but its table lacks. With any, the row differs.
+   *
+   * @throws dev.millrace.json.MalformedBsonException for bytes that are not BSON
+   */
+  default List<MissingPart> missingParts(Namespace namespace, RawValue document) {
+    return List.of();
+  }
+
   /** Whether the rows of a collection that was dropped are to stay. */
   boolean keepsDropped();
 
@@ -79,7 +88,8 @@ public interface TableView extends AutoCloseable {
   }
 
   /**
-   * Shows the rows of these keys, in no order.
+   * Shows the rows of these keys, in no order. Together they can be larger than the heap, so a view
+   * streams them, or reads them in {@link RowBatches}.
    *
    * @param shown receives each row; after a retry it may receive all rows again
    */

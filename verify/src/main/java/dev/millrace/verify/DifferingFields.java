@@ -1,6 +1,8 @@
 package dev.millrace.verify;
 
 import dev.millrace.model.Namespace;
+import dev.millrace.model.RawValue;
+import dev.millrace.table.RowKey;
 import dev.millrace.table.TableView;
 import java.util.HashMap;
 import java.util.List;
@@ -9,15 +11,18 @@ import java.util.Objects;
 import java.util.TreeSet;
 import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.databind.JsonNode;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
 
 /**
  * Names the fields in which rows differ from their documents. Only top-level fields are named,
  * because deeper names are often data, such as the keys of a map.
  */
 final class DifferingFields {
-  /** Few, because a document can have a million fields. */
   private static final int ROWS_AT_ONCE = 20;
+
+  /** A document can have a million fields. If it has more than these, none is named. */
+  private static final int MOST_FIELDS = 5_000;
 
   private static final int MOST_NAMES = 10;
   private static final int LONGEST_NAME = 100;
@@ -54,9 +59,7 @@ final class DifferingFields {
           keys.stream().map(ids::get).toList(),
           false,
           after,
-          row ->
-              wanted.put(
-                  tables.key(row.id()), hashes(documents.expected(namespace, row.document()))));
+          row -> wanted.put(tables.key(row.id()), expected(namespace, row.document())));
       tables.rows(
           namespace,
           keys,
@@ -64,6 +67,14 @@ final class DifferingFields {
               names.put(key, between(wanted.getOrDefault(key, Map.of()), hashes(json))));
     }
     return names;
+  }
+
+  private Map<String, String> expected(Namespace namespace, RawValue document) {
+    Map<String, String> hashes = hashes(documents.expected(namespace, document));
+    documents
+        .missingParts(namespace, document)
+        .forEach(it -> hashes.put("missing " + it.name(), ""));
+    return hashes;
   }
 
   static List<String> between(Map<String, String> document, Map<String, String> row) {
@@ -81,26 +92,33 @@ final class DifferingFields {
 
   /** The hash of each field, column and child table, by its name for people. */
   static Map<String, String> hashes(byte @Nullable [] json) {
-    JsonNode row = json == null ? null : JsonValue.parse(json);
     Map<String, String> hashes = new HashMap<>();
-    if (row == null) {
-      return hashes;
+    if (json == null
+        || !Boolean.TRUE.equals(JsonValue.read(json, json.length, it -> add(it, "", hashes)))) {
+      hashes.clear();
     }
-    for (Map.Entry<String, JsonNode> field : row.properties()) {
-      String name = field.getKey();
-      if (name.equals(COLUMNS)) {
-        field
-            .getValue()
-            .properties()
-            .forEach(it -> hashes.put("column " + it.getKey(), JsonValue.hash(it.getValue())));
+    return hashes;
+  }
+
+  /** Adds the fields of the current value. Returns false if it is no object, or has too many. */
+  private static boolean add(JsonParser json, String prefix, Map<String, String> hashes) {
+    if (json.currentToken() != JsonToken.START_OBJECT) {
+      return false;
+    }
+    for (String name = json.nextName(); name != null; name = json.nextName()) {
+      if (json.nextToken() == JsonToken.START_OBJECT && name.equals(COLUMNS)) {
+        add(json, "column ", hashes);
       } else {
         hashes.put(
             name.startsWith(CHILD_ROWS)
                 ? "child table of " + name.substring(CHILD_ROWS.length())
-                : name,
-            JsonValue.hash(field.getValue()));
+                : prefix + name,
+            RowKey.sha256(JsonValue.value(json)));
+      }
+      if (hashes.size() > MOST_FIELDS) {
+        return false;
       }
     }
-    return hashes;
+    return true;
   }
 }

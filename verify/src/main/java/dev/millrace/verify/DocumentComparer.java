@@ -4,8 +4,10 @@ import dev.millrace.json.JsonBuffer;
 import dev.millrace.json.MalformedBsonException;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
+import dev.millrace.table.MissingPart;
 import dev.millrace.table.TableView;
 import java.util.Arrays;
+import java.util.List;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +22,9 @@ final class DocumentComparer {
 
   /** Whether the row has the document's content. Invalid BSON equals no row. */
   boolean isSame(Namespace namespace, RawValue document, byte @Nullable [] row) {
-    if (row == null || !spell(namespace, document)) {
+    if (row == null
+        || !spell(namespace, document)
+        || !missingParts(namespace, document).isEmpty()) {
       return false;
     }
     // Equal bytes avoid parsing. That is the usual case if the target stores JSON as text.
@@ -31,7 +35,7 @@ final class DocumentComparer {
     if (expected.isPresent() && expected.equals(JsonFingerprint.of(row, row.length))) {
       return true;
     }
-    return JsonValue.text(buffer.toByteArray()).equals(JsonValue.text(row));
+    return JsonValue.text(buffer.array(), buffer.size()).equals(JsonValue.text(row));
   }
 
   /**
@@ -39,12 +43,21 @@ final class DocumentComparer {
    * result.
    */
   String hash(Namespace namespace, RawValue document) {
-    return spell(namespace, document) ? JsonValue.hash(buffer.toByteArray()) : "no BSON";
+    return spell(namespace, document) ? JsonValue.hash(buffer.array(), buffer.size()) : "no BSON";
   }
 
   /** Returns the JSON of the expected row; null for invalid BSON. */
   byte @Nullable [] expected(Namespace namespace, RawValue document) {
     return spell(namespace, document) ? buffer.toByteArray() : null;
+  }
+
+  /** As {@link TableView#missingParts}; none for invalid BSON. */
+  List<MissingPart> missingParts(Namespace namespace, RawValue document) {
+    try {
+      return tables.missingParts(namespace, document);
+    } catch (MalformedBsonException e) {
+      return List.of();
+    }
   }
 
   private boolean spell(Namespace namespace, RawValue document) {

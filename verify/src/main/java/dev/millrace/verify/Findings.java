@@ -34,6 +34,11 @@ public record Findings(
     return differing.values().stream().filter(each -> each.how() == how).count();
   }
 
+  /** The number of differing rows that have no {@link Obstacle}. */
+  public long repairable() {
+    return differing.values().stream().filter(each -> each.obstacle().isEmpty()).count();
+  }
+
   /** Whether every row was compared, with a definite result. */
   public boolean isDecided() {
     return complete && unsettled == 0 && leftOut == 0;

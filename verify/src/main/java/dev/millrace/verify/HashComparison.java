@@ -2,6 +2,7 @@ package dev.millrace.verify;
 
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.Namespace;
+import dev.millrace.table.MissingPart;
 import dev.millrace.table.RowVersion;
 import dev.millrace.table.TableView;
 import java.util.ArrayList;
@@ -10,7 +11,9 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +32,28 @@ final class HashComparison {
    * @param held the hash of the row; null if there is no row
    * @param since the cluster time of the row's version; {@link ClusterTime#NONE} if it has none
    */
-  record Differs(Difference how, @Nullable String held, long since) {}
+  record Differs(Difference how, @Nullable String held, long since, Optional<Obstacle> obstacle) {
+    Differs(Difference how, @Nullable String held, long since) {
+      this(how, held, since, Optional.empty());
+    }
+  }
+
+  /** What a document asks of its row. */
+  private record Expected(String hash, List<MissingPart> missing) {
+    /** Empty if a repair has something to do. */
+    Optional<Obstacle> obstacle() {
+      return missing.stream().anyMatch(it -> it.advice().isEmpty())
+          ? Optional.empty()
+          : Optional.of(
+              new Obstacle(
+                  Obstacle.Kind.MISSING_PART,
+                  // Thousands of rows can have the same text.
+                  missing.stream()
+                      .flatMap(it -> it.advice().stream())
+                      .collect(Collectors.joining("; "))
+                      .intern()));
+    }
+  }
 
   /**
    * @param extras whether a row without a document differs
@@ -72,8 +96,7 @@ final class HashComparison {
       Map<RowId, Differs> found) {
     List<String> keys = rows.stream().map(RowId::key).toList();
     Set<String> asked = new HashSet<>(keys);
-    // Several shards can have a document with the same _id. The row may be that of any of them.
-    Map<String, Set<String>> wanted = new HashMap<>();
+    Map<String, Expected> wanted = new HashMap<>();
     lookup.find(
         namespace,
         rows.stream().map(suspects::get).toList(),
@@ -82,22 +105,30 @@ final class HashComparison {
         row -> {
           String key = tables.key(row.id());
           if (asked.contains(key)) {
-            wanted
-                .computeIfAbsent(key, any -> new HashSet<>())
-                .add(documents.hash(namespace, row.document()));
+            wanted.put(
+                key,
+                new Expected(
+                    documents.hash(namespace, row.document()),
+                    documents.missingParts(namespace, row.document())));
           }
         });
+    Set<String> shared = new HashSet<>();
+    lookup.findShared(
+        namespace,
+        rows.stream().filter(it -> wanted.containsKey(it.key())).map(suspects::get).toList(),
+        after,
+        id -> shared.add(tables.key(id)));
     Map<String, String> held = new HashMap<>();
     Map<String, Long> since = new HashMap<>();
     tables.rows(
         namespace,
         keys,
         (key, json, version) -> {
-          held.put(key, json == null ? "none" : JsonValue.hash(json));
+          held.put(key, json == null ? "none" : JsonValue.hash(json, json.length));
           since.put(key, RowVersion.time(version));
         });
     for (RowId row : rows) {
-      Set<String> document = wanted.get(row.key());
+      Expected document = wanted.get(row.key());
       String json = held.get(row.key());
       long from = since.getOrDefault(row.key(), ClusterTime.NONE);
       if (document == null) {
@@ -106,8 +137,15 @@ final class HashComparison {
         }
       } else if (json == null) {
         found.put(row, new Differs(Difference.MISSING, null, from));
-      } else if (!document.contains(json)) {
+      } else if (shared.contains(row.key())) {
+        found.put(
+            row,
+            new Differs(
+                Difference.DIFFERENT, json, from, Optional.of(Obstacle.sharedId(namespace))));
+      } else if (!document.hash().equals(json)) {
         found.put(row, new Differs(Difference.DIFFERENT, json, from));
+      } else if (!document.missing().isEmpty()) {
+        found.put(row, new Differs(Difference.DIFFERENT, json, from, document.obstacle()));
       }
     }
   }

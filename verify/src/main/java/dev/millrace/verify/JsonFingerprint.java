@@ -7,7 +7,7 @@ import java.util.OptionalLong;
 /**
  * Hashes JSON in one pass, regardless of spaces, the order of fields, and escapes beyond ASCII.
  * That is all that PostgreSQL changes in most documents, so they need no {@link JsonValue}, which
- * builds trees. Numbers count as they are spelled: different fingerprints prove no difference.
+ * is much slower. Numbers count as they are spelled: different fingerprints prove no difference.
  */
 final class JsonFingerprint {
   private static final int MOST_DEPTH = 200;

@@ -4,6 +4,7 @@ import dev.millrace.json.CanonicalKey;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.RawValue;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.CopySource.Outcome;
 import dev.millrace.source.CopySource.Row;
@@ -54,6 +55,29 @@ final class Lookup {
                 .formatted(namespace));
       }
       left = rest;
+    }
+  }
+
+  /**
+   * Finds the ids that documents on several shards have.
+   *
+   * @param ids of existing documents; by a collation, another id could match one of them again
+   */
+  void findShared(Namespace namespace, List<BsonValue> ids, long after, Consumer<RawValue> shared) {
+    if (ids.isEmpty()) {
+      return;
+    }
+    Outcome.Rows rows = rows(new Wanted(namespace, ids, after, false, true));
+    if (!rows.complete() && ids.size() > 1) {
+      findShared(namespace, ids.subList(0, ids.size() / 2), after, shared);
+      findShared(namespace, ids.subList(ids.size() / 2, ids.size()), after, shared);
+      return;
+    }
+    Set<String> seen = new HashSet<>();
+    for (Row row : rows.rows()) {
+      if (!seen.add(CanonicalKey.of(row.id()))) {
+        shared.accept(row.id());
+      }
     }
   }
 

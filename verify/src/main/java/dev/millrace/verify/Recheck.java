@@ -101,6 +101,11 @@ final class Recheck {
             .distinct()
             .filter(parts.tables()::isBehind)
             .collect(Collectors.toSet());
+    // A missing column or child table may be back.
+    suspects.keySet().stream()
+        .map(RowId::namespace)
+        .distinct()
+        .forEach(parts.tables()::forgetColumns);
     Set<RowId> rejected = withDeadLetters(suspects.keySet());
     Map<RowId, HashComparison.Differs> now =
         comparison.at(suspects, checkpoint.position().clusterTime());
@@ -123,7 +128,7 @@ final class Recheck {
           || !wasComplete(row.namespace(), stored, after)) {
         moving.put(row, id);
       } else {
-        real.put(row, new Differing(compared.how(), id));
+        real.put(row, new Differing(compared.how(), id, compared.obstacle()));
       }
     });
     rejected.addAll(withDeadLetters(real.keySet()));

@@ -88,6 +88,8 @@ final class Scan {
 
   /** Compares one page of documents with their rows. */
   void compare(Outcome.Rows page) {
+    page.sharedIds()
+        .forEach(id -> suspects.add(new RowId(namespace, tables.key(RawValue.of(id))), id));
     Map<String, Row> wanted = new LinkedHashMap<>();
     Map<String, RawValue> contents = new HashMap<>();
     for (Row row : page.rows()) {
@@ -144,10 +146,16 @@ final class Scan {
     Map<String, BsonValue> asked = ids.of(namespace, keys);
     unreadable +=
         keys.stream().filter(key -> !asked.containsKey(key) && !paired.contains(key)).count();
-    Set<String> found = new HashSet<>();
-    lookup.find(namespace, asked.values(), true, since, row -> found.add(tables.key(row.id())));
+    Map<String, Integer> found = new HashMap<>();
+    lookup.find(
+        namespace,
+        asked.values(),
+        true,
+        since,
+        row -> found.merge(tables.key(row.id()), 1, Integer::sum));
     asked.forEach((key, id) -> {
-      if (!found.contains(key)) {
+      // Two large documents with the same _id are never on one page.
+      if (found.getOrDefault(key, 0) != 1) {
         suspects.add(new RowId(namespace, key), id);
       }
     });

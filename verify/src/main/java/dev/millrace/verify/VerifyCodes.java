@@ -33,6 +33,11 @@ public final class VerifyCodes implements CodeSection {
                 + "collection's collation matches others too.",
             "Grant the privilege that the message names."),
         new Code(
+            "MR-VERIFY-ROW-SIZE",
+            Reaction.REFUSES,
+            "One row, with its child rows, is too large to compare with this heap. Delivery continues.",
+            "Set the heap size that the message names. If another program wrote the row, you can delete it instead."),
+        new Code(
             "MR-VERIFY-CHANGED",
             Reaction.REFUSES,
             "A collection was dropped or renamed in the middle of a read.",

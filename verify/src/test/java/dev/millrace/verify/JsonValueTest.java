@@ -106,6 +106,17 @@ class JsonValueTest {
   }
 
   @Test
+  void condensesLongValuesWithoutLosingADifference() {
+    for (int length = 8_185; length < 8_200; length++) {
+      String json = "{\"a\": [\"" + "x".repeat(length) + "%s" + "é".repeat(20_000) + "\", 1]}";
+      assertThat(text(json.formatted("😀")))
+          .hasSizeLessThan(100)
+          .isEqualTo(text(json.formatted("\\ud83d\\ude00")))
+          .isNotEqualTo(text(json.formatted("😁")));
+    }
+  }
+
+  @Test
   void limitsTheDepth() {
     String deep = "[".repeat(1_500) + "]".repeat(1_500);
     assertThat(text(deep)).isEqualTo("[".repeat(1_500) + "],".repeat(1_499) + "]");

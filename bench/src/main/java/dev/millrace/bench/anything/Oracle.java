@@ -22,7 +22,7 @@ import org.bson.Document;
 /**
  * When writes stop, the target becomes equal to the source, unless Millrace has named the
  * collection in a code since it was last equal. And no output has a private value, and the audit
- * reports nothing.
+ * reports only what a step has damaged.
  */
 final class Oracle {
   /** Gets a new document for each comparison: a target that has it has got all earlier changes. */
@@ -59,6 +59,12 @@ final class Oracle {
 
   /** How many lines the log had at the last comparison without a difference. */
   private int linesWhenEqual;
+
+  /** The collections whose tables a step has damaged since that comparison. */
+  private final Set<String> damaged = new TreeSet<>();
+
+  /** How many lines of the log were searched for reports of the audit. */
+  private int linesSearched;
 
   Oracle(MongoClient client, String database, Target target, MillraceProcess millrace) {
     this.client = client;
@@ -104,6 +110,7 @@ final class Oracle {
     requireSilentAudit(log);
     if (differences.isEmpty()) {
       linesWhenEqual = log.size();
+      damaged.clear();
     }
     if (setup.has(Setup.Feature.PRIVATE_FIELDS)) {
       requireNoPrivateValue(millrace.outputs());
@@ -123,14 +130,27 @@ final class Oracle {
     });
   }
 
+  /** The audit may report this collection until the target is equal again. */
+  void damaged(String collection) {
+    damaged.add(collection);
+  }
+
+  private boolean isOfDamage(String line) {
+    return damaged.stream()
+        .anyMatch(it -> line.contains("rows of %s.%s differ".formatted(database, it)));
+  }
+
   /** An audit may fail while a server is away, but not by an error of its own. */
-  private static void requireSilentAudit(List<String> log) {
+  private void requireSilentAudit(List<String> log) {
     log.stream()
+        .skip(linesSearched)
         .filter(AUDIT_REPORT.asPredicate())
+        .filter(line -> !isOfDamage(line))
         .findFirst()
         .ifPresent(line -> {
           throw new Violation("the audit reports: " + line);
         });
+    linesSearched = log.size();
   }
 
   private static void requireNoPrivateValue(List<String> outputs) {

@@ -108,6 +108,7 @@ final class TargetSteps {
     int lines = millrace.log().size();
     String type = target.typeOf(turn.name(), "n");
     sql("ALTER TABLE NAME DROP COLUMN n").on(target, turn);
+    turn.walk().damaged(turn.name());
     DocumentSteps.touch(turn);
     millrace.waitFor("COLUMN-STALE", lines, Duration.ofSeconds(30));
     sql("ALTER TABLE NAME ADD COLUMN n " + type).on(target, turn);

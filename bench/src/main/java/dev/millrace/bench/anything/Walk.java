@@ -129,6 +129,10 @@ final class Walk implements AutoCloseable {
     oracle.compare(setup);
   }
 
+  void damaged(String collection) {
+    oracle.damaged(collection);
+  }
+
   Set<String> excuses() {
     return oracle.excuses();
   }

@@ -250,8 +250,12 @@ final class CutoverSteps implements AutoCloseable {
       new VerifyReport(pipeline.name(), found, System.nanoTime()).examples(console.err());
       if (!found.differing().isEmpty()) {
         problems.add(
-            "%,d documents differ: run `millrace verify --repair` while the pipeline is running"
-                .formatted(found.differing().size()));
+            "%,d documents differ: %s"
+                .formatted(
+                    found.differing().size(),
+                    found.repairable() == 0
+                        ? "see the lines above"
+                        : "run `millrace verify --repair` while the pipeline is running"));
       }
       if (!found.isDecided() || found.deadLetters() > 0) {
         problems.add("not all documents are known to be equal: see the lines above");

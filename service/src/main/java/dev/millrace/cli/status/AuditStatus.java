@@ -29,8 +29,12 @@ final class AuditStatus {
     }
     if (audit.path("verdict").asString("").equals("different")) {
       notes.add(
-          "the web page lists the rows that differ; `millrace verify %s --repair -f FILE` repairs them"
-              .formatted(name));
+          "the web page lists the rows that differ; `millrace verify %s --repair -f FILE` repairs %s"
+              .formatted(
+                  name,
+                  notes.stream().allMatch(String::isEmpty)
+                      ? "them"
+                      : "those that the lines above do not explain"));
     }
     if (rows.size() > 1) {
       Table.print(rows, out);

@@ -9,6 +9,7 @@ import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.source.internal.ScanLimiter;
+import dev.millrace.verify.Differing;
 import dev.millrace.verify.Findings;
 import dev.millrace.verify.Progress;
 import dev.millrace.wiring.Wiring;
@@ -104,8 +105,11 @@ public final class BackgroundVerifications implements Verifications {
     List<String> results = new ArrayList<>();
     if (!found.differing().isEmpty()) {
       results.add(
-          "%,d rows differ. `millrace verify --repair` repairs them"
-              .formatted(found.differing().size()));
+          "%,d rows differ. %s"
+              .formatted(
+                  found.differing().size(),
+                  Differing.repair(
+                      "`millrace verify --repair`", found.repairable(), found.differing().size())));
     }
     results.addAll(VerifyReport.reservations(found));
     return new Status(

@@ -3,6 +3,7 @@ package dev.millrace.cli.verify;
 import dev.millrace.cli.common.ExitCode;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.verify.Difference;
+import dev.millrace.verify.Differing;
 import dev.millrace.verify.Findings;
 import java.io.PrintStream;
 import java.util.ArrayList;
@@ -56,7 +57,7 @@ public final class VerifyReport {
    * Why the target is not known to equal the source, beside the rows that a repair would refresh.
    */
   static List<String> reservations(Findings found) {
-    List<String> lines = new ArrayList<>();
+    List<String> lines = new ArrayList<>(Differing.advice(found.differing().values()));
     if (found.undelivered() > 0) {
       lines.add(
           "%,d rows are not delivered yet, because the pipeline is not running"

@@ -16,6 +16,7 @@ import dev.millrace.config.ConfigResult;
 import dev.millrace.lab.CollectionWorkload;
 import dev.millrace.lab.Lab;
 import dev.millrace.lab.Ports;
+import dev.millrace.lab.ShardedCluster;
 import dev.millrace.targets.crate.NeedsCrate;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.SystemTest;
@@ -61,6 +62,7 @@ class AuditTest {
   private final int port = Ports.free();
   private final HttpClient http = HttpClient.newHttpClient();
   private final List<AutoCloseable> opened = new ArrayList<>();
+  private String uri = Lab.mongo().uri(database);
   @TempDir Path folder;
 
   @BeforeEach
@@ -120,6 +122,69 @@ class AuditTest {
     assertThat(number("SELECT n FROM orders WHERE id = '2'")).isEqualTo(-1);
 
     assertThat(command("verify", "--repair").code()).isZero();
+    awaitVerdict("orders", "equal");
+  }
+
+  @Test
+  void aRepairRestoresAChildTableAndItsPositions() throws Exception {
+    start("", sqlite(", collections: {orders: {child_tables: [items]}}"), QUICK);
+    for (String damage :
+        List.of("UPDATE orders__items SET position = position + 10", "DROP TABLE orders__items")) {
+      awaitVerdict("orders", "equal");
+      sql(damage);
+      awaitVerdict("orders", "different");
+
+      Ran repair = command("verify", "--repair");
+
+      assertThat(repair.code()).as(repair.out() + repair.err()).isZero();
+      assertThat(number("SELECT sum(position) FROM orders__items")).isEqualTo(DOCUMENTS);
+    }
+    awaitVerdict("orders", "equal");
+  }
+
+  @Test
+  void theAdviceRestoresAMissingColumn() throws Exception {
+    start("", sqlite(""), QUICK);
+    awaitVerdict("orders", "equal");
+    sql("ALTER TABLE orders DROP COLUMN email");
+    awaitVerdict("orders", "different");
+    assertThat(audit().path("differences").toString()).contains("missing column email");
+    assertThat(get("/api/pipelines/rows/audit", ""))
+        .contains("a repair cannot add")
+        .doesNotContain("email");
+
+    Ran verify = command("verify");
+    assertThat(verify.code()).isOne();
+    sql(verify.err().split("`", -1)[1]);
+    assertThat(command("restart").code()).isZero();
+    await().until(() -> command("verify", "--repair").code() == 0);
+
+    assertThat(number("SELECT count(email) FROM orders")).isEqualTo(DOCUMENTS);
+    awaitVerdict("orders", "equal");
+  }
+
+  @Test
+  void twoDocumentsWithOneRowDifferEvenInAnArchive() throws Exception {
+    ShardedCluster cluster = ShardedCluster.builder().start();
+    opened.add(cluster);
+    cluster.createDatabase(database);
+    cluster.shardCollection(new MongoNamespace(database, "orders"), "n", List.of(100));
+    MongoCollection<Document> sharded =
+        cluster.client().getDatabase(database).getCollection("orders");
+    sharded.insertMany(IntStream.range(0, 10).mapToObj(AuditTest::order).toList());
+    sharded.insertMany(IntStream.range(2, 7).mapToObj(id -> order(id).append("n", 100)).toList());
+    uri = cluster.uri(database);
+    start("", sqlite(", on_drop: keep"), QUICK);
+
+    await()
+        .ignoreExceptionsInstanceOf(IOException.class)
+        .until(() -> audit().path("differing").asInt() == 5);
+    assertThat(command("status").out()).contains("an _id of its own");
+    Ran verify = command("verify");
+    assertThat(verify.out()).contains("\"different\":5");
+    assertThat(verify.err()).contains("an _id of its own");
+
+    sharded.deleteMany(Filters.eq("n", 100));
     awaitVerdict("orders", "equal");
   }
 
@@ -225,13 +290,23 @@ class AuditTest {
     kept.deleteOne(Filters.eq("_id", 1));
     kept.updateOne(Filters.eq("_id", 2), Updates.unset("email"));
     kept.insertOne(new Document("_id", "stranger"));
-    awaitRepairs("missing 1 []", "different 2 [\"email\"]", "extra stranger []");
+    // This object has the same Extended JSON as the number.
+    kept.updateOne(
+        Filters.eq("_id", 3),
+        List.of(
+            new Document(
+                "$set",
+                new Document("n", new Document("$literal", new Document("$numberInt", "3"))))));
+    String[] repairs = {
+      "missing 1 []", "different 2 [\"email\"]", "different 3 [\"n\"]", "extra stranger []"
+    };
+    awaitRepairs(repairs);
     assertThat(kept.find().sort(new Document("_id", 1))).containsExactlyElementsOf(orders.find());
 
     awaitPasses();
     first.close();
     start("", sink, "rate: 1");
-    awaitRepairs("missing 1 []", "different 2 [\"email\"]", "extra stranger []");
+    awaitRepairs(repairs);
     assertThat(collection("orders").path("verdict").asString()).isEqualTo("equal");
   }
 
@@ -293,7 +368,7 @@ class AuditTest {
             sink: %s
             audit: {%s}
         """
-            .formatted(port, TOKEN, Lab.mongo().uri(database), moreSource, sink, audit));
+            .formatted(port, TOKEN, uri, moreSource, sink, audit));
     ConfigResult read = new ConfigReader(Map.of()).file(file());
     assertThat(read).isInstanceOf(ConfigResult.Valid.class);
     RunningProgram running = RunningProgram.start(((ConfigResult.Valid) read).config());

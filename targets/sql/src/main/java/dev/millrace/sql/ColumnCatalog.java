@@ -203,14 +203,15 @@ final class ColumnCatalog {
 
   /** As {@link #present}, with {@link FieldColumn#isMap}. Also before {@link #create}. */
   List<FieldColumn> presentWithMaps(String table) throws SQLException {
-    if (!dialect.hasColumn(connection, NAME, "is_map")) {
-      return present(table);
-    }
     Set<String> present = new HashSet<>(dialect.columnNames(connection, table));
-    return entries(table).stream()
-        .map(Entry::column)
-        .filter(it -> present.contains(it.name()))
-        .toList();
+    return withMaps(table).stream().filter(it -> present.contains(it.name())).toList();
+  }
+
+  /** As {@link #of}, with {@link FieldColumn#isMap}. Also before {@link #create}. */
+  List<FieldColumn> withMaps(String table) throws SQLException {
+    return dialect.hasColumn(connection, NAME, "is_map")
+        ? entries(table).stream().map(Entry::column).toList()
+        : of(table);
   }
 
   /** The names that a new column cannot have: also those of columns that a person may restore. */

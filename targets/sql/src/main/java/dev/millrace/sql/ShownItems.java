@@ -19,8 +19,15 @@ import java.util.Optional;
  * @param path of the array
  */
 record ShownItems(String path, String table, List<FieldColumn> columns, Dialect dialect) {
-  /** Behind the id of the document. */
-  private static final int FIRST_FIELD = 2;
+  /** Behind the id of the document and the position. */
+  private static final int FIRST_FIELD = 3;
+
+  /**
+   * One row.
+   *
+   * @param position as text, because SQLite lets a person store any value
+   */
+  record Element(String position, FieldValues.Fitted cells) {}
 
   /** Those of a collection's table that exist. */
   static List<ShownItems> of(Connection connection, Dialect dialect, FieldRules rules, String table)
@@ -48,14 +55,15 @@ record ShownItems(String path, String table, List<FieldColumn> columns, Dialect 
   }
 
   /** The rows of these documents, by their ids, in the array's order. */
-  Map<String, List<FieldValues.Fitted>> read(Connection connection, Collection<String> ids)
+  Map<String, List<Element>> read(Connection connection, Collection<String> ids)
       throws SQLException {
-    Map<String, List<FieldValues.Fitted>> rows = new HashMap<>();
+    Map<String, List<Element>> rows = new HashMap<>();
     ManyIds.select(
         connection,
-        "SELECT %s%s FROM %s WHERE %s IN"
+        "SELECT %s, %s%s FROM %s WHERE %s IN"
             .formatted(
                 ChildTables.PARENT,
+                ChildTables.POSITION,
                 StoredCells.selected(dialect, Optional.of(columns)),
                 dialect.quoted(table),
                 ChildTables.PARENT),
@@ -63,31 +71,34 @@ record ShownItems(String path, String table, List<FieldColumn> columns, Dialect 
         "ORDER BY " + ChildTables.POSITION,
         row ->
             rows.computeIfAbsent(row.getString(1), any -> new ArrayList<>())
-                .add(StoredCells.row(dialect, columns, row, FIRST_FIELD)));
+                .add(
+                    new Element(
+                        String.valueOf(row.getString(2)),
+                        StoredCells.row(dialect, columns, row, FIRST_FIELD))));
     return rows;
   }
 
   /** What the rows should have. */
-  List<FieldValues.Fitted> wanted(List<Item> items) {
+  List<Element> wanted(List<Item> items) {
     FieldValues values = new FieldValues(dialect.columnValues(), columns);
     return items.stream()
         .filter(item -> item.array().equals(path))
-        .map(item -> values.of(item.cells()))
+        .map(item -> new Element(String.valueOf(item.position()), values.of(item.cells())))
         .toList();
   }
 
   /**
-   * Appends rows to a document as one more field.
+   * Appends rows to a document as one more field: an array in which each row follows its position.
    *
    * @param json ends with the document
    */
-  void show(List<FieldValues.Fitted> rows, JsonBuffer json) {
+  void show(List<Element> rows, JsonBuffer json) {
     FieldValues values = new FieldValues(dialect.columnValues(), columns);
     FieldValues.reopen(json, "$rows of " + path).ascii('[');
     String separator = "";
-    for (FieldValues.Fitted row : rows) {
-      json.ascii(separator);
-      values.object(row, json);
+    for (Element row : rows) {
+      json.ascii(separator).quoted(row.position()).ascii(", ");
+      values.object(row.cells(), json);
       separator = ", ";
     }
     json.ascii("]}");

@@ -5,6 +5,8 @@ import dev.millrace.json.JsonMode;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
 import dev.millrace.table.CellReader;
+import dev.millrace.table.MissingPart;
+import dev.millrace.table.RowBatches;
 import dev.millrace.table.RowFields;
 import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableView;
@@ -30,8 +32,7 @@ public final class SqlTableView implements TableView {
   /** The number of keys in one query, within every database's limit for parameters. */
   private static final int KEYS_AT_ONCE = 500;
 
-  /** The fetch size, so that the driver does not hold a whole result in memory. */
-  private static final int ROWS_AT_ONCE = 100;
+  private static final String DOCUMENT = "CAST(document AS TEXT)";
 
   /** The index of the first field column in a result, after id, document and version. */
   private static final int FIRST_FIELD = 4;
@@ -70,7 +71,8 @@ public final class SqlTableView implements TableView {
       OptionalColumns columns,
       Layout layout,
       Optional<List<FieldColumn>> fields,
-      List<ShownItems> children) {
+      List<ShownItems> children,
+      MissingParts missing) {
     /** Whether the other is the same table, perhaps with more columns and child tables. */
     boolean isPartOf(Found other) {
       return name.equals(other.name)
@@ -94,12 +96,24 @@ public final class SqlTableView implements TableView {
     return config.json();
   }
 
-  @Override
-  public void spell(Namespace namespace, RawValue document, JsonBuffer out) {
+  private @Nullable Found knownTable(Namespace namespace) {
     if (!known.containsKey(namespace)) {
       database.read("reading the columns of a table in", it -> table(it, namespace));
     }
-    Found table = known.get(namespace);
+    return known.get(namespace);
+  }
+
+  @Override
+  public List<MissingPart> missingParts(Namespace namespace, RawValue document) {
+    Found table = knownTable(namespace);
+    return table == null || table.missing().isEmpty()
+        ? List.of()
+        : table.missing().neededBy(cells.read(namespace, document.bytes(), document.offset()));
+  }
+
+  @Override
+  public void spell(Namespace namespace, RawValue document, JsonBuffer out) {
+    Found table = knownTable(namespace);
     if (table == null || table.fields().isEmpty()) {
       TableView.super.spell(namespace, document, out);
       return;
@@ -204,38 +218,52 @@ public final class SqlTableView implements TableView {
           Optional<Found> table = table(connection, namespace);
           for (int at = 0; table.isPresent() && at < all.size(); at += KEYS_AT_ONCE) {
             List<String> some = all.subList(at, Math.min(all.size(), at + KEYS_AT_ONCE));
-            rows(connection, table.get(), some, shown);
+            for (List<String> batch : batches(connection, table.get(), some)) {
+              rows(connection, table.get(), batch, shown);
+            }
           }
           return true;
         });
+  }
+
+  private List<List<String>> batches(Connection connection, Found table, List<String> keys)
+      throws SQLException {
+    RowSizes sizes = new RowSizes(connection, database.dialect(), keys);
+    sizes.add(table.name(), "id", DOCUMENT, table.fields().orElse(List.of()));
+    for (ShownItems child : table.children()) {
+      sizes.add(child.table(), ChildTables.PARENT, ChildTables.PARENT, child.columns());
+    }
+    return RowBatches.of(table.name(), sizes.bytes());
   }
 
   private void rows(Connection connection, Found table, List<String> keys, Shown shown)
       throws SQLException {
     // Read the document as bytes: a String can be twice as large, and would only be parsed.
     String sql =
-        "SELECT id, CAST(document AS TEXT), %s%s FROM %s WHERE %s AND id IN (%s)"
+        "SELECT id, %s, %s%s FROM %s WHERE %s AND id IN (%s)"
             .formatted(
+                DOCUMENT,
                 table.columns().versioned() ? "version" : "NULL",
                 StoredCells.selected(database.dialect(), table.fields()),
                 quoted(table),
                 alive(table),
                 String.join(", ", Collections.nCopies(keys.size(), "?")));
-    List<Map<String, List<FieldValues.Fitted>>> items = new ArrayList<>();
+    List<Map<String, List<ShownItems.Element>>> items = new ArrayList<>();
     for (ShownItems child : table.children()) {
       items.add(child.read(connection, keys));
     }
+    Set<String> seen = new HashSet<>();
     Set<String> orphans = new HashSet<>();
     items.forEach(byParent -> orphans.addAll(byParent.keySet()));
     try (PreparedStatement select = connection.prepareStatement(sql)) {
-      select.setFetchSize(ROWS_AT_ONCE);
       for (int i = 0; i < keys.size(); i++) {
         select.setString(i + 1, keys.get(i));
       }
       try (ResultSet row = select.executeQuery()) {
         while (row.next()) {
           orphans.remove(row.getString(1));
-          byte[] document = row.getBytes(2);
+          // Two rows with one id equal no document.
+          byte[] document = seen.add(row.getString(1)) ? row.getBytes(2) : null;
           shown.row(
               row.getString(1),
               document == null ? null : withColumns(document, table, row, items),
@@ -250,7 +278,7 @@ public final class SqlTableView implements TableView {
       byte[] document,
       Found table,
       ResultSet row,
-      List<Map<String, List<FieldValues.Fitted>>> items)
+      List<Map<String, List<ShownItems.Element>>> items)
       throws SQLException {
     if (table.fields().isEmpty()) {
       return document;
@@ -300,10 +328,15 @@ public final class SqlTableView implements TableView {
             ? ShownItems.of(
                 connection, database.dialect(), config.columns().rules().of(namespace), name.get())
             : List.of();
-    Found found = new Found(name.get(), columns.get(), layout, fields, children);
+    MissingParts missing =
+        new MissingParts(database.dialect(), namespace, config.columns().rules().of(namespace));
+    Found found = new Found(name.get(), columns.get(), layout, fields, children, missing);
     Found before = known.get(namespace);
     if (before != null && before.isPartOf(found)) {
       return Optional.of(before);
+    }
+    if (layout.hasColumns()) {
+      missing.find(connection, name.get());
     }
     known.put(namespace, found);
     return Optional.of(found);

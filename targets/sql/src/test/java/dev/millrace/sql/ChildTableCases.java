@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.millrace.model.Change;
 import dev.millrace.model.Generation;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.RawValue;
 import dev.millrace.table.ColumnOptions;
 import dev.millrace.table.ColumnRules;
 import dev.millrace.table.FieldRules;
+import dev.millrace.table.MissingPart;
 import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableView;
 import java.util.List;
@@ -67,6 +69,51 @@ public abstract class ChildTableCases extends ColumnFixture {
     execute("UPDATE orders__items SET price = 6 WHERE sku = 'x'");
     assertThatThrownBy(() -> assertSame(options(false, false), "a", BsonDocument.parse(document)))
         .isInstanceOf(AssertionError.class);
+  }
+
+  @Test
+  void differAtOtherPositions() {
+    open(options(false, false));
+    String document = "{_id: 'a', items: [{sku: 'x'}, null, {sku: 'y'}]}";
+    deliver(order(document));
+    assertSame(options(false, false), "a", BsonDocument.parse(document));
+    execute("UPDATE orders__items SET position = 7 WHERE sku = 'y'");
+    assertThatThrownBy(() -> assertSame(options(false, false), "a", BsonDocument.parse(document)))
+        .isInstanceOf(AssertionError.class);
+  }
+
+  @Test
+  void droppedColumnsAreMissingForTheDocumentsThatNeedThem() {
+    TableOptions options = ColumnSetup.settings("{child_tables: ['items']}");
+    String document = "{_id: 'a', n: 1, items: [{sku: 'x', price: 5}]}";
+    open(options);
+    deliver(order(document));
+    execute("ALTER TABLE orders DROP COLUMN n");
+    execute("ALTER TABLE orders__items RENAME COLUMN price TO mine");
+
+    List<MissingPart> missing = missing(options, document);
+    assertThat(missing)
+        .extracting(MissingPart::name)
+        .containsExactly("column n", "column items.price");
+    assertThat(missing(options, "{_id: 'b', n: null, items: [{sku: 'x'}]}")).isEmpty();
+    assertThat(
+            missing(
+                ColumnSetup.settings("{child_tables: ['items'], exclude: ['n', 'items.price']}"),
+                document))
+        .isEmpty();
+
+    missing.forEach(it -> execute(it.advice().orElseThrow().split("`", -1)[1]));
+    assertThat(missing(options, document)).isEmpty();
+    execute("DROP TABLE orders__items");
+    assertThat(missing(options, "{_id: 'b'}"))
+        .extracting(MissingPart::name)
+        .containsExactly("child table of items");
+  }
+
+  private List<MissingPart> missing(TableOptions options, String document) {
+    try (TableView view = place().view(options, "orders")) {
+      return view.missingParts(ORDERS, RawValue.of(BsonDocument.parse(document)));
+    }
   }
 
   @Test

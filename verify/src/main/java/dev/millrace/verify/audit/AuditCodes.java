@@ -21,7 +21,8 @@ public final class AuditCodes implements CodeSection {
             "Rows of the target differ from their documents, although no change of them waits "
                 + "for delivery. Usually another program or a person wrote to the target.",
             "The web page shows the `_id`s and fields. Find out what wrote to the target. "
-                + "Without `audit.repair`, run `millrace verify PIPELINE --repair -f FILE`."),
+                + "Without `audit.repair`, run `millrace verify PIPELINE --repair -f FILE`. "
+                + "If a repair does not help, follow the message."),
         new Code(
             "MR-AUDIT-DELETES",
             Reaction.CONTINUES,

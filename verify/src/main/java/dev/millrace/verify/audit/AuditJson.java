@@ -2,6 +2,7 @@ package dev.millrace.verify.audit;
 
 import dev.millrace.model.Format;
 import dev.millrace.verify.Difference;
+import dev.millrace.verify.Obstacle;
 import dev.millrace.verify.Place;
 import dev.millrace.verify.audit.CollectionAudit.Pass;
 import dev.millrace.verify.audit.CollectionAudit.Result;
@@ -115,12 +116,14 @@ final class AuditJson {
   private static BsonArray array(List<ConfirmedDifference> differences) {
     BsonArray array = new BsonArray();
     for (ConfirmedDifference each : differences) {
-      array.add(
+      BsonDocument stored =
           new BsonDocument("key", new BsonString(each.key()))
               .append("id", each.id())
               .append("how", new BsonString(each.how().name()))
               .append("fields", new BsonArray(each.fields().stream().map(BsonString::new).toList()))
-              .append("found", date(each.found())));
+              .append("found", date(each.found()));
+      each.obstacle().ifPresent(it -> stored.append("obstacle", new BsonString(it.name())));
+      array.add(stored);
     }
     return array;
   }
@@ -134,7 +137,9 @@ final class AuditJson {
                 Optional.ofNullable(it.get("id")).orElseThrow(),
                 Difference.valueOf(it.getString("how").getValue()),
                 it.getArray("fields").stream().map(name -> name.asString().getValue()).toList(),
-                instant(it, "found")))
+                instant(it, "found"),
+                Optional.ofNullable(it.get("obstacle"))
+                    .map(kind -> Obstacle.Kind.valueOf(kind.asString().getValue()))))
         .toList();
   }
 

@@ -4,6 +4,7 @@ import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.verify.Difference;
+import dev.millrace.verify.Differing;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.atomic.AtomicLong;
@@ -13,7 +14,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Logs and counts what the audit of one pipeline does. The log has {@code _id}s, as for dead
- * letters, but no names of fields.
+ * letters, but names of fields only in the advice for a missing column.
  */
 final class AuditLog {
   private static final Logger LOG = LoggerFactory.getLogger(Audit.class);
@@ -48,22 +49,29 @@ final class AuditLog {
     rowsRead.addAndGet(after.rows() - before.rows());
   }
 
-  void found(Namespace collection, List<ConfirmedDifference> rows) {
+  void found(Namespace collection, List<ConfirmedDifference> rows, List<String> advice) {
     if (rows.isEmpty()) {
       return;
     }
     found.addAndGet(rows.size());
     LOG.warn(
-        "MR-AUDIT-DIFFERENCE: pipeline {}: rows of {} differ from the source: {} missing, {} different, {} extra (_id {}). {}",
+        "MR-AUDIT-DIFFERENCE: pipeline {}: rows of {} differ from the source: {} missing, {} different, {} extra (_id {}). {}{}{}",
         pipeline,
         collection,
         count(rows, Difference.MISSING),
         count(rows, Difference.DIFFERENT),
         count(rows, Difference.EXTRA),
         examples(rows),
-        repair
-            ? "Millrace repairs them; it deletes extra rows at the end of the pass"
-            : "`millrace verify %s --repair -f FILE` repairs them".formatted(pipeline));
+        Differing.repair(
+            repair ? "Millrace" : "`millrace verify %s --repair -f FILE`".formatted(pipeline),
+            rows.stream().filter(it -> it.obstacle().isEmpty()).count(),
+            rows.size()),
+        repair && count(rows, Difference.EXTRA) > 0
+            ? "; it deletes extra rows at the end of the pass"
+            : "",
+        advice.stream()
+            .map(it -> "; " + it.replaceAll("\\p{Cntrl}", "?"))
+            .collect(Collectors.joining()));
   }
 
   private static long count(List<ConfirmedDifference> rows, Difference how) {

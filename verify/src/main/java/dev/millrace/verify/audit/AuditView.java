@@ -60,7 +60,7 @@ public record AuditView(
   /**
    * @param audit empty while the collection is {@link Verdict#INCOMPLETE}
    * @param estimated the number of its documents; -1 if unknown
-   * @param detail the error, or what a person must decide; empty otherwise
+   * @param detail the error, or what a person must decide or do; empty otherwise
    */
   public record Collection(
       Namespace namespace,

@@ -104,7 +104,7 @@ public record CollectionAudit(
         listed.put(
             each.key(),
             new ConfirmedDifference(
-                each.key(), each.id(), each.how(), each.fields(), before.found()));
+                each.key(), each.id(), each.how(), each.fields(), before.found(), each.obstacle()));
       } else if (characters + each.key().length() <= MOST_KEY_CHARACTERS
           && free.merge(each.isExtra(), -1, Integer::sum) >= 0) {
         listed.put(each.key(), each);

@@ -1,8 +1,10 @@
 package dev.millrace.verify.audit;
 
 import dev.millrace.verify.Difference;
+import dev.millrace.verify.Obstacle;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import org.bson.BsonValue;
 
 /**
@@ -13,13 +15,24 @@ import org.bson.BsonValue;
  * @param fields the first fields, columns and child tables that differ; these names are content of
  *     the document
  * @param found when the audit first confirmed it
+ * @param obstacle empty if a repair helps
  */
 public record ConfirmedDifference(
-    String key, BsonValue id, Difference how, List<String> fields, Instant found) {
+    String key,
+    BsonValue id,
+    Difference how,
+    List<String> fields,
+    Instant found,
+    Optional<Obstacle.Kind> obstacle) {
   private static final int SHOWN_KEY = 100;
 
   public ConfirmedDifference {
     fields = List.copyOf(fields);
+  }
+
+  public ConfirmedDifference(
+      String key, BsonValue id, Difference how, List<String> fields, Instant found) {
+    this(key, id, how, fields, found, Optional.empty());
   }
 
   /** Whether a repair deletes the row. */

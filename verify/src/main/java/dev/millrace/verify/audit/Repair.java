@@ -58,12 +58,12 @@ final class Repair {
   }
 
   /**
-   * Refreshes those of these rows that have a document. Extra rows wait for the end of the pass,
-   * when their number is known.
+   * Refreshes those of these rows that have a document and no obstacle. Extra rows wait for the end
+   * of the pass, when their number is known.
    */
   void of(List<ConfirmedDifference> found) throws InterruptedException {
     List<ConfirmedDifference> rows = new ArrayList<>(found);
-    rows.removeIf(ConfirmedDifference::isExtra);
+    rows.removeIf(it -> it.isExtra() || it.obstacle().isPresent());
     if (audit().pass().isEmpty() && !audit().hasTooManyExtra(context.settings().maxDeletes())) {
       rows.addAll(audit().listedExtra());
     }

@@ -2,6 +2,8 @@ package dev.millrace.verify.audit;
 
 import dev.millrace.model.Namespace;
 import dev.millrace.verify.ComparedCollection;
+import dev.millrace.verify.Differing;
+import dev.millrace.verify.Obstacle;
 import dev.millrace.verify.Place;
 import dev.millrace.verify.RangeComparison;
 import dev.millrace.verify.RangeComparison.Range;
@@ -15,7 +17,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Collectors;
 import org.bson.BsonValue;
 
@@ -38,6 +39,7 @@ final class Turn {
   private final ComparedCollection collection;
   private final Namespace name;
   private final Map<RowId, BsonValue> suspects = new LinkedHashMap<>();
+  private List<String> advice = List.of();
   private Place place;
   private Tally tally;
   private boolean isAtEnd;
@@ -120,12 +122,17 @@ final class Turn {
     again.keySet().retainAll(first.differing().keySet());
     List<ConfirmedDifference> found = new ArrayList<>();
     Instant now = Instant.now();
-    settle(again)
-        .differing()
-        .forEach((row, it) ->
-            found.add(
-                new ConfirmedDifference(
-                    row.key(), it.id(), it.how(), fields.getOrDefault(row.key(), List.of()), now)));
+    Map<RowId, Differing> confirmed = settle(again).differing();
+    advice = Differing.advice(confirmed.values());
+    confirmed.forEach((row, it) ->
+        found.add(
+            new ConfirmedDifference(
+                row.key(),
+                it.id(),
+                it.how(),
+                fields.getOrDefault(row.key(), List.of()),
+                now,
+                it.obstacle().map(Obstacle::kind))));
     return found;
   }
 
@@ -146,9 +153,15 @@ final class Turn {
     AuditSettings settings = context.settings();
     CollectionAudit before = context.ledger().of(name);
     context.log().compared(before.pass().map(Pass::tally).orElse(Tally.NONE), tally);
-    Set<String> known =
-        before.differences().stream().map(ConfirmedDifference::key).collect(Collectors.toSet());
-    context.log().found(name, found.stream().filter(it -> !known.contains(it.key())).toList());
+    Map<String, Optional<Obstacle.Kind>> known =
+        before.differences().stream()
+            .collect(Collectors.toMap(ConfirmedDifference::key, ConfirmedDifference::obstacle));
+    context
+        .log()
+        .found(
+            name,
+            found.stream().filter(it -> !it.obstacle().equals(known.get(it.key()))).toList(),
+            advice);
     CollectionAudit after =
         before.advanced(
             new Pass(place, tally), found, context.ledger().room(name, settings.maxDeletes()));

@@ -2,6 +2,7 @@ package dev.millrace.verify.audit;
 
 import dev.millrace.model.Namespace;
 import dev.millrace.verify.ComparedCollection;
+import dev.millrace.verify.Obstacle;
 import dev.millrace.verify.audit.AuditView.Collection;
 import dev.millrace.verify.audit.AuditView.Verdict;
 import java.util.List;
@@ -9,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /** Judges each collection by what the {@link Ledger} has. Any thread may call. */
 record Verdicts(AuditedPipeline pipeline, AuditSettings settings, Ledger ledger) {
@@ -49,8 +51,16 @@ record Verdicts(AuditedPipeline pipeline, AuditSettings settings, Ledger ledger)
     String detail =
         verdict == Verdict.DECISION
             ? AuditLog.decision(pipeline.name(), name, audit.extra())
-            : error;
+            : error.isEmpty() ? advice(audit) : error;
     return new Collection(name, verdict, Optional.of(audit), estimated, detail);
+  }
+
+  private static String advice(CollectionAudit audit) {
+    return audit.differences().stream()
+        .flatMap(it -> it.obstacle().stream())
+        .distinct()
+        .map(Obstacle.Kind::advice)
+        .collect(Collectors.joining("; "));
   }
 
   private Verdict verdict(CollectionAudit audit, boolean fails) {

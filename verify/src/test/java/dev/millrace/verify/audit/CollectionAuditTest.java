@@ -3,12 +3,14 @@ package dev.millrace.verify.audit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.verify.Difference;
+import dev.millrace.verify.Obstacle;
 import dev.millrace.verify.Place;
 import dev.millrace.verify.audit.CollectionAudit.Pass;
 import dev.millrace.verify.audit.CollectionAudit.Room;
 import dev.millrace.verify.audit.CollectionAudit.Urgency;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.bson.BsonDocument;
@@ -51,7 +53,13 @@ class CollectionAuditTest {
 
   private static CollectionAudit with(BsonValue id) {
     ConfirmedDifference row =
-        new ConfirmedDifference("k\0é", id, Difference.DIFFERENT, List.of("$a", "b\"c"), NOW);
+        new ConfirmedDifference(
+            "k\0é",
+            id,
+            Difference.DIFFERENT,
+            List.of("$a", "b\"c"),
+            NOW,
+            Optional.of(Obstacle.Kind.SHARED_ID));
     return NEW.advanced(
             new Pass(new Place.Rows("x"), new Tally(1, 2, 3, 4, 5, 6)),
             List.of(row),

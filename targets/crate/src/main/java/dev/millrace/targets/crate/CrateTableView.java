@@ -4,6 +4,7 @@ import dev.millrace.deadletters.internal.DeadLetterTable;
 import dev.millrace.json.JsonMode;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
+import dev.millrace.table.RowBatches;
 import dev.millrace.table.TableView;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -116,7 +117,19 @@ final class CrateTableView implements TableView {
 
   @Override
   public void rows(Namespace namespace, Collection<String> keys, Shown shown) {
-    table(namespace).ifPresent(table -> inParts(keys, some -> rows(table, some, shown)));
+    table(namespace)
+        .ifPresent(table ->
+            inParts(
+                keys, some -> batches(table, some).forEach(batch -> rows(table, batch, shown))));
+  }
+
+  private List<List<String>> batches(Found table, List<String> keys) {
+    Map<String, Long> bytes = new HashMap<>();
+    for (JsonNode row :
+        select(table, "octet_length(CAST(data AS TEXT)), octet_length(data_misfit)", keys)) {
+      bytes.merge(row.get(0).asString(), row.get(1).asLong(0) + row.get(2).asLong(0), Long::sum);
+    }
+    return RowBatches.of(table.name(), bytes);
   }
 
   private void rows(Found table, List<String> keys, Shown shown) {

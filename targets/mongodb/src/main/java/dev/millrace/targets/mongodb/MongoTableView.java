@@ -1,7 +1,6 @@
 package dev.millrace.targets.mongodb;
 
 import com.mongodb.client.model.Projections;
-import dev.millrace.json.BsonJson;
 import dev.millrace.json.CanonicalKey;
 import dev.millrace.json.JsonBuffer;
 import dev.millrace.json.JsonMode;
@@ -27,7 +26,7 @@ import org.bson.ByteBuf;
 import org.bson.RawBsonDocument;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the target's documents as canonical Extended JSON, for {@code millrace verify}. */
+/** Reads the target's documents as {@link UnambiguousJson}, for {@code millrace verify}. */
 final class MongoTableView implements TableView {
   private final TargetClient target;
   private final TargetNames names;
@@ -58,6 +57,11 @@ final class MongoTableView implements TableView {
   @Override
   public JsonMode json() {
     return JsonMode.CANONICAL;
+  }
+
+  @Override
+  public void spell(Namespace namespace, RawValue document, JsonBuffer out) {
+    UnambiguousJson.document(document.bytes(), document.offset(), out);
   }
 
   @Override
@@ -133,7 +137,7 @@ final class MongoTableView implements TableView {
   private byte[] text(RawBsonDocument document) {
     ByteBuf bytes = document.getByteBuffer();
     json.clear();
-    BsonJson.document(bytes.array(), bytes.position(), json(), json);
+    UnambiguousJson.document(bytes.array(), bytes.position(), json);
     return json.toByteArray();
   }
 

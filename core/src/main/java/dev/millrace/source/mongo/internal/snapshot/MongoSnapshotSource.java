@@ -8,6 +8,7 @@ import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoClient;
 import com.mongodb.connection.ClusterType;
 import dev.millrace.model.ClusterTime;
+import dev.millrace.model.ExactBson;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Namespace;
 import dev.millrace.source.CopySource;
@@ -30,6 +31,7 @@ import dev.millrace.source.mongo.internal.protocol.RawReply;
 import dev.millrace.source.mongo.internal.protocol.ReadCommands;
 import dev.millrace.source.mongo.internal.protocol.ReplyRows;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -413,8 +415,12 @@ public final class MongoSnapshotSource implements CopySource {
       // The reply had room only for the previous chunk's last row.
       return rows(session, chunk, ReadCommands.without(after, command), false);
     }
+    List<BsonValue> shared = new ArrayList<>();
     if (isSharded()) {
-      rows.leaveOutRepeats(id -> sharedIds.found(chunk.namespace(), id));
+      rows.leaveOutRepeats(id -> {
+        sharedIds.found(chunk.namespace(), id);
+        shared.add(ExactBson.value(id));
+      });
     }
 
     // An open cursor means that the reply was full before the span ended.
@@ -425,7 +431,8 @@ public final class MongoSnapshotSource implements CopySource {
         rows.last(),
         greatest || (ended && !ReadCommands.endsBeforeGreatest(chunk.span())),
         chunk.exact() ? chunk.at() : reply.readAt(),
-        reply.bytes.length);
+        reply.bytes.length,
+        shared);
   }
 
   private ReplyRows rows(Namespace namespace, RawReply reply, int most, @Nullable BsonValue after) {

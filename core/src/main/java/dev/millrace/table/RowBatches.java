@@ -1,0 +1,47 @@
+package dev.millrace.table;
+
+import dev.millrace.model.Failure;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Divides the rows that a {@link TableView} reads by their size. The documents do not tell it: a
+ * row can be much larger than its document, or have none.
+ */
+public final class RowBatches {
+  private static final long BATCH_BYTES = 4L << 20;
+
+  /** Driver, view and comparison together hold a row about so many times. */
+  private static final int COPIES = 5;
+
+  private RowBatches() {}
+
+  /**
+   * Returns the keys in batches of a few megabytes. A larger row is a batch of its own.
+   *
+   * @param table for messages
+   * @param bytes the size of each row, by its key
+   * @throws dev.millrace.model.MillraceException if the heap is too small for one of the rows
+   */
+  public static List<List<String>> of(String table, Map<String, Long> bytes) {
+    List<List<String>> batches = new ArrayList<>();
+    long room = -1;
+    for (Map.Entry<String, Long> row : bytes.entrySet()) {
+      long size = row.getValue();
+      if (size > Runtime.getRuntime().maxMemory() / COPIES) {
+        throw Failure.fatal(
+            "MR-VERIFY-ROW-SIZE",
+            "row %.100s of table %s has %d MiB, which is too large to compare with this heap. Start Millrace with JAVA_OPTS=-Xmx%dm"
+                .formatted(row.getKey(), table, size >> 20, (2 * COPIES * size) >> 20));
+      }
+      if (size > room) {
+        batches.add(new ArrayList<>());
+        room = BATCH_BYTES;
+      }
+      batches.getLast().add(row.getKey());
+      room -= size;
+    }
+    return batches;
+  }
+}

@@ -1,0 +1,89 @@
+package dev.millrace.sql;
+
+import dev.millrace.model.Namespace;
+import dev.millrace.table.FieldRules;
+import dev.millrace.table.MissingPart;
+import dev.millrace.table.RowFields;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * The columns and child tables that a collection's table should have, but lacks. A column counts
+ * only for documents with a value for it, so a person may drop the column of a field that was
+ * removed.
+ */
+final class MissingParts {
+  private final Dialect dialect;
+  private final Namespace namespace;
+  private final FieldRules rules;
+
+  /** Each with the test for the documents that need it. */
+  private final Map<MissingPart, Predicate<RowFields>> parts = new LinkedHashMap<>();
+
+  MissingParts(Dialect dialect, Namespace namespace, FieldRules rules) {
+    this.dialect = dialect;
+    this.namespace = namespace;
+    this.rules = rules;
+  }
+
+  /** Looks at a table that has columns for fields, and at its child tables. */
+  void find(Connection connection, String table) throws SQLException {
+    findColumns(connection, table, "");
+    for (String path : rules.childTables()) {
+      Optional<RelatedTables.Related> child =
+          new RelatedTables(dialect, connection).of(table, path);
+      String name = "child table of " + path;
+      if (child.isEmpty() || !child.get().isCurrent()) {
+        String advice =
+            "the pipeline writes no child table for %s of %s. Start it with these settings, or run `millrace reload`"
+                .formatted(path, namespace);
+        parts.put(new MissingPart(name, Optional.of(advice)), any -> true);
+      } else if (dialect.exists(connection, child.get().name())) {
+        findColumns(connection, child.get().name(), path + ".");
+      } else {
+        parts.put(new MissingPart(name, Optional.empty()), any -> true);
+      }
+    }
+  }
+
+  private void findColumns(Connection connection, String name, String prefix) throws SQLException {
+    ColumnCatalog catalog = new ColumnCatalog(dialect, connection);
+    Set<String> present = Set.copyOf(dialect.columnNames(connection, name));
+    TableColumns table = new TableColumns(namespace, name, prefix, rules, List.of(), present);
+    for (FieldColumn column : catalog.withMaps(name)) {
+      String path = table.path(column.field());
+      if (present.contains(column.name()) || !rules.hasColumn(path)) {
+        continue;
+      }
+      String advice =
+          "table %s lacks column %s. To restore it, run `%s`, then `millrace restart` and `millrace verify --repair`. To do without it, add %s to `exclude` for %s in `sink.collections`"
+              .formatted(
+                  name,
+                  column.name(),
+                  String.join("; ", dialect.adding(name, List.of(catalog.definition(column)))),
+                  path,
+                  namespace);
+      FieldValues values = new FieldValues(dialect.columnValues(), List.of(column));
+      parts.put(
+          new MissingPart("column " + table.path(column.name()), Optional.of(advice)),
+          document -> table.rowsOf(document).anyMatch(row -> values.of(row).stored()[0] != null));
+    }
+  }
+
+  boolean isEmpty() {
+    return parts.isEmpty();
+  }
+
+  List<MissingPart> neededBy(RowFields document) {
+    return parts.entrySet().stream()
+        .filter(it -> it.getValue().test(document))
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+}

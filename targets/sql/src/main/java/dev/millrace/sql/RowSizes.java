@@ -1,0 +1,69 @@
+package dev.millrace.sql;
+
+import dev.millrace.table.ColumnType;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Asks the database how large some rows are, together with their child rows. It measures values as
+ * they are sent, because the stored ones can be compressed.
+ */
+final class RowSizes {
+  /** Estimates for what is not measured: the driver's objects, and values of fixed length. */
+  private static final int ROW_BYTES = 16;
+
+  private static final int CELL_BYTES = 4;
+
+  private final Connection connection;
+  private final Dialect dialect;
+  private final List<String> keys;
+  private final Map<String, Long> bytes = new LinkedHashMap<>();
+
+  RowSizes(Connection connection, Dialect dialect, List<String> keys) {
+    this.connection = connection;
+    this.dialect = dialect;
+    this.keys = keys;
+  }
+
+  /**
+   * Adds the rows of a table.
+   *
+   * @param key the column that has the keys
+   * @param text an expression that is read beside the columns
+   */
+  void add(String table, String key, String text, List<FieldColumn> columns) throws SQLException {
+    // One expression for all columns would be too deep for SQLite.
+    List<String> sums = new ArrayList<>();
+    sums.add("count(*) * " + (ROW_BYTES + CELL_BYTES * columns.size()));
+    sums.add(length(text));
+    columns.stream()
+        .filter(it -> it.type() == ColumnType.TEXT || it.type().isBytes())
+        .forEach(it -> sums.add(length(dialect.columnValues().selected(it))));
+    ManyIds.select(
+        connection,
+        "SELECT %s, %s FROM %s WHERE %s IN"
+            .formatted(key, String.join(", ", sums), dialect.quoted(table), key),
+        keys,
+        "GROUP BY " + key,
+        row -> {
+          long size = 0;
+          for (int i = 0; i < sums.size(); i++) {
+            size += row.getLong(i + 2);
+          }
+          bytes.merge(row.getString(1), size, Long::sum);
+        });
+  }
+
+  private static String length(String value) {
+    return "sum(octet_length(%s))".formatted(value);
+  }
+
+  /** By key; without the keys that have no row in any of the tables. */
+  Map<String, Long> bytes() {
+    return bytes;
+  }
+}
