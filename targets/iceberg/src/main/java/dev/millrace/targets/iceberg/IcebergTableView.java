@@ -5,7 +5,11 @@ import dev.millrace.json.JsonMode;
 import dev.millrace.json.MalformedBsonException;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
+import dev.millrace.sql.FieldColumn;
+import dev.millrace.sql.FieldValues;
+import dev.millrace.table.Cell;
 import dev.millrace.table.CellReader;
+import dev.millrace.table.MissingPart;
 import dev.millrace.table.Row;
 import dev.millrace.table.RowFields;
 import dev.millrace.table.RowVersion;
@@ -130,10 +134,34 @@ final class IcebergTableView implements TableView {
             cells == null
                 ? RowFields.NONE
                 : cells.read(collection, document.bytes(), document.offset()));
-    return formats
-        .computeIfAbsent(collection, it -> lake.call(() -> table(it).map(RowFormat::new)))
-        .map(it -> it.show(it.record("", row)))
-        .orElse(row.json());
+    return format(collection).map(it -> it.show(it.record("", row))).orElse(row.json());
+  }
+
+  private Optional<RowFormat> format(Namespace collection) {
+    return formats.computeIfAbsent(
+        collection, it -> lake.call(() -> table(it).map(RowFormat::new)));
+  }
+
+  @Override
+  public List<MissingPart> missingParts(Namespace namespace, RawValue document) {
+    List<FieldColumn> dropped = format(namespace).map(RowFormat::dropped).orElse(List.of());
+    CellReader reader = form.cells();
+    if (dropped.isEmpty() || reader == null) {
+      return List.of();
+    }
+    List<Cell> cells = reader.read(namespace, document.bytes(), document.offset()).cells();
+    return dropped.stream()
+        .filter(it ->
+            new FieldValues((column, value) -> value, List.of(it)).of(cells).stored()[0] != null)
+        .map(it ->
+            new MissingPart(
+                "column " + it.field(), Optional.of(adviceForDropped(namespace, it.field()))))
+        .toList();
+  }
+
+  private static String adviceForDropped(Namespace collection, String field) {
+    return "the table of %1$s lacks the column for %2$s. To restore it, run `millrace snapshot %1$s --keep-rows`. To do without it, add %2$s to `exclude` in `sink.collections`"
+        .formatted(collection, field);
   }
 
   @Override
@@ -183,7 +211,9 @@ final class IcebergTableView implements TableView {
 
   private boolean hasHash(Namespace collection, RawValue document, @Nullable Long hash) {
     try {
-      return hash != null && hash == RowHasher.hash(expected(collection, document));
+      return hash != null
+          && hash == RowHasher.hash(expected(collection, document))
+          && missingParts(collection, document).isEmpty();
     } catch (MalformedBsonException e) {
       return false;
     }

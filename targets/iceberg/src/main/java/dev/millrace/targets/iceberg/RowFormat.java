@@ -129,6 +129,13 @@ final class RowFormat {
     return schema.findField(column.id()) != null;
   }
 
+  /** The columns that a person has dropped. */
+  List<FieldColumn> dropped() {
+    return places.length == columns.size()
+        ? List.of()
+        : columns.stream().filter(it -> !exists(it)).map(this::describe).toList();
+  }
+
   FieldColumn describe(Column column) {
     return new FieldColumn(
         column.field(),

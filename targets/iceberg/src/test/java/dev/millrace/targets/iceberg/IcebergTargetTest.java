@@ -10,9 +10,11 @@ import dev.millrace.deadletters.DeadLetterStore;
 import dev.millrace.json.CanonicalKey;
 import dev.millrace.lab.EdgeValues;
 import dev.millrace.lab.Lab;
+import dev.millrace.model.Change;
 import dev.millrace.model.Finding;
 import dev.millrace.model.Generation;
 import dev.millrace.model.RawValue;
+import dev.millrace.table.MissingPart;
 import dev.millrace.table.TableView;
 import dev.millrace.targets.Trial;
 import dev.millrace.targets.iceberg.RestServer.Fate;
@@ -169,6 +171,26 @@ class IcebergTargetTest extends LakeFixture {
       assertThat(view.knownEqual(ORDERS, documents)).isEqualTo(documents.keySet());
       assertThat(view.keys(ORDERS, null, 10_000))
           .containsExactlyInAnyOrderElementsOf(documents.keySet());
+    }
+  }
+
+  @Test
+  void aDroppedColumnIsMissingUntilTheNextSnapshot() {
+    start("");
+    BsonDocument order = BsonDocument.parse("{_id: 0, value: 'a'}");
+    commit(source.insert(ORDERS, order));
+    lake.table("orders").updateSchema().deleteColumn("value").commit();
+    try (TableView view = lake.target("").tables("shop").orElseThrow()) {
+      assertThat(view.knownEqual(ORDERS, Map.of("0", RawValue.of(order)))).isEmpty();
+      assertThat(view.missingParts(ORDERS, RawValue.of(order)))
+          .extracting(MissingPart::name)
+          .containsExactly("column value");
+
+      Generation snapshot = source.generation();
+      commit(new Change.Reset(ORDERS, snapshot), source.read(ORDERS, order, snapshot));
+
+      assertThat(view.knownEqual(ORDERS, Map.of("0", RawValue.of(order)))).containsExactly("0");
+      assertThat(lake.rows("orders").getFirst().getField("value")).isEqualTo("a");
     }
   }
 
