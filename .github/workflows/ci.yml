@@ -38,6 +38,10 @@ jobs:
   cratedb:
     runs-on: ubuntu-24.04
     timeout-minutes: 60
+    strategy:
+      fail-fast: false
+      matrix:
+        version: ["5.7.6", "6.4.3"]
     env:
       CRATEDB_URL: http://127.0.0.1:4200
     steps:
@@ -50,7 +54,7 @@ jobs:
       # A single node skips the checks of the host's limits. The runner's disk may be fuller than CrateDB allows.
       - name: Start CrateDB
         run: |
-          docker run --detach --name cratedb --publish 127.0.0.1:4200:4200 --env CRATE_HEAP_SIZE=2g crate/crate:6.4.3 \
+          docker run --detach --name cratedb --publish 127.0.0.1:4200:4200 --env CRATE_HEAP_SIZE=2g crate/crate:${{ matrix.version }} \
             -Cdiscovery.type=single-node -Ccluster.routing.allocation.disk.threshold_enabled=false
           curl --fail --silent --retry 60 --retry-delay 2 --retry-all-errors "$CRATEDB_URL"
       - run: ./try crate
@@ -59,7 +63,7 @@ jobs:
       - uses: actions/upload-artifact@v4
         if: failure()
         with:
-          name: test-reports-cratedb
+          name: test-reports-cratedb-${{ matrix.version }}
           path: "**/target/*-reports"
 
   full:

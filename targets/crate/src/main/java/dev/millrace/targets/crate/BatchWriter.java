@@ -104,7 +104,7 @@ final class BatchWriter {
         tables.refresh();
         letters.forgetDiscarded();
         if (!point.consistent() || !suspended.preventCommitPoint(through)) {
-          commits.write(point);
+          commits.write(point, through.term());
         }
       }
     }

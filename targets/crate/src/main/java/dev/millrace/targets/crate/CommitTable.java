@@ -3,7 +3,10 @@ package dev.millrace.targets.crate;
 import dev.millrace.json.JsonBuffer;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.CommitPoint;
+import dev.millrace.model.Failure;
+import dev.millrace.model.Term;
 import dev.millrace.table.RowVersion;
+import java.util.Optional;
 
 /** Writes a pipeline's newest commit point to {@code millrace_commits}. */
 final class CommitTable {
@@ -12,8 +15,13 @@ final class CommitTable {
   private final CrateClient client;
   private final String table;
   private final String pipeline;
+  private final StateTable state;
 
-  CommitTable(CrateClient client, String schema, String pipeline) {
+  /** The commit point that every query sees, unless it sees a later one. */
+  private Optional<CommitPoint> refreshed = Optional.empty();
+
+  CommitTable(CrateClient client, String schema, String pipeline, StateTable state) {
+    this.state = state;
     this.client = client;
     this.table = CrateTable.quoted(schema, NAME);
     this.pipeline = pipeline;
@@ -32,30 +40,51 @@ final class CommitTable {
             .formatted(table));
   }
 
-  void write(CommitPoint point) {
+  /** Writes the commit point, or throws if another instance has taken over. */
+  void write(CommitPoint point, Term term) {
     boolean any = point.time() != ClusterTime.NONE;
-    client.run(
-        "writing to",
-        NAME,
-        """
-        INSERT INTO %s (pipeline, committed_at, cluster_time, consistent, reason, excluded)
-        VALUES (?, ?, ?, ?, ?, ?)
-        ON CONFLICT (pipeline) DO UPDATE SET
-          committed_at = excluded.committed_at, cluster_time = excluded.cluster_time,
-          consistent = excluded.consistent, reason = excluded.reason, excluded = excluded.excluded
-        """
-            .formatted(table),
-        pipeline,
-        any ? ClusterTime.iso(point.time()) : null,
-        any ? RowVersion.digits(point.time()) : null,
-        point.consistent(),
-        point.reason(),
-        excluded(point));
-    client.run("refreshing", NAME, "REFRESH TABLE " + table);
+    Reply reply =
+        client.run(
+            "writing to",
+            NAME,
+            """
+            INSERT INTO %s (pipeline, committed_at, cluster_time, consistent, reason, excluded)
+            (SELECT ?::TEXT, ?::TIMESTAMPTZ, ?::TEXT, ?::BOOLEAN, ?::TEXT, ?::ARRAY(TEXT) %s)
+            ON CONFLICT (pipeline) DO UPDATE SET
+              committed_at = excluded.committed_at, cluster_time = excluded.cluster_time,
+              consistent = excluded.consistent, reason = excluded.reason, excluded = excluded.excluded
+            """
+                .formatted(table, state.ifNewest()),
+            pipeline,
+            any ? ClusterTime.iso(point.time()) : null,
+            any ? RowVersion.digits(point.time()) : null,
+            point.consistent(),
+            point.reason(),
+            excluded(point),
+            pipeline,
+            term.number());
+    if (reply.rowCount() != 1) {
+      state.check(term);
+      // An insert from a query leaves out a failed row without an error.
+      throw Failure.transientFailure(
+          CrateFailures.UNKNOWN, "CrateDB did not store a row in " + table, null);
+    }
+    if (refreshed.filter(it -> staysTrue(it, point)).isEmpty()) {
+      client.run("refreshing", NAME, "REFRESH TABLE " + table);
+      refreshed = Optional.of(point);
+    }
+  }
+
+  /** Whether queries may see the earlier point until CrateDB refreshes the table by itself. */
+  private static boolean staysTrue(CommitPoint earlier, CommitPoint later) {
+    return earlier.consistent()
+        && later.consistent()
+        && earlier.excluded().equals(later.excluded());
   }
 
   /** Marks the commit point as no longer consistent. */
   void withdraw(String reason) {
+    refreshed = Optional.empty();
     String sql = "UPDATE %s SET consistent = false, reason = ? WHERE pipeline = ?".formatted(table);
     client.run("writing to", NAME, sql, reason, pipeline);
     client.run("refreshing", NAME, "REFRESH TABLE " + table);

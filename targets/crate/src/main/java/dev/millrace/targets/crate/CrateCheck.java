@@ -18,18 +18,19 @@ public final class CrateCheck {
   /** What was looked at, and what is wrong. */
   public static List<Finding> run(CrateTarget config) {
     try (CrateClient client = new CrateClient(config)) {
+      ServerVersion version = ServerVersion.requireSupported(client);
       JsonNode row =
           client
               .run(
                   "checking",
                   client.name(),
-                  "SELECT version(), current_user, has_schema_privilege(?, 'CREATE')",
+                  "SELECT current_user, has_schema_privilege(?, 'CREATE')",
                   config.schema())
               .rows()
               .get(0);
-      String user = row.get(1).asString();
-      return row.get(2).asBoolean()
-          ? sound(config, client, version(row))
+      String user = row.get(0).asString();
+      return row.get(1).asBoolean()
+          ? sound(config, client, version.text())
           : List.of(
               Finding.fault(
                   "MR-CRATE-PRIVILEGE",
@@ -82,10 +83,5 @@ public final class CrateCheck {
             && foreign.isThere(table)
         ? List.of(there, Finding.fault(foreign.refused(table).failure()))
         : List.of(there);
-  }
-
-  /** Without how it was built. */
-  private static String version(JsonNode row) {
-    return row.get(0).asString().split(" \\(", 2)[0];
   }
 }

@@ -107,6 +107,11 @@ public final class CrateCodes implements CodeSection {
             "A request is larger than CrateDB's `http.max_content_length`.",
             "Raise that setting in CrateDB."),
         new Code(
+            "MR-CRATE-VERSION",
+            Reaction.STOPS,
+            "The server is older than CrateDB 5.7.",
+            "Upgrade CrateDB."),
+        new Code(
             "MR-CRATE-OTHER",
             Reaction.STOPS_AT_FIRST_START,
             "The server at this address is not CrateDB.",

@@ -67,7 +67,7 @@ public final class CrateSink implements TableSink, DeadLetterSink, SuspendingSin
   private CrateSink(CrateTarget config, String pipeline) {
     this.client = new CrateClient(config);
     this.state = new StateTable(client, config.schema(), pipeline);
-    this.commits = new CommitTable(client, config.schema(), pipeline);
+    this.commits = new CommitTable(client, config.schema(), pipeline, state);
     this.letters = new DeadLetters(client, config.schema(), pipeline);
     this.tables =
         new CrateCatalog(client, config, new RejectedDocuments(config.onMisfit(), letters));
@@ -115,6 +115,7 @@ public final class CrateSink implements TableSink, DeadLetterSink, SuspendingSin
 
   @Override
   public Optional<Checkpoint> fence(Term term, Optional<Checkpoint> stored) {
+    ServerVersion.requireSupported(client);
     state.create();
     Optional<StateTable.State> before = state.read();
     String mark = stored.map(Checkpoint::mark).orElse("");
@@ -222,7 +223,10 @@ public final class CrateSink implements TableSink, DeadLetterSink, SuspendingSin
   }
 
   private Checkpoint write(List<TableStep> steps, Checkpoint through) {
-    if (!steps.isEmpty()) {
+    // The statement that writes a commit point checks the term itself.
+    boolean isOnlyCommit =
+        steps.stream().allMatch(TableStep.Commit.class::isInstance) && suspended().isEmpty();
+    if (!steps.isEmpty() && !isOnlyCommit) {
       state.check(through.term());
     }
     batches.write(steps, through);

@@ -126,6 +126,15 @@ final class StateTable {
   }
 
   /**
+   * The end of a query that has one row if the term is the newest. Parameters: pipeline and term.
+   * The limit keeps the inner query a lookup by key, which needs no refresh.
+   */
+  String ifNewest() {
+    return "FROM (SELECT term FROM %s WHERE pipeline = ? LIMIT 1) newest WHERE term = ?"
+        .formatted(table);
+  }
+
+  /**
    * Sees that this term is still the newest.
    *
    * @throws MillraceException {@code Fenced} where it is not

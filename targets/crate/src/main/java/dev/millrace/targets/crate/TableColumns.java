@@ -1,9 +1,10 @@
 package dev.millrace.targets.crate;
 
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -25,7 +26,7 @@ record TableColumns(Map<String, Column> own, boolean keyed) {
         client.run(
             "reading the columns of",
             table,
-            "SELECT column_details['name'], column_details['path'], data_type, column_details['policy']"
+            "SELECT column_details['name'], column_details['path'], data_type, column_details"
                 + " FROM information_schema.columns WHERE table_schema = ? AND table_name = ?",
             schema,
             table);
@@ -33,23 +34,36 @@ record TableColumns(Map<String, Column> own, boolean keyed) {
       confirmAbsence(client, "columns", schema, table);
       return Optional.empty();
     }
+    boolean keyed = isKeyed(client, schema, table);
+    // A view has no key, and no definition to ask for.
+    Map<List<String>, String> policies =
+        keyed && lacksPolicies(columns.rows())
+            ? TableDefinition.of(client, schema, table).objectPolicies()
+            : Map.of();
     Map<String, Column> own = new HashMap<>();
     for (JsonNode row : columns.rows().values()) {
       if (row.get(1).isEmpty()) {
-        own.put(row.get(0).asString(), Column.of(row.get(2).asString(), text(row.get(3))));
+        own.put(row.get(0).asString(), Column.of(row.get(2).asString(), policy(row, policies)));
       }
     }
     for (JsonNode row : columns.rows().values()) {
       Column column = own.get(row.get(0).asString());
       if (!row.get(1).isEmpty() && column != null) {
-        column.put(row.get(1), Column.of(row.get(2).asString(), text(row.get(3))));
+        column.put(row.get(1), Column.of(row.get(2).asString(), policy(row, policies)));
       }
     }
-    return Optional.of(new TableColumns(own, isKeyed(client, schema, table)));
+    return Optional.of(new TableColumns(own, keyed));
   }
 
-  private static String text(@Nullable JsonNode node) {
-    return node == null || node.isNull() ? "" : node.asString();
+  private static boolean lacksPolicies(JsonNode rows) {
+    return rows.values().stream()
+        .anyMatch(row -> row.get(2).asString().startsWith("object") && !row.get(3).has("policy"));
+  }
+
+  private static String policy(JsonNode row, Map<List<String>, String> defined) {
+    List<String> path = new ArrayList<>(List.of(row.get(0).asString()));
+    row.get(1).values().forEach(name -> path.add(name.asString()));
+    return defined.getOrDefault(path, row.get(3).path("policy").asString(""));
   }
 
   private static boolean isKeyed(CrateClient client, String schema, String table) {

@@ -10,8 +10,6 @@ import dev.millrace.table.TableName;
 import dev.millrace.table.TableOptions;
 import dev.millrace.testing.Patience;
 import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -67,7 +65,7 @@ class CrateRepeatedRenamesTest extends CrateFixture {
     try (HttpClient http = CrateHttp.connections(Patience.LIMIT);
         ReplayedCrate gateway =
             new ReplayedCrate(asked -> {
-              String reply = forward(http, asked);
+              String reply = LiveCrate.forward(http, asked);
               return asked.statement().contains(crate.quoted(renamed) + " RENAME")
                   ? "504\ntimeout"
                   : reply;
@@ -86,16 +84,5 @@ class CrateRepeatedRenamesTest extends CrateFixture {
                         "SELECT data['value'] FROM %s WHERE oid = '1'"
                             .formatted(crate.quoted(kept))))
                 .containsExactly(List.of("item")));
-  }
-
-  private static String forward(HttpClient http, ReplayedCrate.Asked asked) {
-    HttpRequest request =
-        HttpRequest.newBuilder(LiveCrate.node().resolve("/_sql"))
-            .header("Content-Type", "application/json")
-            .POST(HttpRequest.BodyPublishers.ofString(asked.body().toString()))
-            .build();
-    HttpResponse<String> reply =
-        http.sendAsync(request, HttpResponse.BodyHandlers.ofString()).join();
-    return reply.statusCode() + "\n" + reply.body();
   }
 }

@@ -6,8 +6,11 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.millrace.lab.Ports;
 import dev.millrace.model.Failure;
+import dev.millrace.model.Finding;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.Term;
+import dev.millrace.sink.Sink;
 import dev.millrace.sink.internal.Escalation;
 import dev.millrace.table.Row;
 import dev.millrace.table.RowVersion;
@@ -87,6 +90,20 @@ class CrateRepliesTest {
                 "MR-CRATE-TABLE-GONE")
             .contains(code);
     assertThat(e.failure()).isInstanceOf(passes ? Failure.Transient.class : Failure.Fatal.class);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"4.8.4, true", "5.6.5, true", "5.7.0, false", "5.10.1, false", "6.0.0, false"})
+  void refusesAnOldServerBeforeItCreatesAnything(String version, boolean isOld) {
+    String reply =
+        "200\n{\"rows\": [[\"CrateDB %s (built NA)\"]], \"rowcount\": 1}".formatted(version);
+    String code = isOld ? "MR-CRATE-VERSION" : "MR-CRATE-LOGIN";
+    try (ReplayedCrate crate = new ReplayedCrate(it -> it.has("version()") ? reply : "no-login");
+        Sink sink = crate.config().open("orders")) {
+      assertThat(CrateCheck.run(crate.config())).extracting(Finding::code).containsExactly(code);
+      assertThatThrownBy(() -> sink.fence(new Term(1), Optional.empty()))
+          .hasMessageContaining(code);
+    }
   }
 
   @Test

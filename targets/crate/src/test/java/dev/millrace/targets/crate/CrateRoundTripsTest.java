@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import dev.millrace.model.Change;
+import dev.millrace.model.CommitPoint;
+import dev.millrace.model.Failure;
 import dev.millrace.model.Namespace;
 import dev.millrace.sink.Sink;
+import dev.millrace.table.TableOptions;
 import dev.millrace.testing.Patience;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -61,6 +64,33 @@ class CrateRoundTripsTest extends CrateFixture {
           .extracting(it -> it.getString("value").getValue())
           .containsExactly("b of " + each);
     }
+  }
+
+  /** With a password, the server computes its hash for each request. */
+  @Test
+  void sendsTwoRequestsForAChangeAndTwoForItsCommitPoint() {
+    try (HttpClient http = CrateHttp.connections(Patience.LIMIT);
+        ReplayedCrate gateway = new ReplayedCrate(asked -> LiveCrate.forward(http, asked))) {
+      Sink sink = fenced(crate.config(gateway.node(), TableOptions.USUAL));
+      deliver(sink, source.insert(ORDERS, doc(0, "a")), commitPoint());
+      gateway.asked.clear();
+      for (int i = 1; i <= 5; i++) {
+        deliver(sink, source.insert(ORDERS, doc(i, "a")));
+        deliver(sink, commitPoint());
+      }
+      assertThat(gateway.asked).hasSize(5 * 4);
+      CommitPoint last = commitPoint().point();
+      assertThat(crate.committed("orders")).contains(last);
+
+      open().fence(SECOND, Optional.empty());
+      source.insert(ORDERS, doc(6, "a"));
+      assertFailsWith(Failure.Fenced.class, () -> deliver(sink, commitPoint()));
+      assertThat(crate.committed("orders")).contains(last);
+    }
+  }
+
+  private Change.Committed commitPoint() {
+    return new Change.Committed(new CommitPoint(source.time(), true, "", List.of()));
   }
 
   private CrateTarget through(HttpServer gate) {

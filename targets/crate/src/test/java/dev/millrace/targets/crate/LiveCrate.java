@@ -8,6 +8,9 @@ import dev.millrace.model.CommitPoint;
 import dev.millrace.model.Namespace;
 import dev.millrace.table.TableOptions;
 import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -35,6 +38,22 @@ public final class LiveCrate implements AutoCloseable {
   /** Where the server itself is, without a proxy before it. */
   public static URI node() {
     return NODE;
+  }
+
+  /** Returns the server's reply to a request that a gateway has received. */
+  static String forward(HttpClient http, ReplayedCrate.Asked asked) {
+    HttpRequest request =
+        HttpRequest.newBuilder(NODE.resolve("/_sql"))
+            .header("Content-Type", "application/json")
+            .POST(HttpRequest.BodyPublishers.ofString(asked.body().toString()))
+            .build();
+    HttpResponse<String> reply =
+        http.sendAsync(request, HttpResponse.BodyHandlers.ofString()).join();
+    return reply.statusCode() + "\n" + reply.body();
+  }
+
+  ServerVersion version() {
+    return ServerVersion.requireSupported(person);
   }
 
   public String schema() {
