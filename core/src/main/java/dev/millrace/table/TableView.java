@@ -8,6 +8,7 @@ import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -94,6 +95,13 @@ public interface TableView extends AutoCloseable {
    * @param shown receives each row; after a retry it may receive all rows again
    */
   void rows(Namespace namespace, Collection<String> keys, Shown shown);
+
+  /** Returns the keys that {@link #rows} would show. Override it to spare reading their content. */
+  default Set<String> existing(Namespace namespace, Collection<String> keys) {
+    Set<String> found = new HashSet<>();
+    rows(namespace, keys, (key, document, version) -> found.add(key));
+    return found;
+  }
 
   /**
    * Returns the keys of the rows that are known to equal these documents. A comparison calls {@link

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 /** Looks up single documents and their rows, and compares their hashes. */
 final class HashComparison {
   private static final int ROWS_AT_ONCE = 500;
+  private static final String NO_HASH = "none";
 
   private final TableView tables;
   private final Lookup lookup;
@@ -70,8 +72,10 @@ final class HashComparison {
    *
    * @param suspects rows, with the {@code _id}s of their documents
    * @param after documents are read as of this cluster time or later
+   * @param hashesExtras whether to read rows without a document, which only {@link PastStates}
+   *     needs
    */
-  Map<RowId, Differs> at(Map<RowId, BsonValue> suspects, long after) {
+  Map<RowId, Differs> at(Map<RowId, BsonValue> suspects, long after, boolean hashesExtras) {
     Map<Namespace, List<RowId>> byNamespace = new LinkedHashMap<>();
     suspects
         .keySet()
@@ -81,7 +85,7 @@ final class HashComparison {
     byNamespace.forEach((namespace, rows) -> {
       for (int at = 0; at < rows.size(); at += ROWS_AT_ONCE) {
         List<RowId> some = rows.subList(at, Math.min(rows.size(), at + ROWS_AT_ONCE));
-        compare(namespace, some, suspects, after, found);
+        compare(namespace, some, suspects, after, hashesExtras, found);
       }
     });
     return found;
@@ -93,6 +97,7 @@ final class HashComparison {
       List<RowId> rows,
       Map<RowId, BsonValue> suspects,
       long after,
+      boolean hashesExtras,
       Map<RowId, Differs> found) {
     List<String> keys = rows.stream().map(RowId::key).toList();
     Set<String> asked = new HashSet<>(keys);
@@ -120,11 +125,16 @@ final class HashComparison {
         id -> shared.add(tables.key(id)));
     Map<String, String> held = new HashMap<>();
     Map<String, Long> since = new HashMap<>();
+    Predicate<String> isRead = key -> hashesExtras || wanted.containsKey(key);
+    List<String> unread = keys.stream().filter(isRead.negate()).toList();
+    if (!unread.isEmpty()) {
+      tables.existing(namespace, unread).forEach(key -> held.put(key, NO_HASH));
+    }
     tables.rows(
         namespace,
-        keys,
+        keys.stream().filter(isRead).toList(),
         (key, json, version) -> {
-          held.put(key, json == null ? "none" : JsonValue.hash(json, json.length));
+          held.put(key, json == null ? NO_HASH : JsonValue.hash(json, json.length));
           since.put(key, RowVersion.time(version));
         });
     for (RowId row : rows) {

@@ -212,7 +212,7 @@ public final class RangeComparison implements AutoCloseable {
     left.keySet()
         .retainAll(
             new HashComparison(tables, lookup, new DocumentComparer(tables), extras)
-                .at(suspects, collection.listedAt())
+                .at(suspects, collection.listedAt(), false)
                 .keySet());
     return left;
   }

@@ -79,7 +79,7 @@ final class Recheck {
     Backoff backoff = new Backoff(wait);
     Map<RowId, BsonValue> left = suspects;
     while (!left.isEmpty()) {
-      left = round(left, backoff);
+      left = round(left);
       if (!left.isEmpty() && backoff.isOver()) {
         unsettled.addAll(left.keySet());
         break;
@@ -92,7 +92,7 @@ final class Recheck {
   }
 
   /** Returns the suspects that need another round. */
-  private Map<RowId, BsonValue> round(Map<RowId, BsonValue> suspects, Backoff backoff) {
+  private Map<RowId, BsonValue> round(Map<RowId, BsonValue> suspects) {
     Stored stored = parts.store().read().orElseThrow(Verification::neverRan);
     Checkpoint checkpoint = stored.checkpoint().orElseThrow(Verification::neverRan);
     Set<Namespace> behind =
@@ -108,12 +108,13 @@ final class Recheck {
         .forEach(parts.tables()::forgetColumns);
     Set<RowId> rejected = withDeadLetters(suspects.keySet());
     Map<RowId, HashComparison.Differs> now =
-        comparison.at(suspects, checkpoint.position().clusterTime());
+        comparison.at(suspects, checkpoint.position().clusterTime(), rounds >= ROUNDS_BEFORE_PAST);
     if (now.isEmpty()) {
       return Map.of();
     }
     long until = source.now();
-    Optional<ChangedRows> changed = changed(checkpoint, until, now, backoff);
+    // The stream gets its own time limit, because reading large rows can use up the whole wait.
+    Optional<ChangedRows> changed = changed(checkpoint, until, now, new Backoff(wait));
     if (changed.isEmpty()) {
       unsettled.addAll(now.keySet());
       return Map.of();

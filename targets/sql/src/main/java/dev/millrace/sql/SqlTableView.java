@@ -210,6 +210,32 @@ public final class SqlTableView implements TableView {
   }
 
   @Override
+  public Set<String> existing(Namespace namespace, Collection<String> keys) {
+    return database.read(
+        "reading keys from",
+        connection -> {
+          Optional<Found> table = table(connection, namespace);
+          return table.isPresent() ? existing(connection, table.get(), keys) : Set.of();
+        });
+  }
+
+  private Set<String> existing(Connection connection, Found table, Collection<String> keys)
+      throws SQLException {
+    List<String> queries = new ArrayList<>();
+    queries.add("SELECT id FROM %s WHERE %s AND id IN".formatted(quoted(table), alive(table)));
+    for (ShownItems child : table.children()) {
+      queries.add(
+          "SELECT DISTINCT %1$s FROM %2$s WHERE %1$s IN"
+              .formatted(ChildTables.PARENT, database.dialect().quoted(child.table())));
+    }
+    Set<String> found = new HashSet<>();
+    for (String sql : queries) {
+      ManyIds.select(connection, sql, keys, "", row -> found.add(row.getString(1)));
+    }
+    return found;
+  }
+
+  @Override
   public void rows(Namespace namespace, Collection<String> keys, Shown shown) {
     List<String> all = List.copyOf(keys);
     database.read(

@@ -30,6 +30,7 @@ public abstract class OrphanRowCases extends ColumnFixture {
     try (TableView view = place().view(ITEMS, "orders")) {
       assertThat(view.keys(ORDERS, null, 2)).containsExactly("a", "b");
       assertThat(view.keys(ORDERS, "a", 2)).containsExactly("b");
+      assertThat(view.existing(ORDERS, List.of("a", "b", "c"))).containsOnly("a", "b");
       Map<String, Boolean> hasDocument = new HashMap<>();
       view.rows(
           ORDERS,
