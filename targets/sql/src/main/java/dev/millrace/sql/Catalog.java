@@ -1,5 +1,6 @@
 package dev.millrace.sql;
 
+import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Finding;
@@ -278,7 +279,13 @@ final class Catalog {
 
   private void assign(Namespace namespace, String name) throws SQLException {
     names.historyWithoutOwner(name).ifPresent(it -> warnings.historyOfUnknownOwner(namespace, it));
+    names.sharedName(namespace, name).ifPresent(warnings::add);
     names.add(namespace, name);
+  }
+
+  /** Warns of names that differ from the settings. */
+  void reviewNames(StateTable state, Checkpoint checkpoint) throws SQLException {
+    new NamePlanner(dialect, connection, config, state).warnings(checkpoint).forEach(warnings::add);
   }
 
   private TableRows rows(String name, OptionalColumns columns) {
@@ -340,7 +347,7 @@ final class Catalog {
     }
     if (typed.isPresent()) {
       typed.get().swept(namespace, table.shape());
-      if (typed.get().rules(namespace).history() && !hasOlderRows) {
+      if (typed.get().hasHistory(namespace) && !hasOlderRows) {
         privateRows.historyRenewed(namespace, table.shape().name());
       }
     }
@@ -445,13 +452,18 @@ final class Catalog {
    * @param oneByOne as for {@link #rename}
    */
   void drop(Namespace namespace, String version, RowsOneByOne oneByOne) throws SQLException {
+    drop(namespace, version, oneByOne, false);
+  }
+
+  private void drop(Namespace namespace, String version, RowsOneByOne oneByOne, boolean isRefill)
+      throws SQLException {
     incomplete.remove(namespace);
     typed.ifPresent(it -> it.dropped(namespace));
     if (config.keepOnDrop()) {
       return;
     }
     if (!config.softDeletes()) {
-      remove(namespace, version, oneByOne);
+      remove(namespace, version, oneByOne, isRefill);
     } else if (nameOf(namespace).isPresent()) {
       removeAll(table(namespace), namespace, version, oneByOne);
     }
@@ -461,7 +473,7 @@ final class Catalog {
    * Drops the table; or deletes its rows alone, if people would lose what they attached to it. The
    * collection has that table then, should there ever be one of its name again.
    */
-  private void remove(Namespace namespace, String version, RowsOneByOne oneByOne)
+  private void remove(Namespace namespace, String version, RowsOneByOne oneByOne, boolean isRefill)
       throws SQLException {
     close(namespace);
     Optional<String> name = nameOf(namespace);
@@ -469,7 +481,10 @@ final class Catalog {
       return;
     }
     dropRelated(namespace, name.get(), version);
-    List<String> attached = attachments(name.get());
+    List<String> attached = new ArrayList<>(attachments(name.get()));
+    if (isRefill && hasOlderNames(namespace, name.get()) && hasOwnColumns(namespace)) {
+      attached.add("its names, which queries use");
+    }
     if (attached.isEmpty()) {
       Queries.enqueue(connection, "DROP TABLE IF EXISTS " + dialect.quoted(name.get()));
       if (typed.isPresent()) {
@@ -487,6 +502,12 @@ final class Catalog {
         name.get(),
         shown(attached));
     rows(name.get(), columns(name.get())).delete(this, namespace, version, oneByOne);
+  }
+
+  private boolean hasOlderNames(Namespace namespace, String table) throws SQLException {
+    return !(dialect.isSameName(table, names.configured(namespace))
+            || names.isSubstitute(namespace, table))
+        || (typed.isPresent() && typed.get().hasOlderNames(namespace, table));
   }
 
   private void dropRelated(Namespace namespace, String name, String version) throws SQLException {
@@ -519,7 +540,7 @@ final class Catalog {
    */
   void rename(Namespace from, Namespace to, String version, RowsOneByOne oneByOne)
       throws SQLException {
-    drop(to, version, oneByOne);
+    drop(to, version, oneByOne, true);
     typed.ifPresent(it -> it.dropped(from));
     Optional<String> arriving = nameOf(from);
     if (arriving.isEmpty()) {
@@ -536,7 +557,7 @@ final class Catalog {
     close(to);
     typed.get().withoutHistory(to, () -> bringRows(arriving.get(), from, to, version, oneByOne));
     close(to);
-    if (typed.get().rules(to).history()) {
+    if (typed.get().hasHistory(to)) {
       typed.get().arrived(shape(nameOf(to).orElseThrow()), version);
     }
   }
@@ -553,7 +574,7 @@ final class Catalog {
         source.review().copied(source.columns(), target.columns());
       }
       new TableRows(connection, dialect, arrived).copy(this, to, target.shape(), oneByOne);
-      remove(from, version, oneByOne);
+      remove(from, version, oneByOne, false);
     }
     Optional.ofNullable(incomplete.remove(from)).ifPresent(reason -> incomplete.put(to, reason));
     if (typed.isPresent()) {
@@ -662,7 +683,9 @@ final class Catalog {
       names.add(to, name);
       return true;
     }
-    if (!dialect.exists(connection, next) && attachments(name).isEmpty()) {
+    if (!dialect.exists(connection, next)
+        && typed.map(it -> it.haveSameNames(from, to)).orElse(true)
+        && attachments(name).isEmpty()) {
       dropRelated(from, name, version);
       Queries.enqueue(connection, dialect.renaming(name, next));
       if (typed.isPresent()) {

@@ -80,13 +80,17 @@ final class ChildTables implements RelatedRows {
       related.remove(known.get());
       catalog.remove(known.get().name());
     }
-    String name = names.unused(parent.name() + "__" + rules.columnName(path, ""));
+    String name = names.unused(wantedName(parent.name(), path, rules));
     make(name, List.of());
     related.add(parent.name(), path, name);
     if (new TableRows(connection, dialect, parent).isAny(TableRows.ALL)) {
       lacking = "its child table %s is new".formatted(name);
     }
     return name;
+  }
+
+  static String wantedName(String parent, String path, FieldRules rules) {
+    return parent + "__" + rules.columnName(path, "");
   }
 
   private void make(String name, List<FieldColumn> columns) throws SQLException {

@@ -13,12 +13,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Which column of which table holds which field: the rows of {@code millrace_columns}. They change
  * in the transaction that changes the table, and a column keeps its name and type.
  */
 final class ColumnCatalog {
+  private static final Logger LOG = LoggerFactory.getLogger(ColumnCatalog.class);
+
   private static final String NAME = "millrace_columns";
 
   /** The columns that the first format of the table lacks. */
@@ -184,6 +188,10 @@ final class ColumnCatalog {
     set(table, field, "type", type.word());
   }
 
+  void renameColumn(String table, String field, String name) throws SQLException {
+    set(table, field, "column_name", name);
+  }
+
   void rename(String table, String name) throws SQLException {
     remove(name);
     Queries.enqueue(
@@ -218,6 +226,7 @@ final class ColumnCatalog {
   List<String> takenNames(String table) throws SQLException {
     List<String> names = new ArrayList<>(dialect.columnNames(connection, table));
     of(table).forEach(column -> names.add(column.name()));
+    names.addAll(dialect.fixedColumnNames());
     return names;
   }
 
@@ -244,5 +253,14 @@ final class ColumnCatalog {
       Queries.enqueue(connection, sql);
     }
     add(table, columns, of(table).size());
+    for (FieldColumn column : columns) {
+      if (dialect.isFixedColumn(column.field())) {
+        LOG.warn(
+            "field {} of table {} is in column {}, because the database uses the field's name for row numbers",
+            column.field(),
+            table,
+            column.name());
+      }
+    }
   }
 }

@@ -42,6 +42,10 @@ final class ColumnWarnings {
     return List.copyOf(reported);
   }
 
+  void add(Finding warning) {
+    warn(warning.code(), warning.message());
+  }
+
   private void warn(String code, String message) {
     if (reported.add(Finding.warning(code, message))) {
       LOG.warn("{}: {}: {}", code, database, message);

@@ -20,6 +20,11 @@ public interface Dialect extends ColumnNames {
   /** The statement that gives a table another name. */
   String renaming(String table, String name);
 
+  /** The statement that lets views and triggers follow renamed tables, or ends that; or empty. */
+  default String followingRenames(boolean follow) {
+    return "";
+  }
+
   /** Whether the database keeps names like this for itself. */
   boolean isReserved(String name);
 
@@ -65,6 +70,27 @@ public interface Dialect extends ColumnNames {
    * @param columns as in the table's definition
    */
   List<String> adding(String table, List<String> columns);
+
+  /** The names that a column can have only in a new table, and then keeps. */
+  default List<String> fixedColumnNames() {
+    return List.of();
+  }
+
+  /** Whether this is one of {@link #fixedColumnNames}. */
+  default boolean isFixedColumn(String name) {
+    return fixedColumnNames().stream().anyMatch(it -> isSameName(it, name));
+  }
+
+  /**
+   * Returns the column that a user has prepared for a field, or the given one, which is still to be
+   * added.
+   *
+   * @param name of the column that may be prepared; it exists and belongs to no field
+   */
+  default FieldColumn preparedColumn(
+      Connection connection, String table, String name, FieldColumn otherwise) throws SQLException {
+    return otherwise;
+  }
 
   /** The statement that makes an index on these columns together. */
   String indexing(Connection connection, String table, List<String> columns) throws SQLException;

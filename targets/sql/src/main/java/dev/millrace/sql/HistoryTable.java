@@ -54,7 +54,7 @@ final class HistoryTable implements RelatedRows {
       related.remove(known.get());
       catalog.remove(known.get().name());
     }
-    this.name = exists ? known.get().name() : names.unused(held.name() + "_history");
+    this.name = exists ? known.get().name() : names.unused(wantedName(held.name()));
     if (!exists) {
       make();
       related.add(held.name(), RelatedTables.HISTORY, name);
@@ -68,6 +68,10 @@ final class HistoryTable implements RelatedRows {
     if (exists && isBehind) {
       related.setCurrent(known.get(), true);
     }
+  }
+
+  static String wantedName(String table) {
+    return table + "_history";
   }
 
   private void make() throws SQLException {
@@ -100,11 +104,14 @@ final class HistoryTable implements RelatedRows {
     catalog.present(name).forEach(column -> known.put(column.field(), column));
     List<String> taken = new ArrayList<>(OWN);
     taken.addAll(dialect.columnNames(connection, name));
+    taken.addAll(dialect.fixedColumnNames());
     List<FieldColumn> added = new ArrayList<>();
     for (FieldColumn column : held.fields().orElse(List.of())) {
       FieldColumn here = known.get(column.field());
       if (here == null || here.type() != column.type()) {
-        here = new FieldColumn(column.field(), free(column.name(), taken), column.type());
+        here =
+            new FieldColumn(
+                column.field(), freeColumn(dialect, column.name(), taken), column.type());
         taken.add(here.name());
         added.add(here);
       }
@@ -115,15 +122,15 @@ final class HistoryTable implements RelatedRows {
     }
   }
 
-  private String free(String wanted, List<String> taken) {
+  static String freeColumn(Dialect dialect, String wanted, List<String> taken) {
     String free = wanted;
-    for (int i = 2; isTaken(free, taken); i++) {
+    for (int i = 2; isTaken(dialect, free, taken); i++) {
       free = dialect.fitting(wanted + "_" + i);
     }
     return free;
   }
 
-  private boolean isTaken(String wanted, List<String> taken) {
+  private static boolean isTaken(Dialect dialect, String wanted, List<String> taken) {
     return taken.stream().anyMatch(other -> dialect.isSameName(wanted, other));
   }
 

@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Gives new columns their names, and the types that the settings ask for. */
 final class NewColumns {
@@ -70,6 +71,20 @@ final class NewColumns {
     Map<String, ColumnType> types = new LinkedHashMap<>(fields);
     declared.forEach((field, type) -> types.replace(FieldRules.escaped(field), type));
     return columns(types, present);
+  }
+
+  /**
+   * Whether the rules can have given a column its name. A substitute counts even if the plain name
+   * has become free, unless {@code rename} asks for that name.
+   */
+  boolean isAsConfigured(FieldColumn column) {
+    boolean isTextId = column.field().equals(FieldRules.ID_AS_TEXT);
+    String wanted = shortened(rules.columnName(isTextId ? FieldRules.ID : column.field(), prefix));
+    return column.name().equals(names.fitting(wanted))
+        || (!rules.names().containsKey(prefix + column.field())
+            && Stream.of(
+                    "", isTextId ? "text" : RowKey.sha256(column.field()).substring(0, HASH_DIGITS))
+                .anyMatch(suffix -> column.name().equals(names.fitting(wanted + "_" + suffix))));
   }
 
   private boolean isTaken(String name, Set<String> taken) {

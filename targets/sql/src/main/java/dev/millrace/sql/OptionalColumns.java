@@ -8,9 +8,15 @@ package dev.millrace.sql;
  *     says there which of two states of a document is the newer.
  * @param marking whether it has {@code deleted_at}, for rows that stay when their document is gone
  * @param documentType the type of {@code document}, as the database calls it
+ * @param hasUniqueId false for a table that is partitioned by another column than {@code id}
  */
-public record OptionalColumns(boolean versioned, boolean marking, String documentType) {
+public record OptionalColumns(
+    boolean versioned, boolean marking, String documentType, boolean hasUniqueId) {
+  public OptionalColumns(boolean versioned, boolean marking, String documentType) {
+    this(versioned, marking, documentType, true);
+  }
+
   OptionalColumns withMarks() {
-    return new OptionalColumns(versioned, true, documentType);
+    return new OptionalColumns(versioned, true, documentType, hasUniqueId);
   }
 }

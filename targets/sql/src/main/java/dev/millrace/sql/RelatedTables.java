@@ -125,6 +125,18 @@ final class RelatedTables {
         related.name());
   }
 
+  /** Notes that one of them, or the table that some belong to, has another name. */
+  void rename(String table, String name) throws SQLException {
+    Queries.enqueue(
+        connection, sql("UPDATE %s SET table_name = ? WHERE table_name = ?"), name, table);
+    Queries.enqueue(
+        connection, sql("UPDATE %s SET related_name = ? WHERE related_name = ?"), name, table);
+  }
+
+  boolean isThere() throws SQLException {
+    return dialect.exists(connection, NAME);
+  }
+
   void remove(Related related) throws SQLException {
     Queries.enqueue(connection, sql("DELETE FROM %s WHERE related_name = ?"), related.name());
   }

@@ -196,6 +196,7 @@ public final class SqlSink implements TableSink, DeadLetterSink, SuspendingSink,
     }
     if (own.isPresent()) {
       opened.reviewPrivateRows(own.get().copy());
+      opened.reviewNames(state, own.get());
     }
     return holding.map(checkpoint -> without(vanished, checkpoint).marked(batches.mark()));
   }

@@ -8,6 +8,7 @@ import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
 import dev.millrace.model.Term;
 import dev.millrace.table.CellReader;
+import dev.millrace.table.ColumnOptions;
 import dev.millrace.table.Row;
 import dev.millrace.table.RowFields;
 import dev.millrace.table.RowVersion;
@@ -29,6 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.bson.BsonInvalidOperationException;
 import org.bson.RawBsonDocument;
 import org.bson.json.JsonParseException;
@@ -58,6 +60,12 @@ public final class SqlTableUpgrade implements TableUpgrade {
   private final SuspendedTables suspended;
   private final CellReader cells;
 
+  /**
+   * The parts that {@link #complete} applies together, so that readers see all names change at
+   * once.
+   */
+  private List<Part> renames = List.of();
+
   /** The last row that was looked at in each table. */
   private final Map<String, String> reached = new HashMap<>();
 
@@ -81,6 +89,20 @@ public final class SqlTableUpgrade implements TableUpgrade {
 
   @Override
   public List<Part> left() {
+    renames = database.read("reading tables in", connection -> names(connection).left());
+    // With `columns: none`, a user who wants new names does not want columns too.
+    boolean onlyRenames =
+        !renames.isEmpty()
+            && config.columns().chosen().equals(ColumnOptions.NONE.chosen())
+            && !database.read("reading tables in", state::layout).hasColumns();
+    return onlyRenames ? renames : Stream.concat(rewrites().stream(), renames.stream()).toList();
+  }
+
+  private NameUpgrade names(Connection connection) throws SQLException {
+    return new NameUpgrade(dialect(), connection, config, state);
+  }
+
+  private List<Part> rewrites() {
     return database.read(
         "reading tables in",
         connection -> {
@@ -104,7 +126,8 @@ public final class SqlTableUpgrade implements TableUpgrade {
 
   @Override
   public boolean needsSnapshot() {
-    return changesOnlyTypes(database.read("reading tables in", state::layout));
+    return changesOnlyTypes(database.read("reading tables in", state::layout))
+        && !rewrites().isEmpty();
   }
 
   private static boolean changesOnlyTypes(Layout layout) {
@@ -165,6 +188,9 @@ public final class SqlTableUpgrade implements TableUpgrade {
 
   @Override
   public long step(Term term, Part part) {
+    if (renames.contains(part)) {
+      return 0;
+    }
     return database.write(
         "upgrading a table in",
         connection -> {
@@ -211,6 +237,7 @@ public final class SqlTableUpgrade implements TableUpgrade {
           if (state.layout(connection) == Layout.PARTLY_UPGRADED) {
             state.setLayout(connection, Layout.UPGRADED);
           }
+          names(connection).apply();
           return true;
         });
   }

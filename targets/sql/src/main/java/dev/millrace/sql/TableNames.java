@@ -1,6 +1,9 @@
 package dev.millrace.sql;
 
+import dev.millrace.model.Finding;
 import dev.millrace.model.Namespace;
+import dev.millrace.source.PrivateFields;
+import dev.millrace.table.NameWarnings;
 import dev.millrace.table.TableName;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -9,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Which table holds which collection: the rows of {@code millrace_collections}. A table is named as
@@ -18,9 +22,6 @@ import java.util.Optional;
  */
 final class TableNames {
   private static final String NAME = "millrace_collections";
-
-  /** Each run of {@code $out} fills a collection with such a name, which never returns. */
-  private static final String TEMPORARY = "tmp.agg_out.";
 
   private final Dialect dialect;
   private final Connection connection;
@@ -109,12 +110,50 @@ final class TableNames {
 
   /** Keeps the name of a table that no longer exists for its collection. */
   void reserve(Namespace namespace, String table) throws SQLException {
-    if (!namespace.collection().startsWith(TEMPORARY) || related.areAnyOf(table)) {
+    if (!PrivateFields.isTemporary(namespace) || related.areAnyOf(table)) {
       former.add(namespace, configured(namespace), table);
     }
   }
 
-  private String configured(Namespace namespace) {
+  /** Warns if a table lacks the configured name because another database has it. */
+  Optional<Finding> sharedName(Namespace namespace, String table) throws SQLException {
+    if (table.equals(configured(namespace)) || PrivateFields.isTemporary(namespace)) {
+      return Optional.empty();
+    }
+    return Queries.rows(
+            connection,
+            sql("SELECT database_name, collection_name FROM %s WHERE table_name = ?"),
+            row -> new Namespace(dialect.original(row.get(0)), dialect.original(row.get(1))),
+            configured(namespace))
+        .stream()
+        .filter(owner -> !owner.database().equals(namespace.database()))
+        .map(owner -> NameWarnings.shared(configured(namespace), owner, NameWarnings.UPGRADE))
+        .findFirst();
+  }
+
+  /** Whether {@link #free} gives this name if the configured one is taken. */
+  boolean isSubstitute(Namespace namespace, String table) {
+    return Stream.iterate(dialect.fitting(namespace.toString()), it -> dialect.fitting("_" + it))
+        .limit(table.chars().takeWhile(c -> c == '_').count() + 1)
+        .anyMatch(it -> dialect.isSameName(it, table));
+  }
+
+  /** Whether the collection cannot have this name, even if no other collection has it. */
+  boolean isWithheld(Namespace namespace, String name) throws SQLException {
+    return dialect.isReserved(name)
+        || dialect.isBlocked(connection, name)
+        || related.has(name)
+        || (former.isThere() && isReservedAgainst(namespace, name));
+  }
+
+  /** Notes that a table has another name. Does nothing if it is no collection's. */
+  void rename(String table, String name) throws SQLException {
+    former.remove(name);
+    Queries.enqueue(
+        connection, sql("UPDATE %s SET table_name = ? WHERE table_name = ?"), name, table);
+  }
+
+  String configured(Namespace namespace) {
     return dialect.fitting(template.of(namespace));
   }
 

@@ -116,7 +116,11 @@ final class TableRows {
    */
   void copy(Catalog tables, Namespace namespace, TableShape to, RowsOneByOne oneByOne)
       throws SQLException {
-    if (!hasSameTypes(to) || !succeeds(() -> Queries.execute(connection, copying(to)))) {
+    boolean mayDuplicate =
+        !to.columns().hasUniqueId() && isAny(connection, dialect.quoted(to.name()), ALL);
+    if (mayDuplicate
+        || !hasSameTypes(to)
+        || !succeeds(() -> Queries.execute(connection, copying(to)))) {
       boolean marks = to.columns().marking();
       each(
           "CAST(document AS TEXT)",
@@ -180,14 +184,14 @@ final class TableRows {
       }
     }
     // SQLite takes ON CONFLICT behind a SELECT only where that has a WHERE.
-    return "INSERT INTO %s (%s) SELECT %s FROM %s WHERE %s ON CONFLICT (id) DO UPDATE SET %s"
+    return "INSERT INTO %s (%s) SELECT %s FROM %s WHERE %s%s"
         .formatted(
             dialect.quoted(to.name()),
             names,
             values,
             dialect.quoted(name),
             columns.marking() && !to.columns().marking() ? "deleted_at IS NULL" : ALL,
-            sets);
+            to.columns().hasUniqueId() ? " ON CONFLICT (id) DO UPDATE SET " + sets : "");
   }
 
   private void copy(

@@ -1,6 +1,7 @@
 package dev.millrace.sql;
 
 import dev.millrace.model.Namespace;
+import dev.millrace.source.PrivateFields;
 import dev.millrace.table.Cell;
 import dev.millrace.table.ColumnOptions;
 import dev.millrace.table.ColumnRules;
@@ -17,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Creates tables that have columns for the fields of documents, and adds columns to them.
@@ -69,6 +71,24 @@ final class TypedTables {
 
   FieldRules rules(Namespace namespace) {
     return rules.of(namespace);
+  }
+
+  /** A history outlives its collection, so each run of {@code $out} would leave one behind. */
+  boolean hasHistory(Namespace namespace) {
+    return rules(namespace).history() && !PrivateFields.isTemporary(namespace);
+  }
+
+  /** Whether a table that one collection has created has the column names of the other. */
+  boolean haveSameNames(Namespace one, Namespace other) {
+    return rules(one).snakeCase() == rules(other).snakeCase()
+        && rules(one).names().equals(rules(other).names());
+  }
+
+  /** Whether a new table could have other names for some of its columns. */
+  boolean hasOlderNames(Namespace namespace, String table) throws SQLException {
+    NewColumns naming = new NewColumns(dialect, rules(namespace), "");
+    return catalog.of(table).stream()
+        .anyMatch(it -> !naming.isAsConfigured(it) || dialect.isFixedColumn(it.field()));
   }
 
   /** The columns for fields that a table has, without those that a person dropped. */
@@ -217,11 +237,37 @@ final class TypedTables {
       Queries.enqueue(connection, "DROP TABLE " + dialect.quoted(table));
       make(table, columns);
     } else {
-      columns = columns(namespace, fields, catalog.takenNames(table));
-      catalog.extend(table, columns);
+      columns = extend(namespace, table, fields);
     }
     indexKey(table, rules(namespace), columns);
     return columns;
+  }
+
+  /** Adds a column for each field, unless a user has prepared one. */
+  private List<FieldColumn> extend(
+      Namespace namespace, String table, Map<String, ColumnType> fields) throws SQLException {
+    List<String> taken = catalog.takenNames(table);
+    NewColumns naming = new NewColumns(dialect, rules(namespace), "");
+    List<FieldColumn> prepared = new ArrayList<>();
+    List<FieldColumn> added = new ArrayList<>();
+    for (FieldColumn column : columns(namespace, fields, taken)) {
+      String name =
+          naming.columns(Map.of(column.field(), column.type()), List.of()).getFirst().name();
+      FieldColumn chosen =
+          taken.contains(name) && !ownColumns(table).contains(name)
+              ? dialect.preparedColumn(connection, table, name, column)
+              : column;
+      if (chosen.equals(column)) {
+        added.add(column);
+      } else {
+        catalog.add(table, List.of(chosen), catalog.of(table).size());
+        prepared.add(chosen);
+      }
+    }
+    if (!added.isEmpty()) {
+      catalog.extend(table, added);
+    }
+    return Stream.concat(prepared.stream(), added.stream()).toList();
   }
 
   /** As soon as the last one of the columns for an {@code _id}'s fields is there. */
@@ -246,8 +292,10 @@ final class TypedTables {
     Map<String, ColumnType> fields =
         planner.plan(TableColumns.none(namespace, table, rules(namespace)), rows, true).fields();
     List<String> columns = new ArrayList<>(List.of(changeTimeColumn(), mismatchesColumn()));
+    List<String> taken = new ArrayList<>(dialect.columnNames(connection, table));
+    taken.addAll(dialect.fixedColumnNames());
     new NewColumns(dialect, rules(namespace), "")
-        .columns(fields, dialect.columnNames(connection, table))
+        .columns(fields, taken)
         .forEach(column -> columns.add(catalog.definition(column)));
     List<String> statements = new ArrayList<>(dialect.adding(table, columns));
     statements.add(dialect.indexing(connection, table, List.of(TableShape.CHANGED_AT)));
@@ -294,7 +342,7 @@ final class TypedTables {
       found.add(
           new ChildTables(connection, dialect, namespace, shape, its, names, planner, review));
     }
-    if (its.history() && !pausedHistories.contains(namespace)) {
+    if (hasHistory(namespace) && !pausedHistories.contains(namespace)) {
       HistoryTable history = new HistoryTable(connection, dialect, shape, names);
       history.catchUp();
       found.add(history);
@@ -320,7 +368,7 @@ final class TypedTables {
   /** Warns if the collection's history can lack states. Asks the source once. */
   void reviewImages(TableColumns table) {
     Namespace namespace = table.namespace();
-    if (table.rules().history()
+    if (hasHistory(namespace)
         && askedForImages.add(namespace)
         && declared.lacksPostImages(namespace)) {
       warnings.historyWithoutImages(namespace);

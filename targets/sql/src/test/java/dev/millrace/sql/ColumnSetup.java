@@ -30,14 +30,16 @@ public final class ColumnSetup {
     given
         .get("types", new Document())
         .forEach((path, type) -> types.put(path, ColumnType.of((String) type)));
+    Map<String, String> names = new HashMap<>();
+    given.get("rename", new Document()).forEach((path, name) -> names.put(path, (String) name));
     Function<String, List<String>> paths = key -> given.getList(key, String.class, List.of());
     FieldRules rules =
         new FieldRules(
             given.getInteger("flatten", 0),
-            false,
+            given.getBoolean("snake_case", false),
             paths.apply("include"),
             paths.apply("exclude"),
-            Map.of(),
+            names,
             types,
             List.of(),
             paths.apply("child_tables"),
@@ -45,7 +47,7 @@ public final class ColumnSetup {
             given.getInteger("max_columns", 300));
     return new TableOptions(
             JsonMode.RELAXED,
-            TableName.OF_COLLECTION,
+            new TableName(given.get("table", "{collection}")),
             "keep".equals(given.get("on_drop")),
             given.getBoolean("soft_deletes", false))
         .with(ColumnOptions.USUAL.with(new ColumnRules(rules, Map.of())));

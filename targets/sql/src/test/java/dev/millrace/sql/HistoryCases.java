@@ -51,6 +51,17 @@ public abstract class HistoryCases extends ColumnFixture {
     assertThat(periods()).containsExactly("a|10|30", "a|30|null", "b|30|40", "b|40|null");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"tmp.agg_out.1", "tmp.mr.orders_1", "tmpAb3de.renameCollection"})
+  void leavesNoTableOfATemporaryCollection(String name) {
+    Namespace temporary = new Namespace("shop", name);
+    open(settings("{history: true, child_tables: ['items']}"));
+    deliver(put(10, ORDERS, "{_id: 'a', n: 1}"), put(20, temporary, "{_id: 'a', items: [1]}"));
+    deliver(at(30).rename(temporary, ORDERS));
+    assertThat(periods()).containsExactly("a|10|30", "a|30|null");
+    assertThat(place().tables()).contains("orders").noneMatch(it -> it.startsWith("tmp"));
+  }
+
   @Test
   void recordsNoTimeTwiceAfterThePositionWasSetBack() {
     open(HISTORY);

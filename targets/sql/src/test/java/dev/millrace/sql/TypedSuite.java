@@ -132,6 +132,14 @@ public abstract class TypedSuite {
   }
 
   @Nested
+  class Names extends NameCases {
+    @Override
+    protected FreshDatabase place() {
+      return TypedSuite.this.place();
+    }
+  }
+
+  @Nested
   class History extends HistoryCases {
     @Override
     protected FreshDatabase place() {

@@ -97,7 +97,7 @@ public final class SqliteCodes implements CodeSection {
         new Code(
             "MR-SQLITE-COLUMNS",
             Reaction.STOPS,
-            "`columns` does not match the pipeline's tables, or `tables upgrade` cannot change a type for the reason in the message.",
+            "`columns` does not match the pipeline's tables, or `tables upgrade` cannot change a type or name for the reason in the message.",
             "To add columns, stop the pipeline and run `millrace tables upgrade`. To leave the tables"
                 + " as they are, remove the setting."),
         new Code(

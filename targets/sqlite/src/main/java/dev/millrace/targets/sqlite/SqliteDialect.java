@@ -50,6 +50,11 @@ enum SqliteDialect implements Dialect {
   }
 
   @Override
+  public String followingRenames(boolean follow) {
+    return "PRAGMA legacy_alter_table=" + (follow ? "OFF" : "ON");
+  }
+
+  @Override
   public String fitting(String name) {
     return name;
   }
@@ -121,6 +126,12 @@ enum SqliteDialect implements Dialect {
     return columns.stream()
         .map(column -> "ALTER TABLE %s ADD COLUMN %s".formatted(quote(table), column))
         .toList();
+  }
+
+  /** These also mean the row number, so ALTER TABLE refuses to add, rename or drop them. */
+  @Override
+  public List<String> fixedColumnNames() {
+    return List.of("rowid", "oid", "_rowid_");
   }
 
   /** Under a name that no collection's table can have. */

@@ -1,0 +1,134 @@
+package dev.millrace.sql;
+
+import dev.millrace.model.Checkpoint;
+import dev.millrace.model.Failure;
+import dev.millrace.table.TableOptions;
+import dev.millrace.table.TableUpgrade.Part;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Renames tables and columns, and updates Millrace's notes about them. No row is rewritten.
+ *
+ * <p>Every method works inside the transaction that is open.
+ */
+final class NameUpgrade {
+  /** Each name is freed before any is taken, so two can be exchanged. */
+  private static final String INTERIM = "millrace_renaming_";
+
+  private final Dialect dialect;
+  private final Connection connection;
+  private final List<NameChange> changes;
+  private final TableNames names;
+  private final ColumnCatalog columns;
+  private final RelatedTables related;
+  private final PrivateNotes notes;
+
+  NameUpgrade(Dialect dialect, Connection connection, TableOptions config, StateTable state)
+      throws SQLException {
+    this.dialect = dialect;
+    this.connection = connection;
+    this.names = new TableNames(dialect, connection, config.name());
+    this.columns = new ColumnCatalog(dialect, connection);
+    this.related = new RelatedTables(dialect, connection);
+    this.notes = new PrivateNotes(dialect, connection);
+    Optional<Checkpoint> checkpoint = state.read(connection).flatMap(it -> it.checkpoint());
+    this.changes =
+        checkpoint.isPresent() && names.isThere()
+            ? new NamePlanner(dialect, connection, config, state).changes(checkpoint.get())
+            : List.of();
+  }
+
+  /** The statements of the parts leave the interim names out. */
+  List<Part> left() {
+    List<Part> parts = new ArrayList<>();
+    for (NameChange change : changes) {
+      List<String> statements = new ArrayList<>();
+      change
+          .columns()
+          .forEach((column, name) ->
+              statements.add(renamingColumn(change.table(), column.name(), name)));
+      if (change.renamesTable()) {
+        statements.add(dialect.renaming(change.table(), change.next()));
+      }
+      parts.add(new Part(change.namespace(), change.table(), 0, 0, statements));
+    }
+    return parts;
+  }
+
+  void apply() throws SQLException {
+    if (changes.isEmpty()) {
+      return;
+    }
+    // The last start may have been one of a version without these.
+    names.create();
+    columns.create();
+    related.create();
+    notes.create();
+    Queries.execute(connection, dialect.followingRenames(true));
+    try {
+      renameAll();
+    } finally {
+      Queries.execute(connection, dialect.followingRenames(false));
+    }
+  }
+
+  private void renameAll() throws SQLException {
+    for (NameChange change : changes) {
+      renameColumns(change);
+    }
+    List<NameChange> tables = changes.stream().filter(NameChange::renamesTable).toList();
+    for (int i = 0; i < tables.size(); i++) {
+      renameTable(tables.get(i), tables.get(i).table(), INTERIM + i);
+    }
+    for (int i = 0; i < tables.size(); i++) {
+      renameTable(tables.get(i), INTERIM + i, tables.get(i).next());
+    }
+  }
+
+  private void renameColumns(NameChange change) throws SQLException {
+    String table = change.table();
+    List<Map.Entry<FieldColumn, String>> all = List.copyOf(change.columns().entrySet());
+    for (int i = 0; i < all.size(); i++) {
+      execute(change, renamingColumn(table, all.get(i).getKey().name(), INTERIM + i));
+    }
+    for (int i = 0; i < all.size(); i++) {
+      execute(change, renamingColumn(table, INTERIM + i, all.get(i).getValue()));
+      columns.renameColumn(table, all.get(i).getKey().field(), all.get(i).getValue());
+    }
+  }
+
+  private String renamingColumn(String table, String from, String to) {
+    return "ALTER TABLE %s RENAME COLUMN %s TO %s"
+        .formatted(dialect.quoted(table), dialect.quotedColumn(from), dialect.quotedColumn(to));
+  }
+
+  private void renameTable(NameChange change, String from, String to) throws SQLException {
+    execute(change, dialect.renaming(from, to));
+    names.rename(from, to);
+    columns.rename(from, to);
+    related.rename(from, to);
+    notes.copy(from, to);
+    notes.remove(from);
+  }
+
+  private void execute(NameChange change, String sql) throws SQLException {
+    try {
+      Queries.execute(connection, sql);
+    } catch (SQLException e) {
+      TableError trouble = dialect.trouble(e);
+      if (trouble != TableError.TABLE && trouble != TableError.UNKNOWN) {
+        throw e;
+      }
+      throw Failure.fatal(
+          dialect.code("COLUMNS"),
+          "all tables and columns keep their names, because the database refused a change of table %s: %s. Correct that or choose other names, and run the command again"
+              .formatted(change.table(), dialect.reason(e)),
+          e);
+    }
+  }
+}
