@@ -26,6 +26,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * PostgreSQL's names are case-sensitive in quotes, and cut at 63 bytes without a word. Texts that
@@ -364,19 +365,29 @@ record PostgresDialect(String schema, ServerEncoding encoding) implements Dialec
             column));
   }
 
-  /** A table or partitioned table with a unique index on {@code id} alone. */
+  @Override
+  public FieldColumn preparedColumn(
+      Connection connection, String table, String name, FieldColumn otherwise) throws SQLException {
+    return PartitionedTables.preparedType(connection, this, table, name, otherwise.type())
+        .map(type -> new FieldColumn(otherwise.field(), name, type))
+        .orElse(otherwise);
+  }
+
+  /** A table with a unique index on {@code id} alone, or a partitioned table with versions. */
   @Override
   public Optional<OptionalColumns> columns(Connection connection, String table)
       throws SQLException {
     Map<String, String> types = new HashMap<>();
     Set<String> unique = new HashSet<>();
+    AtomicBoolean isPartitioned = new AtomicBoolean();
     Queries.select(
         connection,
         """
         SELECT a.attname, (SELECT typname FROM pg_type WHERE oid = a.atttypid),
           EXISTS (SELECT 1 FROM pg_index i WHERE i.indrelid = a.attrelid AND i.indisunique
             AND i.indisvalid AND i.indpred IS NULL AND i.indnkeyatts = 1
-            AND i.indkey[0] = a.attnum)
+            AND i.indkey[0] = a.attnum),
+          EXISTS (SELECT 1 FROM pg_partitioned_table WHERE partrelid = a.attrelid)
         FROM pg_attribute a
         WHERE a.attnum > 0 AND NOT a.attisdropped AND a.attrelid = (
           SELECT oid FROM pg_class WHERE relnamespace = %s AND relname = ? AND relkind IN ('r', 'p'))
@@ -384,6 +395,7 @@ record PostgresDialect(String schema, ServerEncoding encoding) implements Dialec
             .formatted(SCHEMA),
         row -> {
           types.put(row.getString(1), row.getString(2));
+          isPartitioned.set(row.getBoolean(4));
           if (row.getBoolean(3)) {
             unique.add(row.getString(1));
           }
@@ -391,10 +403,16 @@ record PostgresDialect(String schema, ServerEncoding encoding) implements Dialec
         schema,
         table);
     String document = types.get("document");
-    return unique.contains("id") && document != null
+    boolean hasKey =
+        unique.contains("id")
+            || (isPartitioned.get() && types.containsKey("id") && types.containsKey("version"));
+    return hasKey && document != null
         ? Optional.of(
             new OptionalColumns(
-                types.containsKey("version"), types.containsKey("deleted_at"), document))
+                types.containsKey("version"),
+                types.containsKey("deleted_at"),
+                document,
+                unique.contains("id")))
         : Optional.empty();
   }
 

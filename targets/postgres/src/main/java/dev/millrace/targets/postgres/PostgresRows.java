@@ -59,7 +59,7 @@ final class PostgresRows implements RowWriter {
       values += ", u.version";
       arrays += ", ?::text[]";
       sets += ", version = excluded.version";
-      guard = " WHERE excluded.version >= coalesce(held.version, '')";
+      guard = "excluded.version >= coalesce(held.version, '')";
     }
     String given = names;
     if (columns.marking()) {
@@ -91,8 +91,11 @@ final class PostgresRows implements RowWriter {
       arrays += moreArrays + ", ?::text[], ?::text[]";
       sets += moreSets + ", changed_at = excluded.changed_at, _mismatches = excluded._mismatches";
     }
-    return "INSERT INTO %s AS held (%s) SELECT %s FROM unnest(%s) AS u(%s) ON CONFLICT (id) DO UPDATE SET %s%s"
-        .formatted(table, names, values, arrays, given, sets, guard);
+    String rows = "SELECT %s FROM unnest(%s) AS u(%s)".formatted(values, arrays, given);
+    return columns.hasUniqueId()
+        ? "INSERT INTO %s AS held (%s) %s ON CONFLICT (id) DO UPDATE SET %s%s"
+            .formatted(table, names, rows, sets, guard.isEmpty() ? "" : " WHERE " + guard)
+        : PartitionedTables.upsert(table, names, rows, sets, guard);
   }
 
   /** A text column may be narrow, and a cast to its type would cut the text without a word. */

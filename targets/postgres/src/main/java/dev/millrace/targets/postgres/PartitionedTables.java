@@ -1,0 +1,74 @@
+package dev.millrace.targets.postgres;
+
+import dev.millrace.sql.Queries;
+import dev.millrace.table.ColumnType;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Tables that a user has partitioned. Their unique indexes must include the partition key, so none
+ * keeps {@code id} unique. Millrace does that itself, as fencing leaves only one writer.
+ */
+final class PartitionedTables {
+  private static final Set<String> TIMES =
+      Set.of("timestamptz", "timestamp without time zone", "date");
+
+  /** The server notes each column of a partition key, also in an expression, as a dependency. */
+  private static final String ROLE_OF_COLUMN =
+      """
+      SELECT CASE WHEN EXISTS (
+        SELECT 1 FROM pg_depend d WHERE d.classid = 'pg_class'::regclass AND d.objid = a.attrelid
+          AND d.objsubid = a.attnum AND d.refobjid = a.attrelid AND d.deptype = 'i')
+        THEN 'key' ELSE 'other' END
+      FROM pg_attribute a JOIN pg_partitioned_table p ON p.partrelid = a.attrelid
+      WHERE a.attrelid = ?::regclass AND a.attname = ? AND a.attgenerated = '' AND a.attidentity = ''
+      """;
+
+  private PartitionedTables() {}
+
+  /**
+   * Replaces {@code ON CONFLICT}. The update moves a row whose partition key has changed. The
+   * insert sees the table as it was before the statement, so it skips that row too.
+   *
+   * @param rows a query for these columns, which {@code sets} and {@code guard} call {@code
+   *     excluded}
+   */
+  static String upsert(String table, String columns, String rows, String sets, String guard) {
+    return """
+    WITH excluded (%2$s) AS (%3$s),
+    updated AS (UPDATE %1$s AS held SET %4$s FROM excluded WHERE held.id = excluded.id AND %5$s)
+    INSERT INTO %1$s (%2$s) SELECT * FROM excluded
+    WHERE NOT EXISTS (SELECT 1 FROM %1$s AS held WHERE held.id = excluded.id)\
+    """
+        .formatted(table, columns, rows, sets, guard);
+  }
+
+  /**
+   * A partition key must exist before the first row, so the user declares the columns of such a
+   * table. A field takes the column of its name if that is a key or has no values to lose.
+   *
+   * @param found the type of the field's values
+   * @return the type to write; empty if the field needs a new column
+   */
+  static Optional<ColumnType> preparedType(
+      Connection connection, PostgresDialect dialect, String table, String column, ColumnType found)
+      throws SQLException {
+    List<String> role = Queries.texts(connection, ROLE_OF_COLUMN, dialect.quoted(table), column);
+    if (role.isEmpty()) {
+      return Optional.empty();
+    }
+    String declared = dialect.columnTypes(connection, table).getOrDefault(column, "");
+    if (role.contains("key")) {
+      return Optional.of(TIMES.contains(declared) ? ColumnType.TIMESTAMP : found);
+    }
+    boolean fits =
+        dialect.columnValues().definition(found).split(" ", 2)[0].equalsIgnoreCase(declared);
+    String anyValue =
+        "SELECT 1 FROM %s WHERE %s IS NOT NULL LIMIT 1"
+            .formatted(dialect.quoted(table), PostgresDialect.quote(column));
+    return fits && !Queries.any(connection, anyValue) ? Optional.of(found) : Optional.empty();
+  }
+}
