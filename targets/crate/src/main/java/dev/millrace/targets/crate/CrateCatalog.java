@@ -32,6 +32,7 @@ final class CrateCatalog {
   private final CrateTarget config;
   private final RejectedDocuments misfits;
   private final CatalogEntries entries;
+  private final NameReview names;
   private final ForeignTables foreign;
 
   private final Map<Namespace, RowWriter> open = new HashMap<>();
@@ -44,6 +45,7 @@ final class CrateCatalog {
     this.config = config;
     this.misfits = misfits;
     this.entries = new CatalogEntries(client, config.schema());
+    this.names = new NameReview(config, entries);
     this.foreign = new ForeignTables(client, config);
   }
 
@@ -154,6 +156,11 @@ final class CrateCatalog {
     return named;
   }
 
+  /** Warns of names that differ from the settings. Without snapshots, {@code own} is empty. */
+  void reviewNames(Set<Namespace> own) {
+    names.log(names.warnings(it -> own.isEmpty() || own.contains(it)));
+  }
+
   private Optional<TableColumns> shape(String name) {
     return TableColumns.of(client, config.schema(), name);
   }
@@ -211,6 +218,7 @@ final class CrateCatalog {
   private String freeName(Namespace namespace) {
     TableName configured = config.tables().name();
     String name = entries.freeName(configured, namespace);
+    names.chosen(namespace, name);
     if (configured.isConstant() && !name.equals(TableNames.fitting(configured.template()))) {
       LOG.warn(
           "MR-CRATE-TABLE-NAME: collection {} is written to table {}, because the name {} is already in use",

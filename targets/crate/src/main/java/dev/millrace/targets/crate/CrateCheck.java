@@ -42,6 +42,20 @@ public final class CrateCheck {
     }
   }
 
+  /** Warns of existing tables of these collections whose names differ from the settings. */
+  static List<Finding> names(CrateTarget config, Set<Namespace> collections) {
+    if (collections.isEmpty()) {
+      return List.of();
+    }
+    try (CrateClient client = new CrateClient(config)) {
+      CatalogEntries entries = new CatalogEntries(client, config.schema());
+      entries.look();
+      return new NameReview(config, entries).warnings(collections::contains);
+    } catch (MillraceException e) {
+      return List.of(Finding.fault(e.failure()));
+    }
+  }
+
   /** See {@link dev.millrace.targets.TargetDefaults#foreignRows}. */
   static Map<Namespace, String> foreignRows(
       CrateTarget config, Set<Namespace> collections, Set<Namespace> recorded) {

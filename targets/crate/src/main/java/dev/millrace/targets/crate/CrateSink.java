@@ -130,6 +130,7 @@ public final class CrateSink implements TableSink, DeadLetterSink, SuspendingSin
     place = Optional.of(marked);
     stored.ifPresent(
         checkpoint -> checkpoint.copy().collections().keySet().forEach(tables::demandName));
+    stored.ifPresent(checkpoint -> tables.reviewNames(checkpoint.copy().collections().keySet()));
     Set<Namespace> vanished = stored.isPresent() ? tables.vanished() : Set.of();
     MissingTables gone = new MissingTables(client.name(), "MR-CRATE-TABLE-GONE");
     return stored

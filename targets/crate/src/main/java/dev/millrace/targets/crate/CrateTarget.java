@@ -1,6 +1,7 @@
 package dev.millrace.targets.crate;
 
 import dev.millrace.deadletters.DeadLetterStore;
+import dev.millrace.model.Change;
 import dev.millrace.model.Finding;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Probe;
@@ -13,10 +14,12 @@ import dev.millrace.targets.Trial;
 import dev.millrace.targets.VerifiableTarget;
 import java.net.URI;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * A schema of a CrateDB cluster.
@@ -55,7 +58,14 @@ public record CrateTarget(
 
   @Override
   public List<Finding> check(Trial trial) {
-    return CrateCheck.run(this);
+    List<Finding> findings = new ArrayList<>(CrateCheck.run(this));
+    if (findings.stream().noneMatch(it -> it.level() == Finding.Level.FAULT)) {
+      findings.addAll(
+          CrateCheck.names(
+              this,
+              trial.documents().stream().map(Change.Read::namespace).collect(Collectors.toSet())));
+    }
+    return findings;
   }
 
   @Override

@@ -8,7 +8,9 @@ import dev.millrace.model.Change;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Finding;
+import dev.millrace.model.Namespace;
 import dev.millrace.sink.Sink;
+import dev.millrace.table.NameWarnings;
 import dev.millrace.table.TableName;
 import dev.millrace.table.TableOptions;
 import java.util.List;
@@ -172,6 +174,29 @@ class CrateForeignTablesTest extends CrateFixture {
     deliver(renamed, change);
     assertHolds(ORDERS, doc(1, "a"), doc(2, "b"));
     assertThat(tables()).containsExactly("sales");
+  }
+
+  @Test
+  void namesTheStatementsThatGiveATenantsTableItsDatabase() {
+    Namespace south = new Namespace("south", "orders");
+    Set<Namespace> both = Set.of(ORDERS, south);
+    Sink sink = begun(TableName.OF_COLLECTION, OnForeignTable.REFUSE);
+    deliver(sink, source.insert(ORDERS, doc(1, "a")));
+    deliver(sink, source.insert(south, doc(1, "b")));
+    sink.close();
+    assertThat(CrateCheck.names(config(TableName.OF_COLLECTION, OnForeignTable.REFUSE), both))
+        .extracting(Finding::code)
+        .containsExactly(NameWarnings.SHARED);
+
+    TableName name = new TableName("{database}_{collection}");
+    CrateTarget next = config(name, OnForeignTable.REFUSE);
+    String advice = CrateCheck.names(next, both).getFirst().message();
+    for (String sql : advice.substring(advice.indexOf("ALTER")).split("; ", -1)) {
+      crate.run(sql.replace("OLD", "orders").replace("NEW", name.of(ORDERS)));
+    }
+    assertThat(CrateCheck.names(next, both)).isEmpty();
+    deliver(begun(name, OnForeignTable.REFUSE), source.insert(ORDERS, doc(2, "b")));
+    assertHolds(ORDERS, doc(1, "a"), doc(2, "b"));
   }
 
   @Test

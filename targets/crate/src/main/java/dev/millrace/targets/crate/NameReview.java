@@ -1,0 +1,80 @@
+package dev.millrace.targets.crate;
+
+import dev.millrace.model.Finding;
+import dev.millrace.model.Namespace;
+import dev.millrace.table.NameWarnings;
+import dev.millrace.table.TableName;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Compares the names in the catalog with {@code sink.table}. */
+final class NameReview {
+  private static final Logger LOG = LoggerFactory.getLogger(NameReview.class);
+
+  private final TableName template;
+  private final CatalogEntries entries;
+  private final String remedy;
+  private final Set<Finding> logged = new HashSet<>();
+
+  NameReview(CrateTarget config, CatalogEntries entries) {
+    this.template = config.tables().name();
+    this.entries = entries;
+    this.remedy =
+        "To rename a table, stop the pipeline and run ALTER TABLE %s RENAME TO \"NEW\"; UPDATE %s SET table_name = 'NEW' WHERE table_name = 'OLD'"
+            .formatted(
+                CrateTable.quoted(config.schema(), "OLD"),
+                CrateTable.quoted(config.schema(), CatalogEntries.NAME));
+  }
+
+  /**
+   * Empty for a name without {@code {collection}}, whose change stops the pipeline.
+   *
+   * @param isOwn false for the collections of other pipelines
+   */
+  List<Finding> warnings(Predicate<Namespace> isOwn) {
+    Map<Namespace, String> tables = tables();
+    return template.isOfEachCollection()
+        ? NameWarnings.ofTables(
+            tables,
+            it ->
+                isOwn.test(it) && !TableNames.isReserved(configured(it))
+                    ? configured(it)
+                    : tables.getOrDefault(it, ""),
+            remedy)
+        : List.of();
+  }
+
+  /** Warns if a new table lacks the configured name because another database has it. */
+  void chosen(Namespace collection, String table) {
+    if (template.isOfEachCollection() && !table.equals(configured(collection))) {
+      Map<Namespace, String> rivals = tables();
+      rivals.values().retainAll(Set.of(configured(collection)));
+      rivals.put(collection, table);
+      log(NameWarnings.shared(rivals, this::configured, remedy));
+    }
+  }
+
+  void log(List<Finding> warnings) {
+    for (Finding warning : warnings) {
+      if (logged.add(warning)) {
+        LOG.warn("{}: {}", warning.code(), warning.message());
+      }
+    }
+  }
+
+  private String configured(Namespace collection) {
+    return TableNames.fitting(template.of(collection));
+  }
+
+  private Map<Namespace, String> tables() {
+    Map<Namespace, String> tables = new HashMap<>();
+    entries.all().forEach((collection, entry) -> tables.put(collection, entry.table()));
+    return tables;
+  }
+}
