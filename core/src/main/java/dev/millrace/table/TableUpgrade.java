@@ -4,6 +4,7 @@ import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * Gives the tables of a stopped pipeline the columns that its configuration asks for: one for each
@@ -22,6 +23,9 @@ public interface TableUpgrade extends AutoCloseable {
    *     more
    */
   record Part(Namespace namespace, String table, long rows, long bytes, List<String> statements) {}
+
+  /** Names the pipeline's collections, for a target whose catalog has those of others too. */
+  default void limitTo(Predicate<Namespace> collections) {}
 
   /** The tables that are not as configured. */
   List<Part> left();

@@ -16,7 +16,13 @@ record Column(Type type, int dimensions, Map<String, Column> children) {
   /** What values a column takes. */
   enum Type {
     BIGINT,
+    INTEGER,
+    SMALLINT,
+    BYTE,
     DOUBLE,
+    REAL,
+    NUMERIC,
+    TIMESTAMP,
     TEXT,
     BOOLEAN,
     /** A document whose keys become columns. */
@@ -56,6 +62,12 @@ record Column(Type type, int dimensions, Map<String, Column> children) {
     return switch (bare) {
       case "bigint" -> Type.BIGINT;
       case "double precision" -> Type.DOUBLE;
+      case "integer" -> Type.INTEGER;
+      case "smallint" -> Type.SMALLINT;
+      case "byte", "\"char\"" -> Type.BYTE;
+      case "real" -> Type.REAL;
+      case "numeric" -> Type.NUMERIC;
+      case "timestamp with time zone", "timestamp without time zone" -> Type.TIMESTAMP;
       case "text" -> Type.TEXT;
       case "boolean" -> Type.BOOLEAN;
       case "undefined" -> Type.UNDEFINED;
@@ -72,6 +84,21 @@ record Column(Type type, int dimensions, Map<String, Column> children) {
 
   @Nullable Column child(String name) {
     return children.get(name);
+  }
+
+  /** Whether it holds this wrapper of Extended JSON. */
+  boolean wraps(String wrapper) {
+    return children.containsKey(wrapper);
+  }
+
+  /** A copy that also has the planned columns which do not exist yet. */
+  Column completedBy(Column planned) {
+    if (type != Type.OPEN) {
+      return (type == Type.UNDEFINED && planned.type != Type.UNDEFINED) ? planned : this;
+    }
+    Map<String, Column> all = new HashMap<>(children);
+    planned.children.forEach((name, child) -> all.merge(name, child, Column::completedBy));
+    return new Column(type, dimensions, all);
   }
 
   /** Itself and all below it. */

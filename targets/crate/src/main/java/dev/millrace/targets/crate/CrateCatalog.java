@@ -118,7 +118,7 @@ final class CrateCatalog {
     boolean soft = config.tables().softDeletes();
     CrateClient own = client.forTableOf(namespace);
     CrateTable table = new CrateTable(own, config.schema(), name, completed(own, name), soft);
-    return new RowWriter(own, table, namespace, misfits);
+    return new RowWriter(own, table, namespace, misfits, config.tables().json());
   }
 
   /**
@@ -270,6 +270,7 @@ final class CrateCatalog {
         || isReplacedAfter(namespace, version)) {
       return;
     }
+    misfits.lacking().forget(namespace);
     if (config.tables().softDeletes()) {
       toWrite(namespace).remover().removeAll(version);
     } else {

@@ -69,6 +69,11 @@ public final class CrateCodes implements CodeSection {
             "A document does not fit the types of its table's columns.",
             "Change the table, the document or `on_misfit`."),
         new Code(
+            "MR-CRATE-MISMATCH",
+            Reaction.CONTINUES,
+            "Queries miss values of a field, because its column cannot hold them exactly. `data_misfit` has the documents.",
+            "Stop the pipeline and run `millrace tables upgrade`; with `--retype` if the field has a new type."),
+        new Code(
             "MR-CRATE-COLUMNS",
             Reaction.CONTINUES,
             "A table has as many columns as CrateDB allows. Further fields are only in "

@@ -55,6 +55,7 @@ public final class CrateSink implements TableSink, DeadLetterSink, SuspendingSin
   private final SuspendedTables suspended;
   private final CrateCatalog tables;
   private final BatchWriter batches;
+  private final LackingValues lacking;
   private final OnMisfit onMisfit;
   private final boolean keepsDropped;
   private final ExecutorService writer;
@@ -69,8 +70,9 @@ public final class CrateSink implements TableSink, DeadLetterSink, SuspendingSin
     this.state = new StateTable(client, config.schema(), pipeline);
     this.commits = new CommitTable(client, config.schema(), pipeline, state);
     this.letters = new DeadLetters(client, config.schema(), pipeline);
-    this.tables =
-        new CrateCatalog(client, config, new RejectedDocuments(config.onMisfit(), letters));
+    RejectedDocuments rejected = new RejectedDocuments(config.onMisfit(), letters);
+    this.lacking = rejected.lacking();
+    this.tables = new CrateCatalog(client, config, rejected);
     this.suspended = new SuspendedTables(client, config.schema(), pipeline);
     this.batches = new BatchWriter(client, tables, letters, suspended, commits);
     this.onMisfit = config.onMisfit();
@@ -155,6 +157,16 @@ public final class CrateSink implements TableSink, DeadLetterSink, SuspendingSin
   @Override
   public Set<Namespace> collections() {
     return tables.collections();
+  }
+
+  @Override
+  public long mismatches() {
+    return lacking.total();
+  }
+
+  @Override
+  public Map<Namespace, Map<String, Long>> missingValues() {
+    return lacking.byField();
   }
 
   @Override

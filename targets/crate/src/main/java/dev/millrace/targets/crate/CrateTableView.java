@@ -1,6 +1,9 @@
 package dev.millrace.targets.crate;
 
 import dev.millrace.deadletters.internal.DeadLetterTable;
+import dev.millrace.json.BsonBytes;
+import dev.millrace.json.BsonJson;
+import dev.millrace.json.JsonBuffer;
 import dev.millrace.json.JsonMode;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
@@ -19,6 +22,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -28,6 +32,8 @@ import tools.jackson.databind.JsonNode;
 final class CrateTableView implements TableView {
   /** The number of ids in one query, as in {@link CrateTable}. */
   private static final int KEYS_AT_ONCE = 100;
+
+  private static final byte[] ID = "_id".getBytes(StandardCharsets.UTF_8);
 
   private final CrateClient client;
   private final CrateTarget config;
@@ -42,6 +48,9 @@ final class CrateTableView implements TableView {
    */
   private final Map<Namespace, Found> known = new HashMap<>();
 
+  /** What the rows of the last call of {@link #rows} lack, by key. */
+  private final Map<String, List<String>> lacking = new HashMap<>();
+
   CrateTableView(CrateTarget config, Function<RawValue, String> key, String pipeline) {
     this.client = new CrateClient(config);
     this.config = config;
@@ -54,11 +63,44 @@ final class CrateTableView implements TableView {
   /**
    * @param isMarking whether the table has {@code deleted_at}, for soft deletes
    */
-  private record Found(String name, String quoted, boolean isMarking) {}
+  private record Found(String name, String quoted, boolean isMarking, Column data) {}
 
   @Override
   public JsonMode json() {
     return config.tables().json();
+  }
+
+  @Override
+  public void spell(Namespace namespace, RawValue document, JsonBuffer out) {
+    Column data = table(namespace).map(Found::data).orElse(Column.NEW);
+    out.raw(ColumnForms.comparable(jsonOf(document), data, json()).json());
+  }
+
+  private byte[] jsonOf(RawValue document) {
+    JsonBuffer out = new JsonBuffer();
+    BsonJson.document(document.bytes(), document.offset(), json(), out);
+    return out.toByteArray();
+  }
+
+  /**
+   * Answers from the row that was just read: the columns do not show what the server has rejected.
+   */
+  @Override
+  public List<String> missingValues(Namespace namespace, RawValue document) {
+    byte[] bson = document.bytes();
+    int at = BsonBytes.findField(bson, document.offset(), ID);
+    if (at < 0) {
+      return List.of();
+    }
+    int start = at + ID.length + 2;
+    RawValue id =
+        new RawValue(bson[at], bson, start, BsonBytes.skipValue(bson[at], bson, start) - start);
+    return lacking.getOrDefault(key(id), List.of());
+  }
+
+  @Override
+  public void forgetColumns(Namespace namespace) {
+    known.remove(namespace);
   }
 
   @Override
@@ -117,6 +159,7 @@ final class CrateTableView implements TableView {
 
   @Override
   public void rows(Namespace namespace, Collection<String> keys, Shown shown) {
+    lacking.clear();
     table(namespace)
         .ifPresent(table ->
             inParts(
@@ -133,11 +176,15 @@ final class CrateTableView implements TableView {
   }
 
   private void rows(Found table, List<String> keys, Shown shown) {
-    String columns = "data, data_misfit, version" + (table.isMarking() ? ", deleted_at" : "");
+    String columns =
+        "CAST(data AS TEXT), data_misfit, version" + (table.isMarking() ? ", deleted_at" : "");
     for (JsonNode row : select(table, columns, keys)) {
       if (row.path(4).isNull() || row.path(4).isMissingNode()) {
         String version = row.get(3).isNull() ? null : row.get(3).asString();
-        shown.row(row.get(0).asString(), whole(row.get(1), row.get(2)), version);
+        shown.row(
+            row.get(0).asString(),
+            whole(table, row.get(0).asString(), bytes(row.get(1)), bytes(row.get(2))),
+            version);
       }
     }
   }
@@ -159,11 +206,24 @@ final class CrateTableView implements TableView {
   /**
    * Returns the whole document: from {@code data_misfit} if that is set, else from {@code data}.
    */
-  private static byte @Nullable [] whole(JsonNode data, JsonNode misfit) {
-    if (!misfit.isNull()) {
-      return misfit.asString().getBytes(StandardCharsets.UTF_8);
+  private byte @Nullable [] whole(
+      Found table, String oid, byte @Nullable [] data, byte @Nullable [] misfit) {
+    byte[] whole = misfit == null ? data : misfit;
+    if (whole == null) {
+      return null;
     }
-    return data.isNull() ? null : Reply.JSON.writeValueAsBytes(data);
+    try {
+      Document row = new Document(oid, "", whole, data, misfit != null, null);
+      lacking.put(oid, List.copyOf(LackingFields.of(row, table.data(), json())));
+      return ColumnForms.comparable(whole, table.data(), json()).json();
+    } catch (JacksonException e) {
+      // Another program has damaged data_misfit, which the comparison reports.
+      return whole;
+    }
+  }
+
+  private static byte @Nullable [] bytes(JsonNode text) {
+    return text.isNull() ? null : text.asString().getBytes(StandardCharsets.UTF_8);
   }
 
   /** Ignores a dead letter that a crash left behind after its row was written. */
@@ -216,7 +276,10 @@ final class CrateTableView implements TableView {
 
   private Found found(String name, TableColumns shape) {
     return new Found(
-        name, CrateTable.quoted(config.schema(), name), shape.has(TableColumns.DELETED_AT));
+        name,
+        CrateTable.quoted(config.schema(), name),
+        shape.has(TableColumns.DELETED_AT),
+        shape.data());
   }
 
   @Override

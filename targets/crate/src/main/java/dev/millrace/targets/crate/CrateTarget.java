@@ -7,7 +7,9 @@ import dev.millrace.model.Namespace;
 import dev.millrace.model.Probe;
 import dev.millrace.settings.DatabaseLogin;
 import dev.millrace.sink.Sink;
+import dev.millrace.table.ColumnType;
 import dev.millrace.table.TableOptions;
+import dev.millrace.table.TableUpgrade;
 import dev.millrace.table.TableView;
 import dev.millrace.targets.DeadLetterTarget;
 import dev.millrace.targets.Trial;
@@ -92,6 +94,17 @@ public record CrateTarget(
   @Override
   public Optional<TableView> tables(String pipeline) {
     return Optional.of(CrateSink.view(this, pipeline));
+  }
+
+  @Override
+  public Optional<TableUpgrade> upgrade(String pipeline) {
+    return upgrade(pipeline, Map.of());
+  }
+
+  @Override
+  public Optional<TableUpgrade> upgrade(
+      String pipeline, Map<Namespace, Map<String, ColumnType>> types) {
+    return Optional.of(new CrateTableUpgrade(this, pipeline, types));
   }
 
   @Override

@@ -25,7 +25,11 @@ record Document(
 
   /** As it is known now to fit. */
   Document with(byte @Nullable [] fitting) {
-    return new Document(oid, version, json, fitting, true, deletedAt);
+    return with(fitting, true);
+  }
+
+  Document with(byte @Nullable [] fitting, boolean needsText) {
+    return new Document(oid, version, json, fitting, needsText, deletedAt);
   }
 
   /** What goes into the column of documents, which is something. */

@@ -1,8 +1,8 @@
 package dev.millrace.targets.crate;
 
 import dev.millrace.json.JsonBuffer;
-import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,11 +20,8 @@ final class DocumentFitter {
   /** CrateDB takes 100 levels of columns, of which the document's own is one. */
   private static final int DEPTH = 99;
 
-  /** Integers of so many digits are doubles of the same value. */
-  private static final int EXACT_DIGITS = 15;
-
-  private static final String HIGHEST = Long.toString(Long.MAX_VALUE);
-  private static final String LOWEST = Long.toString(Long.MIN_VALUE);
+  private static final byte[] WRAPPED_DOUBLE =
+      "{\"$numberDouble\": \"".getBytes(StandardCharsets.US_ASCII);
 
   private final byte[] json;
   private final boolean takesNew;
@@ -152,20 +149,43 @@ final class DocumentFitter {
     if (dimensions > 0) {
       return json[at] == '[' ? array(column, dimensions - 1, depth) : skip();
     }
-    if (json[at] == '{' && column.isObject()) {
+    if (json[at] == '{'
+        && column.isObject()
+        && !(isNotFinite() && column.wraps(Numerals.DECIMAL))) {
       object(column, depth);
       return true;
     }
     skipValue();
+    if (column.type() == Column.Type.REAL && isNumber(start) && !Numerals.isReal(text(start))) {
+      return rounded(Float.parseFloat(text(start)), depth);
+    }
     boolean fits =
         switch (column.type()) {
           case TEXT -> json[start] == '"' && isShort(start);
           case BOOLEAN -> json[start] == 't' || json[start] == 'f';
-          case BIGINT -> isNumber(start) && isLong(text(start));
-          case DOUBLE -> isNumber(start) && isDouble(text(start));
+          case BIGINT -> isNumber(start) && Numerals.isLong(text(start));
+          case INTEGER -> isNumber(start) && Numerals.isInteger(text(start), Integer.SIZE);
+          case SMALLINT -> isNumber(start) && Numerals.isInteger(text(start), Short.SIZE);
+          case BYTE -> isNumber(start) && Numerals.isInteger(text(start), Byte.SIZE);
+          case REAL -> isNumber(start);
+          case TIMESTAMP ->
+              json[start] == '"' || (isNumber(start) && !Numerals.isFraction(text(start)));
+          case NUMERIC -> (isNumber(start) && Numerals.isDouble(text(start))) || json[start] == '"';
+          case DOUBLE -> isNumber(start) && Numerals.isDouble(text(start));
           default -> false;
         };
     return fits && copied(start);
+  }
+
+  /**
+   * The user has declared the lower precision, so the column gets the value; but it is reported.
+   */
+  private boolean rounded(float value, int depth) {
+    noteCut(depth - 1, path[depth - 1]);
+    if (out != null) {
+      out.ascii(Float.toString(value));
+    }
+    return Float.isFinite(value);
   }
 
   /** Whether it is not for us to say what becomes of the value. */
@@ -227,7 +247,7 @@ final class DocumentFitter {
   /** A value that brings a column, or its type. */
   private Kind unknown(int depth) {
     int start = at;
-    if (!takesNew) {
+    if (!takesNew || isNotFinite()) {
       skipValue();
       return Kind.MISFIT;
     }
@@ -281,13 +301,13 @@ final class DocumentFitter {
   }
 
   private static Kind number(String number) {
-    if (isFraction(number)) {
-      return Kind.DOUBLE;
+    if (Numerals.isFraction(number)) {
+      return Numerals.isDouble(number) ? Kind.DOUBLE : Kind.MISFIT;
     }
-    if (!isLong(number)) {
+    if (!Numerals.isLong(number)) {
       return Kind.MISFIT;
     }
-    return isDouble(number) ? Kind.INTEGER : Kind.LONG;
+    return Numerals.isDouble(number) ? Kind.INTEGER : Kind.LONG;
   }
 
   private void separator() {
@@ -340,26 +360,15 @@ final class DocumentFitter {
     return json[start] == '-' || (json[start] >= '0' && json[start] <= '9');
   }
 
-  private static boolean isFraction(String number) {
-    return number.indexOf('.') >= 0 || number.indexOf('E') >= 0 || number.indexOf('e') >= 0;
-  }
-
-  /** Whether a {@code BIGINT} holds it: CrateDB keeps the lowest and highest 64 bits to itself. */
-  private static boolean isLong(String number) {
-    if (!isFraction(number)) {
-      return !number.equals(HIGHEST) && !number.equals(LOWEST);
-    }
-    double value = Double.parseDouble(number);
-    return value == Math.rint(value)
-        && Math.abs(value) < 1L << 53
-        && !(value == 0 && number.startsWith("-"));
-  }
-
-  /** Whether a {@code DOUBLE PRECISION} holds it. */
-  private static boolean isDouble(String number) {
-    return number.length() <= EXACT_DIGITS
-        || isFraction(number)
-        || new BigDecimal(Double.parseDouble(number)).compareTo(new BigDecimal(number)) == 0;
+  /**
+   * Whether the next value is NaN or an infinity. Its wrapper must not become the column of
+   * numbers.
+   */
+  private boolean isNotFinite() {
+    int end = at + WRAPPED_DOUBLE.length;
+    return end < json.length
+        && Arrays.equals(json, at, end, WRAPPED_DOUBLE, 0, WRAPPED_DOUBLE.length)
+        && Character.isLetter(json[json[end] == '-' ? end + 1 : end]);
   }
 
   /** Whether the string that was passed over is one that an index takes. */

@@ -14,10 +14,15 @@ final class RejectedDocuments {
 
   private final OnMisfit policy;
   private final DeadLetters letters;
+  private final LackingValues lacking = new LackingValues();
 
   RejectedDocuments(OnMisfit policy, DeadLetters letters) {
     this.policy = policy;
     this.letters = letters;
+  }
+
+  LackingValues lacking() {
+    return lacking;
   }
 
   boolean allowsDeadLetters() {

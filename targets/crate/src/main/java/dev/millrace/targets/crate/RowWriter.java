@@ -1,6 +1,7 @@
 package dev.millrace.targets.crate;
 
 import dev.millrace.deadletters.DeadLetterId;
+import dev.millrace.json.JsonMode;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
@@ -35,6 +36,7 @@ final class RowWriter {
   private final CrateTable table;
   private final Namespace namespace;
   private final RejectedDocuments misfits;
+  private final JsonMode mode;
   private final SingleRowWriter alone;
   private final BulkWriter bulk;
   private final RowRemover removal;
@@ -42,7 +44,13 @@ final class RowWriter {
   /** Whether there is room for more columns. */
   private boolean takesNew = true;
 
-  RowWriter(CrateClient client, CrateTable table, Namespace namespace, RejectedDocuments misfits) {
+  RowWriter(
+      CrateClient client,
+      CrateTable table,
+      Namespace namespace,
+      RejectedDocuments misfits,
+      JsonMode mode) {
+    this.mode = mode;
     this.table = table;
     this.namespace = namespace;
     this.misfits = misfits;
@@ -68,6 +76,9 @@ final class RowWriter {
     private final List<Document> later = new ArrayList<>();
 
     private final List<Document> bringing = new ArrayList<>();
+
+    /** The rows that lack values, by id. */
+    private final Map<String, Document> lacking = new HashMap<>();
 
     /** Versions by id. */
     private final Map<String, String> gone = new HashMap<>();
@@ -116,6 +127,10 @@ final class RowWriter {
     } else {
       removal.remove(work.gone);
     }
+    for (Document row : work.lacking.values()) {
+      LackingFields.of(row, table.data(), mode)
+          .forEach(field -> misfits.lacking().add(namespace, table.name(), field));
+    }
   }
 
   /**
@@ -142,22 +157,23 @@ final class RowWriter {
   }
 
   private void sort(Document document, Work work) {
-    DocumentFitter.Fit fit = DocumentFitter.of(document.fitting(), table.data(), takesNew);
-    fitted(document, fit, work).ifPresent(fit.brings() > 0 ? work.bringing::add : work.plain::add);
+    FittedDocument next = FittedDocument.of(document, table.data(), takesNew, mode);
+    DocumentFitter.Fit fit = next.fit();
+    fitted(next.document(), fit, work)
+        .ifPresent(fit.brings() > 0 ? work.bringing::add : work.plain::add);
   }
 
   private Optional<Document> fitted(Document document, DocumentFitter.Fit fit, Work work) {
+    work.lacking.remove(document.oid());
     return fit.isCut()
-        ? keep(
-            document.with(fit.data()),
-            fit.cut() + " has a name or value that the table does not accept",
-            work)
+        ? keep(document, fit.cut() + " has a name or value that the table does not accept", work)
         : Optional.of(document);
   }
 
   /** Where its document is kept elsewhere, a row must not go on showing an older state. */
   private Optional<Document> keep(Document document, String reason, Work work) {
     Optional<Document> kept = misfits.keep(namespace, table.name(), document, reason);
+    kept.ifPresent(it -> work.lacking.put(it.oid(), it));
     if (kept.isEmpty()) {
       work.gone.put(document.oid(), document.version());
     }
@@ -166,8 +182,9 @@ final class RowWriter {
 
   /** Writes a document that brings columns, unless those before it brought them all. */
   private void bring(Document document, Work work) {
-    DocumentFitter.Fit fit = DocumentFitter.of(document.fitting(), table.data(), takesNew);
-    Optional<Document> kept = fitted(document, fit, work);
+    FittedDocument next = FittedDocument.of(document, table.data(), takesNew, mode);
+    DocumentFitter.Fit fit = next.fit();
+    Optional<Document> kept = fitted(next.document(), fit, work);
     if (kept.isEmpty()) {
       return;
     }
@@ -208,6 +225,7 @@ final class RowWriter {
     List<Document> empty = new ArrayList<>();
     for (Refused each : bulk.write(parts)) {
       empty.add(each.document().with(null));
+      work.lacking.put(each.document().oid(), empty.getLast());
     }
     for (Refused each : bulk.write(empty)) {
       throw Blame.table(

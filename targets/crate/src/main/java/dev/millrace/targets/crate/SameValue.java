@@ -12,6 +12,10 @@ final class SameValue {
     if (one.isNumber() && other.isNumber()) {
       return one.decimalValue().compareTo(other.decimalValue()) == 0;
     }
+    if (one.isNumber() && other.isString()) {
+      // A NUMERIC column gets long numbers as text.
+      return one.doubleValue() == other.asDouble(Double.NaN);
+    }
     if (one.isArray() && other.isArray()) {
       return areElementsSame(one, other);
     }

@@ -30,6 +30,9 @@ class CrateMisfitTest extends CrateFixture {
 
   @Test
   void storesAcceptedValuesInColumnsAndTheWholeDocumentAsText() {
+    crate.run(
+        "CREATE TABLE %s (oid TEXT PRIMARY KEY, data OBJECT(DYNAMIC) AS (price BIGINT))"
+            .formatted(crate.quoted("orders")));
     Sink sink = started();
     deliver(sink, source.insert(ORDERS, json("{_id: 1, price: 10, name: 'x'}")));
     deliver(sink, source.insert(ORDERS, json("{_id: 2, price: 10.5, name: 'y'}")));
@@ -52,7 +55,7 @@ class CrateMisfitTest extends CrateFixture {
       json("{_id: 1, 'a.b': 1, ok: 1}"),
       json("{_id: 2, 'a[0]': 1, ok: 1}"),
       json("{_id: 3, 'a\\nb': 1, ok: 1}"),
-      json("{_id: 4, deep: {'x.y': 1}, ok: 1}"),
+      json("{_id: 4, deep: {'x.y': 1}, ok: 1, min: 0}"),
       json("{_id: 5, ok: 1}").append("min", new BsonInt64(Long.MIN_VALUE)),
       json("{_id: 6, ok: 1}").append("long", new BsonString("x".repeat(40_000))),
       json("{_id: 7, ok: 1, mixed: [1, 'x']}"),
@@ -66,7 +69,7 @@ class CrateMisfitTest extends CrateFixture {
     }
     deliver(sink, changes.toArray(Change[]::new));
     assertHolds(ORDERS, documents);
-    assertThat(rows("data['ok']")).hasSize(documents.length).containsOnly(List.of("1"));
+    assertThat(rows("data['ok']")).hasSize(documents.length).containsOnly(List.of("1.0"));
     assertThat(rows("data_misfit IS NULL")).containsOnly(List.of("false"));
   }
 
@@ -100,7 +103,7 @@ class CrateMisfitTest extends CrateFixture {
     }
     deliver(sink, changes.toArray(Change[]::new));
     assertHolds(ORDERS, documents.toArray(BsonDocument[]::new));
-    assertThat(rows("data['common']")).containsOnly(List.of("1"));
+    assertThat(rows("data['common']")).containsOnly(List.of("1.0"));
     assertThat(
             crate.query(
                 "SELECT count(*) FROM %s WHERE data_misfit IS NOT NULL".formatted(table(ORDERS))))
@@ -161,7 +164,7 @@ class CrateMisfitTest extends CrateFixture {
         sink,
         source.update(ORDERS, json("{_id: 1, n: 'x'}")),
         source.update(ORDERS, json("{_id: 2, n: 2}")));
-    assertThat(rows()).containsExactly(List.of("{\"n\":2,\"_id\":2}", "null"));
+    assertThat(rows()).containsExactly(List.of("{\"n\":2.0,\"_id\":2}", "null"));
     deliver(sink, source.update(ORDERS, json("{_id: 1, n: 'y'}")));
     String letters = crate.quoted("millrace_dead_letters");
     crate.run("REFRESH TABLE " + letters);

@@ -3,6 +3,7 @@ package dev.millrace.targets.crate;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.millrace.json.JsonMode;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
@@ -60,7 +61,9 @@ class CrateRecoveryTest {
     CrateTable table =
         new CrateTable(
             own, "doc", "orders", TableColumns.of(own, "doc", "orders").orElseThrow(), false);
-    writer = new RowWriter(own, table, ORDERS, new RejectedDocuments(OnMisfit.TEXT, letters));
+    writer =
+        new RowWriter(
+            own, table, ORDERS, new RejectedDocuments(OnMisfit.TEXT, letters), JsonMode.RELAXED);
   }
 
   @AfterEach

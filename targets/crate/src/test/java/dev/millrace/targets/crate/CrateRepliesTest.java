@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import dev.millrace.json.JsonMode;
 import dev.millrace.lab.Ports;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Finding;
@@ -149,7 +150,8 @@ class CrateRepliesTest {
         asking,
         table,
         ORDERS,
-        new RejectedDocuments(onMisfit, new DeadLetters(asking, "doc", "pipeline")));
+        new RejectedDocuments(onMisfit, new DeadLetters(asking, "doc", "pipeline")),
+        JsonMode.RELAXED);
   }
 
   private static Map<String, Row> puts(String... documents) {

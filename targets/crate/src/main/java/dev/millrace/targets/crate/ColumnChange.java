@@ -1,0 +1,153 @@
+package dev.millrace.targets.crate;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Another type for a column in {@code data}. CrateDB cannot change a type, so a second column, the
+ * successor, is filled and then takes the name.
+ */
+record ColumnChange(List<String> path, Column type) {
+  private static final String SUCCESSOR = "__millrace_upgrade";
+
+  /** All other types were declared by the user. */
+  private static final Set<Column.Type> INFERRED =
+      Set.of(
+          Column.Type.BIGINT,
+          Column.Type.DOUBLE,
+          Column.Type.TEXT,
+          Column.Type.BOOLEAN,
+          Column.Type.OPEN,
+          Column.Type.UNDEFINED);
+
+  /**
+   * Finds the columns that lack values which another type holds, along with all others.
+   *
+   * @param retypes the paths of columns that may change their kind, which can break queries
+   */
+  static List<ColumnChange> below(
+      List<String> parent, Column object, FieldSurvey survey, Set<List<String>> retypes) {
+    List<ColumnChange> changes = new ArrayList<>();
+    survey
+        .children()
+        .forEach((name, values) -> {
+          Column column = object.child(name);
+          if (column == null
+              || column.type() == Column.Type.UNDEFINED
+              || object.type() != Column.Type.OPEN) {
+            return;
+          }
+          List<String> path = append(parent, name);
+          Column better = values.columnToReplace(column);
+          if (!values.suits(column)
+              && values.suits(better)
+              && isInferred(column)
+              && (retypes.contains(path) || areNumbers(column, better))) {
+            changes.add(new ColumnChange(path, better));
+          } else {
+            changes.addAll(below(path, column, values, retypes));
+          }
+        });
+    return changes;
+  }
+
+  private static boolean isInferred(Column column) {
+    return INFERRED.contains(column.type())
+        && column.children().values().stream().allMatch(ColumnChange::isInferred);
+  }
+
+  private static boolean areNumbers(Column one, Column other) {
+    return one.dimensions() == other.dimensions()
+        && Set.of(Column.Type.BIGINT, Column.Type.DOUBLE)
+            .containsAll(List.of(one.type(), other.type()));
+  }
+
+  /** The successors that an interrupted upgrade has left, as SQL. */
+  static List<String> leftovers(List<String> parent, Column object) {
+    List<String> found = new ArrayList<>();
+    object
+        .children()
+        .forEach((name, child) -> {
+          List<String> path = append(parent, name);
+          found.addAll(
+              name.endsWith(SUCCESSOR)
+                  ? List.of("data" + subscripts(path))
+                  : leftovers(path, child));
+        });
+    return found;
+  }
+
+  private static List<String> append(List<String> parent, String name) {
+    return Stream.concat(parent.stream(), Stream.of(name)).toList();
+  }
+
+  private static String subscripts(List<String> path) {
+    return path.stream()
+        .map(name -> "['" + name.replace("'", "''") + "']")
+        .collect(Collectors.joining());
+  }
+
+  String column() {
+    return "data" + subscripts(path);
+  }
+
+  List<String> successor() {
+    return append(path.subList(0, path.size() - 1), path.getLast() + SUCCESSOR);
+  }
+
+  /** The statements that replace the column with its successor. */
+  List<String> statements(String table) {
+    return List.of(
+        "ALTER TABLE %s DROP COLUMN %s".formatted(table, column()),
+        "ALTER TABLE %s RENAME COLUMN data%s TO %s"
+            .formatted(table, subscripts(successor()), column()));
+  }
+
+  /**
+   * Whether an index, a constraint, an option or a generated column would be lost with the column.
+   * Options of a column with the same name in another object count too.
+   *
+   * @param definition the result of {@code SHOW CREATE TABLE}, which indents what belongs to a
+   *     column
+   */
+  boolean isCustomizedIn(String definition) {
+    Pattern declaration =
+        Pattern.compile(
+            "(?m)^( {4,})" + Pattern.quote(Names.quoted(path.getLast())) + "(.*(?:\n\\1[ )].*)*+)");
+    Pattern option = Pattern.compile(" (NOT NULL|INDEX|STORAGE|DEFAULT|GENERATED|VARCHAR)\\b");
+    return definition.contains(subscripts(path))
+        || declaration
+            .matcher(definition)
+            .results()
+            .anyMatch(it -> option.matcher(it.group(2)).find());
+  }
+
+  /** Adds a copy of the field to the document, with the successor's name. */
+  Value copiedIn(Value document) {
+    return copiedIn(document, 0);
+  }
+
+  private Value copiedIn(Value value, int depth) {
+    if (value instanceof Value.Elements(var elements)) {
+      return new Value.Elements(elements.stream().map(it -> copiedIn(it, depth)).toList());
+    }
+    if (!(value instanceof Value.Fields(var fields))) {
+      return value;
+    }
+    Map<String, Value> copy = new LinkedHashMap<>(fields);
+    boolean isLast = depth == path.size() - 1;
+    fields.forEach((name, field) -> {
+      if (ColumnForms.columnName(name).equals(path.get(depth))) {
+        copy.put(
+            isLast ? successor().getLast() : name, isLast ? field : copiedIn(field, depth + 1));
+      }
+    });
+    return new Value.Fields(copy);
+  }
+}

@@ -1,0 +1,242 @@
+package dev.millrace.targets.crate;
+
+import dev.millrace.json.JsonMode;
+import dev.millrace.model.Failure;
+import dev.millrace.table.ColumnType;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Changes the types of one table's columns in place, and fills in the values that they lack.
+ *
+ * <ol>
+ *   <li>Each row gets its whole document in {@code data_misfit}, and its values in the successors.
+ *   <li>The successors replace the old columns.
+ *   <li>Each row with {@code data_misfit} is written again from it.
+ * </ol>
+ *
+ * <p>Every row has its whole document at all times. So nothing else is stored: after an
+ * interruption the pipeline can run, and the next upgrade plans again from the rows.
+ */
+final class ColumnUpgrade {
+  private static final Logger LOG = LoggerFactory.getLogger(ColumnUpgrade.class);
+
+  private final CrateClient client;
+  private final CrateTable table;
+  private final TableColumns columns;
+  private final JsonMode mode;
+  private final FieldSurvey survey;
+  private final List<ColumnChange> changes = new ArrayList<>();
+  private final List<String> cleanup = new ArrayList<>();
+  private final StoredDocuments toCopy;
+  private final StoredDocuments toRefill;
+  private long rows;
+  private long bytes;
+
+  ColumnUpgrade(CrateClient client, CrateTable table, TableColumns columns, JsonMode mode) {
+    this.client = client;
+    this.table = table;
+    this.columns = columns;
+    this.mode = mode;
+    this.survey = new FieldSurvey(mode, TableColumns.DATA);
+    this.toCopy = documents(StoredDocuments.ALL);
+    this.toRefill = documents(StoredDocuments.MISFITS);
+  }
+
+  private StoredDocuments documents(String condition) {
+    return new StoredDocuments(client, table, columns, condition);
+  }
+
+  /** Reads the table, and returns whether there is anything to do. */
+  boolean plan(Set<List<String>> retypes, TableDefinition definition) {
+    ColumnChange.leftovers(List.of(), table.data())
+        .forEach(it -> cleanup.add("ALTER TABLE %s DROP COLUMN %s".formatted(table.quoted(), it)));
+    if (documents(StoredDocuments.MISFITS).next().isEmpty()) {
+      return !cleanup.isEmpty();
+    }
+    documents(StoredDocuments.ALL)
+        .forEach(row -> {
+          Value document = Value.parse(row.json());
+          if (row.deletedAt() == null) {
+            survey.add(document);
+          } else {
+            survey.addArchived(document);
+          }
+          rows++;
+          bytes += row.json().length;
+        });
+    chooseChanges(retypes, definition.sql());
+    return !cleanup.isEmpty() || !changes.isEmpty() || canRefill();
+  }
+
+  private void chooseChanges(Set<List<String>> retypes, String definition) {
+    for (ColumnChange change : ColumnChange.below(List.of(), table.data(), survey, retypes)) {
+      if (change.isCustomizedIn(definition)) {
+        LOG.warn(
+            "MR-CRATE-MISMATCH: column {} of table {} keeps its type and still lacks values, because you have defined an index, a constraint or a generated column on it. Create the table again with another type",
+            change.column(),
+            table.name());
+      } else {
+        changes.add(change);
+      }
+    }
+  }
+
+  private boolean canRefill() {
+    StoredDocuments misfits = documents(StoredDocuments.MISFITS);
+    for (List<Document> batch = misfits.next(); !batch.isEmpty(); batch = misfits.next()) {
+      if (!refilled(batch).isEmpty()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /**
+   * Whether the field's column, if there is one, will have this type and hold the field's values.
+   */
+  boolean achieves(List<String> path, ColumnType type) {
+    Column column = table.data();
+    FieldSurvey values = survey;
+    for (String name : path) {
+      column = column.child(name);
+      if (column == null) {
+        return true;
+      }
+      values = values.children().getOrDefault(name, new FieldSurvey(mode, name));
+    }
+    Column result =
+        changes.stream()
+            .filter(it -> it.path().equals(path))
+            .map(ColumnChange::type)
+            .findFirst()
+            .orElse(column);
+    // Only these two can be asked for although the values have another type.
+    return values.suits(result)
+        && switch (type) {
+          case TEXT -> result.type() == Column.Type.TEXT;
+          case JSON -> result.isObject() || result.dimensions() > 0;
+          default -> true;
+        };
+  }
+
+  long rows() {
+    return rows;
+  }
+
+  long bytes() {
+    return bytes;
+  }
+
+  List<String> statements() {
+    List<String> statements = new ArrayList<>(cleanup);
+    changes.forEach(change -> statements.addAll(change.statements(table.quoted())));
+    return statements;
+  }
+
+  /** Returns the number of rows that it has handled; 0 at the end. */
+  long step() {
+    alter(cleanup);
+    cleanup.clear();
+    if (!changes.isEmpty()) {
+      List<Document> batch = toCopy.next();
+      if (!batch.isEmpty()) {
+        copy(batch);
+        return batch.size();
+      }
+      table.refresh();
+      alter(statements());
+      changes.clear();
+    }
+    List<Document> batch = toRefill.next();
+    // A row that the server rejects stays as it is, and verify reports what it lacks.
+    write(refilled(batch));
+    if (batch.isEmpty()) {
+      table.refresh();
+    }
+    return batch.size();
+  }
+
+  private void alter(List<String> statements) {
+    if (!statements.isEmpty()) {
+      statements.forEach(sql -> client.run("changing a column of", table.name(), sql));
+      table.lookAgain();
+    }
+  }
+
+  private void copy(List<Document> batch) {
+    Column complete = table.data().completedBy(successorsOnly());
+    // The server has rejected all of a row without data, and would do so again.
+    write(
+            batch.stream()
+                .filter(row -> row.data() != null)
+                .map(row -> withSuccessors(row, complete))
+                .toList())
+        .ifPresent(reason -> {
+          throw Failure.fatal(
+              "MR-CRATE-REFUSED",
+              "table %s rejected a row with the new columns (%s), so it keeps its types. Check its constraints and its limit of columns, then run the command again"
+                  .formatted(table.name(), reason));
+        });
+  }
+
+  private Column successorsOnly() {
+    Column successors = Column.of("object", "dynamic");
+    changes.forEach(it -> successors.put(Reply.JSON.valueToTree(it.successor()), it.type()));
+    return successors;
+  }
+
+  private Document withSuccessors(Document row, Column planned) {
+    Value document = Value.parse(row.json());
+    for (ColumnChange change : changes) {
+      document = change.copiedIn(document);
+    }
+    return row.with(fit(ColumnForms.of(document.json(), planned, mode), planned, false).data());
+  }
+
+  /** The rows that gain a value or no longer need {@code data_misfit}, as they should be. */
+  private List<Document> refilled(List<Document> batch) {
+    Column complete = table.data().completedBy(survey.column());
+    boolean hasRoom = table.hasRoomFor(complete.count() - table.data().count());
+    Column planned = hasRoom ? complete : table.data();
+    List<Document> better = new ArrayList<>();
+    for (Document row : batch) {
+      ColumnForms.Rewritten rewritten = ColumnForms.of(row.json(), planned, mode);
+      DocumentFitter.Fit fit = fit(rewritten, planned, hasRoom);
+      Document next = row.with(fit.data(), fit.isCut() || rewritten.needsOriginal());
+      if (!next.isMisfit()
+          || !LackingFields.of(next, planned, mode).equals(LackingFields.of(row, planned, mode))) {
+        better.add(next);
+      }
+    }
+    return better;
+  }
+
+  private static DocumentFitter.Fit fit(
+      ColumnForms.Rewritten rewritten, Column planned, boolean takesNew) {
+    return DocumentFitter.of(rewritten.document().json(), planned, takesNew);
+  }
+
+  /**
+   * As {@link RowWriter}, but it never removes a row or a value. Returns why a row was rejected.
+   */
+  private Optional<String> write(List<Document> documents) {
+    List<String> reasons = new ArrayList<>();
+    List<Document> bulk = new ArrayList<>();
+    for (Document document : documents) {
+      Optional<String> rejection = Optional.empty();
+      if (DocumentFitter.of(document.fitting(), table.data(), true).brings() > 0) {
+        // With the whole document, until reading back has shown that new columns change no value.
+        rejection = new SingleRowWriter(client, table).write(document.with(document.data()));
+        table.lookAgain();
+      }
+      rejection.ifPresentOrElse(reasons::add, () -> bulk.add(document));
+    }
+    new BulkWriter(client, table).write(bulk).forEach(it -> reasons.add(it.reason()));
+    return reasons.stream().findFirst();
+  }
+}

@@ -1,0 +1,183 @@
+package dev.millrace.targets.crate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.millrace.json.JsonBuffer;
+import dev.millrace.json.JsonMode;
+import dev.millrace.model.RawValue;
+import dev.millrace.sink.Sink;
+import dev.millrace.table.ColumnType;
+import dev.millrace.table.TableName;
+import dev.millrace.table.TableOptions;
+import dev.millrace.table.TableUpgrade;
+import dev.millrace.table.TableView;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.bson.BsonDocument;
+import org.bson.BsonInt32;
+import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+
+/** The columns that values get, and how {@code tables upgrade} changes them. */
+class CrateColumnsTest extends CrateFixture {
+  private final Map<String, BsonDocument> documents = new HashMap<>();
+  private final List<String> lacking = new ArrayList<>();
+
+  private void create(String fields, String further) {
+    crate.run(
+        "CREATE TABLE %s (oid TEXT PRIMARY KEY, data OBJECT(DYNAMIC) AS (%s)%s) CLUSTERED INTO 1 SHARDS"
+            .formatted(crate.quoted("orders"), fields, further));
+  }
+
+  private void write(Sink sink, String... texts) {
+    for (String text : texts) {
+      BsonDocument document = json(text);
+      documents.put(String.valueOf(document.getInt32("_id").getValue()), document);
+      deliver(sink, source.update(ORDERS, document));
+    }
+  }
+
+  private List<String> select(String expression) {
+    String table = table(ORDERS);
+    crate.run("REFRESH TABLE " + table);
+    return crate.query("SELECT %s FROM %s ORDER BY oid".formatted(expression, table)).stream()
+        .map(row -> String.valueOf(row.getFirst()))
+        .toList();
+  }
+
+  private List<String> differingRows() {
+    List<String> differing = new ArrayList<>(documents.keySet());
+    try (TableView view = CrateSink.view(crate.config(), "orders")) {
+      view.rows(
+          ORDERS,
+          documents.keySet(),
+          (key, row, version) -> {
+            JsonBuffer out = new JsonBuffer();
+            view.spell(ORDERS, RawValue.of(documents.get(key)), out);
+            lacking.addAll(view.missingValues(ORDERS, RawValue.of(documents.get(key))));
+            JsonNode expected = Reply.JSON.readTree(out.toByteArray());
+            if (SameValue.of(expected, Reply.JSON.readTree(row))) {
+              differing.remove(key);
+            }
+          });
+    }
+    return differing;
+  }
+
+  /** Stops after so many steps, and returns the number of tables that needed the upgrade. */
+  private int upgrade(CrateTarget config, boolean retypes, int steps) {
+    Map<String, ColumnType> types =
+        Map.of("zip", ColumnType.TEXT, "owner", ColumnType.TEXT, "at", ColumnType.TIMESTAMP);
+    try (TableUpgrade upgrade =
+        config.upgrade("orders", retypes ? Map.of(ORDERS, types) : Map.of()).orElseThrow()) {
+      List<TableUpgrade.Part> parts = upgrade.left();
+      for (TableUpgrade.Part part : parts) {
+        int left = steps;
+        while (left > 0 && upgrade.step(FIRST, part) > 0) {
+          left--;
+        }
+      }
+      return parts.size();
+    }
+  }
+
+  @Test
+  void numbersDatesAndNamesArriveInObjectsAndArrays() {
+    create("taken TIMESTAMPTZ, small INTEGER, rough REAL", "");
+    Sink sink = started();
+    write(
+        sink,
+        "{_id: 1, items: [{price: 10, at: {$date: -1}}, {price: 2}], sizes: [1], total: {$numberDecimal: '1.50'}, taken: {$date: -5}, n: 1}",
+        "{_id: 2, items: [{price: {$numberDecimal: '0.10'}, at: {$date: 1}}], sizes: [1.5, 2], total: 20, taken: {$date: 5}, small: 2.0}",
+        "{_id: 3, 'a.b': 1, small: 2.5, rough: 0.123456789012, n: 9007199254740993, items: [{price: 'free'}], nan: NaN}");
+    assertThat(select("data['items']['price']")).startsWith("[10.0,2.0]", "[0.1]");
+    assertThat(select("data['items']['at']['$date'][1]::TIMESTAMPTZ")).startsWith("-1", "1");
+    assertThat(select("data['sizes']")).startsWith("[1.0]", "[1.5,2.0]");
+    assertThat(select("data['total']['$numberDecimal']")).startsWith("1.50", "20");
+    assertThat(select("data['taken']")).startsWith("-5", "5");
+    assertThat(select("data['small']")).containsExactly("null", "2", "null");
+    assertThat(select("data['rough']")).endsWith("0.12345679");
+    assertThat(select("data['n']")).endsWith("null");
+    assertThat(select("data['a%2Eb']")).endsWith("1.0");
+    assertThat(select("data_misfit IS NULL")).containsExactly("true", "false", "false");
+    assertThat(differingRows()).isEmpty();
+    assertThat(lacking).containsExactly("items.price", "n", "nan", "rough", "small");
+    assertThat(sink.missingValues().get(ORDERS)).containsOnlyKeys(lacking);
+    assertThat(sink.mismatches()).isEqualTo(5);
+
+    crate.run("UPDATE %s SET data['taken'] = 6 WHERE oid = '1'".formatted(table(ORDERS)));
+    assertThat(differingRows()).containsExactly("1");
+  }
+
+  @Test
+  void anInterruptedUpgradeKeepsColumnsArchivedRowsAndDefinitions() {
+    create(
+        "price BIGINT, items ARRAY(OBJECT AS (n BIGINT)), own BIGINT INDEX OFF, name TEXT INDEX USING FULLTEXT",
+        ", note TEXT");
+    Sink sink = started(true, true);
+    write(
+        sink,
+        "{_id: 1, price: 10, items: [{n: 1}], name: 'red hat', gap: null}",
+        "{_id: 2, price: 10.5, items: [{n: 1.5}, {n: 2}]}",
+        "{_id: 3, price: 3, own: 1.5}");
+    deliver(sink, source.delete(ORDERS, new BsonInt32(2)));
+    documents.remove("2");
+    crate.run("UPDATE %s SET note = 'mine' WHERE oid = '1'".formatted(table(ORDERS)));
+    List<String> deleted = select("deleted_at");
+
+    upgrade(crate.config(), false, 1);
+    assertThat(select("data['price']")).containsExactly("10", "null", "3");
+    assertThat(differingRows()).isEmpty();
+    write(sink, "{_id: 3, price: 4, own: 1.5}");
+
+    upgrade(crate.config(), false, 100);
+    assertThat(select("data['price']")).containsExactly("10.0", "10.5", "4.0");
+    assertThat(select("data['items']['n']")).startsWith("[1.0]", "[1.5,2.0]");
+    assertThat(select("data_misfit IS NULL")).containsExactly("true", "true", "false");
+    assertThat(select("deleted_at")).isEqualTo(deleted);
+    assertThat(
+            crate.query(
+                "SELECT note FROM %s WHERE MATCH(data['name'], 'hat')".formatted(table(ORDERS))))
+        .containsExactly(List.of("mine"));
+    assertThat(differingRows()).isEmpty();
+    assertThat(upgrade(crate.config(), false, 0)).isZero();
+  }
+
+  @Test
+  void changesTheKindOfAColumnOnlyOnRequestAndWithoutLoss() {
+    create("zip BIGINT", "");
+    write(
+        started(),
+        "{_id: 1, zip: 1, at: 'May', mixed: 1, owner: {id: 1}}",
+        "{_id: 1, zip: 'A', at: {$date: 0}, mixed: 1, owner: 'ann'}",
+        "{_id: 2, zip: 'B', mixed: 'x'}",
+        "{_id: 3, mixed: 'y'}");
+    assertThat(upgrade(crate.config(), false, 0)).isZero();
+
+    try (TableUpgrade lossy =
+        crate
+            .config()
+            .upgrade("orders", Map.of(ORDERS, Map.of("mixed", ColumnType.TEXT)))
+            .orElseThrow()) {
+      assertFails("MR-CRATE-REFUSED", lossy::left);
+    }
+
+    CrateTarget renamed =
+        crate.config(
+            new TableOptions(JsonMode.RELAXED, new TableName("new_{collection}"), false, false));
+    try (TableUpgrade ofAnotherPipeline = renamed.upgrade("other").orElseThrow()) {
+      ofAnotherPipeline.limitTo(any -> false);
+      assertThat(ofAnotherPipeline.left()).isEmpty();
+    }
+    upgrade(renamed, true, 100);
+    assertThat(crate.tables()).contains("new_orders").doesNotContain("orders");
+    assertThat(select("data['zip']")).startsWith("A", "B");
+    assertThat(select("data['owner']")).startsWith("ann");
+    assertThat(select("data['at']['$date']")).startsWith("1970-01-01T00:00:00Z");
+    assertThat(select("data['mixed']")).containsExactly("1.0", "null", "null");
+    assertThat(differingRows()).isEmpty();
+    assertThat(upgrade(renamed, true, 0)).isZero();
+  }
+}
