@@ -150,7 +150,7 @@ final class CrateCatalog {
       String table = quoted(held.get());
       throw Failure.fatal(
           "MR-CRATE-TABLE-NAME",
-          "the data of collection %s is in table %s, but the configuration names table %s. Set the old name again; or run ALTER TABLE %s RENAME TO %s; (or DROP TABLE %s;) and start again: Millrace then takes a new snapshot. To keep both tables, set another `schema`"
+          "the data of collection %s is in table %s, but the configuration names table %s. To rename the table, run `millrace tables upgrade`. Or set the old name again; or run ALTER TABLE %s RENAME TO %s; (or DROP TABLE %s;) and start again: Millrace then takes a new snapshot. To keep both tables, set another `schema`"
               .formatted(namespace, table, quoted(named), table, Names.quoted(named), table));
     }
     return named;

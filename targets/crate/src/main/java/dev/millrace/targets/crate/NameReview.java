@@ -19,17 +19,11 @@ final class NameReview {
 
   private final TableName template;
   private final CatalogEntries entries;
-  private final String remedy;
   private final Set<Finding> logged = new HashSet<>();
 
   NameReview(CrateTarget config, CatalogEntries entries) {
     this.template = config.tables().name();
     this.entries = entries;
-    this.remedy =
-        "To rename a table, stop the pipeline and run ALTER TABLE %s RENAME TO \"NEW\"; UPDATE %s SET table_name = 'NEW' WHERE table_name = 'OLD'"
-            .formatted(
-                CrateTable.quoted(config.schema(), "OLD"),
-                CrateTable.quoted(config.schema(), CatalogEntries.NAME));
   }
 
   /**
@@ -46,7 +40,7 @@ final class NameReview {
                 isOwn.test(it) && !TableNames.isReserved(configured(it))
                     ? configured(it)
                     : tables.getOrDefault(it, ""),
-            remedy)
+            NameWarnings.UPGRADE)
         : List.of();
   }
 
@@ -56,7 +50,7 @@ final class NameReview {
       Map<Namespace, String> rivals = tables();
       rivals.values().retainAll(Set.of(configured(collection)));
       rivals.put(collection, table);
-      log(NameWarnings.shared(rivals, this::configured, remedy));
+      log(NameWarnings.shared(rivals, this::configured, NameWarnings.UPGRADE));
     }
   }
 

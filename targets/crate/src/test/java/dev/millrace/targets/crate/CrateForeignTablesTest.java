@@ -13,6 +13,7 @@ import dev.millrace.sink.Sink;
 import dev.millrace.table.NameWarnings;
 import dev.millrace.table.TableName;
 import dev.millrace.table.TableOptions;
+import dev.millrace.table.TableUpgrade;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -177,7 +178,7 @@ class CrateForeignTablesTest extends CrateFixture {
   }
 
   @Test
-  void namesTheStatementsThatGiveATenantsTableItsDatabase() {
+  void namesTheCommandThatGivesATenantsTableItsDatabase() {
     Namespace south = new Namespace("south", "orders");
     Set<Namespace> both = Set.of(ORDERS, south);
     Sink sink = begun(TableName.OF_COLLECTION, OnForeignTable.REFUSE);
@@ -191,8 +192,9 @@ class CrateForeignTablesTest extends CrateFixture {
     TableName name = new TableName("{database}_{collection}");
     CrateTarget next = config(name, OnForeignTable.REFUSE);
     String advice = CrateCheck.names(next, both).getFirst().message();
-    for (String sql : advice.substring(advice.indexOf("ALTER")).split("; ", -1)) {
-      crate.run(sql.replace("OLD", "orders").replace("NEW", name.of(ORDERS)));
+    assertThat(advice).contains("millrace tables upgrade");
+    try (TableUpgrade upgrade = next.upgrade("orders").orElseThrow()) {
+      upgrade.left().forEach(part -> assertThat(upgrade.step(FIRST, part)).isZero());
     }
     assertThat(CrateCheck.names(next, both)).isEmpty();
     deliver(begun(name, OnForeignTable.REFUSE), source.insert(ORDERS, doc(2, "b")));
