@@ -82,6 +82,14 @@ public final class ColumnChooser {
         !replacesAll && plan.maps().stream().anyMatch(columns::hasColumnsInside));
   }
 
+  /** Returns the name that a new column for this field would get beside these others. */
+  public static String name(ColumnNames names, FieldRules rules, String field, Set<String> taken) {
+    return new NewColumns(names, rules, "")
+        .columns(Map.of(field, ColumnType.TEXT), taken)
+        .getFirst()
+        .name();
+  }
+
   /** Whether a field is private, is inside a private one, or contains one. */
   public boolean isPrivate(Namespace collection, String field) {
     return options.declared().privatePaths(collection).stream()

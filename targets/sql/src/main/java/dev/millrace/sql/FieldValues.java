@@ -64,19 +64,6 @@ public final class FieldValues {
     return taken;
   }
 
-  /** Returns the columns that became NULL for a value since the last call. */
-  public List<FieldColumn> takeMismatched() {
-    List<FieldColumn> mismatched = new ArrayList<>();
-    for (Problem problem : takeProblems()) {
-      if (problem instanceof NotStorable it) {
-        mismatched.add(it.column());
-      } else if (problem instanceof OtherType it && !it.column().type().accepts(it.found())) {
-        mismatched.add(it.column());
-      }
-    }
-    return mismatched;
-  }
-
   /** Without the fields that have no column. */
   public Fitted of(List<Cell> cells) {
     @Nullable Object[] stored = new Object[columns.size()];
@@ -130,7 +117,8 @@ public final class FieldValues {
     return fields;
   }
 
-  static String array(List<String> names) {
+  /** Returns the value of {@code _mismatches} for these fields. */
+  public static String array(List<String> names) {
     JsonBuffer json = new JsonBuffer(64).ascii('[');
     String separator = "";
     for (String name : names) {

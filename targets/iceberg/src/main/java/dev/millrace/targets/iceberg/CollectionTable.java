@@ -1,7 +1,6 @@
 package dev.millrace.targets.iceberg;
 
 import dev.millrace.model.Namespace;
-import dev.millrace.sql.FieldColumn;
 import dev.millrace.table.Cell;
 import dev.millrace.table.Row;
 import java.lang.ref.SoftReference;
@@ -37,6 +36,7 @@ final class CollectionTable {
 
   private final Context context;
   private final RowBuffer buffer;
+  private final ColumnGaps gaps;
   private final DataFileSequence files = new DataFileSequence();
   private Namespace collection;
   private String id;
@@ -54,6 +54,7 @@ final class CollectionTable {
   private SoftReference<Table> loaded = new SoftReference<>(null);
 
   private boolean changed;
+  private boolean hasReviewedColumns;
   private boolean beginsSnapshot;
   private String sweep = "";
 
@@ -62,6 +63,7 @@ final class CollectionTable {
 
   CollectionTable(Context context, Contents.Entry entry) {
     this.context = context;
+    this.gaps = new ColumnGaps(context);
     this.buffer = new RowBuffer(context.target().tables().softDeletes());
     this.collection = entry.collection();
     this.id = entry.id();
@@ -191,6 +193,30 @@ final class CollectionTable {
     }
   }
 
+  /** By field. */
+  Map<String, Long> missingValues() {
+    return gaps.counts();
+  }
+
+  /** Once after a start, finds the missing values and outdated names of the stored table. */
+  void reviewColumns(Table table) {
+    if (hasReviewedColumns) {
+      return;
+    }
+    gaps.count(collection, table);
+    new UpgradePlanner(context.target(), collection, table, Map.of())
+        .keptNames()
+        .ifPresent(context.warnings()::warn);
+    hasReviewedColumns = true;
+  }
+
+  /** Call it directly after a commit. */
+  void countMissingValues() {
+    if (gaps.canDifferAt(commit)) {
+      context.lake().find(name, id).ifPresent(table -> gaps.committed(collection, table));
+    }
+  }
+
   /** Writes the buffered rows to data files. The last file stays open. */
   void flush() {
     Map<String, Row.Put> rows = buffer.takeRows();
@@ -200,7 +226,7 @@ final class CollectionTable {
     Table table = table();
     addColumns(table, rows);
     context.schemas().partition(table, collection);
-    RowFormat format = new RowFormat(table);
+    RowFormat format = new RowFormat(table, gaps::addUnheldNumber);
     files.write(
         table,
         format,
@@ -237,15 +263,7 @@ final class CollectionTable {
   }
 
   private void reportEmptyColumns(RowFormat format) {
-    context.mismatches().add(format.values().mismatches());
-    for (FieldColumn column : format.values().takeMismatched()) {
-      context
-          .warnings()
-          .warn(
-              "MR-ICEBERG-MISMATCH",
-              "column %s of table %s is NULL in the rows that list its field in `_mismatches`, because type %s cannot hold their values. `document` has them. To change the column, set `types` in `sink.collections`, or `numbers` in `sink.layout`"
-                  .formatted(column.name(), name, format.schema().findType(column.name())));
-    }
+    gaps.addWritten(format.values().mismatches());
     for (RowFormat.Column column : format.columns()) {
       if (!format.exists(column)) {
         context
@@ -318,7 +336,8 @@ final class CollectionTable {
             context.target().tables().softDeletes(),
             written,
             buffer.takeDeletes(),
-            sweep);
+            sweep,
+            gaps.widerTypes());
     discard();
     return change;
   }

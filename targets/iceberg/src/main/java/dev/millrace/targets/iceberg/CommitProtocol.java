@@ -7,6 +7,7 @@ import dev.millrace.model.MillraceException;
 import dev.millrace.model.Term;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 
@@ -112,6 +113,13 @@ final class CommitProtocol {
     Set<Contents.Rejected> discarded = new HashSet<>(known);
     stored.deadLetters().forEach(discarded::remove);
     return discarded;
+  }
+
+  /** Stores another entry for a table whose rows stay the same. No commit may be pending. */
+  void replace(Contents.Entry table) {
+    state.update(it ->
+        requireFence(it)
+            .with(it.contents().withTable(table.collection(), Optional.of(table)), it.pending()));
   }
 
   /** Whether the last commit has tried to rename the table of this name. */

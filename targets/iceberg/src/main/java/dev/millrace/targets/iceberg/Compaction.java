@@ -17,9 +17,7 @@ import org.apache.iceberg.data.Record;
 import org.apache.iceberg.exceptions.ValidationException;
 import org.apache.iceberg.io.DataWriter;
 import org.apache.iceberg.util.BinPacking;
-import org.apache.iceberg.util.PartitionUtil;
 import org.apache.iceberg.util.StructLikeWrapper;
-import org.roaringbitmap.RoaringBitmap;
 
 /**
  * Rewrites files with many deleted rows, and merges small files. Only files of similar size are
@@ -117,17 +115,7 @@ final class Compaction {
             table, schema, group.getFirst().spec(), group.getFirst().file().partition());
     try {
       for (FileScanTask task : group) {
-        RoaringBitmap deleted = DeleteFiles.read(table, task);
-        ParquetFiles.read(
-            table,
-            task.file(),
-            schema,
-            PartitionUtil.constantsMap(task),
-            (row, position) -> {
-              if (!deleted.contains(position)) {
-                writer.write(row);
-              }
-            });
+        ParquetFiles.readLive(table, task, schema, writer::write);
         rewrite.deleteFile(task.file());
         DeleteFiles.exclusive(task).forEach(rewrite::deleteFile);
       }

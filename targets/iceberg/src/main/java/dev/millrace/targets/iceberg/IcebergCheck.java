@@ -99,6 +99,14 @@ final class IcebergCheck {
                 Finding.warning(
                     TableException.CODE,
                     "collection %s is suspended: %s".formatted(it.collection(), it.reason()))));
+    findings.addAll(target.nameWarnings(contents));
+    contents.tables().stream()
+        .filter(it -> !contents.suspendedCollections().contains(it.collection()))
+        .forEach(entry ->
+            lake.find(entry.name(), entry.id())
+                .flatMap(
+                    it -> new UpgradePlanner(target, entry.collection(), it, Map.of()).keptNames())
+                .ifPresent(findings::add));
     for (Change.Read document : documents) {
       Namespace collection = document.namespace();
       if (contents.table(collection).isPresent()) {

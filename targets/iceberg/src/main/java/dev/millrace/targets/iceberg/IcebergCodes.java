@@ -49,7 +49,7 @@ public final class IcebergCodes implements CodeSection {
             "MR-ICEBERG-MISMATCH",
             Reaction.CONTINUES,
             "A column is NULL in some rows, because it cannot hold their values exactly. `document` has the values.",
-            "Set another type: `types` in `sink.collections`, or `numbers` in `sink.layout`."),
+            "Run the `millrace tables upgrade` command in the message."),
         new Code(
             "MR-ICEBERG-COLUMNS",
             Reaction.CONTINUES,

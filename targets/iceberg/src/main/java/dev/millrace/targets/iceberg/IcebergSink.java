@@ -216,6 +216,11 @@ final class IcebergSink implements BufferingSink, TableSink, SuspendingSink, Rec
     return writer.mismatches();
   }
 
+  @Override
+  public Map<Namespace, Map<String, Long>> missingValues() {
+    return writer.missingValues();
+  }
+
   private void cancelAll() {
     closed = true;
     unfinished.forEach(it -> it.cancel(false));

@@ -126,15 +126,16 @@ final class IcebergTableView implements TableView {
   private byte[] expected(Namespace collection, RawValue document) {
     json.clear();
     form.json().write(document.bytes(), document.offset(), json);
-    CellReader cells = form.cells();
     Row.Put row =
-        new Row.Put(
-            RowVersion.afterAll(0),
-            json.toByteArray(),
-            cells == null
-                ? RowFields.NONE
-                : cells.read(collection, document.bytes(), document.offset()));
+        new Row.Put(RowVersion.afterAll(0), json.toByteArray(), fields(collection, document));
     return format(collection).map(it -> it.show(it.record("", row))).orElse(row.json());
+  }
+
+  private RowFields fields(Namespace collection, RawValue document) {
+    CellReader cells = form.cells();
+    return cells == null
+        ? RowFields.NONE
+        : cells.read(collection, document.bytes(), document.offset());
   }
 
   private Optional<RowFormat> format(Namespace collection) {
@@ -145,11 +146,10 @@ final class IcebergTableView implements TableView {
   @Override
   public List<MissingPart> missingParts(Namespace namespace, RawValue document) {
     List<FieldColumn> dropped = format(namespace).map(RowFormat::dropped).orElse(List.of());
-    CellReader reader = form.cells();
-    if (dropped.isEmpty() || reader == null) {
+    if (dropped.isEmpty()) {
       return List.of();
     }
-    List<Cell> cells = reader.read(namespace, document.bytes(), document.offset()).cells();
+    List<Cell> cells = fields(namespace, document).cells();
     return dropped.stream()
         .filter(it ->
             new FieldValues((column, value) -> value, List.of(it)).of(cells).stored()[0] != null)
@@ -162,6 +162,14 @@ final class IcebergTableView implements TableView {
   private static String adviceForDropped(Namespace collection, String field) {
     return "the table of %1$s lacks the column for %2$s. To restore it, run `millrace snapshot %1$s --keep-rows`. To do without it, add %2$s to `exclude` in `sink.collections`"
         .formatted(collection, field);
+  }
+
+  @Override
+  public List<String> missingValues(Namespace namespace, RawValue document) {
+    return format(namespace)
+        .map(it -> it.values().of(fields(namespace, document).cells()).mismatches())
+        .map(Mismatches::parse)
+        .orElse(List.of());
   }
 
   @Override

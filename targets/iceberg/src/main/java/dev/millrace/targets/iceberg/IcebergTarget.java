@@ -12,11 +12,16 @@ import dev.millrace.sink.Sink;
 import dev.millrace.sql.ColumnChooser;
 import dev.millrace.table.CellReader;
 import dev.millrace.table.ColumnOptions;
+import dev.millrace.table.ColumnType;
 import dev.millrace.table.DeclaredTypes;
 import dev.millrace.table.DocumentJson;
+import dev.millrace.table.FieldRules;
+import dev.millrace.table.NameWarnings;
 import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableParcel;
+import dev.millrace.table.TableUpgrade;
 import dev.millrace.table.TableView;
+import dev.millrace.targets.ColumnTarget;
 import dev.millrace.targets.DeadLetterTarget;
 import dev.millrace.targets.TransactionalTarget;
 import dev.millrace.targets.Trial;
@@ -28,10 +33,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** One namespace of an Iceberg catalog. */
 record IcebergTarget(CatalogSettings catalog, LakeOptions lake, TableOptions tables)
-    implements TransactionalTarget, DeadLetterTarget, VerifiableTarget {
+    implements TransactionalTarget, DeadLetterTarget, VerifiableTarget, ColumnTarget {
   @Override
   public String type() {
     return IcebergType.NAME;
@@ -82,6 +88,17 @@ record IcebergTarget(CatalogSettings catalog, LakeOptions lake, TableOptions tab
   }
 
   @Override
+  public Optional<TableUpgrade> upgrade(String pipeline) {
+    return upgrade(pipeline, Map.of());
+  }
+
+  @Override
+  public Optional<TableUpgrade> upgrade(
+      String pipeline, Map<Namespace, Map<String, ColumnType>> types) {
+    return Optional.of(new IcebergUpgrade(this, pipeline, types));
+  }
+
+  @Override
   public boolean canBeAudited() {
     return true;
   }
@@ -119,6 +136,11 @@ record IcebergTarget(CatalogSettings catalog, LakeOptions lake, TableOptions tab
     return !tables.columns().chosen().equals(Optional.of(ColumnOptions.Choice.NONE));
   }
 
+  /** Whether the settings leave it to Millrace which numbers a column holds. */
+  boolean widens(Namespace collection, String field, ColumnType type) {
+    return type == ColumnType.NUMBER && !lake.layout(collection).numbers().containsKey(field);
+  }
+
   /** The format of the column {@code document}. */
   JsonMode json() {
     return hasTypedColumns() && tables.columns().plainJson() ? JsonMode.PLAIN : tables.json();
@@ -136,12 +158,25 @@ record IcebergTarget(CatalogSettings catalog, LakeOptions lake, TableOptions tab
 
   /** Returns a text that changes with each setting that would give a document another row. */
   String rowSettings(Namespace collection) {
-    String columns =
-        hasTypedColumns()
-            ? ColumnChooser.describe(tables.columns().rules().of(collection))
-                + lake.layout(collection).numbers()
-            : "";
+    return rowSettings(tables.columns().rules().of(collection), lake.layout(collection).numbers());
+  }
+
+  String rowSettings(FieldRules rules, Map<String, String> numbers) {
+    String columns = hasTypedColumns() ? ColumnChooser.describe(rules) + numbers : "";
     return IcebergNames.hash(json() + columns);
+  }
+
+  /** The name of a collection's table, unless another collection has it. */
+  String tableName(Namespace collection) {
+    return IcebergNames.table(tables.name(), collection, name -> false);
+  }
+
+  List<Finding> nameWarnings(Contents contents) {
+    return NameWarnings.ofTables(
+        contents.tables().stream()
+            .collect(Collectors.toMap(Contents.Entry::collection, Contents.Entry::name)),
+        this::tableName,
+        NameWarnings.UPGRADE);
   }
 
   /** The folder for the indexes of one pipeline. */

@@ -6,10 +6,9 @@ import dev.millrace.table.internal.ExactValue;
 import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.UUID;
+import java.util.function.Predicate;
 import org.apache.avro.util.Utf8;
 import org.apache.iceberg.types.Type;
 import org.apache.iceberg.types.Types;
@@ -18,13 +17,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Maps the types and values of cells to Iceberg's. A value that would change is not stored. */
 final class IcebergValues {
-  private static final int MOST_DIGITS = 38;
-
-  /** Leaves room for later decimals with more places than the sample's. */
-  private static final int LEAST_SCALE = 9;
-
-  private static final int MOST_SCALE = 18;
-
   // Many readers fail a whole query for a time outside these years.
   private static final Instant FIRST_TIME = Instant.parse("0001-01-01T00:00:00Z");
   private static final Instant LAST_TIME = Instant.parse("9999-12-31T23:59:59.999Z");
@@ -36,9 +28,9 @@ final class IcebergValues {
    *
    * @param numbers some values of the field, if it holds numbers
    */
-  static Type type(ColumnType type, List<Object> numbers) {
+  static Type type(ColumnType type, NumberSurvey numbers) {
     return switch (type) {
-      case NUMBER -> numberType(numbers);
+      case NUMBER -> numbers.best();
       case BOOLEAN -> Types.BooleanType.get();
       case TIMESTAMP -> Types.TimestampType.withZone();
       case BINARY -> Types.BinaryType.get();
@@ -46,21 +38,13 @@ final class IcebergValues {
     };
   }
 
-  private static Type numberType(List<Object> numbers) {
-    OptionalInt scale =
-        numbers.stream()
-            .map(IcebergValues::unwrapped)
-            .filter(Decimal128.class::isInstance)
-            .flatMap(it -> decimal(it).stream())
-            .mapToInt(BigDecimal::scale)
-            .max();
-    if (scale.isPresent()) {
-      return Types.DecimalType.of(
-          MOST_DIGITS, Math.clamp(scale.getAsInt(), LEAST_SCALE, MOST_SCALE));
-    }
-    return !numbers.isEmpty() && numbers.stream().allMatch(Long.class::isInstance)
-        ? Types.LongType.get()
-        : Types.DoubleType.get();
+  /** Returns a test for the types that hold a number exactly. */
+  static Predicate<Type> holders(Object number) {
+    BigDecimal digits = decimal(number).map(BigDecimal::stripTrailingZeros).orElse(null);
+    return type ->
+        type instanceof Types.DecimalType it
+            ? digits != null && fits(digits, it)
+            : stored(type, number) != null;
   }
 
   /** Returns a cell's value as a column of this type stores it; null if it cannot. */
@@ -95,6 +79,9 @@ final class IcebergValues {
   }
 
   private static @Nullable Double asDouble(Object number) {
+    if (number instanceof Decimal128 it && (it.isNaN() || it.isInfinite())) {
+      return it.doubleValue();
+    }
     return decimal(number)
         .filter(exact ->
             decimal(exact.doubleValue()).filter(it -> it.compareTo(exact) == 0).isPresent())
@@ -104,14 +91,20 @@ final class IcebergValues {
 
   private static Optional<BigDecimal> fitted(BigDecimal number, Types.DecimalType type) {
     return Optional.of(number.stripTrailingZeros())
-        .filter(it -> it.scale() <= type.scale())
-        .map(it -> it.setScale(type.scale()))
-        .filter(it -> it.precision() <= type.precision());
+        .filter(it -> fits(it, type))
+        .map(it -> it.setScale(type.scale()));
+  }
+
+  private static boolean fits(BigDecimal stripped, Types.DecimalType type) {
+    return stripped.signum() == 0
+        || (stripped.scale() <= type.scale()
+            && stripped.precision() - stripped.scale() <= type.precision() - type.scale());
   }
 
   /** A double with a fraction counts as the decimal that people see, so 0.1 is a tenth. */
   private static Optional<BigDecimal> decimal(Object number) {
     return switch (number) {
+      case BigDecimal it -> Optional.of(it);
       case Long whole -> Optional.of(BigDecimal.valueOf(whole));
       case Double it when Double.isFinite(it) ->
           Optional.of(it == Math.rint(it) ? new BigDecimal(it) : BigDecimal.valueOf(it));
@@ -121,7 +114,7 @@ final class IcebergValues {
     };
   }
 
-  private static Object unwrapped(Object cell) {
+  static Object unwrapped(Object cell) {
     return cell instanceof ExactValue exact ? exact.value() : cell;
   }
 }

@@ -2,10 +2,12 @@ package dev.millrace.targets.iceberg;
 
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CommitPoint;
+import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
 import dev.millrace.sink.internal.Suspensions;
 import dev.millrace.table.DataMark;
+import dev.millrace.table.MissingValues;
 import dev.millrace.table.Row;
 import dev.millrace.table.RowVersion;
 import dev.millrace.table.TableStep;
@@ -59,6 +61,7 @@ final class LakeWriter implements AutoCloseable {
   private long documentBytes;
   private long deleteBytes;
   private volatile boolean needsCommit;
+  private volatile Map<Namespace, Map<String, Long>> missingValues = Map.of();
 
   LakeWriter(IcebergTarget target, Lake lake, InstantSource clock) {
     this.target = target;
@@ -110,6 +113,7 @@ final class LakeWriter implements AutoCloseable {
 
   private void continueFrom(Contents contents) {
     tables.restore(contents.tables());
+    target.nameWarnings(contents).forEach(warnings::warn);
     letters.continueFrom(contents.deadLetters());
     commitPoint = contents.commitPoint();
     contents.suspended().stream()
@@ -284,7 +288,34 @@ final class LakeWriter implements AutoCloseable {
                 id, through.toJson(), contents, tables.drops(), tables.renames(), changes)));
     RowIndex.retain(index, tables.entries());
     suspensions.continuesFrom(through, Set.of());
+    tables.all().stream()
+        .filter(it -> !suspensions.contains(it.collection()))
+        .forEach(it -> tryToCount(it, it::countMissingValues));
+    publishMissingValues();
     return through;
+  }
+
+  /** A count that fails must not hold up delivery. It stays due. */
+  private void tryToCount(CollectionTable table, Runnable count) {
+    try {
+      count.run();
+    } catch (MillraceException e) {
+      throw e;
+    } catch (RuntimeException e) {
+      warnings.warn(
+          "MR-ICEBERG-MAINTENANCE",
+          "cannot count the values that the columns of table %s lack: %s. Millrace tries again"
+              .formatted(table.name(), lake.failures().reason(e)));
+    }
+  }
+
+  private void publishMissingValues() {
+    MissingValues all = new MissingValues();
+    tables.collections().stream()
+        .sorted()
+        .flatMap(it -> tables.find(it).stream())
+        .forEach(it -> all.addAll(it.collection(), it.missingValues()));
+    missingValues = all.counts();
   }
 
   /** Takes one turn of {@link Maintenance}, and notices dead letters that a user has discarded. */
@@ -299,7 +330,12 @@ final class LakeWriter implements AutoCloseable {
     boolean takesSnapshot = checkpoint.copy().isAnyPending();
     maintenance.run(
         tables.all().stream().filter(it -> !(takesSnapshot && it.hasClearValues())).toList(),
-        this::inspect);
+        table -> {
+          Optional<Table> intact = inspect(table);
+          intact.ifPresent(it -> tryToCount(table, () -> table.reviewColumns(it)));
+          return intact;
+        });
+    publishMissingValues();
   }
 
   private void unlessSuspended(Namespace collection, Consumer<CollectionTable> work) {
@@ -382,6 +418,10 @@ final class LakeWriter implements AutoCloseable {
 
   long deadLetters() {
     return letters.count();
+  }
+
+  Map<Namespace, Map<String, Long>> missingValues() {
+    return missingValues;
   }
 
   long mismatches() {

@@ -3,8 +3,10 @@ package dev.millrace.targets.iceberg;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.apache.iceberg.DataFile;
 import org.apache.iceberg.FileFormat;
+import org.apache.iceberg.FileScanTask;
 import org.apache.iceberg.MetadataColumns;
 import org.apache.iceberg.PartitionSpec;
 import org.apache.iceberg.Schema;
@@ -18,6 +20,7 @@ import org.apache.iceberg.io.CloseableIterable;
 import org.apache.iceberg.io.DataWriter;
 import org.apache.iceberg.io.OutputFileFactory;
 import org.apache.iceberg.parquet.Parquet;
+import org.apache.iceberg.util.PartitionUtil;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
@@ -99,6 +102,21 @@ final class ParquetFiles {
   static void read(
       Table table, DataFile file, Schema columns, Map<Integer, ?> constants, RowVisitor visitor) {
     visit(reader(table, file, columns, constants), 0, visitor);
+  }
+
+  /** Reads the rows of a file that are not deleted. */
+  static void readLive(Table table, FileScanTask task, Schema columns, Consumer<Record> visitor) {
+    RoaringBitmap deleted = DeleteFiles.read(table, task);
+    read(
+        table,
+        task.file(),
+        columns,
+        PartitionUtil.constantsMap(task),
+        (row, position) -> {
+          if (!deleted.contains(position)) {
+            visitor.accept(row);
+          }
+        });
   }
 
   /** Reads the rows at some positions, and skips the row groups without any. */

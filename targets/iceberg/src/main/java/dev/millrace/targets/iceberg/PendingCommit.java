@@ -1,8 +1,10 @@
 package dev.millrace.targets.iceberg;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.millrace.model.Namespace;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 
 /**
@@ -31,6 +33,7 @@ record PendingCommit(
    * @param files data files as JSON; each row replaces all earlier ones with its id
    * @param deletes the version of each delete, by id
    * @param sweep rows with a lower version are deleted; empty for none
+   * @param widerTypes by field, the types that hold numbers which its column lacks; the best first
    */
   record TableChange(
       Contents.Entry table,
@@ -39,7 +42,12 @@ record PendingCommit(
       boolean softDeletes,
       List<String> files,
       Map<String, String> deletes,
-      String sweep) {}
+      String sweep,
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, List<String>> widerTypes) {
+    TableChange {
+      widerTypes = Objects.requireNonNullElse(widerTypes, Map.of());
+    }
+  }
 
   boolean touchesTables() {
     return !drops.isEmpty() || !renames.isEmpty() || !changes.isEmpty();

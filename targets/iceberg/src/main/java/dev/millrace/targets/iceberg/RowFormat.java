@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import org.apache.avro.util.Utf8;
 import org.apache.iceberg.PartitionField;
@@ -54,8 +55,15 @@ final class RowFormat {
    *
    * @param id Iceberg's id of the column, which a rename keeps
    * @param settings a hash of the settings that chose its name and type
+   * @param widens whether it gets another type for numbers that it cannot hold. False if an older
+   *     version created it
    */
-  record Column(int id, String field, ColumnType type, boolean map, String settings) {}
+  record Column(
+      int id, String field, ColumnType type, boolean map, String settings, boolean widens) {
+    Column withId(int other) {
+      return new Column(other, field, type, map, settings, widens);
+    }
+  }
 
   /** The value of {@link TableLabel#COLUMNS}. */
   record Columns(List<Column> columns) {}
@@ -71,6 +79,13 @@ final class RowFormat {
   private final int[] places;
 
   RowFormat(Table table) {
+    this(table, (field, number) -> {});
+  }
+
+  /**
+   * @param unheld receives each number that the number column of its field cannot hold
+   */
+  RowFormat(Table table, BiConsumer<String, Object> unheld) {
     requireOwnColumns(table);
     schema = table.schema();
     spec = table.spec();
@@ -90,8 +105,14 @@ final class RowFormat {
         present.stream().collect(Collectors.toMap(Column::field, it -> schema.findType(it.id())));
     values =
         new FieldValues(
-            (column, value) ->
-                IcebergValues.stored(Objects.requireNonNull(types.get(column.field())), value),
+            (column, value) -> {
+              Object held =
+                  IcebergValues.stored(Objects.requireNonNull(types.get(column.field())), value);
+              if (held == null && column.type() == ColumnType.NUMBER) {
+                unheld.accept(column.field(), value);
+              }
+              return held;
+            },
             present.stream().map(this::describe).toList());
   }
 

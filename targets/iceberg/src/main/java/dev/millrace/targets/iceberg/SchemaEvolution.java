@@ -8,9 +8,7 @@ import dev.millrace.sql.FieldColumn;
 import dev.millrace.table.Cell;
 import dev.millrace.table.CellReader;
 import dev.millrace.table.ColumnType;
-import dev.millrace.table.FieldRules;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -76,7 +74,7 @@ final class SchemaEvolution {
             target.hasTypedColumns() ? rows : Map.of(),
             replacesAll);
     Map<String, Type> types = new LinkedHashMap<>();
-    Map<String, List<Object>> numbers =
+    Map<String, NumberSurvey> numbers =
         choice.isEmpty() ? Map.of() : numbers(collection, rows.values());
     for (FieldColumn column : choice.added()) {
       String configured = target.lake().layout(collection).numbers().get(column.field());
@@ -84,20 +82,21 @@ final class SchemaEvolution {
           column.name(),
           configured != null && column.type() == ColumnType.NUMBER
               ? Types.fromPrimitiveString(configured)
-              : IcebergValues.type(column.type(), numbers.getOrDefault(column.field(), List.of())));
+              : IcebergValues.type(
+                  column.type(), numbers.getOrDefault(column.field(), new NumberSurvey())));
     }
     return new Plan(choice, types);
   }
 
-  private Map<String, List<Object>> numbers(Namespace collection, Collection<List<Cell>> rows) {
-    Map<String, List<Object>> numbers = new HashMap<>();
+  private Map<String, NumberSurvey> numbers(Namespace collection, Collection<List<Cell>> rows) {
+    Map<String, NumberSurvey> numbers = new HashMap<>();
     Stream.concat(
             rows.stream(), chooser.sample(collection).stream().map(it -> cells(collection, it)))
         .flatMap(List::stream)
         .forEach(cell -> {
           Object value = cell.value();
           if (cell.type() == ColumnType.NUMBER && value != null) {
-            numbers.computeIfAbsent(cell.field(), any -> new ArrayList<>()).add(value);
+            numbers.computeIfAbsent(cell.field(), any -> new NumberSurvey()).add(value);
           }
         });
     return numbers;
@@ -135,7 +134,12 @@ final class SchemaEvolution {
       int id = transaction.table().schema().findField(it.name()).fieldId();
       columns.add(
           new RowFormat.Column(
-              id, it.field(), it.type(), false, settings(collection, it.field(), it.type())));
+              id,
+              it.field(),
+              it.type(),
+              false,
+              settings(collection, it.field(), it.type()),
+              target.widens(collection, it.field(), it.type())));
     }
     columns.replaceAll(it ->
         new RowFormat.Column(
@@ -143,7 +147,8 @@ final class SchemaEvolution {
             it.field(),
             it.type(),
             it.map() || plan.choice().maps().contains(it.field()),
-            it.settings()));
+            it.settings(),
+            it.widens()));
     if (plan.choice().needsSnapshot()) {
       transaction.updateProperties().set(TableLabel.UNFILLED.key(), "true").commit();
     }
@@ -195,17 +200,9 @@ final class SchemaEvolution {
   }
 
   private String settings(Namespace collection, String field, ColumnType type) {
-    FieldRules rules = target.tables().columns().rules().of(collection);
-    boolean isJson = type == ColumnType.JSON;
-    return IcebergNames.hash(
-        Arrays.asList(
-                target.hasTypedColumns() && rules.hasColumn(field),
-                rules.type(field, type),
-                rules.names().get(field),
-                target.lake().layout(collection).numbers().get(field),
-                isJson && rules.flattens(field),
-                chooser.isPrivate(collection, field))
-            .toString());
+    return ColumnOrigin.configured(
+            target, collection, field, type, chooser.isPrivate(collection, field))
+        .hash();
   }
 
   void addDeletedAt(Table table) {

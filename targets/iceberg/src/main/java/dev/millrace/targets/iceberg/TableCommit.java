@@ -1,5 +1,6 @@
 package dev.millrace.targets.iceberg;
 
+import dev.millrace.json.JsonMode;
 import dev.millrace.table.TableStep;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -31,13 +32,15 @@ final class TableCommit {
   private final Table table;
   private final RowIndex index;
   private final PendingCommit.TableChange change;
+  private final JsonMode documents;
   private final Map<String, DataFile> added = new LinkedHashMap<>();
   private @Nullable Map<String, FileScanTask> existing;
 
-  TableCommit(Table table, RowIndex index, PendingCommit.TableChange change) {
+  TableCommit(Table table, RowIndex index, PendingCommit.TableChange change, JsonMode documents) {
     this.table = table;
     this.index = index;
     this.change = change;
+    this.documents = documents;
   }
 
   /** Fails if the table has another current snapshot than this one. */
@@ -75,6 +78,9 @@ final class TableCommit {
     }
     properties.commit();
     index.save(Snapshots.currentId(transaction.table()));
+    if (!change.widerTypes().isEmpty()) {
+      new ColumnRewrite(transaction, documents).widen(change.widerTypes());
+    }
     transaction.commitTransaction();
   }
 

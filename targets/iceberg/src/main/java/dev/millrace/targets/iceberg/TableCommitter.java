@@ -30,7 +30,8 @@ final class TableCommitter {
         if (!change.beginsSnapshot()) {
           checkRows(table, index);
         }
-        file.inTransaction(() -> new TableCommit(table, index, change).commitAfter(base));
+        file.inTransaction(
+            () -> new TableCommit(table, index, change, target.json()).commitAfter(base));
         return;
       } catch (RuntimeException e) {
         if (e instanceof MillraceException

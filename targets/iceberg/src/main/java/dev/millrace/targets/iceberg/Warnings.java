@@ -1,5 +1,6 @@
 package dev.millrace.targets.iceberg;
 
+import dev.millrace.model.Finding;
 import java.util.HashSet;
 import java.util.Set;
 import org.slf4j.Logger;
@@ -13,6 +14,10 @@ final class Warnings {
   private static final int MOST_REMEMBERED = 10_000;
 
   private final Set<String> logged = new HashSet<>();
+
+  void warn(Finding finding) {
+    warn(finding.code(), finding.message());
+  }
 
   void warn(String code, String message) {
     if (logged.size() == MOST_REMEMBERED) {

@@ -61,7 +61,7 @@ class ColumnsTest extends LakeFixture {
 
   @Test
   void roundsNoNumber() {
-    start("");
+    start("layout: {orders: {numbers: {n: long, x: double, d: 'decimal(38, 9)'}}}");
     commit(put("{_id: 1, n: 1, x: 0.5, d: {$numberDecimal: '1.5'}}"));
     commit(
         put("{_id: 2, n: 2.0, x: 3, d: 0.1}"),

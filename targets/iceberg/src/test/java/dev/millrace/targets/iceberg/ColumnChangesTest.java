@@ -1,0 +1,234 @@
+package dev.millrace.targets.iceberg;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.millrace.model.MillraceException;
+import dev.millrace.model.RawValue;
+import dev.millrace.table.ColumnType;
+import dev.millrace.table.TableUpgrade;
+import dev.millrace.table.TableView;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.bson.RawBsonDocument;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class ColumnChangesTest extends LakeFixture {
+  private List<Object> column(String name) {
+    return lake.column("orders", name);
+  }
+
+  private void upgrade(String settings) {
+    upgrade(lake.target(settings).upgrade(TestLake.PIPELINE).orElseThrow());
+  }
+
+  private void upgrade(TableUpgrade upgrade) {
+    sink.close();
+    term = term.next();
+    try (upgrade) {
+      for (TableUpgrade.Part part : upgrade.left()) {
+        upgrade.step(term, part);
+        assertThat(upgrade.step(term, part)).isZero();
+      }
+      upgrade.complete(term);
+      assertThat(upgrade.left()).isEmpty();
+    }
+  }
+
+  private void startWithoutSnapshot(String settings) {
+    start(settings);
+    commit();
+    assertThat(sink.suspended()).isEmpty();
+  }
+
+  private static RawValue bson(String json) {
+    return RawValue.of(RawBsonDocument.parse(json));
+  }
+
+  private void assertVerified(String settings, String id, String document) {
+    try (TableView view = new IcebergTableView(lake.target(settings), TestLake.PIPELINE)) {
+      assertThat(view.knownEqual(ORDERS, Map.of(id, bson(document)))).containsExactly(id);
+    }
+  }
+
+  private void whileCommitsFail(Runnable work) {
+    rest.onRequest(it ->
+        (it.getMethod() + it.getRequestURI()).matches("POST.*/orders")
+            ? RestServer.Fate.FAILED
+            : RestServer.Fate.SERVED);
+    assertThatThrownBy(work::run).isInstanceOf(MillraceException.class);
+    rest.onRequest(it -> RestServer.Fate.SERVED);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "flatten: 1, maintenance: false",
+        "flatten: 1, format_version: 2, json: canonical, layout: {orders: {partition_by: [kind]}}"
+      })
+  void widensAColumnWithTheCommitThatNeedsIt(String settings) {
+    start(settings);
+    commit(
+        put("{_id: 1, a: {n: 10}, kind: 'x'}"),
+        put("{_id: 2, a: {n: 1}, kind: 'x'}"),
+        put("{_id: 3, a: {n: 'text'}}"));
+    List<String> names =
+        lake.table("orders").schema().columns().stream().map(it -> it.name()).toList();
+    AtomicInteger commits = new AtomicInteger();
+    rest.onRequest(it -> {
+      commits.addAndGet((it.getMethod() + it.getRequestURI()).matches("POST.*/orders") ? 1 : 0);
+      return RestServer.Fate.SERVED;
+    });
+
+    commit(put("{_id: 2, a: {n: 2.5}}"));
+    assertThat(commits).hasValue(1);
+    assertThat(column("a__n")).containsExactly(10.0, 2.5, null);
+
+    commit(put("{_id: 4, a: {n: 9007199254740993}}"), delete(1));
+    assertThat(column("a__n")).hasToString("[2.500000000, null, 9007199254740993.000000000]");
+    assertThat(lake.table("orders").schema().columns())
+        .extracting(it -> it.name())
+        .isEqualTo(names);
+    assertThat(sink.sink().mismatches()).isEqualTo(1);
+    assertVerified(settings, "2", "{_id: 2, a: {n: 2.5}}");
+    assertVerified(settings, "3", "{_id: 3, a: {n: 'text'}}");
+    startWithoutSnapshot(settings);
+  }
+
+  @Test
+  void completesAnInterruptedWideningAtTheNextStart() {
+    start("soft_deletes: true");
+    commit(put("{_id: 1, n: 1, x: 1}"), delete(1));
+    whileCommitsFail(() -> commit(put("{_id: 2, n: {$numberDecimal: '19.99'}, x: NaN}")));
+    assertThat(column("n")).containsExactly(1L);
+    startWithoutSnapshot("soft_deletes: true");
+    assertThat(column("n")).hasToString("[1.000000000, 19.990000000]");
+    assertThat(column("x")).containsExactly(1.0, Double.NaN);
+  }
+
+  @Test
+  void keepsTheTypesOfOlderVersionsUntilTheUpgrade() {
+    start("");
+    commit(put("{_id: 1, n: 1, later: 1}"));
+    lake.table("orders")
+        .updateProperties()
+        .set(
+            TableLabel.COLUMNS.key(),
+            TableLabel.COLUMNS.of(lake.table("orders")).replace(",\"widens\":true", ""))
+        .commit();
+    commit(put("{_id: 2, n: 2.5}"));
+    assertThat(column("n")).containsExactly(1L, null);
+
+    whileCommitsFail(() -> upgrade(""));
+    assertThat(column("n")).containsExactly(1L, null);
+    upgrade("");
+    assertThat(column("n")).containsExactly(1.0, 2.5);
+
+    startWithoutSnapshot("");
+    commit(put("{_id: 2, later: 0.5}"));
+    assertThat(column("later")).containsExactly(1.0, 0.5);
+  }
+
+  @Test
+  void widensAColumnOfPartitionsOnlyInTheUpgrade() {
+    String settings = "layout: {orders: {partition_by: [n]}}";
+    start(settings);
+    commit(put("{_id: 1, n: 1}"));
+    commit(put("{_id: 2, n: 2.5}"));
+    assertThat(column("n")).containsExactly(1L, null);
+    upgrade(settings);
+    startWithoutSnapshot(settings);
+    commit(put("{_id: 3, n: 3.5}"));
+    assertThat(column("n")).containsExactly(1.0, 2.5, 3.5);
+  }
+
+  @Test
+  void appliesTypesAndNamesToKeptRowsToo() {
+    String first =
+        "{_id: 1, at: 'soon', zipCode: 7, any: 1, n: 1, firstName: 'Ada', first_name: 'other'}";
+    String second =
+        "{_id: 2, at: {$date: '1960-01-02T03:04:05Z'}, zipCode: 'S\\\"W', any: {a: [1.5, 'ü']}}";
+    start("soft_deletes: true");
+    commit(put(first));
+    commit(put(second), put("{_id: 3, zipCode: 'N1'}"), delete(3));
+    String settings =
+        "soft_deletes: true, snake_case: true, layout: {orders: {numbers: {n: 'decimal(5, 2)'}}}, collections: {orders: {types: {at: timestamp, zipCode: text, any: json}, rename: {n: amount}}}";
+
+    upgrade(settings);
+
+    assertThat(column("at")).hasToString("[null, 1960-01-02T03:04:05Z, null]");
+    assertThat(column("amount")).hasToString("[1.00, null, null]");
+    assertThat(column("first_name_")).containsExactly("Ada", null, null);
+    assertVerified(settings, "1", first);
+    assertVerified(settings, "2", second);
+    startWithoutSnapshot(settings);
+    snapshot(first, second);
+    assertThat(column("zip_code")).containsExactly("7", "S\"W", "N1");
+  }
+
+  @Test
+  void keepsATypeFromTheCommandLineWithoutASetting() {
+    start("");
+    commit(put("{_id: 1, n: 'one'}"));
+    commit(put("{_id: 1, n: 1}"), put("{_id: 2, n: 2.5}"));
+    upgrade(
+        lake.target("")
+            .upgrade(TestLake.PIPELINE, Map.of(ORDERS, Map.of("n", ColumnType.NUMBER)))
+            .orElseThrow());
+    assertThat(column("n")).containsExactly(1.0, 2.5);
+    startWithoutSnapshot("");
+    snapshot("{_id: 1, n: 1}");
+    assertThat(column("n")).containsExactly(1.0);
+  }
+
+  @Test
+  void countsTheValuesThatTheCurrentRowsLack() {
+    start("");
+    commit(put("{_id: 1, n: 1e300}"));
+    commit(put("{_id: 2, n: 9007199254740993}"), put("{_id: 3, n: 'text'}"));
+    assertThat(column("n")).containsExactly(1e300, null, null);
+    startWithoutSnapshot("");
+    assertThat(sink.sink().missingValues()).isEqualTo(Map.of(ORDERS, Map.of("n", 2L)));
+    commit(put("{_id: 2, n: 2}"), delete(3));
+    assertThat(sink.sink().missingValues()).isEmpty();
+  }
+
+  @Test
+  void showsMissingValuesToAComparison() {
+    start("");
+    commit(put("{_id: 1, n: 1, price: 2}"));
+    try (TableView view = new IcebergTableView(lake.target(""), TestLake.PIPELINE)) {
+      assertThat(view.missingValues(ORDERS, bson("{_id: 1, n: 'text'}"))).containsExactly("n");
+    }
+  }
+
+  @Test
+  void renamesATableOnlyIfTheCatalogCan() {
+    start("");
+    commit(put(ORDERS, 1, "a"));
+    String settings = "table: 'raw_{collection}'";
+    rest.onRequest(it ->
+        it.getRequestURI().endsWith("/rename") ? RestServer.Fate.FAILED : RestServer.Fate.SERVED);
+    assertThatThrownBy(() -> upgrade(settings)).hasMessageContaining("keep their names");
+    rest.onRequest(it -> RestServer.Fate.SERVED);
+    upgrade(settings);
+    startWithoutSnapshot(settings);
+    commit(put(ORDERS, 2, "b"));
+    assertThat(lake.tableNames()).containsExactly("raw_orders");
+    assertThat(lake.values("raw_orders")).containsExactly("1 a", "2 b");
+  }
+
+  @Test
+  void leavesTheSnapshotDueThatOtherSettingsNeed() {
+    start("");
+    commit(put("{_id: 1, n: 1, a: {b: 1}}"));
+    String settings = "flatten: 1, collections: {orders: {types: {n: text}}}";
+    upgrade(settings);
+    start(settings);
+    commit();
+    assertThat(sink.suspended()).containsOnlyKeys(ORDERS);
+  }
+}
