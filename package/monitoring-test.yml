@@ -14,6 +14,8 @@ tests:
         values: '90000x10 20000-600x60'
       - series: 'millrace_dead_letters{pipeline="shop"}'
         values: '0x20 2x50'
+      - series: 'millrace_missing_values{pipeline="shop", collection="shop.orders", field="zip"}'
+        values: '_x20 3x50'
       - series: 'millrace_copy_pending{pipeline="shop"}'
         values: '1x70'
       - series: 'millrace_events_total{pipeline="shop"}'
@@ -52,6 +54,14 @@ tests:
             exp_annotations:
               summary: "Pipeline shop loses its place in 2h 13m 20s"
               action: "MongoDB's oplog will soon not contain the changes that wait. Make the target available, or enlarge the oplog: db.adminCommand({replSetResizeOplog: 1, size: MEGABYTES})."
+      - {eval_time: 9m, alertname: MillraceMissingValues}
+      - eval_time: 25m
+        alertname: MillraceMissingValues
+        exp_alerts:
+          - exp_labels: {severity: warning, pipeline: shop, collection: shop.orders, field: zip}
+            exp_annotations:
+              summary: "Queries miss 3 values of field zip of shop.orders"
+              action: "Run `millrace status FILE`: it shows the command that changes the type of the column."
       - eval_time: 25m
         alertname: MillraceDeadLetters
         exp_alerts:

@@ -42,6 +42,12 @@ groups:
         annotations:
           summary: "The target of {{ $labels.pipeline }} rejected {{ $value }} documents"
           action: "Run `millrace deadletters list -f FILE`: it shows the reasons."
+      - alert: MillraceMissingValues
+        expr: millrace_missing_values > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "Queries miss {{ $value }} values of field {{ $labels.field }} of {{ $labels.collection }}"
+          action: "Run `millrace status FILE`: it shows the command that changes the type of the column."
       - alert: MillraceTableSuspended
         expr: millrace_suspended_collections > 0
         for: 10m

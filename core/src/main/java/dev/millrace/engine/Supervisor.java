@@ -13,8 +13,10 @@ import dev.millrace.ha.Leadership.Lead;
 import dev.millrace.internal.memory.OutOfMemory;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
+import dev.millrace.model.Namespace;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -133,6 +135,14 @@ public final class Supervisor implements AutoCloseable {
   public long mismatches() {
     Pipeline pipeline = running;
     return pipeline == null ? 0 : pipeline.opened().sink().mismatches();
+  }
+
+  /**
+   * The values that columns lack, as the sink counts them; none while the pipeline does not run.
+   */
+  public Map<Namespace, Map<String, Long>> missingValues() {
+    Pipeline pipeline = running;
+    return pipeline == null ? Map.of() : pipeline.opened().sink().missingValues();
   }
 
   /** The progress of the snapshots, or that of this leader's last run. */

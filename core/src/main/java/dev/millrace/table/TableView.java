@@ -11,6 +11,7 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -62,6 +63,16 @@ public interface TableView extends AutoCloseable {
    */
   default List<String> missingValues(Namespace namespace, RawValue document) {
     return List.of();
+  }
+
+  /**
+   * Counts the {@link #missingValues} of all rows by field path, without the source. It may read
+   * the whole table.
+   *
+   * @return empty if the target cannot count them
+   */
+  default Optional<Map<String, Long>> countMissingValues(Namespace namespace) {
+    return Optional.empty();
   }
 
   /** What the row of an {@code _id} is known by. */

@@ -42,6 +42,7 @@ final class AuditViews {
                 .min(Comparator.naturalOrder())
                 .orElse(Verdict.UNCHECKED)));
     view.put("differing", audit.differing());
+    view.put("missing_value_count", audit.missingValueCount());
     view.put("documents", audit.totals().documents());
     view.put("rows", audit.totals().rows());
     view.put("found", audit.totals().found());
@@ -83,6 +84,7 @@ final class AuditViews {
     view.put("detail", collection.detail());
     view.put("checked", collection.checked().map(AuditViews::text).orElse(null));
     view.put("differing", collection.differing());
+    view.put("missing_value_count", collection.missingValueCount());
     Optional<CollectionAudit.Pass> pass = collection.audit().flatMap(CollectionAudit::pass);
     view.put("pass_documents", pass.map(it -> it.tally().documents()).orElse(null));
     view.put("pass_rows", pass.map(it -> it.tally().rows()).orElse(null));

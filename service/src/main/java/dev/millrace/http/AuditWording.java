@@ -11,6 +11,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** The sentences in which {@code status} and the web page report the audit. */
 record AuditWording(AuditView audit, Instant now) {
@@ -20,14 +21,15 @@ record AuditWording(AuditView audit, Instant now) {
 
   /** Such as "equal to the source, checked 12 minutes ago". */
   String of(AuditView.Collection collection) {
-    String checked = collection.checked().map(it -> ", checked " + ago(it)).orElse("");
+    String checked =
+        lacking(collection) + collection.checked().map(it -> ", checked " + ago(it)).orElse("");
     return switch (collection.verdict()) {
       case DECISION, DIFFERENT -> differ(collection.differing()) + checked;
       case FAILED -> "cannot be compared";
       case UNDECIDED -> undecided(collection) + checked;
       case INCOMPLETE -> "not checked, because its snapshot is not complete";
       case UNCHECKED -> "not checked yet" + progress(collection);
-      case EQUAL -> equal() + checked;
+      case EQUAL -> equal(collection.missingValueCount()) + checked;
     };
   }
 
@@ -36,8 +38,12 @@ record AuditWording(AuditView audit, Instant now) {
     List<String> parts = new ArrayList<>();
     long equal = audit.count(Verdict.EQUAL);
     int all = audit.collections().size();
+    long missing = audit.missingValueCount();
     if (audit.differing() > 0) {
       parts.add(differ(audit.differing()));
+    }
+    if (missing > 0) {
+      parts.add("columns lack " + some(missing, "value"));
     }
     if (all > 0 && equal == all) {
       Instant oldest =
@@ -45,9 +51,9 @@ record AuditWording(AuditView audit, Instant now) {
               .flatMap(it -> it.checked().stream())
               .min(Comparator.naturalOrder())
               .orElseThrow();
-      parts.add("%s, checked %s".formatted(equal(), ago(oldest)));
+      parts.add("%s, checked %s".formatted(equal(missing), ago(oldest)));
     } else if (all > 0) {
-      parts.add("%s of %s %s".formatted(number(equal), some(all, "collection"), equal()));
+      parts.add("%s of %s %s".formatted(number(equal), some(all, "collection"), equal(missing)));
     }
     switch (audit.state()) {
       case WAITING -> parts.add("waits until this instance runs the pipeline");
@@ -58,7 +64,19 @@ record AuditWording(AuditView audit, Instant now) {
     return parts.isEmpty() ? "no collection to compare yet" : String.join("; ", parts);
   }
 
-  private String equal() {
+  private static String lacking(AuditView.Collection collection) {
+    return collection.missingValues().isEmpty()
+        ? ""
+        : collection.missingValues().entrySet().stream()
+            .map(it -> some(it.getValue(), "value") + " of " + it.getKey())
+            .collect(Collectors.joining(", ", "; columns lack ", ""));
+  }
+
+  /** "Equal" promises that queries are right. */
+  private String equal(long missingValues) {
+    if (missingValues > 0) {
+      return "fully delivered";
+    }
     return audit.findsExtraRows()
         ? "equal to the source"
         : "equal to the source, apart from rows that are kept without a document";

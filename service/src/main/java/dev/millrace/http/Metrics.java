@@ -18,6 +18,7 @@ final class Metrics implements AutoCloseable {
       new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
 
   private final CopyMetrics copies;
+  private final MissingValueMetrics missingValues;
 
   Metrics(Instance instance, List<PipelineHandle> watched) {
     new JvmMemoryMetrics().bindTo(registry);
@@ -29,6 +30,7 @@ final class Metrics implements AutoCloseable {
         .description("1 if this instance is the leader and runs the pipelines, otherwise 0")
         .register(registry);
     copies = new CopyMetrics(registry, watched);
+    missingValues = new MissingValueMetrics(registry, watched);
   }
 
   /** Whoever is alone leads. */
@@ -128,6 +130,7 @@ final class Metrics implements AutoCloseable {
 
   String text() {
     copies.refresh();
+    missingValues.refresh();
     return registry.scrape();
   }
 

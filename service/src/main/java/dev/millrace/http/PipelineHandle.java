@@ -9,10 +9,13 @@ import dev.millrace.engine.PipelineState;
 import dev.millrace.engine.Supervisor;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
+import dev.millrace.model.Namespace;
+import dev.millrace.table.MissingValues;
 import dev.millrace.verify.audit.Audit;
 import dev.millrace.verify.audit.AuditView;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -50,6 +53,11 @@ public interface PipelineHandle {
   /** Values that did not fit the columns for their fields. */
   default long mismatches() {
     return 0;
+  }
+
+  /** The values that columns lack, by collection and field. */
+  default Map<Namespace, Map<String, Long>> missingValues() {
+    return Map.of();
   }
 
   CopyView copy();
@@ -129,6 +137,18 @@ public interface PipelineHandle {
       @Override
       public long mismatches() {
         return supervisor.mismatches();
+      }
+
+      @Override
+      public Map<Namespace, Map<String, Long>> missingValues() {
+        MissingValues all = new MissingValues();
+        supervisor.missingValues().forEach(all::addAll);
+        for (AuditView.Collection each : audit().map(AuditView::collections).orElse(List.of())) {
+          if (each.audit().isPresent()) {
+            all.set(each.namespace(), each.missingValues());
+          }
+        }
+        return all.counts();
       }
 
       @Override

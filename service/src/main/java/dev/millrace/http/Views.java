@@ -6,6 +6,7 @@ import dev.millrace.ha.ClusterView;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Position;
+import dev.millrace.verify.MissingValueReport;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -50,6 +51,7 @@ final class Views {
     view.put("lag_seconds", known(metrics.lagSeconds()));
     view.put("queue_bytes", watched.queueBytes());
     view.put("dead_letters", watched.deadLetters());
+    view.put("missing_values", new MissingValueReport(watched.missingValues()).json());
     view.put("restarts", metrics.restarts());
     view.put("retries", metrics.retries());
     position("position", metrics.deliveredPosition(), view);

@@ -19,6 +19,7 @@ import dev.millrace.ha.raft.RaftLeadership;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
+import dev.millrace.model.Namespace;
 import dev.millrace.model.Operation;
 import dev.millrace.model.Probe;
 import dev.millrace.settings.Secret;
@@ -32,6 +33,7 @@ import dev.millrace.source.mongo.MongoSourceOpener;
 import dev.millrace.source.mongo.MongoSourceOptions;
 import dev.millrace.source.mongo.SchemaTypes;
 import dev.millrace.source.mongo.internal.connection.MongoFailures;
+import dev.millrace.table.ColumnType;
 import dev.millrace.table.TableUpgrade;
 import dev.millrace.table.TableView;
 import dev.millrace.targets.PositionFile;
@@ -233,8 +235,10 @@ public final class Wiring {
   }
 
   /** Opens what gives the target's tables columns for fields; empty if it has none. */
-  public Optional<TableUpgrade> upgrade(PipelineConfig pipeline) {
-    return MongoFailures.opened("the target", () -> pipeline.target().upgrade(pipeline.name()));
+  public Optional<TableUpgrade> upgrade(
+      PipelineConfig pipeline, Map<Namespace, Map<String, ColumnType>> types) {
+    return MongoFailures.opened(
+        "the target", () -> pipeline.target().upgrade(pipeline.name(), types));
   }
 
   /** One question for each kind of server in use: does every one of that kind answer? */

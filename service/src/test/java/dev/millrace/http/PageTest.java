@@ -86,6 +86,7 @@ class PageTest {
     private volatile Optional<Failure> silence = Optional.empty();
     private volatile CopyView copy = CopyView.NONE;
     private volatile Optional<AuditView> audit = Optional.empty();
+    volatile Map<Namespace, Map<String, Long>> missingValues = Map.of();
     private volatile Predicate<DeadLetter> accepts = any -> true;
 
     Shop(String name) {
@@ -120,6 +121,11 @@ class PageTest {
     @Override
     public long queueBytes() {
       return 0;
+    }
+
+    @Override
+    public Map<Namespace, Map<String, Long>> missingValues() {
+      return missingValues;
     }
 
     @Override
@@ -334,7 +340,7 @@ class PageTest {
             name,
             CollectionAudit.Urgency.NONE,
             Optional.empty(),
-            Optional.of(new CollectionAudit.Result(checked, new Tally(1, 1, 0, 0, 0, 0))),
+            Optional.of(new CollectionAudit.Result(checked, new Tally(1, 1, 0, 0, 0, 0, Map.of()))),
             rows,
             List.of());
     return new AuditView.Collection(
@@ -352,6 +358,15 @@ class PageTest {
     browser.click("Show the fields");
     confirmWithToken(TOKEN, "Show");
     sees("salary");
+  }
+
+  @Test
+  void namesTheValuesThatColumnsLack() {
+    shop.missingValues = Map.of(new Namespace("shop", "orders"), Map.of("zip", 50L, EVIL, 1L));
+    browser.open(listener.url());
+    sees("field zip lacks 50 values");
+    sees("millrace tables upgrade --retype shop.orders.zip");
+    sees(EVIL);
   }
 
   @Test

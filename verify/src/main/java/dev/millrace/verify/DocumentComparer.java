@@ -60,6 +60,15 @@ final class DocumentComparer {
     }
   }
 
+  /** As {@link TableView#missingValues}; none for invalid BSON. */
+  List<String> missingValues(Namespace namespace, RawValue document) {
+    try {
+      return tables.missingValues(namespace, document);
+    } catch (MalformedBsonException e) {
+      return List.of();
+    }
+  }
+
   private boolean spell(Namespace namespace, RawValue document) {
     buffer.clear();
     try {

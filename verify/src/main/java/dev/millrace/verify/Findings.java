@@ -1,5 +1,6 @@
 package dev.millrace.verify;
 
+import dev.millrace.model.Namespace;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -15,6 +16,7 @@ import java.util.Map;
  * @param deadLetters rows that differ because the target rejected their documents
  * @param complete false if the comparison stopped early because too many rows differed
  * @param time the cluster time up to which the source's changes are covered
+ * @param missingValues the values that columns cannot hold, by collection and field
  */
 public record Findings(
     int collections,
@@ -25,7 +27,8 @@ public record Findings(
     long undelivered,
     long deadLetters,
     boolean complete,
-    long time) {
+    long time,
+    Map<Namespace, Map<String, Long>> missingValues) {
   public Findings {
     differing = Collections.unmodifiableMap(new LinkedHashMap<>(differing));
   }

@@ -54,9 +54,14 @@ public final class RangeComparison implements AutoCloseable {
    * @param unreadable how many of them have an {@code _id} that cannot be queried
    * @param suspects the rows that seem to differ, with their {@code _id}s
    * @param next empty after the last range of the collection
+   * @param missingValues the values that columns cannot hold, by field
    */
   public record Range(
-      int read, long unreadable, Map<RowId, BsonValue> suspects, Optional<Place> next) {}
+      int read,
+      long unreadable,
+      Map<RowId, BsonValue> suspects,
+      Optional<Place> next,
+      Map<String, Long> missingValues) {}
 
   /**
    * Opens the source. The caller closes the parts.
@@ -166,14 +171,20 @@ public final class RangeComparison implements AutoCloseable {
           read(collection, new Span(after, null, null), most)
               .map(page -> {
                 scan.compare(page);
-                return new Range(page.count(), scan.unreadable(), suspects.found(), after(page));
+                return new Range(
+                    page.count(),
+                    scan.unreadable(),
+                    suspects.found(),
+                    after(page),
+                    scan.missingValues());
               });
       case Place.Rows(String after) -> {
         List<String> keys = extras ? tables.keys(name, after, most) : List.of();
         scan.lookForDocuments(keys);
         Optional<Place> next =
             keys.size() < most ? Optional.empty() : Optional.of(new Place.Rows(keys.getLast()));
-        yield Optional.of(new Range(keys.size(), scan.unreadable(), suspects.found(), next));
+        yield Optional.of(
+            new Range(keys.size(), scan.unreadable(), suspects.found(), next, Map.of()));
       }
     };
   }

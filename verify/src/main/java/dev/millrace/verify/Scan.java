@@ -5,6 +5,7 @@ import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
 import dev.millrace.source.CopySource.Outcome;
 import dev.millrace.source.CopySource.Row;
+import dev.millrace.table.MissingValues;
 import dev.millrace.table.TableView;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -34,6 +35,7 @@ final class Scan {
   /** Keys whose {@code _id} may not be recoverable, but whose document the scan has found. */
   private final Set<String> paired = new HashSet<>();
 
+  private final MissingValues missing = new MissingValues();
   private long documentsSeen;
   private long unreadable;
 
@@ -96,6 +98,9 @@ final class Scan {
       String key = tables.key(row.id());
       wanted.put(key, row);
       contents.put(key, row.document());
+      documents
+          .missingValues(namespace, row.document())
+          .forEach(field -> missing.add(namespace, field, 1));
     }
     for (String key : tables.knownEqual(namespace, contents)) {
       wanted.remove(key);
@@ -168,5 +173,10 @@ final class Scan {
   /** The number of unmatched rows whose {@code _id} cannot be recovered. */
   long unreadable() {
     return unreadable;
+  }
+
+  /** The values of the compared documents that their columns cannot hold, by field. */
+  Map<String, Long> missingValues() {
+    return missing.of(namespace);
   }
 }

@@ -7,6 +7,7 @@ import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.CopySource.Listing;
+import dev.millrace.table.MissingValues;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -74,6 +75,7 @@ public final class Verification implements AutoCloseable {
               .formatted(parts.kept().settings()));
     }
     SuspectedDifferences suspects = new SuspectedDifferences();
+    MissingValues missing = new MissingValues();
     long documents = 0;
     long unreadable = 0;
     int leftOut = selection.leftOut();
@@ -89,6 +91,7 @@ public final class Verification implements AutoCloseable {
         leftOut++;
       }
       documents += scan.documentsSeen();
+      missing.addAll(each.getKey(), scan.missingValues());
       unreadable += scan.unreadable();
     }
     for (Namespace gone : selection.gone()) {
@@ -110,7 +113,8 @@ public final class Verification implements AutoCloseable {
         settled.undelivered().size(),
         settled.deadLetters().size(),
         !suspects.isFull(),
-        time);
+        time,
+        missing.counts());
   }
 
   private Scan scan(Namespace namespace, Listing listing, SuspectedDifferences suspects) {

@@ -16,6 +16,9 @@ import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Namespace;
+import dev.millrace.table.MissingValues;
+import dev.millrace.table.TableView;
+import dev.millrace.targets.ColumnTarget;
 import dev.millrace.wiring.Wiring;
 import java.util.HashMap;
 import java.util.List;
@@ -60,7 +63,30 @@ final class CopySteps {
       view = watch.awaitSnapshots();
     }
     return new CopySummary(
-        view, checked.before(), storedProgress(), pipeline.metrics().collections(), rejected);
+        view,
+        checked.before(),
+        storedProgress(),
+        pipeline.metrics().collections(),
+        rejected,
+        missingValues(view));
+  }
+
+  /** The sink may know only the rows of this run, so the tables are asked too. */
+  private Map<Namespace, Map<String, Long>> missingValues(CopyView view) {
+    MissingValues missing = new MissingValues();
+    pipeline.missingValues().forEach(missing::addAll);
+    if (config.target() instanceof ColumnTarget) {
+      try (TableView tables = wiring.tables(config)) {
+        for (CopyView.Collection each : view.collections()) {
+          if (each.status() == CollectionCopy.Status.DONE && !each.suspended()) {
+            tables
+                .countMissingValues(each.namespace())
+                .ifPresent(counts -> missing.set(each.namespace(), counts));
+          }
+        }
+      }
+    }
+    return missing.counts();
   }
 
   private Set<Namespace> withDeadLetters() {

@@ -8,6 +8,7 @@ import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Namespace;
 import dev.millrace.progress.Wording;
+import dev.millrace.verify.MissingValueReport;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,7 +29,8 @@ record CopySummary(
     CopyState before,
     CopyState after,
     Map<Namespace, CollectionActivity> activity,
-    Map<Namespace, Rejected> rejected) {
+    Map<Namespace, Rejected> rejected,
+    Map<Namespace, Map<String, Long>> missingValues) {
 
   /** The dead letters of one collection. */
   record Rejected(long count, DeadLetter example) {
@@ -57,7 +59,8 @@ record CopySummary(
         counted(view.collections().stream().mapToLong(this::documents).sum(), "document"),
         counted(view.collections().stream().mapToLong(this::changes).sum(), "change"),
         took.toMillis() / 1000.0,
-        gaps().isEmpty() ? " The target is up to date." : "");
+        gaps().isEmpty() && missingValues.isEmpty() ? " The target is up to date." : "");
+    new MissingValueReport(missingValues).lines().forEach(out::println);
   }
 
   private String fateOf(Namespace name) {
@@ -85,7 +88,8 @@ record CopySummary(
     }
     // After $out or a rename, the counts lack the documents that arrived under the former name.
     boolean isNew = before.active() && before.since(it.namespace()) != after.since(it.namespace());
-    return isNew ? "complete (new or replaced)" : "complete";
+    return (isNew ? "complete (new or replaced)" : "complete")
+        + (missingValues.containsKey(it.namespace()) ? ", but columns lack values" : "");
   }
 
   /** Does not count the part of the snapshot that an earlier run has delivered. */

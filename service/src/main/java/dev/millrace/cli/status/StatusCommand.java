@@ -74,6 +74,7 @@ public final class StatusCommand implements Callable<Integer> {
       for (JsonNode pipeline : live) {
         copies.print(pipeline);
         AuditStatus.print(pipeline, console.out());
+        printMissingValues(pipeline);
       }
     }
     return live.stream().allMatch(it -> it.path("state").asString("").equals("running"))
@@ -139,5 +140,17 @@ public final class StatusCommand implements Callable<Integer> {
     ObjectNode status = JsonNodeFactory.instance.objectNode().put("instance", address);
     status.putArray("pipelines").addAll(pipelines);
     console.out().println(status);
+  }
+
+  private void printMissingValues(JsonNode pipeline) {
+    JsonNode fields = pipeline.path("missing_values");
+    if (!fields.isEmpty()) {
+      console
+          .out()
+          .printf(
+              "%nqueries miss values in the target of pipeline %s:%n",
+              pipeline.path("name").asString(""));
+      fields.values().forEach(it -> console.out().println(it.path("message").asString("")));
+    }
   }
 }

@@ -13,14 +13,17 @@ import dev.millrace.cli.position.StoppedPipeline;
 import dev.millrace.config.LogConfig;
 import dev.millrace.config.MillraceConfig;
 import dev.millrace.config.PipelineConfig;
+import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
 import dev.millrace.sink.internal.KeptRows;
+import dev.millrace.table.ColumnType;
 import dev.millrace.table.TableUpgrade;
 import dev.millrace.table.TableUpgrade.Part;
 import dev.millrace.wiring.Wiring;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -52,6 +55,13 @@ final class TablesUpgrade implements Callable<Integer> {
           "Show the statements, the time and the disk space that it takes; change nothing.")
   private boolean dryRun;
 
+  @Option(
+      names = "--retype",
+      paramLabel = "FIELD",
+      description =
+          "Give the column of COLLECTION.FIELD the type that all its values have in MongoDB, or with COLLECTION.FIELD=TYPE another type that holds them all. Reads the whole collection. Can be repeated. Default: only `types` changes columns.")
+  private List<String> retyped = new ArrayList<>();
+
   TablesUpgrade(Console console) {
     this.console = console;
   }
@@ -61,9 +71,11 @@ final class TablesUpgrade implements Callable<Integer> {
     MillraceConfig config = options.load(console, LogConfig.Level.WARN);
     PipelineConfig pipeline = ConfigFileOptions.one(config, which.pipeline());
     Wiring wiring = new Wiring(config);
+    Map<Namespace, Map<String, ColumnType>> types =
+        Retyping.resolve(retyped, wiring, pipeline, console.err());
     try (TableUpgrade upgrade =
         wiring
-            .upgrade(pipeline)
+            .upgrade(pipeline, types)
             .orElseThrow(() ->
                 CommandFailure.usage(
                     "the target of pipeline %s has no tables with columns for fields"
@@ -74,7 +86,10 @@ final class TablesUpgrade implements Callable<Integer> {
         console
             .out()
             .println(
-                "The columns of pipeline %s have the configured types.".formatted(pipeline.name()));
+                types.isEmpty()
+                    ? "The columns of pipeline %s have the configured types."
+                        .formatted(pipeline.name())
+                    : "Nothing has changed: each field has a column of that type already, or no column.");
         return ExitCode.OK;
       }
       forecast(parts);
@@ -93,8 +108,23 @@ final class TablesUpgrade implements Callable<Integer> {
         stopped.release(begun);
       }
     }
+    if (!types.isEmpty()) {
+      wiring.upgrade(pipeline, Map.of()).ifPresent(this::warnOfOtherTypes);
+    }
     console.out().println("Complete. Start the pipeline again.");
     return ExitCode.OK;
+  }
+
+  private void warnOfOtherTypes(TableUpgrade configured) {
+    try (configured) {
+      for (Part part : configured.left()) {
+        console
+            .err()
+            .println(
+                "The next `millrace tables upgrade` would change table %s again. If `types` in the configuration names a field that you have retyped, remove it there."
+                    .formatted(part.table()));
+      }
+    }
   }
 
   private void confirmLoss(KeptRows kept) {

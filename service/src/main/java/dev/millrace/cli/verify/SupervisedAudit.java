@@ -15,6 +15,7 @@ import dev.millrace.verify.audit.AuditSettings;
 import dev.millrace.verify.audit.AuditedPipeline;
 import dev.millrace.wiring.Wiring;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -81,6 +82,11 @@ public final class SupervisedAudit implements AuditedPipeline {
   @Override
   public long lagSeconds() {
     return supervisor.metrics().lagSeconds();
+  }
+
+  @Override
+  public Map<Namespace, Map<String, Long>> missingValues() {
+    return supervisor.missingValues();
   }
 
   @Override

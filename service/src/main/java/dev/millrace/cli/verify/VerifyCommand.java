@@ -30,7 +30,7 @@ import picocli.CommandLine.Parameters;
       "Works while both sides change. Only reads, unless you add --repair. Prints the result as one line of JSON on stdout, and examples of differences on stderr."
     },
     exitCodeList = {
-      "0:no difference beside dead letters and undelivered changes; with --repair, all differences are repaired",
+      "0:no difference beside dead letters, undelivered changes and values that columns cannot hold; with --repair, all differences are repaired",
       "1:there are differences, or the running instance refused to repair them",
       "2:wrong arguments, configuration or token; or this target cannot be compared",
       "4:a server or the running instance does not answer, or some rows could not be compared"

@@ -5,6 +5,7 @@ import dev.millrace.model.ClusterTime;
 import dev.millrace.verify.Difference;
 import dev.millrace.verify.Differing;
 import dev.millrace.verify.Findings;
+import dev.millrace.verify.MissingValueReport;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -82,6 +83,7 @@ public final class VerifyReport {
       lines.add(
           "too many rows differ, so the comparison stopped: take a new snapshot with `millrace snapshot --keep-rows`");
     }
+    lines.addAll(new MissingValueReport(found.missingValues()).lines());
     return lines;
   }
 
@@ -103,6 +105,7 @@ public final class VerifyReport {
     line.put("undelivered", found.undelivered());
     line.put("unsettled", found.unsettled());
     line.put("repaired", repaired);
+    line.put("missing_values", new MissingValueReport(found.missingValues()).json());
     line.put("seconds", Math.round((System.nanoTime() - begunNanos) / 1e8) / 10.0);
     line.put("cluster_time", ClusterTime.text(found.time()));
     return JsonMapper.shared().writeValueAsString(line);

@@ -10,7 +10,7 @@ const TONES = { decision: "bad", different: "bad", failed: "warn", undecided: "w
 const HOW = { missing: "the row is missing", different: "the row differs", extra: "the row has no document" };
 
 /** The tone of an audit or of one of its collections. */
-const auditTone = ({ verdict, error }) => error && verdict === "equal" ? "warn" : TONES[verdict] ?? "quiet";
+const auditTone = ({ verdict, error, missing_value_count }) => (error || missing_value_count) && verdict === "equal" ? "warn" : TONES[verdict] ?? "quiet";
 
 const fill = (table, entries, cellsOf) => {
   const body = $("tbody", table);

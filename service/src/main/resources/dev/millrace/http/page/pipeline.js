@@ -11,8 +11,11 @@ import { DeadLetters } from "./letters.js";
 const TONES = { running: "good", stopped: "bad", ended: "quiet" };
 const toneOf = p => p.target_silent ? "warn" : TONES[p.state] ?? "warn";
 const problemOf = p => p.state === "running" && !p.target_silent ? "" : p.detail;
+const missingValuesOf = p => p.missing_values?.length
+  ? "Columns lack " + counted(p.missing_values.reduce((sum, it) => sum + it.count, 0), "value") : "";
 
 const SHORT_OPLOG_SECONDS = 4 * 3600;
+const SHOWN_FIELDS = 5;
 
 const FIGURES = [
   ["Delivered", p => count(p.events), "Changes and snapshot documents written to the target"],
@@ -63,6 +66,7 @@ class Body {
 
   update(p) {
     this.#showTrouble(p);
+    this.#showMissingValues(p.missing_values ?? []);
     FIGURES.forEach(([, value], i) => setText(this.figures[i], value(p)));
     const isPaused = p.copy.edits.paused.length > 0;
     this.restart.classList.toggle("main", p.state === "stopped");
@@ -86,6 +90,14 @@ class Body {
     oplog.hidden = left === null || left >= SHORT_OPLOG_SECONDS;
     setText(oplog, oplog.hidden ? "" : `If delivery stops now, MongoDB's oplog contains the resume position for another ${duration(left)}.`
       + " Then a new snapshot is necessary. Make the target available, or enlarge the oplog.");
+  }
+
+  #showMissingValues(fields) {
+    const notice = this.#at(".missing"), lines = fields.slice(0, SHOWN_FIELDS).map(it => it.message);
+    if (fields.length > lines.length) lines.push(`\`millrace status\` lists all ${count(fields.length)} fields.`);
+    notice.hidden = !lines.length;
+    if (notice.children.length !== lines.length) notice.replaceChildren(...lines.map(() => make("p")));
+    lines.forEach((line, i) => setMessage(notice.children[i], line));
   }
 
   #showVerification(answer) {
@@ -127,8 +139,9 @@ export class Pipeline {
     const problem = $(".problem", this.node), { suspended } = p.copy.summary;
     setMessage(problem, problemOf(p)
       || (suspended ? counted(suspended, "collection") + " whose table rejects writes" : "")
-      || (p.audit?.differing ? "Audit: " + p.audit.summary : ""));
-    setTone(problem, problemOf(p) ? toneOf(p) : "bad");
+      || (p.audit?.differing ? "Audit: " + p.audit.summary : "")
+      || missingValuesOf(p));
+    setTone(problem, problemOf(p) ? toneOf(p) : suspended || p.audit?.differing ? "bad" : "warn");
     this.#updateBody();
   }
 

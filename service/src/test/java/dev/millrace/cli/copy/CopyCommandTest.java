@@ -6,6 +6,7 @@ import dev.millrace.testing.NeedsServers;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
+import org.bson.Document;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -74,6 +75,19 @@ class CopyCommandTest extends CopyFixture {
     copied("--overwrite");
     assertThat(sql("SELECT id FROM users ORDER BY id")).containsExactly("1", "2");
     assertThat(failed(1, "--pipeline", "another")).contains("table orders");
+  }
+
+  @Test
+  void everyRunNamesTheValuesThatColumnsLack() {
+    copied();
+    source
+        .getCollection("users")
+        .updateMany(new Document(), new Document("$set", new Document("name", List.of("A", "B"))));
+
+    assertThat(List.of(copied(), copied()))
+        .allSatisfy(summary ->
+            assertThat(summary)
+                .contains("complete, but columns lack values", "field name lacks 2 values"));
   }
 
   @Test

@@ -87,6 +87,60 @@ class AuditTest {
   }
 
   @Test
+  void countsValuesThatColumnsLackUntilTheAdvisedCommandHasRun() throws Exception {
+    String sink = sqlite(", collections: {orders: {child_tables: [items]}}");
+    String field = database + ".orders.n";
+    orders.updateMany(Filters.empty(), Updates.set("items.$[].size", 1));
+    start("", sink, QUICK);
+    awaitVerdict("orders", "equal");
+    orders.updateMany(
+        Filters.lt("_id", 3),
+        Updates.combine(Updates.set("n", true), Updates.set("items.$[].size", "XL")));
+    awaitSummary("columns lack 6 values of items.size, 3 values of n,");
+    orders.updateMany(Filters.lt("_id", 3), Updates.set("items.$[].size", 2));
+    awaitSummary("columns lack 3 values of n,");
+
+    opened.removeLast().close();
+    assertThat(retype("orders.n").err())
+        .contains("number (297), boolean (3)", "do not agree", field + "=text");
+    assertThat(retype("orders.n=boolean").err()).contains("would lack values");
+    assertThat(retype("orders.m").err()).contains("no document");
+    assertThat(retype("orders.items.size").out()).contains("Nothing has changed");
+    assertThat(number("SELECT count(n) FROM orders")).isEqualTo(297);
+
+    start("", sink, QUICK);
+    awaitSummary("columns lack 3 values of n,");
+    assertThat(command("status").out()).contains("--retype " + field + "`").doesNotContain("equal");
+    assertThat(get("/metrics", ""))
+        .containsPattern("millrace_missing_values.*orders\",field=\"n\".* 3.0");
+    Ran verified = command("verify");
+    assertThat(verified.code()).isZero();
+    assertThat(verified.out()).contains("\"field\":\"n\",\"count\":3");
+    assertThat(verified.err()).contains("field n lacks 3 values");
+
+    opened.removeLast().close();
+    orders.updateMany(Filters.empty(), Updates.set("n", true));
+    Ran retyped = retype(field);
+    assertThat(retyped.code()).as(retyped.err()).isZero();
+    assertThat(retyped.err()).contains("needs type boolean").doesNotContain("again");
+    start("", sink, QUICK);
+    awaitSummary("equal to the source");
+    assertThat(number("SELECT count(n) FROM orders")).isEqualTo(DOCUMENTS);
+    assertThat(get("/metrics", "")).doesNotContain("millrace_missing_values{");
+  }
+
+  private Ran retype(String field) {
+    return command("tables", "upgrade", "--retype", field);
+  }
+
+  private void awaitSummary(String part) {
+    await()
+        .ignoreExceptionsInstanceOf(IOException.class)
+        .untilAsserted(
+            () -> assertThat(collection("orders").path("summary").asString("")).contains(part));
+  }
+
+  @Test
   void reportsDifferencesEverywhereUntilAPersonRepairsThem() throws Exception {
     start("", sqlite(", collections: {orders: {child_tables: [items]}}"), QUICK);
     awaitVerdict("orders", "equal");

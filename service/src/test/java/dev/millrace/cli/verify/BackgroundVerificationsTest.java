@@ -21,7 +21,8 @@ class BackgroundVerificationsTest {
       long deadLetters, long undelivered, long unsettled, int leftOut, String words) {
     Status status =
         BackgroundVerifications.done(
-            new Findings(1, leftOut, 2, Map.of(), unsettled, undelivered, deadLetters, true, 0));
+            new Findings(
+                1, leftOut, 2, Map.of(), unsettled, undelivered, deadLetters, true, 0, Map.of()));
     assertThat(status.message()).contains(words);
     assertThat(status.differences()).isEqualTo(deadLetters + undelivered);
     assertThat(status.equal())

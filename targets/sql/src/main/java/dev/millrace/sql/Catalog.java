@@ -25,7 +25,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.atomic.LongAdder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -82,11 +81,6 @@ final class Catalog {
   /** As {@link #incomplete()}. */
   private final Map<Namespace, String> incomplete = new LinkedHashMap<>();
 
-  private final LongAdder mismatches = new LongAdder();
-
-  /** The mismatches of the open transaction. They count after the commit, so a retry adds none. */
-  private final Map<Namespace, Long> newMismatches = new HashMap<>();
-
   /** Least recently used first. */
   private final Map<Namespace, Table> open = new LinkedHashMap<>(16, 0.75f, true);
 
@@ -130,9 +124,8 @@ final class Catalog {
     return warnings.all();
   }
 
-  /** How many values did not fit the columns for their fields; any thread. */
-  long mismatches() {
-    return mismatches.sum();
+  MismatchCounts mismatches() {
+    return warnings.counts();
   }
 
   /** For a caller that only rewrites stored documents, and does not know the private fields. */
@@ -186,14 +179,7 @@ final class Catalog {
         privateRows.opened(
             namespace, name, related.stream().anyMatch(HistoryTable.class::isInstance));
       }
-      table =
-          new Table(
-              connection,
-              dialect,
-              shape,
-              fields,
-              related,
-              count -> newMismatches.merge(namespace, count, Long::sum));
+      table = new Table(connection, dialect, shape, fields, related);
       open.put(namespace, table);
     }
     return table;
@@ -298,6 +284,7 @@ final class Catalog {
    * comes with the copy.
    */
   void reset(TableStep.Reset step, RowsOneByOne oneByOne) throws SQLException {
+    mismatches().cleared(step.namespace());
     Namespace namespace = step.namespace();
     Table table = table(namespace);
     if (typed.isPresent() && TextIds.areNeededIn(table.columns(), dialect, connection)) {
@@ -457,6 +444,7 @@ final class Catalog {
 
   private void drop(Namespace namespace, String version, RowsOneByOne oneByOne, boolean isRefill)
       throws SQLException {
+    mismatches().cleared(namespace);
     incomplete.remove(namespace);
     typed.ifPresent(it -> it.dropped(namespace));
     if (config.keepOnDrop()) {
@@ -541,6 +529,7 @@ final class Catalog {
   void rename(Namespace from, Namespace to, String version, RowsOneByOne oneByOne)
       throws SQLException {
     drop(to, version, oneByOne, true);
+    mismatches().renamed(from, to);
     typed.ifPresent(it -> it.dropped(from));
     Optional<String> arriving = nameOf(from);
     if (arriving.isEmpty()) {
@@ -751,8 +740,7 @@ final class Catalog {
 
   /** Call it after a commit. If a recreated table is dropped again, that is reported again. */
   void committed() {
-    newMismatches.values().forEach(mismatches::add);
-    newMismatches.clear();
+    mismatches().committed();
     emptied.clear();
     vanished.removeAll(madeAgain);
     madeAgain.clear();
@@ -765,13 +753,13 @@ final class Catalog {
   Runnable undoing(Set<Namespace> names) {
     Map<Namespace, String> wereIncomplete = new LinkedHashMap<>(incomplete);
     Set<Namespace> wereMadeAgain = Set.copyOf(madeAgain);
-    Map<Namespace, Long> earlierMismatches = Map.copyOf(newMismatches);
+    Runnable undoMismatches = mismatches().undoing();
     Map<Namespace, String> wereEmptied = Map.copyOf(emptied);
     return () -> {
       forget(names);
       incomplete.putAll(wereIncomplete);
       madeAgain.addAll(wereMadeAgain);
-      newMismatches.putAll(earlierMismatches);
+      undoMismatches.run();
       emptied.putAll(wereEmptied);
       foreign.removeAll(wereEmptied.values());
     };
@@ -781,7 +769,7 @@ final class Catalog {
   void forget(Set<Namespace> names) {
     incomplete.keySet().removeAll(names);
     madeAgain.removeAll(names);
-    newMismatches.keySet().removeAll(names);
+    mismatches().rolledBack(names);
     for (Namespace name : names) {
       Optional.ofNullable(emptied.remove(name)).ifPresent(foreign::add);
       try {
@@ -799,6 +787,6 @@ final class Catalog {
     forget(all);
     incomplete.clear();
     madeAgain.clear();
-    newMismatches.clear();
+    mismatches().rolledBack();
   }
 }

@@ -22,7 +22,7 @@ public final class ColumnCodes {
                     prefix + "MISMATCH",
                     Reaction.CONTINUES,
                     "Values have another type than their column, for example the hashes of a number that became private; or the row has no room for them. The column is NULL, or has numbers as text. `document` has the values.",
-                    "To change the column, set `types`, stop the pipeline and run `millrace tables upgrade`."),
+                    "If the field has a new type, stop the pipeline and run `millrace tables upgrade --retype COLLECTION.FIELD`."),
                 new Code(
                     prefix + "COLUMN-STALE",
                     Reaction.CONTINUES,

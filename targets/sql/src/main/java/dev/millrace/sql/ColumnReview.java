@@ -130,6 +130,10 @@ final class ColumnReview {
 
   /** Reports the values that did not fit since the last call. */
   void written(TableColumns table, FieldValues values) {
+    values
+        .takeMissing()
+        .forEach((field, count) ->
+            warnings.counts().written(table.namespace(), table.path(field), count));
     for (FieldValues.Problem problem : values.takeProblems()) {
       switch (problem) {
         case FieldValues.OtherType it -> otherType(table, it.column(), it.found());
@@ -143,11 +147,13 @@ final class ColumnReview {
   private void otherType(TableColumns table, FieldColumn column, ColumnType found) {
     if (!column.type().accepts(found)) {
       warnings.mismatch(table, column, found);
-    } else if (found == ColumnType.NUMBER
+    } else if ((found == ColumnType.NUMBER
+            || found == ColumnType.TIMESTAMP
+            || found == ColumnType.BOOLEAN)
         && column.type() == ColumnType.TEXT
         && !column.field().equals(FieldRules.ID_AS_TEXT)
         && !table.rules().types().containsKey(table.path(column.field()))) {
-      warnings.numbersAsText(table, column);
+      warnings.storedAsText(table, column, found);
     }
   }
 

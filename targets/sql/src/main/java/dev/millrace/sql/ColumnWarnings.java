@@ -2,6 +2,7 @@ package dev.millrace.sql;
 
 import dev.millrace.model.Finding;
 import dev.millrace.model.Namespace;
+import dev.millrace.table.ColumnAdvice;
 import dev.millrace.table.ColumnType;
 import java.sql.SQLException;
 import java.util.HashSet;
@@ -22,6 +23,7 @@ final class ColumnWarnings {
   private final String database;
   private final Dialect dialect;
   private final Snapshots snapshots;
+  private final MismatchCounts counts = new MismatchCounts();
   private final Set<Finding> reported = new LinkedHashSet<>();
 
   /** Each is the name of a table and of its column. */
@@ -36,6 +38,10 @@ final class ColumnWarnings {
     this.database = database.name();
     this.dialect = database.dialect();
     this.snapshots = snapshots;
+  }
+
+  MismatchCounts counts() {
+    return counts;
   }
 
   List<Finding> all() {
@@ -83,23 +89,18 @@ final class ColumnWarnings {
             ? begin
                 + ", because the database cannot store their values in it. Read them from `document`"
             : "%s: it has type %s, and their values have type %s. `document` has the values. %s"
-                .formatted(
-                    begin,
-                    column.type().word(),
-                    found.word(),
-                    retyping(table, column, found.isBytes() ? ColumnType.JSON : ColumnType.TEXT)));
+                .formatted(begin, column.type().word(), found.word(), retyping(table, column)));
   }
 
-  void numbersAsText(TableColumns table, FieldColumn column) {
+  void storedAsText(TableColumns table, FieldColumn column, ColumnType found) {
     warn(
         dialect.code("MISMATCH"),
-        "column %s of table %s has type text, but some values are numbers, so max() and ORDER BY put 9 after 10. %s"
-            .formatted(column.name(), table.name(), retyping(table, column, ColumnType.NUMBER)));
+        "column %s of table %s has type text, but some values have type %s. The column has them, but queries compare them as text. %s"
+            .formatted(column.name(), table.name(), found.word(), retyping(table, column)));
   }
 
-  private static String retyping(TableColumns table, FieldColumn column, ColumnType type) {
-    return "To change the column, set `types: {%s: %s}` for %s in `sink.collections`, stop the pipeline and run `millrace tables upgrade`"
-        .formatted(table.path(column.field()), type.word(), table.namespace());
+  private static String retyping(TableColumns table, FieldColumn column) {
+    return ColumnAdvice.retyping(table.namespace(), table.path(column.field()));
   }
 
   void tooWide(TableColumns table) {

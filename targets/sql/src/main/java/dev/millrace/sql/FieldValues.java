@@ -24,6 +24,7 @@ public final class FieldValues {
   private final Map<String, Integer> places = new HashMap<>();
   private final FieldMemory memory = new FieldMemory(field -> places.getOrDefault(field, NOWHERE));
   private final Set<Problem> problems = new LinkedHashSet<>();
+  private final Map<String, Long> missing = new HashMap<>();
   private long misfits;
 
   public FieldValues(ColumnStorage database, List<FieldColumn> columns) {
@@ -46,7 +47,11 @@ public final class FieldValues {
    * @param mismatches the fields whose values did not fit, as a JSON array; null without any
    */
   @SuppressWarnings("ArrayRecordComponent") // never compared
-  public record Fitted(@Nullable Object[] stored, @Nullable String mismatches) {}
+  public record Fitted(@Nullable Object[] stored, @Nullable String mismatches) {
+    List<String> missingFields() {
+      return mismatches == null ? List.of() : StoredCells.fieldNames(mismatches);
+    }
+  }
 
   /** Why a column may not have what a query expects. */
   sealed interface Problem {}
@@ -56,6 +61,13 @@ public final class FieldValues {
   record NotStorable(FieldColumn column) implements Problem {}
 
   record TooWide() implements Problem {}
+
+  /** Returns how many values of each field did not fit since the last call. */
+  Map<String, Long> takeMissing() {
+    Map<String, Long> taken = Map.copyOf(missing);
+    missing.clear();
+    return taken;
+  }
 
   /** Those since the last call. */
   List<Problem> takeProblems() {
@@ -114,6 +126,7 @@ public final class FieldValues {
     List<String> fields = Objects.requireNonNullElseGet(mismatches, ArrayList::new);
     fields.add(column.field());
     misfits++;
+    missing.merge(column.field(), 1L, Long::sum);
     return fields;
   }
 

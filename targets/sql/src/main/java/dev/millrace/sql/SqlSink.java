@@ -338,7 +338,12 @@ public final class SqlSink implements TableSink, DeadLetterSink, SuspendingSink,
 
   @Override
   public long mismatches() {
-    return catalog.map(Catalog::mismatches).orElse(0L);
+    return catalog.map(it -> it.mismatches().total()).orElse(0L);
+  }
+
+  @Override
+  public Map<Namespace, Map<String, Long>> missingValues() {
+    return catalog.map(it -> it.mismatches().byField()).orElse(Map.of());
   }
 
   @Override

@@ -128,6 +128,46 @@ public final class SqlTableView implements TableView {
   }
 
   @Override
+  public List<String> missingValues(Namespace namespace, RawValue document) {
+    Found table = knownTable(namespace);
+    if (table == null || table.fields().isEmpty()) {
+      return List.of();
+    }
+    RowFields row = cells.read(namespace, document.bytes(), document.offset());
+    List<String> paths =
+        new ArrayList<>(
+            new FieldValues(database.dialect().columnValues(), table.fields().get())
+                .of(row.cells())
+                .missingFields());
+    for (ShownItems child : table.children()) {
+      for (ShownItems.Element element : child.wanted(row.items())) {
+        element.cells().missingFields().forEach(field -> paths.add(child.path() + "." + field));
+      }
+    }
+    return paths;
+  }
+
+  @Override
+  public Optional<Map<String, Long>> countMissingValues(Namespace namespace) {
+    return database.read(
+        "counting missing values in",
+        connection -> {
+          Map<String, Long> counts = new HashMap<>();
+          Found table = table(connection, namespace).orElse(null);
+          if (table != null && table.fields().isPresent()) {
+            counts.putAll(
+                StoredCells.countMismatches(
+                    connection, database.dialect(), table.name(), alive(table)));
+            for (ShownItems child : table.children()) {
+              StoredCells.countMismatches(connection, database.dialect(), child.table(), "TRUE")
+                  .forEach((field, count) -> counts.put(child.path() + "." + field, count));
+            }
+          }
+          return Optional.of(counts);
+        });
+  }
+
+  @Override
   public boolean keepsDropped() {
     return config.keepOnDrop();
   }

@@ -2,8 +2,10 @@ package dev.millrace.sql;
 
 import dev.millrace.table.Cell;
 import dev.millrace.table.ColumnType;
+import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -61,7 +63,7 @@ final class StoredCells {
     }
   }
 
-  private static List<String> fieldNames(String mismatches) {
+  static List<String> fieldNames(String mismatches) {
     return BsonArray.parse(mismatches).stream().map(name -> name.asString().getValue()).toList();
   }
 
@@ -93,5 +95,27 @@ final class StoredCells {
       }
     }
     return cells;
+  }
+
+  /** Counts the rows with this condition that list each field as a mismatch. */
+  static Map<String, Long> countMismatches(
+      Connection connection, Dialect dialect, String table, String condition) throws SQLException {
+    String sql =
+        "SELECT %s, count(*) FROM %s WHERE %s IS NOT NULL AND %s GROUP BY 1"
+            .formatted(
+                dialect.columnValues().selectedMismatches(),
+                dialect.quoted(table),
+                TableShape.MISMATCHES,
+                condition);
+    Map<String, Long> counts = new HashMap<>();
+    try (Statement select = connection.createStatement();
+        ResultSet row = select.executeQuery(sql)) {
+      while (row.next()) {
+        for (String field : fieldNames(row.getString(1))) {
+          counts.merge(field, row.getLong(2), Long::sum);
+        }
+      }
+    }
+    return counts;
   }
 }

@@ -9,7 +9,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.LongConsumer;
 
 /** One collection's table: its rows, and what is done to all of them. */
 final class Table implements AutoCloseable {
@@ -19,25 +18,21 @@ final class Table implements AutoCloseable {
   private final RowWriter rows;
   private final Optional<Typed> typed;
   private final List<RelatedRows> related;
-  private final LongConsumer mismatches;
 
   /** What a table with columns for fields has in addition. */
   record Typed(TableColumns columns, ColumnReview review) {}
 
   /**
    * @param related follows what is done here
-   * @param mismatches counts values that do not fit the columns for their fields
    */
   Table(
       Connection connection,
       Dialect dialect,
       TableShape shape,
       Optional<Typed> typed,
-      List<RelatedRows> related,
-      LongConsumer mismatches)
+      List<RelatedRows> related)
       throws SQLException {
     this.related = related;
-    this.mismatches = mismatches;
     this.connection = connection;
     this.dialect = dialect;
     this.shape = shape;
@@ -70,9 +65,9 @@ final class Table implements AutoCloseable {
     for (RelatedRows each : related) {
       each.writing(written);
     }
-    long before = rows.values().mismatches();
+    // Discards the counts of a write that failed.
+    rows.values().takeMissing();
     rows.write(written);
-    mismatches.accept(rows.values().mismatches() - before);
     if (typed.isPresent()) {
       typed.get().review().written(columns(), rows.values());
       typed.get().review().idsWritten(columns(), written.keySet());

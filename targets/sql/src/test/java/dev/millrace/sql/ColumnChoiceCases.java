@@ -100,7 +100,9 @@ public abstract class ColumnChoiceCases extends ColumnFixture {
     deliver(order("{_id: 1, depth: ''}"));
     deliver(order("{_id: 2, depth: 97.8, zip: 8000}"));
 
-    assertThat(warnings("MISMATCH")).contains("{depth: number}").doesNotContain("zip");
+    assertThat(warnings("MISMATCH"))
+        .contains("--retype shop.orders.depth`")
+        .doesNotContain("zip", ": number");
   }
 
   @Test

@@ -8,6 +8,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.millrace.model.Change;
 import dev.millrace.model.Generation;
 import dev.millrace.model.Namespace;
+import dev.millrace.table.TableView;
+import java.util.Map;
 import org.bson.BsonDocument;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,6 +23,24 @@ public abstract class StaleColumnCases extends ColumnFixture {
   private void begin(String json) {
     open(settings(json));
     deliver(order(ORDER));
+  }
+
+  @Test
+  void countsOfMissingValuesFollowTheirRows() {
+    Namespace sales = new Namespace("shop", "sales");
+    open(settings("{child_tables: ['items']}"));
+    deliver(order("{_id: 1, zip: 1, items: [{n: 1}]}"));
+    deliver(order("{_id: 2, zip: 'a', items: [{n: 'b'}, {n: 'c'}]}"));
+    Map<String, Long> counts = Map.of("zip", 1L, "items.n", 2L);
+    assertThat(sink.missingValues()).isEqualTo(Map.of(ORDERS, counts));
+    try (TableView view = place().view(settings("{child_tables: ['items']}"), "orders")) {
+      assertThat(view.countMissingValues(ORDERS)).contains(counts);
+    }
+
+    deliver(source.rename(ORDERS, sales));
+    assertThat(sink.missingValues()).isEqualTo(Map.of(sales, counts));
+    deliver(source.drop(sales));
+    assertThat(sink.missingValues()).isEmpty();
   }
 
   @Test
@@ -157,7 +177,8 @@ public abstract class StaleColumnCases extends ColumnFixture {
     restart(settings("{}").with(hiding("code")));
     snapshot("{_id: 1, code: 'hash'}");
     assertThat(lines("SELECT code FROM orders")).containsExactly("null");
-    assertThat(warnings("MISMATCH")).contains("`types: {code: text}`", "tables upgrade");
+    assertThat(warnings("MISMATCH"))
+        .contains("`millrace tables upgrade --retype shop.orders.code`");
     close();
 
     upgradeAll(settings("{types: {code: 'text'}}"));

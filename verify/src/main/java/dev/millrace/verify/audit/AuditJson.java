@@ -9,7 +9,9 @@ import dev.millrace.verify.audit.CollectionAudit.Result;
 import dev.millrace.verify.audit.CollectionAudit.Urgency;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.bson.BsonArray;
 import org.bson.BsonDateTime;
 import org.bson.BsonDocument;
@@ -95,22 +97,37 @@ final class AuditJson {
   }
 
   private static BsonDocument document(Tally tally) {
+    // A list, because a field named like "$date" would not be read back as a key.
+    BsonArray missing = new BsonArray();
+    tally
+        .missingValues()
+        .forEach((field, count) ->
+            missing.add(
+                new BsonDocument("field", new BsonString(field))
+                    .append("count", new BsonInt64(count))));
     return new BsonDocument("documents", new BsonInt64(tally.documents()))
         .append("rows", new BsonInt64(tally.rows()))
         .append("undecided", new BsonInt64(tally.undecided()))
         .append("dead_letters", new BsonInt64(tally.deadLetters()))
         .append("unlisted_stale", new BsonInt64(tally.unlistedStale()))
-        .append("unlisted_extra", new BsonInt64(tally.unlistedExtra()));
+        .append("unlisted_extra", new BsonInt64(tally.unlistedExtra()))
+        .append("missing_values", missing);
   }
 
   private static Tally tally(BsonDocument stored) {
+    Map<String, Long> missing = new TreeMap<>();
+    for (BsonValue each : stored.getArray("missing_values", new BsonArray())) {
+      BsonDocument one = each.asDocument();
+      missing.put(one.getString("field").getValue(), one.getNumber("count").longValue());
+    }
     return new Tally(
         stored.getNumber("documents").longValue(),
         stored.getNumber("rows").longValue(),
         stored.getNumber("undecided").longValue(),
         stored.getNumber("dead_letters").longValue(),
         stored.getNumber("unlisted_stale").longValue(),
-        stored.getNumber("unlisted_extra").longValue());
+        stored.getNumber("unlisted_extra").longValue(),
+        missing);
   }
 
   private static BsonArray array(List<ConfirmedDifference> differences) {

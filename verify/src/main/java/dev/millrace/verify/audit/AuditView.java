@@ -3,6 +3,7 @@ package dev.millrace.verify.audit;
 import dev.millrace.model.Namespace;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -61,13 +62,28 @@ public record AuditView(
    * @param audit empty while the collection is {@link Verdict#INCOMPLETE}
    * @param estimated the number of its documents; -1 if unknown
    * @param detail the error, or what a person must decide or do; empty otherwise
+   * @param missingValues the values that columns cannot hold, by field; also if the rows are equal
    */
   public record Collection(
       Namespace namespace,
       Verdict verdict,
       Optional<CollectionAudit> audit,
       long estimated,
-      String detail) {
+      String detail,
+      Map<String, Long> missingValues) {
+    public Collection(
+        Namespace namespace,
+        Verdict verdict,
+        Optional<CollectionAudit> audit,
+        long estimated,
+        String detail) {
+      this(namespace, verdict, audit, estimated, detail, Map.of());
+    }
+
+    public long missingValueCount() {
+      return missingValues.values().stream().mapToLong(Long::longValue).sum();
+    }
+
     public long differing() {
       return audit.map(CollectionAudit::differing).orElse(0L);
     }
@@ -81,6 +97,11 @@ public record AuditView(
   /** The number of rows that are known to differ. */
   public long differing() {
     return collections.stream().mapToLong(Collection::differing).sum();
+  }
+
+  /** The number of values that columns lack. */
+  public long missingValueCount() {
+    return collections.stream().mapToLong(Collection::missingValueCount).sum();
   }
 
   public long count(Verdict verdict) {

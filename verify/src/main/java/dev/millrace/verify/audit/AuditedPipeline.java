@@ -4,6 +4,7 @@ import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
 import dev.millrace.verify.VerificationParts;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -38,4 +39,9 @@ public interface AuditedPipeline {
    * @return completes when the target has stored them
    */
   CompletableFuture<Void> refresh(Namespace collection, List<BsonValue> ids);
+
+  /** The values that columns lack, as the sink counts them. */
+  default Map<Namespace, Map<String, Long>> missingValues() {
+    return Map.of();
+  }
 }

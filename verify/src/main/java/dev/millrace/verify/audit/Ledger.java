@@ -31,6 +31,7 @@ final class Ledger {
   private static final int LISTED_IN_ALL = 20_000;
 
   private final Term term;
+  private final MissingValueEstimates missingValues = new MissingValueEstimates();
   private final Map<Namespace, CollectionAudit> audits = new ConcurrentSkipListMap<>();
   private final Set<Namespace> unsaved = new HashSet<>();
   private final Map<Namespace, String> errors = new ConcurrentHashMap<>();
@@ -151,5 +152,9 @@ final class Ledger {
       }
       saveError = AuditLog.describe(e);
     }
+  }
+
+  MissingValueEstimates missingValues() {
+    return missingValues;
   }
 }

@@ -1,5 +1,9 @@
 package dev.millrace.verify.audit;
 
+import dev.millrace.model.Namespace;
+import dev.millrace.table.MissingValues;
+import java.util.Map;
+
 /**
  * What one pass over a collection has counted.
  *
@@ -9,6 +13,7 @@ package dev.millrace.verify.audit;
  * @param deadLetters rows that differ because the target rejected their documents
  * @param unlistedStale missing and different rows for which the list of differences had no room
  * @param unlistedExtra rows without a document for which it had no room
+ * @param missingValues the values that columns cannot hold, by field
  */
 public record Tally(
     long documents,
@@ -16,8 +21,9 @@ public record Tally(
     long undecided,
     long deadLetters,
     long unlistedStale,
-    long unlistedExtra) {
-  static final Tally NONE = new Tally(0, 0, 0, 0, 0, 0);
+    long unlistedExtra,
+    Map<String, Long> missingValues) {
+  static final Tally NONE = new Tally(0, 0, 0, 0, 0, 0, Map.of());
 
   Tally plusRead(long moreDocuments, long moreRows) {
     return new Tally(
@@ -26,7 +32,8 @@ public record Tally(
         undecided,
         deadLetters,
         unlistedStale,
-        unlistedExtra);
+        unlistedExtra,
+        missingValues);
   }
 
   Tally plusExplained(long moreUndecided, long moreDeadLetters) {
@@ -36,11 +43,32 @@ public record Tally(
         undecided + moreUndecided,
         deadLetters + moreDeadLetters,
         unlistedStale,
-        unlistedExtra);
+        unlistedExtra,
+        missingValues);
   }
 
   Tally plusUnlisted(long stale, long extra) {
     return new Tally(
-        documents, rows, undecided, deadLetters, unlistedStale + stale, unlistedExtra + extra);
+        documents,
+        rows,
+        undecided,
+        deadLetters,
+        unlistedStale + stale,
+        unlistedExtra + extra,
+        missingValues);
+  }
+
+  Tally plusMissing(Map<String, Long> more) {
+    MissingValues sum = new MissingValues();
+    sum.addAll(Namespace.NONE, missingValues);
+    sum.addAll(Namespace.NONE, more);
+    return new Tally(
+        documents,
+        rows,
+        undecided,
+        deadLetters,
+        unlistedStale,
+        unlistedExtra,
+        sum.of(Namespace.NONE));
   }
 }

@@ -57,6 +57,12 @@ final class Turn {
   /** Returns false if the collection is no longer the one that was listed. */
   boolean take() throws InterruptedException {
     comparison.forgetColumns(collection);
+    if (context.ledger().of(name).pass().isEmpty()) {
+      context
+          .ledger()
+          .missingValues()
+          .passBegins(name, context.pipeline().missingValues().getOrDefault(name, Map.of()));
+    }
     for (int i = 0; i < RANGES && !isAtEnd; i++) {
       context.pace().await();
       if (context.pipeline().isIncomplete(name) || !compareRange()) {
@@ -87,7 +93,8 @@ final class Turn {
       boolean ofDocuments = place instanceof Place.Documents;
       tally =
           (ofDocuments ? tally.plusRead(range.read(), 0) : tally.plusRead(0, range.read()))
-              .plusExplained(range.unreadable(), 0);
+              .plusExplained(range.unreadable(), 0)
+              .plusMissing(range.missingValues());
       context.pace().spent(Math.max(Math.min(size, LEAST_COST), range.read()));
       suspects.putAll(range.suspects());
       isAtEnd = range.next().isEmpty();
@@ -166,6 +173,9 @@ final class Turn {
         before.advanced(
             new Pass(place, tally), found, context.ledger().room(name, settings.maxDeletes()));
     context.save(name, isAtEnd ? after.finished(Instant.now()) : after);
+    if (isAtEnd) {
+      context.ledger().missingValues().passEnded(name);
+    }
     if (!settings.repair()) {
       return;
     }

@@ -17,11 +17,17 @@ record Verdicts(AuditedPipeline pipeline, AuditSettings settings, Ledger ledger)
   List<Collection> all() {
     Map<Namespace, Collection> all = new TreeMap<>();
     Map<Namespace, ComparedCollection> listed = ledger.collections();
+    Map<Namespace, Map<String, Long>> ofTarget = pipeline.missingValues();
     ledger
         .all()
         .forEach((name, audit) -> {
           ComparedCollection facts = listed.get(name);
-          Collection judged = judge(name, audit, facts == null ? -1 : facts.documents());
+          Collection judged =
+              judge(
+                  name,
+                  audit,
+                  facts == null ? -1 : facts.documents(),
+                  ledger.missingValues().of(name, audit, ofTarget.getOrDefault(name, Map.of())));
           // The empty table of a dropped collection is of no interest.
           if (!ComparedCollection.isOfDropped(audit.identity()) || isNotable(judged, audit)) {
             all.put(name, judged);
@@ -45,14 +51,15 @@ record Verdicts(AuditedPipeline pipeline, AuditSettings settings, Ledger ledger)
     return new Collection(name, verdict, Optional.empty(), -1, "");
   }
 
-  private Collection judge(Namespace name, CollectionAudit audit, long estimated) {
+  private Collection judge(
+      Namespace name, CollectionAudit audit, long estimated, Map<String, Long> missingValues) {
     String error = ledger.error(name);
     Verdict verdict = verdict(audit, !error.isEmpty());
     String detail =
         verdict == Verdict.DECISION
             ? AuditLog.decision(pipeline.name(), name, audit.extra())
             : error.isEmpty() ? advice(audit) : error;
-    return new Collection(name, verdict, Optional.of(audit), estimated, detail);
+    return new Collection(name, verdict, Optional.of(audit), estimated, detail, missingValues);
   }
 
   private static String advice(CollectionAudit audit) {

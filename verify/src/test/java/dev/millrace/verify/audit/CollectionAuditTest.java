@@ -10,6 +10,7 @@ import dev.millrace.verify.audit.CollectionAudit.Room;
 import dev.millrace.verify.audit.CollectionAudit.Urgency;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.stream.IntStream;
@@ -61,7 +62,8 @@ class CollectionAuditTest {
             NOW,
             Optional.of(Obstacle.Kind.SHARED_ID));
     return NEW.advanced(
-            new Pass(new Place.Rows("x"), new Tally(1, 2, 3, 4, 5, 6)),
+            new Pass(
+                new Place.Rows("x"), new Tally(1, 2, 3, 4, 5, 6, Map.of("$date", 7L, "a.b", 8L))),
             List.of(row),
             new Room(1, 1))
         .afterRepair(List.of(row))

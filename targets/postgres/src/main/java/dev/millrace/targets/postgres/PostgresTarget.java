@@ -14,6 +14,7 @@ import dev.millrace.sql.SqlDeadLetterStore;
 import dev.millrace.sql.SqlSink;
 import dev.millrace.sql.SqlTableUpgrade;
 import dev.millrace.sql.SqlTableView;
+import dev.millrace.table.ColumnType;
 import dev.millrace.table.DeclaredTypes;
 import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableUpgrade;
@@ -111,8 +112,15 @@ public record PostgresTarget(
 
   @Override
   public Optional<TableUpgrade> upgrade(String pipeline) {
+    return upgrade(pipeline, Map.of());
+  }
+
+  @Override
+  public Optional<TableUpgrade> upgrade(
+      String pipeline, Map<Namespace, Map<String, ColumnType>> types) {
     return Optional.of(
-        new SqlTableUpgrade(PostgresDatabase.open(this, pipeline), tables, pipeline));
+        new SqlTableUpgrade(
+            PostgresDatabase.open(this, pipeline), tables.withTypes(types), pipeline));
   }
 
   @Override

@@ -13,6 +13,7 @@ import dev.millrace.sql.SqlDeadLetterStore;
 import dev.millrace.sql.SqlSink;
 import dev.millrace.sql.SqlTableUpgrade;
 import dev.millrace.sql.SqlTableView;
+import dev.millrace.table.ColumnType;
 import dev.millrace.table.DeclaredTypes;
 import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableUpgrade;
@@ -141,7 +142,14 @@ public record SqliteTarget(Path file, TableOptions tables)
 
   @Override
   public Optional<TableUpgrade> upgrade(String pipeline) {
-    return Optional.of(new SqlTableUpgrade(SqliteFile.openExisting(file), tables, pipeline));
+    return upgrade(pipeline, Map.of());
+  }
+
+  @Override
+  public Optional<TableUpgrade> upgrade(
+      String pipeline, Map<Namespace, Map<String, ColumnType>> types) {
+    return Optional.of(
+        new SqlTableUpgrade(SqliteFile.openExisting(file), tables.withTypes(types), pipeline));
   }
 
   @Override

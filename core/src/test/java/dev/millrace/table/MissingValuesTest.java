@@ -1,0 +1,39 @@
+package dev.millrace.table;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.millrace.model.Namespace;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class MissingValuesTest {
+  private static final Namespace ORDERS = new Namespace("shop", "orders");
+  private final MissingValues missing = new MissingValues();
+
+  @Test
+  void namesNoKeyThatLooksLikeData() {
+    assertThat(missing.add(ORDERS, "visits.ann@example\\.org.n", 1)).isTrue();
+    assertThat(missing.add(ORDERS, "visits.+49 30 1234.n", 2)).isFalse();
+
+    assertThat(missing.of(ORDERS)).isEqualTo(Map.of("visits.*.n", 3L));
+    assertThat(ColumnAdvice.command(ORDERS, "visits.ann@example\\.org")).endsWith("orders.FIELD");
+  }
+
+  @Test
+  void limitsTheNamesAndLosesNoValue() {
+    for (int i = 0; i < 10_000; i++) {
+      missing.add(new Namespace("shop", "c" + i / 100), "field" + i, 1);
+    }
+
+    assertThat(missing.of(new Namespace("shop", "c0"))).hasSize(21).containsEntry("*", 80L);
+    assertThat(missing.of(new Namespace("shop", "c99"))).isEqualTo(Map.of("*", 100L));
+    missing.counts().keySet().forEach(missing::forget);
+    missing.add(ORDERS, "zip", 1);
+    assertThat(missing.counts()).isEqualTo(Map.of(ORDERS, Map.of("zip", 1L)));
+  }
+
+  @Test
+  void quotesAFieldForTheShell() {
+    assertThat(ColumnAdvice.command(ORDERS, "it's $x")).endsWith(" 'shop.orders.it'\\''s $x'");
+  }
+}

@@ -1,0 +1,35 @@
+package dev.millrace.http;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.MultiGauge;
+import io.micrometer.core.instrument.Tags;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The values that columns lack. Only a field that lacks some has a series. */
+final class MissingValueMetrics {
+  private final List<PipelineHandle> watched;
+  private final MultiGauge gauge;
+
+  MissingValueMetrics(MeterRegistry registry, List<PipelineHandle> watched) {
+    this.watched = watched;
+    this.gauge =
+        MultiGauge.builder("millrace.missing.values")
+            .description("Values of a field that its column lacks, so that queries miss them")
+            .register(registry);
+  }
+
+  /** Call it before the metrics are read. */
+  synchronized void refresh() {
+    List<MultiGauge.Row<?>> rows = new ArrayList<>();
+    for (PipelineHandle one : watched) {
+      one.missingValues()
+          .forEach((collection, fields) -> {
+            Tags tags = Tags.of("pipeline", one.name(), "collection", collection.toString());
+            fields.forEach(
+                (field, count) -> rows.add(MultiGauge.Row.of(tags.and("field", field), count)));
+          });
+    }
+    gauge.register(rows, true);
+  }
+}

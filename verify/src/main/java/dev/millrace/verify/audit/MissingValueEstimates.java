@@ -1,0 +1,46 @@
+package dev.millrace.verify.audit;
+
+import dev.millrace.model.Namespace;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Combines two counts of the values that columns lack. A pass counts exactly, but can be hours old.
+ * The target counts at once, but may not notice a corrected document. So the target's count matters
+ * as far as it has changed since the last complete pass began. Thread-safe.
+ */
+final class MissingValueEstimates {
+  private final Map<Namespace, Map<String, Long>> beforePass = new HashMap<>();
+  private final Map<Namespace, Map<String, Long>> beforeLastPass = new HashMap<>();
+
+  synchronized void passBegins(Namespace name, Map<String, Long> ofTarget) {
+    beforePass.compute(name, (any, earlier) -> ofTarget.isEmpty() ? null : ofTarget);
+  }
+
+  synchronized void passEnded(Namespace name) {
+    beforeLastPass.compute(name, (any, earlier) -> beforePass.remove(name));
+  }
+
+  synchronized Map<String, Long> of(
+      Namespace name, CollectionAudit audit, Map<String, Long> ofTarget) {
+    Map<String, Long> counts = new TreeMap<>();
+    audit.last().ifPresent(it -> counts.putAll(it.tally().missingValues()));
+    audit
+        .pass()
+        .ifPresent(it ->
+            it.tally()
+                .missingValues()
+                .forEach((field, count) -> counts.merge(field, count, Math::max)));
+    Map<String, Long> covered =
+        audit.last().isPresent() ? beforeLastPass.getOrDefault(name, Map.of()) : Map.of();
+    ofTarget.forEach((field, count) -> {
+      long more = count - covered.getOrDefault(field, 0L);
+      if (more != 0) {
+        // A smaller count has begun again from zero.
+        counts.merge(field, more > 0 ? more : count, Math::max);
+      }
+    });
+    return counts;
+  }
+}
