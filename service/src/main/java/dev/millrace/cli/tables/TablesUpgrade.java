@@ -33,7 +33,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "upgrade",
     description = {
-      "Changes the tables of a stopped pipeline to the columns that its configuration asks for.",
+      "Changes the tables of a stopped pipeline to the names and columns that its configuration asks for.",
       "Tables that have only `id` and `document` get a column for each field, from the documents in the tables. Columns with another type than in `types` change it; the next start then takes a new snapshot of the collection. After an interruption, run the command again."
     },
     exitCodeList = {ExitCode.L0, ExitCode.L2, ExitCode.L3, ExitCode.L4},
@@ -183,6 +183,9 @@ final class TablesUpgrade implements Callable<Integer> {
                     .formatted(part.table(), done, part.rows(), time(left)));
       }
     }
-    console.out().println("%s: %,d rows".formatted(part.table(), done));
+    console
+        .out()
+        .println(
+            part.table() + (done == 0 ? ": no rows to rewrite" : ": %,d rows".formatted(done)));
   }
 }
