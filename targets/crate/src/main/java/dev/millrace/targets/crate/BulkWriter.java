@@ -69,6 +69,16 @@ final class BulkWriter {
       if (filling.isEmpty()) {
         return;
       }
+      if (table.isPartitioned()) {
+        refused.addAll(new PartitionedRows(client, table).write(filling));
+      } else {
+        begin();
+      }
+      filling = new ArrayList<>();
+      bytes = 0;
+    }
+
+    private void begin() {
       boolean isInsert =
           triesInserts && filling.stream().allMatch(it -> RowVersion.isOfSnapshot(it.version()));
       byte[] body = body(isInsert ? table.insertIfAbsent() : table.upsert(), filling);
@@ -76,8 +86,6 @@ final class BulkWriter {
         finishOldest();
       }
       underWay.addLast(new Sent(client.begin(body), filling, isInsert));
-      filling = new ArrayList<>();
-      bytes = 0;
     }
 
     private void finishOldest() {

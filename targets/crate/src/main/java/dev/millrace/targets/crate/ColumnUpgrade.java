@@ -58,6 +58,13 @@ final class ColumnUpgrade {
     if (documents(StoredDocuments.MISFITS).next().isEmpty()) {
       return !cleanup.isEmpty();
     }
+    if (table.isPartitioned()) {
+      // Rewriting such a row deletes it first, and no change would be repeated after a crash.
+      LOG.warn(
+          "MR-CRATE-MISMATCH: table {} keeps its types, because it is partitioned. If it lacks values, change its columns and run `millrace snapshot`",
+          table.name());
+      return !cleanup.isEmpty();
+    }
     documents(StoredDocuments.ALL)
         .forEach(row -> {
           Value document = Value.parse(row.json());
@@ -207,7 +214,8 @@ final class ColumnUpgrade {
     for (Document row : batch) {
       ColumnForms.Rewritten rewritten = ColumnForms.of(row.json(), planned, mode);
       DocumentFitter.Fit fit = fit(rewritten, planned, hasRoom);
-      Document next = row.with(fit.data(), fit.isCut() || rewritten.needsOriginal());
+      Document next =
+          table.storable(row.with(fit.data(), fit.isCut() || rewritten.needsOriginal()));
       if (!next.isMisfit()
           || !LackingFields.of(next, planned, mode).equals(LackingFields.of(row, planned, mode))) {
         better.add(next);

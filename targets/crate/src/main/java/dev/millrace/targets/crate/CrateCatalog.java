@@ -34,6 +34,7 @@ final class CrateCatalog {
   private final CatalogEntries entries;
   private final NameReview names;
   private final ForeignTables foreign;
+  private final UserTables userTables;
 
   private final Map<Namespace, RowWriter> open = new HashMap<>();
 
@@ -47,6 +48,7 @@ final class CrateCatalog {
     this.entries = new CatalogEntries(client, config.schema());
     this.names = new NameReview(config, entries);
     this.foreign = new ForeignTables(client, config);
+    this.userTables = new UserTables(client, config.schema());
   }
 
   /** Reads the catalog, and completes interrupted drops and renames. */
@@ -115,7 +117,10 @@ final class CrateCatalog {
     if (entries.of(namespace).filter(entry -> entry.table().equals(name)).isEmpty()) {
       entries.put(namespace, CatalogEntry.of(name));
     }
-    boolean soft = config.tables().softDeletes();
+    return writer(namespace, name, config.tables().softDeletes());
+  }
+
+  private RowWriter writer(Namespace namespace, String name, boolean soft) {
     CrateClient own = client.forTableOf(namespace);
     CrateTable table = new CrateTable(own, config.schema(), name, completed(own, name), soft);
     return new RowWriter(own, table, namespace, misfits, config.tables().json());
@@ -190,8 +195,9 @@ final class CrateCatalog {
       throw foreign.refused(name);
     }
     boolean added = false;
-    added |= add(own, shape, name, TableColumns.VERSION, "TEXT");
+    // UserTables recognizes the table by this order.
     added |= add(own, shape, name, TableColumns.MISFIT, MISFIT_TYPE);
+    added |= add(own, shape, name, TableColumns.VERSION, "TEXT");
     if (config.tables().softDeletes()) {
       added |= add(own, shape, name, TableColumns.DELETED_AT, MARK_TYPE);
     }
@@ -263,7 +269,10 @@ final class CrateCatalog {
     return found;
   }
 
-  /** Drops the table, or marks its rows as deleted. Does nothing with {@code on_drop: keep}. */
+  /**
+   * Drops the table, empties a user's table, or marks the rows as deleted. Does nothing with {@code
+   * on_drop: keep}.
+   */
   void drop(Namespace namespace, String version) {
     if (config.tables().keepOnDrop()
         || entries.of(namespace).isEmpty()
@@ -284,7 +293,13 @@ final class CrateCatalog {
         .of(namespace)
         .ifPresent(entry -> {
           entries.put(namespace, entry.dropping());
-          client.run("dropping", entry.table(), "DROP TABLE IF EXISTS " + quoted(entry.table()));
+          if (userTables.contains(entry.table())) {
+            RowWriter rows = writer(namespace, entry.table(), false);
+            rows.remover().removeAll(RowWriter.BEHIND_ALL);
+            rows.table().refresh();
+          } else {
+            client.run("dropping", entry.table(), "DROP TABLE IF EXISTS " + quoted(entry.table()));
+          }
           entries.remove(namespace);
         });
   }
@@ -318,8 +333,12 @@ final class CrateCatalog {
       }
       return;
     }
-    drop(to, version);
     Optional<CatalogEntry> arriving = entries.of(from);
+    if (arriving.isPresent() && hasUserTable(to) && shape(arriving.get().table()).isPresent()) {
+      refill(from, to, version);
+      return;
+    }
+    drop(to, version);
     if (arriving.isEmpty()) {
       return;
     }
@@ -341,6 +360,42 @@ final class CrateCatalog {
     }
     entries.put(to, moving);
     finishMove(to, moving);
+  }
+
+  /** Whether the collection has a user's table, or an empty one waits for it. */
+  private boolean hasUserTable(Namespace namespace) {
+    Optional<String> own = entries.of(namespace).map(CatalogEntry::table);
+    String name = own.orElseGet(() -> entries.freeName(config.tables().name(), namespace));
+    return userTables.contains(name)
+        && (own.isPresent() || !CrateCheck.hasRows(client, config.schema(), name));
+  }
+
+  /**
+   * Replaces the rows of a user's table. The rename is recorded only after all rows are copied, and
+   * the arriving table stays until then, so a repeated rename can begin again. If rows are kept,
+   * their table is set aside as usual, and a new one with the same definition takes its place.
+   */
+  private void refill(Namespace from, Namespace to, String version) {
+    CrateTable arriving = rows(from).table();
+    String name = rows(to).table().name();
+    misfits.lacking().forget(to);
+    if (config.tables().keepOnDrop() || config.tables().softDeletes()) {
+      String next = TableNames.fitting("millrace_refill_%s_%s".formatted(version, name));
+      drop(to, version);
+      userTables.createLike(name, next);
+      userTables.copy(arriving, writer(to, next, config.tables().softDeletes()), version);
+      close(to);
+      CatalogEntry moving = CatalogEntry.moving(name, version, next);
+      entries.put(to, moving);
+      finishMove(to, moving);
+    } else {
+      userTables.copy(arriving, rows(to), version);
+      rows(to).remover().sweep(version, Set.of());
+      entries.put(to, new CatalogEntry(name, version, ""));
+    }
+    written.add(quoted(name));
+    misfits.lacking().forget(from);
+    remove(from);
   }
 
   /** Whether the rename with this version was applied before a restart. */

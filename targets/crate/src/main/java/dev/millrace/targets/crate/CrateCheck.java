@@ -75,7 +75,7 @@ public final class CrateCheck {
     }
   }
 
-  private static boolean hasRows(CrateClient client, String schema, String table) {
+  static boolean hasRows(CrateClient client, String schema, String table) {
     if (TableColumns.of(client, schema, table).isEmpty()) {
       return false;
     }

@@ -30,7 +30,7 @@ final class CrateFailures {
   static MillraceException of(Refusal refusal, String doing, String target) {
     String failed = "%s %s failed: ".formatted(doing, target);
     String answer = " (%s)".formatted(refusal.shown());
-    return switch (refusal.code()) {
+    return switch (refusal.isTableBlock() ? 4037 : refusal.code()) {
       case 4010, 4011 ->
           Failure.fatal("MR-CRATE-PRIVILEGE", failed + "the user lacks a privilege" + answer);
       // CrateDB also reports an unknown schema for a missing privilege, and while a node starts.

@@ -49,6 +49,24 @@ final class CrateTable {
     return Names.quoted(schema) + "." + Names.quoted(name);
   }
 
+  TableColumns shape() {
+    return shape;
+  }
+
+  boolean isPartitioned() {
+    return shape.isPartitioned();
+  }
+
+  /** On an old server, the document's {@link EmptyValues} are only in {@code data_misfit}. */
+  Document storable(Document document) {
+    if (!shape.losesEmptyValues() || document.data() == null) {
+      return document;
+    }
+    Value whole = Value.parse(document.fitting());
+    Value rest = EmptyValues.removedFrom(whole, data());
+    return rest.equals(whole) ? document : document.with(rest.json());
+  }
+
   boolean isSoft() {
     return softDeletes;
   }
@@ -60,7 +78,7 @@ final class CrateTable {
 
   /** Looks which columns there are now. */
   void lookAgain() {
-    TableColumns.of(client, schema, name).ifPresent(now -> shape = now);
+    shape.readAgain(client, schema, name).ifPresent(now -> shape = now);
   }
 
   /** Whether it may have so many columns more. */
@@ -142,6 +160,7 @@ final class CrateTable {
 
   /** What is there of these ids now. */
   Map<String, StoredRow> held(Collection<String> oids) {
+    refreshForLookup();
     Map<String, StoredRow> held = new HashMap<>();
     List<String> all = new ArrayList<>(oids);
     for (int from = 0; from < all.size(); from += KEYS) {
@@ -171,10 +190,18 @@ final class CrateTable {
 
   /** The document that is there now. */
   Optional<JsonNode> document(String oid) {
+    refreshForLookup();
     Reply reply =
         client.run(
             "reading from", name, "SELECT data FROM %s WHERE oid = ?".formatted(quoted()), oid);
     return reply.rows().isEmpty() ? Optional.empty() : Optional.of(reply.rows().get(0).get(0));
+  }
+
+  /** Only a lookup by the whole primary key sees rows that are not refreshed. */
+  private void refreshForLookup() {
+    if (isPartitioned()) {
+      refresh();
+    }
   }
 
   /** Makes all rows visible to {@link #page}. */

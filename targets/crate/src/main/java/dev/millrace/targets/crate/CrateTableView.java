@@ -63,7 +63,8 @@ final class CrateTableView implements TableView {
   /**
    * @param isMarking whether the table has {@code deleted_at}, for soft deletes
    */
-  private record Found(String name, String quoted, boolean isMarking, Column data) {}
+  private record Found(
+      String name, String quoted, boolean isMarking, Column data, boolean isPartitioned) {}
 
   @Override
   public JsonMode json() {
@@ -191,6 +192,9 @@ final class CrateTableView implements TableView {
 
   /** Reads the id and these columns of the rows with these keys. */
   private Collection<JsonNode> select(Found table, String columns, List<String> keys) {
+    if (table.isPartitioned()) {
+      client.runLong("refreshing", table.name(), "REFRESH TABLE " + table.quoted());
+    }
     return client
         .run(
             "reading rows from",
@@ -279,7 +283,8 @@ final class CrateTableView implements TableView {
         name,
         CrateTable.quoted(config.schema(), name),
         shape.has(TableColumns.DELETED_AT),
-        shape.data());
+        shape.data(),
+        shape.isPartitioned());
   }
 
   @Override

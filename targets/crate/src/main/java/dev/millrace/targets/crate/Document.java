@@ -42,6 +42,10 @@ record Document(
 
   /** Parameters of a statement of its table. */
   @Nullable Object[] row(CrateTable table) {
+    return table.storable(this).parameters(table);
+  }
+
+  private @Nullable Object[] parameters(CrateTable table) {
     return table.row(
         oid, data == null ? null : new Request.Json(data), version, misfit(), deletedAt);
   }

@@ -21,7 +21,8 @@ final class LackingFields {
           row.data() == null
               ? new Value.Fields(Map.of())
               : ColumnForms.comparable(row.fitting(), columns, mode);
-      collect(ColumnForms.comparable(row.json(), columns, mode), stored, "", paths);
+      Value whole = ColumnForms.comparable(row.json(), columns, mode);
+      collect(EmptyValues.removedFrom(whole, columns), stored, "", paths);
     }
     return paths;
   }

@@ -25,6 +25,11 @@ record Refusal(int code, String message) {
     return exception().equals("ClusterBlockException");
   }
 
+  /** CrateDB 5.7 has no code for the block of a table. */
+  boolean isTableBlock() {
+    return code == 5000 && isBlock() && message.contains("FORBIDDEN");
+  }
+
   /** Whether the row is not as the statement expected it. */
   boolean isConflict() {
     return code == DUPLICATE_KEY || code == VERSION_CONFLICT || code == DOCUMENT_MISSING;

@@ -38,6 +38,12 @@ final class RejectedDocuments {
     return letters.originalVersion(namespace, id);
   }
 
+  /** Stores the document as a dead letter. */
+  void reject(Namespace namespace, Document document, String reason) {
+    DeadLetterId address = new DeadLetterId(namespace, document.oid());
+    letters.reject(address, document.version(), CODE, reason, document.text());
+  }
+
   /**
    * Handles a rejected document.
    *
@@ -48,8 +54,7 @@ final class RejectedDocuments {
     return switch (policy) {
       case TEXT -> Optional.of(fitting);
       case DEAD_LETTER -> {
-        DeadLetterId address = new DeadLetterId(namespace, fitting.oid());
-        letters.reject(address, fitting.version(), CODE, reason, fitting.text());
+        reject(namespace, fitting, reason);
         yield Optional.empty();
       }
       case STOP ->

@@ -33,6 +33,10 @@ final class RowRemover {
    * @param gone versions by id
    */
   void remove(Map<String, String> gone) {
+    if (table.isPartitioned()) {
+      new PartitionedRows(client, table).remove(gone);
+      return;
+    }
     Map<String, String> left = new HashMap<>(gone);
     client.despiteConflicts(
         table.name(),
@@ -72,7 +76,7 @@ final class RowRemover {
       if (table.isSoft()) {
         mark(gone);
       } else {
-        remove(removeOnce(gone, page));
+        remove(table.isPartitioned() ? gone : removeOnce(gone, page));
       }
       after =
           page.size() < CrateTable.PAGE
@@ -113,6 +117,10 @@ final class RowRemover {
    * @param gone versions by id
    */
   void mark(Map<String, String> gone) {
+    if (table.isPartitioned()) {
+      new PartitionedRows(client, table).mark(gone);
+      return;
+    }
     List<@Nullable Object[]> rows = new ArrayList<>();
     gone.forEach((oid, version) ->
         rows.add(new @Nullable Object[] {oid, version, RowVersion.instant(version)}));

@@ -31,7 +31,7 @@ final class RowWriter {
   private static final Logger LOG = LoggerFactory.getLogger(RowWriter.class);
 
   /** Sorts behind every version, also behind what a person wrote in its place. */
-  private static final String BEHIND_ALL = "\uffff";
+  static final String BEHIND_ALL = "\uffff";
 
   private final CrateTable table;
   private final Namespace namespace;
@@ -188,7 +188,7 @@ final class RowWriter {
     if (kept.isEmpty()) {
       return;
     }
-    if (fit.brings() == 0) {
+    if (fit.brings() == 0 || bringsOnlyEmptyValues(kept.get())) {
       work.later.add(kept.get());
       return;
     }
@@ -199,6 +199,10 @@ final class RowWriter {
       DocumentFitter.Fit rest = DocumentFitter.of(kept.get().fitting(), table.data(), false);
       keep(kept.get().with(rest.data()), reason, work).ifPresent(work.later::add);
     });
+  }
+
+  private boolean bringsOnlyEmptyValues(Document document) {
+    return DocumentFitter.of(table.storable(document).fitting(), table.data(), true).brings() == 0;
   }
 
   private void lookForRoom(int brought) {
@@ -216,14 +220,24 @@ final class RowWriter {
       return;
     }
     table.lookAgain();
+    Map<String, String> reasons = new HashMap<>();
     List<Document> parts = new ArrayList<>();
     for (Refused each : refused) {
+      reasons.put(each.document().oid(), each.reason());
       DocumentFitter.Fit fit = DocumentFitter.of(each.document().fitting(), table.data(), false);
       keep(each.document().with(fit.isCut() ? fit.data() : null), each.reason(), work)
           .ifPresent(parts::add);
     }
     List<Document> empty = new ArrayList<>();
     for (Refused each : bulk.write(parts)) {
+      if (table.isPartitioned()) {
+        // A row without data would have no partition.
+        Document document = each.document();
+        misfits.reject(namespace, document, reasons.getOrDefault(document.oid(), each.reason()));
+        work.gone.put(document.oid(), document.version());
+        work.lacking.remove(document.oid());
+        continue;
+      }
       empty.add(each.document().with(null));
       work.lacking.put(each.document().oid(), empty.getLast());
     }

@@ -14,8 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SingleRowWriter {
   /** A single insert reports an array of mixed types only by its count of rows. */
-  private static final String NOT_STORED =
-      "CrateDB does not store the document and returns no reason";
+  static final String NOT_STORED = "CrateDB does not store the document and returns no reason";
 
   private final CrateClient client;
   private final CrateTable table;
@@ -42,17 +41,24 @@ final class SingleRowWriter {
     if (held != null && held.version().compareTo(document.version()) > 0) {
       return accepted();
     }
+    if (table.isPartitioned()) {
+      List<BulkWriter.Refused> refused =
+          new PartitionedRows(client, table).write(List.of(document));
+      return refused.isEmpty() ? readBack(document) : rejected(refused.getFirst().reason());
+    }
     Reply reply = held == null ? insert(document) : update(document, held);
     Optional<Refusal> refusal = reply.refusal();
     if (refusal.isPresent()) {
       return refusal.get().isConflict() ? Optional.empty() : rejected(refusal.get().shown());
     }
     if (reply.rowCount() > 0) {
-      return isThere(document)
-          ? accepted()
-          : rejected("CrateDB changes the value when it stores it");
+      return readBack(document);
     }
     return Objects.equals(held, held(document)) ? rejected(NOT_STORED) : Optional.empty();
+  }
+
+  private Optional<Result> readBack(Document document) {
+    return isThere(document) ? accepted() : rejected("CrateDB changes the value when it stores it");
   }
 
   private static Optional<Result> accepted() {
@@ -93,7 +99,8 @@ final class SingleRowWriter {
   private boolean isThere(Document document) {
     return table
         .document(document.oid())
-        .filter(there -> SameValue.of(there, Reply.JSON.readTree(document.fitting())))
+        .filter(
+            there -> SameValue.of(there, Reply.JSON.readTree(table.storable(document).fitting())))
         .isPresent();
   }
 }

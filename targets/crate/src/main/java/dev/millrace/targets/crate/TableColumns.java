@@ -5,15 +5,17 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import tools.jackson.databind.JsonNode;
 
 /**
  * A table as it is: its own columns, and the keys of its documents that are columns.
  *
  * @param own by name
- * @param keyed whether {@code oid} alone is the primary key
+ * @param key the primary key; empty unless it is {@code oid}, alone or with generated columns
+ * @param losesEmptyValues whether the server is older than 5.10; see {@link EmptyValues}
  */
-record TableColumns(Map<String, Column> own, boolean keyed) {
+record TableColumns(Map<String, Column> own, List<String> key, boolean losesEmptyValues) {
   static final String OID = "oid";
   static final String DATA = "data";
   static final String VERSION = "version";
@@ -22,6 +24,16 @@ record TableColumns(Map<String, Column> own, boolean keyed) {
 
   /** Empty where there is no such table. */
   static Optional<TableColumns> of(CrateClient client, String schema, String table) {
+    return of(client, schema, table, () -> usableKey(client, schema, table));
+  }
+
+  /** Reads the columns again. A primary key does not change while the table has rows. */
+  Optional<TableColumns> readAgain(CrateClient client, String schema, String table) {
+    return of(client, schema, table, this::key);
+  }
+
+  private static Optional<TableColumns> of(
+      CrateClient client, String schema, String table, Supplier<List<String>> keyOfTable) {
     Reply columns =
         client.run(
             "reading the columns of",
@@ -34,10 +46,11 @@ record TableColumns(Map<String, Column> own, boolean keyed) {
       confirmAbsence(client, "columns", schema, table);
       return Optional.empty();
     }
-    boolean keyed = isKeyed(client, schema, table);
+    List<String> key = keyOfTable.get();
+    boolean isOld = lacksPolicies(columns.rows());
     // A view has no key, and no definition to ask for.
     Map<List<String>, String> policies =
-        keyed && lacksPolicies(columns.rows())
+        isOld && !key.isEmpty()
             ? TableDefinition.of(client, schema, table).objectPolicies()
             : Map.of();
     Map<String, Column> own = new HashMap<>();
@@ -52,7 +65,7 @@ record TableColumns(Map<String, Column> own, boolean keyed) {
         column.put(row.get(1), Column.of(row.get(2).asString(), policy(row, policies)));
       }
     }
-    return Optional.of(new TableColumns(own, keyed));
+    return Optional.of(new TableColumns(own, key, isOld));
   }
 
   private static boolean lacksPolicies(JsonNode rows) {
@@ -66,7 +79,7 @@ record TableColumns(Map<String, Column> own, boolean keyed) {
     return defined.getOrDefault(path, row.get(3).path("policy").asString(""));
   }
 
-  private static boolean isKeyed(CrateClient client, String schema, String table) {
+  private static List<String> usableKey(CrateClient client, String schema, String table) {
     Reply key =
         client.run(
             "reading the primary key of",
@@ -78,7 +91,22 @@ record TableColumns(Map<String, Column> own, boolean keyed) {
     if (key.rows().isEmpty()) {
       confirmAbsence(client, "key_column_usage", schema, table);
     }
-    return key.rows().size() == 1 && key.rows().get(0).get(0).asString().equals(OID);
+    List<String> names = firstColumn(key);
+    List<String> others = names.stream().filter(name -> !name.equals(OID)).toList();
+    return names.contains(OID)
+            && (others.isEmpty() || generated(client, schema, table).containsAll(others))
+        ? names
+        : List.of();
+  }
+
+  private static List<String> generated(CrateClient client, String schema, String table) {
+    String select =
+        "SELECT column_name FROM information_schema.columns WHERE table_schema = ? AND table_name = ? AND generation_expression IS NOT NULL";
+    return firstColumn(client.run("reading the columns of", table, select, schema, table));
+  }
+
+  private static List<String> firstColumn(Reply reply) {
+    return reply.rows().valueStream().map(row -> row.get(0).asString()).toList();
   }
 
   /** A starting node lists nothing. So only a listing that has another table is evidence. */
@@ -97,6 +125,11 @@ record TableColumns(Map<String, Column> own, boolean keyed) {
     }
   }
 
+  /** Whether {@code oid} is only a part of the key; see {@link PartitionedRows}. */
+  boolean isPartitioned() {
+    return key.size() > 1;
+  }
+
   boolean has(String column) {
     return own.containsKey(column);
   }
@@ -108,7 +141,7 @@ record TableColumns(Map<String, Column> own, boolean keyed) {
   /** Whether documents can be written to it. */
   boolean takesDocuments() {
     Column data = own.get(DATA);
-    return keyed && data != null && data.isObject() && data.dimensions() == 0;
+    return !key.isEmpty() && data != null && data.isObject() && data.dimensions() == 0;
   }
 
   /** The column of documents. */

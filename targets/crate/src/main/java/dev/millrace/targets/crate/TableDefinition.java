@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -14,10 +15,48 @@ record TableDefinition(String sql) {
       Pattern.compile(
           "(?<name>(?:\"[^\"]*+\")++)|'[^']*+'|OBJECT\\((?<policy>[A-Z]+)\\)|\\w++|[(),]");
 
+  /** Words that a table has only if a user has written them. */
+  private static final Set<String> CUSTOM =
+      Set.of(
+          "FULLTEXT",
+          "GENERATED",
+          "DEFAULT",
+          "CHECK",
+          "GEO_POINT",
+          "GEO_SHAPE",
+          "FLOAT_VECTOR",
+          "IP",
+          "VARCHAR",
+          "INTEGER",
+          "SMALLINT",
+          "REAL");
+
   static TableDefinition of(CrateClient client, String schema, String table) {
     String show = "SHOW CREATE TABLE " + CrateTable.quoted(schema, table);
     return new TableDefinition(
         client.run("reading the definition of", table, show).rows().get(0).get(0).asString());
+  }
+
+  /**
+   * Whether it has indexes, types or constraints of a user, or other settings than a plain table.
+   */
+  boolean isCustomized(TableDefinition plain) {
+    return TOKEN.matcher(sql).results().anyMatch(it -> CUSTOM.contains(it.group()))
+        || !sql.contains("\"data_misfit\" TEXT INDEX OFF")
+        || !settings().equals(plain.settings());
+  }
+
+  /** Without blocks, which the server sets by itself. */
+  private List<String> settings() {
+    return sql.lines()
+        .dropWhile(line -> !line.startsWith("WITH ("))
+        .filter(line -> !line.contains("\"blocks."))
+        .toList();
+  }
+
+  /** The statement that creates a table like this one. Only its first line has the name. */
+  String named(String quoted) {
+    return "CREATE TABLE IF NOT EXISTS %s (%s".formatted(quoted, sql.substring(sql.indexOf('\n')));
   }
 
   /**

@@ -27,7 +27,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 class CrateGuardTest extends CrateFixture {
   private static final int ROWS = 200;
 
-  /** Why there is a guard. Where this fails, a newer CrateDB may do without it. */
+  /**
+   * Why there is a guard; 5.7 does not have this bug. Where this fails, a newer CrateDB may do
+   * without it.
+   */
   @Test
   void keepsOldDocumentsUnderNewVersionsWithoutTheGuard() {
     String table = crate.quoted("bare");
@@ -44,7 +47,7 @@ class CrateGuardTest extends CrateFixture {
             crate.query(
                 "SELECT count(*) FROM %s WHERE version = '2' AND data['n'] IS NULL"
                     .formatted(table)))
-        .containsExactly(List.of(Integer.toString(ROWS - 1)));
+        .containsExactly(List.of(Integer.toString(crate.version().isBefore(6, 0) ? 0 : ROWS - 1)));
   }
 
   private Reply bulk(String table, String document, String version) {

@@ -15,9 +15,6 @@ import org.junit.jupiter.api.Test;
 
 /** Documents that a table does not take as they are. */
 class CrateMisfitTest extends CrateFixture {
-  private List<List<String>> rows() {
-    return rows("data, data_misfit");
-  }
 
   private List<List<String>> rows(String columns) {
     crate.run("REFRESH TABLE " + table(ORDERS));
@@ -164,7 +161,8 @@ class CrateMisfitTest extends CrateFixture {
         sink,
         source.update(ORDERS, json("{_id: 1, n: 'x'}")),
         source.update(ORDERS, json("{_id: 2, n: 2}")));
-    assertThat(rows()).containsExactly(List.of("{\"n\":2.0,\"_id\":2}", "null"));
+    assertHolds(ORDERS, json("{_id: 2, n: 2}"));
+    assertThat(rows("data_misfit")).containsExactly(List.of("null"));
     deliver(sink, source.update(ORDERS, json("{_id: 1, n: 'y'}")));
     String letters = crate.quoted("millrace_dead_letters");
     crate.run("REFRESH TABLE " + letters);

@@ -25,6 +25,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import org.bson.BsonDocument;
 import org.junit.jupiter.api.Test;
 
 /** The tables of a batch are written at the same time. */
@@ -87,6 +89,24 @@ class CrateRoundTripsTest extends CrateFixture {
       assertFailsWith(Failure.Fenced.class, () -> deliver(sink, commitPoint()));
       assertThat(crate.committed("orders")).contains(last);
     }
+  }
+
+  /** In CrateDB 5.7, these values never get a column. */
+  @Test
+  void writesDocumentsWithEmptyValuesInOneRequest() {
+    BsonDocument[] documents =
+        IntStream.range(0, 3)
+            .mapToObj(id -> json("{_id: %d, note: null, tags: []}".formatted(id)))
+            .toArray(BsonDocument[]::new);
+    try (HttpClient http = CrateHttp.connections(Patience.LIMIT);
+        ReplayedCrate gateway = new ReplayedCrate(asked -> LiveCrate.forward(http, asked))) {
+      Sink sink = fenced(crate.config(gateway.node(), TableOptions.USUAL));
+      deliver(sink, source.insert(ORDERS, documents[0]));
+      gateway.asked.clear();
+      deliver(sink, source.insert(ORDERS, documents[1]), source.insert(ORDERS, documents[2]));
+      assertThat(gateway.asked).as("the term and the rows").hasSize(2);
+    }
+    assertHolds(ORDERS, documents);
   }
 
   private Change.Committed commitPoint() {

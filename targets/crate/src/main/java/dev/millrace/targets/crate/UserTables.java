@@ -1,0 +1,84 @@
+package dev.millrace.targets.crate;
+
+import dev.millrace.table.Row;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import tools.jackson.databind.JsonNode;
+
+/** The tables that a user has created or customized. Millrace replaces only their rows. */
+final class UserTables {
+  private final CrateClient client;
+  private final String schema;
+
+  UserTables(CrateClient client, String schema) {
+    this.client = client;
+    this.schema = schema;
+  }
+
+  /** Whether the table exists, accepts documents, and is not as Millrace creates a table. */
+  boolean contains(String name) {
+    if (TableColumns.of(client, schema, name).filter(TableColumns::takesDocuments).isEmpty()) {
+      return false;
+    }
+    return !hasUsualColumns(name)
+        || TableDefinition.of(client, schema, name)
+            .isCustomized(TableDefinition.of(client, schema, CatalogEntries.NAME));
+  }
+
+  /**
+   * Positions count the fields of objects too, in the order of their creation. So a declared field
+   * moves {@code version}, and the catalog adds its columns to a user's table in another order.
+   */
+  private boolean hasUsualColumns(String name) {
+    String select =
+        "SELECT column_name, ordinal_position FROM information_schema.columns WHERE table_schema = ? AND table_name = ? AND column_name = column_details['name']";
+    Map<String, Integer> positions = new HashMap<>();
+    for (JsonNode row : client.run("reading the columns of", name, select, schema, name).rows()) {
+      positions.put(row.get(0).asString(), row.get(1).asInt());
+    }
+    if (positions.isEmpty()) {
+      throw CrateFailures.starting(client.name());
+    }
+    positions.remove(TableColumns.DELETED_AT);
+    return positions.equals(
+        Map.of(
+            TableColumns.OID,
+            1,
+            TableColumns.DATA,
+            2,
+            TableColumns.VERSION,
+            3,
+            TableColumns.MISFIT,
+            4));
+  }
+
+  /** Creates an empty table with the definition of another, unless it exists. */
+  void createLike(String model, String name) {
+    client.run(
+        "creating",
+        name,
+        TableDefinition.of(client, schema, model).named(CrateTable.quoted(schema, name)));
+  }
+
+  /**
+   * Writes all documents of one table to another, fitted to its columns. They get the version of
+   * the rename, so they replace the rows of the former collection, and a sweep finds the others.
+   */
+  void copy(CrateTable from, RowWriter to, String version) {
+    StoredDocuments documents =
+        new StoredDocuments(client, from, from.shape(), StoredDocuments.ALL);
+    for (List<Document> batch = documents.next(); !batch.isEmpty(); batch = documents.next()) {
+      Map<String, Row> rows = new LinkedHashMap<>();
+      for (Document it : batch) {
+        if (it.deletedAt() == null) {
+          rows.put(it.oid(), new Row.Put(version, it.json()));
+        } else if (to.table().shape().has(TableColumns.DELETED_AT)) {
+          rows.put(it.oid(), new Row.Marked(it.version(), it.json()));
+        }
+      }
+      to.write(rows);
+    }
+  }
+}
