@@ -98,9 +98,6 @@ final class Scan {
       String key = tables.key(row.id());
       wanted.put(key, row);
       contents.put(key, row.document());
-      documents
-          .missingValues(namespace, row.document())
-          .forEach(field -> missing.add(namespace, field, 1));
     }
     for (String key : tables.knownEqual(namespace, contents)) {
       wanted.remove(key);
@@ -115,6 +112,11 @@ final class Scan {
           same.put(key, row != null && documents.isSame(namespace, row.document(), json));
           pair(key);
         });
+    for (Row row : page.rows()) {
+      documents
+          .missingValues(namespace, row.document())
+          .forEach(field -> missing.add(namespace, field, 1));
+    }
     wanted.forEach((key, row) -> {
       if (!same.getOrDefault(key, false)) {
         suspects.add(new RowId(namespace, key), ExactBson.value(row.id()));

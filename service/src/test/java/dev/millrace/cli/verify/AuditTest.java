@@ -388,6 +388,10 @@ class AuditTest {
     assertThat(audit().path("collection_count").asInt()).isEqualTo(1);
     assertThat(source.getCollection("cs_resume_tokens").distinct("_id", String.class))
         .containsExactlyInAnyOrder("rows", "audit/rows/" + database + ".orders");
+
+    orders.updateOne(Filters.eq("_id", 3), Updates.set("n", "many"));
+    awaitSummary("columns lack 1 value of n");
+    assertThat(command("verify").err()).contains("field n lacks 1 value");
   }
 
   private JsonNode crate(String schema, String sql) throws Exception {
