@@ -57,7 +57,7 @@ public interface TableView extends AutoCloseable {
   /**
    * Returns the path of each value of this document that its column cannot hold; in a child table,
    * once for each element. Such a row is as Millrace writes it, but queries miss the value. Called
-   * for every compared document.
+   * for every compared document, after the call of {@link #rows} for its page.
    *
    * @throws dev.millrace.json.MalformedBsonException for bytes that are not BSON
    */

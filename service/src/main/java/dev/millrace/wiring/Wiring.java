@@ -237,8 +237,10 @@ public final class Wiring {
   /** Opens what gives the target's tables columns for fields; empty if it has none. */
   public Optional<TableUpgrade> upgrade(
       PipelineConfig pipeline, Map<Namespace, Map<String, ColumnType>> types) {
-    return MongoFailures.opened(
-        "the target", () -> pipeline.target().upgrade(pipeline.name(), types));
+    Optional<TableUpgrade> upgrade =
+        MongoFailures.opened("the target", () -> pipeline.target().upgrade(pipeline.name(), types));
+    upgrade.ifPresent(it -> it.limitTo(pipeline.source().scope(Set.of())::includes));
+    return upgrade;
   }
 
   /** One question for each kind of server in use: does every one of that kind answer? */

@@ -24,7 +24,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -80,7 +79,6 @@ final class TablesUpgrade implements Callable<Integer> {
                 CommandFailure.usage(
                     "the target of pipeline %s has no tables with columns for fields"
                         .formatted(pipeline.name())))) {
-      upgrade.limitTo(pipeline.source().scope(Set.of())::includes);
       List<Part> parts = upgrade.left();
       if (parts.isEmpty()) {
         console

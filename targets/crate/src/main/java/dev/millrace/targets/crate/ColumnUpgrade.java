@@ -131,8 +131,9 @@ final class ColumnUpgrade {
         };
   }
 
+  /** The rows to write: a change of type writes each twice. */
   long rows() {
-    return rows;
+    return changes.isEmpty() ? rows : 2 * rows;
   }
 
   long bytes() {

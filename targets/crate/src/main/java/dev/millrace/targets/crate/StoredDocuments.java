@@ -1,5 +1,6 @@
 package dev.millrace.targets.crate;
 
+import dev.millrace.model.Failure;
 import dev.millrace.table.RowBatches;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 
 /** Reads the documents of a table once, in batches of limited size; soft-deleted ones too. */
@@ -80,8 +82,19 @@ final class StoredDocuments {
             new Request.Json(Reply.JSON.writeValueAsBytes(keys)))
         .rows()
         .valueStream()
-        .map(StoredDocuments::document)
+        .map(this::checked)
         .toList();
+  }
+
+  private Document checked(JsonNode row) {
+    try {
+      return document(row);
+    } catch (JacksonException e) {
+      throw Failure.fatal(
+          "MR-CRATE-REFUSED",
+          "`data_misfit` of row %s in table %s is not JSON. Correct the row, for example with `millrace verify --repair`, and run the command again"
+              .formatted(row.get(0).asString(), table.name()));
+    }
   }
 
   private static Document document(JsonNode row) {

@@ -179,5 +179,8 @@ class CrateColumnsTest extends CrateFixture {
     assertThat(select("data['mixed']")).containsExactly("1.0", "null", "null");
     assertThat(differingRows()).isEmpty();
     assertThat(upgrade(renamed, true, 0)).isZero();
+
+    crate.run("UPDATE %s SET data_misfit = '{' WHERE oid = '3'".formatted(table(ORDERS)));
+    assertFails("MR-CRATE-REFUSED", () -> upgrade(renamed, false, 0));
   }
 }
