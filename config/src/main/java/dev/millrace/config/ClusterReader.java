@@ -3,6 +3,7 @@ package dev.millrace.config;
 import dev.millrace.config.ClusterConfig.Registry;
 import dev.millrace.config.ClusterConfig.Tls;
 import dev.millrace.model.Namespace;
+import dev.millrace.settings.IgnoredSetting;
 import dev.millrace.settings.Values;
 import dev.millrace.targets.Target.Obstacle;
 import java.nio.file.Files;
@@ -11,6 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Reads whether this process is one of several, out of a file's mapping or out of variables. */
 final class ClusterReader {
@@ -90,6 +92,13 @@ final class ClusterReader {
     Optional<ClusterConfig> cluster =
         new ClusterReader(section::value, section::fault, key -> key.inFile, environment::text)
             .read(1, "millrace", pipelines);
+    if (cluster.isEmpty()) {
+      IgnoredSetting alone =
+          IgnoredSetting.because("this instance runs alone", "Remove it, or set `cluster.size: 3`");
+      Stream.of(Key.values())
+          .filter(key -> key != Key.SIZE)
+          .forEach(key -> section.ignored(key.inFile, alone));
+    }
     section.finish();
     return cluster;
   }

@@ -1,5 +1,6 @@
 package dev.millrace.config;
 
+import dev.millrace.model.Finding;
 import dev.millrace.model.Namespace;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -11,21 +12,38 @@ import java.util.Set;
  *
  * @param cluster empty where this process runs alone
  * @param notes what a person should know about how it was read; one log line each at the start
+ * @param warnings of settings that have no effect
  */
 public record MillraceConfig(
     List<PipelineConfig> pipelines,
     Optional<ClusterConfig> cluster,
     HttpConfig http,
     LogConfig log,
-    List<String> notes) {
+    List<String> notes,
+    List<Finding> warnings) {
   public MillraceConfig {
     pipelines = List.copyOf(pipelines);
     notes = List.copyOf(notes);
+    warnings = List.copyOf(warnings);
+  }
+
+  /** One without warnings. */
+  public MillraceConfig(
+      List<PipelineConfig> pipelines,
+      Optional<ClusterConfig> cluster,
+      HttpConfig http,
+      LogConfig log,
+      List<String> notes) {
+    this(pipelines, cluster, http, log, notes, List.of());
+  }
+
+  MillraceConfig withWarnings(List<Finding> found) {
+    return new MillraceConfig(pipelines, cluster, http, log, notes, found);
   }
 
   /** The same process with other pipelines. */
   public MillraceConfig with(List<PipelineConfig> others) {
-    return new MillraceConfig(others, cluster, http, log, notes);
+    return new MillraceConfig(others, cluster, http, log, notes, warnings);
   }
 
   /**

@@ -1,9 +1,14 @@
 package dev.millrace.config;
 
 import dev.millrace.engine.CopyPlan;
+import dev.millrace.model.LastingSetting;
 import dev.millrace.sink.internal.KeptRows;
 import dev.millrace.source.ScanLimit;
+import dev.millrace.source.StartFrom;
 import dev.millrace.targets.Target;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -37,5 +42,24 @@ public record PipelineConfig(
   /** The rows that stay in the target although their documents no longer exist. */
   public KeptRows keptRows() {
     return new KeptRows(source.operations(), target.keepsDropped());
+  }
+
+  /** The settings whose change after the first start does not reach everything. */
+  public List<LastingSetting> lastingSettings() {
+    String start =
+        switch (source.start()) {
+          case StartFrom.Now now -> "now";
+          case StartFrom.At at ->
+              Instant.ofEpochSecond(Integer.toUnsignedLong(at.time().getTime())).toString();
+          case StartFrom.After after -> after.position().data();
+        };
+    List<LastingSetting> all = new ArrayList<>(target.lastingSettings());
+    all.add(
+        LastingSetting.ofFirstStart(
+                "source.start",
+                start,
+                "It has no effect, because Millrace resumes from the stored position. Remove it; to move the position, run `millrace position set`")
+            .atOnceIf(source.start() instanceof StartFrom.Now));
+    return all;
   }
 }

@@ -79,7 +79,10 @@ final class PipelineReader {
     }
     Optional<AuditConfig> audit = new AuditReader(section).read(source, target, copy);
     section.finish();
-    return new PipelineConfig(name, source, checkpoint, target, limits, copy, audit);
+    PipelineConfig pipeline =
+        new PipelineConfig(name, source, checkpoint, target, limits, copy, audit);
+    IneffectiveKeys.report(section, written, pipeline);
+    return pipeline;
   }
 
   private SourceConfig source(Section source) {
@@ -135,7 +138,9 @@ final class PipelineReader {
       MongoUri.check(
           uri, MongoUri.EXPECTED, (found, expected) -> source.fault("uri", found, expected));
     }
-    return DatabaseLogin.in(source).map(login -> MongoLogins.with(uri, login)).orElse(uri);
+    return DatabaseLogin.in(source, "uri", uri)
+        .map(login -> MongoLogins.with(uri, login))
+        .orElse(uri);
   }
 
   private static SourceConfig stub() {

@@ -1,6 +1,7 @@
 package dev.millrace.config;
 
 import dev.millrace.model.NamePattern;
+import dev.millrace.settings.IgnoredSetting;
 import dev.millrace.source.PrivateFields;
 import dev.millrace.source.PrivateFields.Field;
 import dev.millrace.source.PrivateFields.Treatment;
@@ -73,6 +74,11 @@ final class PrivateFieldsReader {
     boolean hashes = fields.stream().anyMatch(field -> field.treatment() == Treatment.HASH);
     if (hashes && !section.has(KEY)) {
       section.fault(KEY, "nothing", "a secret of at least %d characters".formatted(MIN_KEY));
+    }
+    if (!hashes) {
+      section.ignored(
+          KEY,
+          IgnoredSetting.because("no field is hashed", "Name the fields in `hash`, or remove it"));
     }
     section.finish();
     return new PrivateFields(fields, hashes ? key.orElse("") : "");

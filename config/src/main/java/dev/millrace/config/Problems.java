@@ -1,7 +1,10 @@
 package dev.millrace.config;
 
+import dev.millrace.model.Finding;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 
 /** Collects faults, so that a person sees all of them at once. */
 public final class Problems {
@@ -13,6 +16,11 @@ public final class Problems {
   private static final int MOST = 100;
 
   private final List<ConfigProblem> found = new ArrayList<>();
+  private final Set<Finding> warnings = new LinkedHashSet<>();
+
+  void warn(Finding warning) {
+    warnings.add(warning);
+  }
 
   void add(String key, String what, String expected) {
     ConfigProblem problem = new ConfigProblem(key, what, expected);
@@ -36,6 +44,8 @@ public final class Problems {
   }
 
   ConfigResult reading(MillraceConfig config) {
-    return found.isEmpty() ? new ConfigResult.Valid(config) : new ConfigResult.Faulty(found);
+    return found.isEmpty()
+        ? new ConfigResult.Valid(config.withWarnings(List.copyOf(warnings)))
+        : new ConfigResult.Faulty(found);
   }
 }

@@ -1,6 +1,7 @@
 package dev.millrace.config;
 
 import dev.millrace.model.Nearest;
+import dev.millrace.settings.IgnoredSetting;
 import dev.millrace.settings.Passwords;
 import dev.millrace.settings.Setting;
 import dev.millrace.settings.Settings;
@@ -94,6 +95,25 @@ final class Section implements Settings {
       missed.add(key);
     }
     problems.add(path(key), found, expected);
+  }
+
+  @Override
+  public void ignored(String key, IgnoredSetting why) {
+    if (node != null && node.has(key)) {
+      problems.warn(why.at(path(key)));
+    }
+  }
+
+  @Override
+  public void warnOfUnknownKeys() {
+    IgnoredSetting unknown =
+        IgnoredSetting.because(
+            "Millrace does not know this key", "Use one of " + String.join(", ", known));
+    if (node != null) {
+      node.propertyNames().stream()
+          .filter(key -> !known.contains(key))
+          .forEach(key -> ignored(key, unknown));
+    }
   }
 
   @Override

@@ -2,6 +2,7 @@ package dev.millrace.config;
 
 import dev.millrace.engine.CopyPlan;
 import dev.millrace.engine.CopyPlan.Snapshot;
+import dev.millrace.settings.IgnoredSetting;
 import dev.millrace.settings.Passwords;
 import dev.millrace.settings.Secret;
 import dev.millrace.settings.Values;
@@ -40,6 +41,9 @@ public final class Variables {
 
   /** As {@link #text}; if the variable is unset, the content of the file that KEY_FILE names. */
   public Optional<String> secret(String key) {
+    if (text(key).isPresent() && text(key + OF_FILE).isPresent()) {
+      ignored(key + OF_FILE, IgnoredSetting.because(key + " is set too", "Unset one of them"));
+    }
     return text(key)
         .or(() ->
             fileOf(key)
@@ -73,6 +77,11 @@ public final class Variables {
 
   public void fault(String key, String found, String expected) {
     problems.add(key, found, expected);
+  }
+
+  /** Warns in {@code check} and in the log. */
+  public void ignored(String key, IgnoredSetting why) {
+    problems.warn(why.at(key));
   }
 
   /** The name of the collection with positions. */

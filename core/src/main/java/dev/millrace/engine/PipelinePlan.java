@@ -4,11 +4,13 @@ import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.engine.internal.pipeline.TargetWatchdog;
 import dev.millrace.internal.Internal;
 import dev.millrace.internal.memory.MemoryShare;
+import dev.millrace.model.LastingSetting;
 import dev.millrace.model.Operation;
 import dev.millrace.sink.Sink;
 import dev.millrace.source.SourceOpener;
 import dev.millrace.source.StartFrom;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
 
@@ -22,6 +24,7 @@ import java.util.function.Supplier;
  * @param saveEvery the shortest interval between two saves of the position
  * @param stopWithin the time limit for a stop
  * @param memory can lower the limits, if the pipeline shares the heap; not part of the public API
+ * @param settings each start warns if they differ from those in the checkpoint
  */
 public record PipelinePlan(
     String name,
@@ -35,7 +38,37 @@ public record PipelinePlan(
     Duration saveEvery,
     Duration stopWithin,
     CopyPlan copy,
-    MemoryShare memory) {
+    MemoryShare memory,
+    List<LastingSetting> settings) {
+  /** A pipeline that stores no settings. */
+  public PipelinePlan(
+      String name,
+      SourceOpener source,
+      Supplier<Sink> sink,
+      Supplier<CheckpointStore> store,
+      StartFrom startFrom,
+      Set<Operation> operations,
+      long readAheadBytes,
+      long transactionBytes,
+      Duration saveEvery,
+      Duration stopWithin,
+      CopyPlan copy,
+      MemoryShare memory) {
+    this(
+        name,
+        source,
+        sink,
+        store,
+        startFrom,
+        operations,
+        readAheadBytes,
+        transactionBytes,
+        saveEvery,
+        stopWithin,
+        copy,
+        memory,
+        List.of());
+  }
 
   /** A pipeline whose buffers always have their full size. */
   public PipelinePlan(
@@ -65,6 +98,24 @@ public record PipelinePlan(
         MemoryShare.unlimited());
   }
 
+  /** The same pipeline with these settings. */
+  public PipelinePlan storing(List<LastingSetting> lasting) {
+    return new PipelinePlan(
+        name,
+        source,
+        sink,
+        store,
+        startFrom,
+        operations,
+        readAheadBytes,
+        transactionBytes,
+        saveEvery,
+        stopWithin,
+        copy,
+        memory,
+        lasting);
+  }
+
   /** The same pipeline within a memory budget. */
   @Internal
   public PipelinePlan within(MemoryShare share) {
@@ -90,6 +141,7 @@ public record PipelinePlan(
         saveEvery,
         stopWithin,
         copy,
-        share);
+        share,
+        settings);
   }
 }

@@ -19,9 +19,23 @@ import org.jspecify.annotations.Nullable;
  *     of another scope is opened by its cluster time instead.
  * @param mark what the sink wants back at the next start, in words of its own; empty when nothing
  * @param copy what is copied, and what is still to be
+ * @param settings the {@link LastingSetting}s that the target was written with; empty when not
+ *     known
  */
 public record Checkpoint(
-    Position position, Term term, String deployment, String scope, String mark, CopyState copy) {
+    Position position,
+    Term term,
+    String deployment,
+    String scope,
+    String mark,
+    CopyState copy,
+    String settings) {
+  /** One without settings. */
+  public Checkpoint(
+      Position position, Term term, String deployment, String scope, String mark, CopyState copy) {
+    this(position, term, deployment, scope, mark, copy, "");
+  }
+
   /** Of a pipeline that never copies. */
   public Checkpoint(Position position, Term term, String deployment, String scope, String mark) {
     this(position, term, deployment, scope, mark, CopyState.NONE);
@@ -31,19 +45,19 @@ public record Checkpoint(
   public static final int FORMAT = 2;
 
   public Checkpoint at(Position next) {
-    return new Checkpoint(next, term, deployment, scope, mark, copy);
+    return new Checkpoint(next, term, deployment, scope, mark, copy, settings);
   }
 
   public Checkpoint in(Term next) {
-    return new Checkpoint(position, next, deployment, scope, mark, copy);
+    return new Checkpoint(position, next, deployment, scope, mark, copy, settings);
   }
 
   public Checkpoint marked(String next) {
-    return new Checkpoint(position, term, deployment, scope, next, copy);
+    return new Checkpoint(position, term, deployment, scope, next, copy, settings);
   }
 
   public Checkpoint with(CopyState next) {
-    return new Checkpoint(position, term, deployment, scope, mark, next);
+    return new Checkpoint(position, term, deployment, scope, mark, next, settings);
   }
 
   /** Whether this one holds against the other. */
@@ -64,6 +78,9 @@ public record Checkpoint(
             .append("deployment", new BsonString(deployment))
             .append("scope", new BsonString(scope))
             .append("mark", new BsonString(mark));
+    if (!settings.isEmpty()) {
+      document.append("settings", new BsonString(settings));
+    }
     if (copy.active()) {
       document.append("copy", copy.toDocument());
     }
@@ -92,7 +109,8 @@ public record Checkpoint(
           text(document.get("mark")),
           document.containsKey("copy")
               ? CopyState.of(document.getDocument("copy"))
-              : CopyState.NONE);
+              : CopyState.NONE,
+          text(document.get("settings")));
     } catch (RuntimeException e) {
       if (e instanceof MillraceException already) {
         throw already;

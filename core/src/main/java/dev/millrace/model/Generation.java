@@ -1,5 +1,7 @@
 package dev.millrace.model;
 
+import java.util.OptionalLong;
+
 /**
  * Which copy of a collection it is. A drop, a rename or a new copy begins another one, and nothing
  * of an older one is delivered afterwards. One that is begun by an event has that event's place and
@@ -14,4 +16,11 @@ package dev.millrace.model;
 public record Generation(String id, long since) {
   /** Of a collection that was never copied. */
   public static final Generation NONE = new Generation("", 0);
+
+  /** The revision of the snapshot progress at which it began; empty if an event began it. */
+  public OptionalLong revision() {
+    return id.matches("\\w+\\.\\d+\\.\\d+")
+        ? OptionalLong.of(Long.parseLong(id.split("\\.", -1)[1]))
+        : OptionalLong.empty();
+  }
 }

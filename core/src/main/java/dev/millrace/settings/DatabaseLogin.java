@@ -26,4 +26,15 @@ public record DatabaseLogin(String user, Secret password) {
     }
     return user.map(name -> new DatabaseLogin(name, password.orElse(new Secret(""))));
   }
+
+  /**
+   * As {@link #in(Settings)}, and warns if it replaces another login in the address under this key.
+   */
+  public static Optional<DatabaseLogin> in(Settings settings, String key, String address) {
+    Optional<DatabaseLogin> login = in(settings);
+    login
+        .flatMap(new AddressParts(address)::loginReplacedBy)
+        .ifPresent(it -> settings.ignored(key, it));
+    return login;
+  }
 }

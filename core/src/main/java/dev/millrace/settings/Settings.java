@@ -37,6 +37,12 @@ public interface Settings {
   /** Reports the keys that were not asked for. */
   default void finish() {}
 
+  /** As {@link #finish}, with warnings instead of errors. */
+  default void warnOfUnknownKeys() {}
+
+  /** Warns in {@code check} and in the log, if the configuration has the key. */
+  default void ignored(String key, IgnoredSetting why) {}
+
   /**
    * Reports an error.
    *

@@ -1,6 +1,7 @@
 package dev.millrace.table;
 
 import dev.millrace.json.JsonMode;
+import dev.millrace.settings.IgnoredSetting;
 import dev.millrace.settings.Setting;
 import dev.millrace.settings.Settings;
 import java.util.List;
@@ -72,6 +73,13 @@ public record ColumnOptions(
 
   /** Reads {@link #SETTINGS}, and whether {@link TableOptions#JSON} is set. */
   public static ColumnOptions in(Settings settings) {
+    if (settings.find(COLUMNS).equals(Optional.of(Choice.NONE))) {
+      IgnoredSetting why =
+          IgnoredSetting.because(
+              "`columns` is none",
+              "Remove it, or set `columns: typed` and run `millrace tables upgrade`");
+      ColumnRules.SETTINGS.forEach(it -> settings.ignored(it.key(), why));
+    }
     return new ColumnOptions(
         settings.find(COLUMNS), !settings.has(TableOptions.JSON), ColumnRules.in(settings));
   }

@@ -2,6 +2,7 @@ package dev.millrace.table;
 
 import dev.millrace.deadletters.MisfitPolicy;
 import dev.millrace.json.JsonMode;
+import dev.millrace.model.LastingSetting;
 import dev.millrace.model.Namespace;
 import dev.millrace.settings.Setting;
 import dev.millrace.settings.Settings;
@@ -10,6 +11,7 @@ import dev.millrace.settings.Words;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * How collections are stored in tables.
@@ -78,6 +80,11 @@ public record TableOptions(
     this(json, name, keepOnDrop, softDeletes, misfits, ColumnOptions.NONE);
   }
 
+  /** The same with another name. */
+  public TableOptions named(TableName other) {
+    return new TableOptions(json, other, keepOnDrop, softDeletes, misfits, columns);
+  }
+
   /** The same with other columns. */
   public TableOptions with(ColumnOptions other) {
     return new TableOptions(json, name, keepOnDrop, softDeletes, misfits, other);
@@ -101,6 +108,17 @@ public record TableOptions(
         settings.get(KEEP_ON_DROP),
         settings.get(SOFT_DELETES),
         misfits);
+  }
+
+  /** The options that apply to a row when it is written, followed by a target's own. */
+  public List<LastingSetting> lastingSettings(LastingSetting... own) {
+    // The default format depends on whether the pipeline began with columns.
+    return Stream.concat(
+            Stream.of(
+                LastingSetting.ofDocuments("sink.json", columns.plainJson() ? "default" : json),
+                LastingSetting.ofDocuments("sink.soft_deletes", softDeletes).atOnceIf(softDeletes)),
+            Stream.of(own))
+        .toList();
   }
 
   private static Optional<Boolean> keep(String text) {

@@ -4,6 +4,7 @@ import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.deadletters.DeadLetterStore;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Finding;
+import dev.millrace.model.LastingSetting;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Probe;
 import dev.millrace.table.ColumnType;
@@ -13,6 +14,7 @@ import dev.millrace.table.TableView;
 import dev.millrace.targets.Target.Exclusive;
 import dev.millrace.targets.Target.Obstacle;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -31,6 +33,11 @@ public interface TargetDefaults {
    */
   default Map<String, Set<String>> namedCollections() {
     return Map.of();
+  }
+
+  /** The settings whose change does not reach what the target already has. */
+  default List<LastingSetting> lastingSettings() {
+    return List.of();
   }
 
   /** Returns a warning if the first start of the pipeline would delete existing data. */

@@ -22,6 +22,16 @@ public final class ProgramCodes implements CodeSection {
                 + "found and the value expected.",
             "Correct them, and run `millrace check`."),
         new Code(
+            "MR-SETTING-IGNORED",
+            Reaction.REPORTS,
+            "A setting, or a part of an address, has no effect. The pipeline runs without it.",
+            "Remove it, or do what the message says."),
+        new Code(
+            "MR-SETTING-CHANGED",
+            Reaction.REPORTS,
+            "A setting has changed since the first start, and does not apply to what the target already has.",
+            "Do what the message says. With `millrace copy`, `--overwrite` takes the new snapshot."),
+        new Code(
             "MR-USAGE",
             Reaction.REFUSES,
             "The command has wrong arguments.",

@@ -8,6 +8,7 @@ import dev.millrace.config.HttpConfig;
 import dev.millrace.config.MillraceConfig;
 import dev.millrace.config.PipelineConfig;
 import dev.millrace.engine.CopyPlan.HistoryLost;
+import dev.millrace.engine.SettingChanges;
 import dev.millrace.http.Listener;
 import dev.millrace.model.Change;
 import dev.millrace.model.Checkpoint;
@@ -67,7 +68,12 @@ public final class Checks {
       List<Finding> findings,
       Optional<Stored> stored,
       List<Change.Read> documents,
-      Optional<Finding> ofTarget) {}
+      Optional<Finding> ofTarget) {
+    /** How the pipeline's settings differ from the stored ones. */
+    public SettingChanges changesOf(PipelineConfig pipeline) {
+      return new SettingChanges(stored.flatMap(Stored::checkpoint), pipeline.lastingSettings());
+    }
+  }
 
   /** The port, unless the process that has it is the one that this configuration started. */
   public Finding http() {

@@ -73,17 +73,18 @@ public final class Wiring {
   public PipelinePlan plan(PipelineConfig pipeline, ScanLimiter limiter) {
     LimitsConfig limits = pipeline.limits();
     return new PipelinePlan(
-        pipeline.name(),
-        limiter.ofSnapshots(source(pipeline)),
-        () -> sink(pipeline),
-        () -> store(pipeline),
-        pipeline.source().start(),
-        pipeline.source().operations(),
-        limits.readAheadBytes(),
-        limits.transactionBytes(),
-        limits.saveEvery(),
-        limits.stopWithin(),
-        pipeline.copy());
+            pipeline.name(),
+            limiter.ofSnapshots(source(pipeline)),
+            () -> sink(pipeline),
+            () -> store(pipeline),
+            pipeline.source().start(),
+            pipeline.source().operations(),
+            limits.readAheadBytes(),
+            limits.transactionBytes(),
+            limits.saveEvery(),
+            limits.stopWithin(),
+            pipeline.copy())
+        .storing(pipeline.lastingSettings());
   }
 
   /**

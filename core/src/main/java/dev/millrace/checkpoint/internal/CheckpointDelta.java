@@ -160,6 +160,7 @@ public record CheckpointDelta(Checkpoint head, BsonDocument parts) {
         head.deployment(),
         scope,
         head.mark(),
-        head.copy().with(collections));
+        head.copy().with(collections),
+        head.settings());
   }
 }

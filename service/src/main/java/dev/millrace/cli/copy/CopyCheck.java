@@ -79,10 +79,12 @@ final class CopyCheck {
     }
     Set<Namespace> needSnapshot = new TreeSet<>(foreign.keySet());
     needSnapshot.addAll(emptied(collections, before));
+    List<Finding> findings = new ArrayList<>(config.warnings());
+    findings.addAll(source.findings());
     return new Passed(
         before,
         needSnapshot,
-        source.findings().stream()
+        findings.stream()
             .filter(it -> it.level() == Finding.Level.WARNING && !NOT_SHOWN.contains(it.code()))
             .map(CopyCheck::line)
             .toList());

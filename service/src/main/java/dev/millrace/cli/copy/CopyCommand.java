@@ -106,7 +106,8 @@ public final class CopyCommand implements Callable<Integer> {
       try (CopyWatch watch =
           new CopyWatch(
               pipeline, follow ? Optional.empty() : Optional.of(retryLimit), console.err())) {
-        summary = new CopySteps(config, pipeline, watch).run(checked);
+        summary =
+            new CopySteps(config, pipeline, watch).run(checked, overwrite, console.err()::println);
       }
       summary.print(
           Duration.ofNanos(System.nanoTime() - begun),

@@ -11,6 +11,7 @@ import dev.millrace.deadletters.DeadLetterStore;
 import dev.millrace.deadletters.NoDeadLetters;
 import dev.millrace.engine.CopyRequest;
 import dev.millrace.engine.CopyView;
+import dev.millrace.engine.SettingChanges;
 import dev.millrace.engine.Supervisor;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CollectionCopy;
@@ -25,6 +26,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
 
 /**
  * Takes a started pipeline to the point at which its target has all that the source had at the
@@ -43,11 +46,22 @@ final class CopySteps {
     this.watch = watch;
   }
 
-  CopySummary run(CopyCheck.Passed checked) {
+  CopySummary run(CopyCheck.Passed checked, boolean overwrite, Consumer<String> warn) {
     watch.ask(pipeline::catchUp);
-    if (!checked.needSnapshot().isEmpty()) {
+    Set<Namespace> needSnapshot = new TreeSet<>(checked.needSnapshot());
+    // After the start, because only that finds a checkpoint in a stream. Its log names the
+    // settings.
+    Set<Namespace> outdated = new SettingChanges(stored(), config.lastingSettings()).needSnapshot();
+    if (overwrite) {
+      needSnapshot.addAll(outdated);
+    } else if (!outdated.isEmpty()) {
+      warn.accept(
+          SettingChanges.CODE
+              + ": an earlier copy had other settings. To take the new snapshot with this command, add --overwrite");
+    }
+    if (!needSnapshot.isEmpty()) {
       // A first snapshot can leave the rows that it finds. A repeated one always deletes them.
-      List<String> names = checked.needSnapshot().stream().map(Namespace::toString).toList();
+      List<String> names = needSnapshot.stream().map(Namespace::toString).toList();
       watch.ask(() -> pipeline.request(new CopyRequest.Again(names)));
     }
     CopyView view = watch.awaitSnapshots();
@@ -118,12 +132,12 @@ final class CopySteps {
   }
 
   private CopyState storedProgress() {
+    return stored().map(Checkpoint::copy).orElse(CopyState.NONE);
+  }
+
+  private Optional<Checkpoint> stored() {
     try (CheckpointStore store = wiring.store(config)) {
-      return store
-          .read()
-          .flatMap(CheckpointStore.Stored::checkpoint)
-          .map(Checkpoint::copy)
-          .orElse(CopyState.NONE);
+      return store.read().flatMap(CheckpointStore.Stored::checkpoint);
     }
   }
 }

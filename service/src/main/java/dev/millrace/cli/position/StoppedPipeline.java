@@ -95,7 +95,8 @@ public final class StoppedPipeline implements AutoCloseable {
             source.deployment(),
             source.scope(),
             "",
-            was.map(Checkpoint::copy).orElse(CopyState.NONE)));
+            was.map(Checkpoint::copy).orElse(CopyState.NONE),
+            was.map(Checkpoint::settings).orElse("")));
     store.release(begun.term());
     LOG.info("pipeline {}: position set from {} to {}", pipeline.name(), old, position);
     console.out().println("pipeline    " + pipeline.name());

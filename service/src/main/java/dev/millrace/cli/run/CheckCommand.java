@@ -47,6 +47,7 @@ public final class CheckCommand implements Callable<Integer> {
     List<PipelineConfig> pipelines = ConfigOptions.selected(config, which.pipeline());
     Checks checks = new Checks(config);
     boolean fault = print("http", List.of(checks.http()));
+    print("config", config.warnings());
     HeapSize.problem(config.pipelines()).ifPresent(it -> print("memory", List.of(it)));
     for (PipelineConfig pipeline : pipelines) {
       console.out().println("pipeline " + pipeline.name());
@@ -55,6 +56,7 @@ public final class CheckCommand implements Callable<Integer> {
       }
       Checks.SourceCheck source = checks.source(pipeline);
       fault |= print("source", source.findings());
+      print("config", source.changesOf(pipeline).warnings());
       fault |= print("target", checks.sink(pipeline, source));
     }
     console

@@ -172,7 +172,10 @@ final class Reloader implements Reload {
 
   private MillraceConfig read() {
     return switch (configReader.get()) {
-      case ConfigResult.Valid valid -> valid.config();
+      case ConfigResult.Valid valid -> {
+        valid.config().warnings().forEach(it -> LOG.warn("{}: {}", it.code(), it.message()));
+        yield valid.config();
+      }
       case ConfigResult.Faulty faulty ->
           throw Failure.fatal(
               "MR-CONFIG",

@@ -91,6 +91,7 @@ public final class RunningProgram implements AutoCloseable {
         config.pipelines().size() == 1 ? "one pipeline" : config.pipelines().size() + " pipelines",
         listener.url());
     config.notes().forEach(LOG::info);
+    config.warnings().forEach(it -> LOG.warn("{}: {}", it.code(), it.message()));
     Owner owner = new Owner(instance.id(), instance.address());
     CompletableFuture<ControlServer> server = new CompletableFuture<>();
     HeapSize.warnIfTooSmall(config.pipelines());

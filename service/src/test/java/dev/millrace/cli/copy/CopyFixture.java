@@ -67,7 +67,7 @@ abstract class CopyFixture {
     return new Document("_id", id).append("name", name);
   }
 
-  private Ran run(String command, String... options) {
+  Ran run(String command, String... options) {
     return Ran.with(
         Map.of("XDG_STATE_HOME", folder.toString()),
         Stream.concat(Stream.of(command, uri, target), Stream.of(options)).toList());

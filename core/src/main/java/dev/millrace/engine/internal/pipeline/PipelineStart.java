@@ -3,6 +3,7 @@ package dev.millrace.engine.internal.pipeline;
 import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.checkpoint.CheckpointStore.Begun;
 import dev.millrace.engine.PipelinePlan;
+import dev.millrace.engine.SettingChanges;
 import dev.millrace.ha.Leadership.Lead;
 import dev.millrace.internal.DocumentFingerprints;
 import dev.millrace.model.Checkpoint;
@@ -81,6 +82,10 @@ public record PipelineStart(
       if (stored.isPresent() && !stored.get().scope().equals(source.scope())) {
         copy = followingChanged(plan, copy, stored.get().scope(), source.scope());
       }
+      SettingChanges settings = new SettingChanges(stored, plan.settings());
+      settings
+          .warnings()
+          .forEach(it -> LOG.warn("{}: pipeline {}: {}", it.code(), plan.name(), it.message()));
       Checkpoint start =
           new Checkpoint(
               source.opened(),
@@ -88,7 +93,8 @@ public record PipelineStart(
               source.deployment(),
               source.scope(),
               stored.map(Checkpoint::mark).orElse(""),
-              copy);
+              copy,
+              settings.toStore());
       metrics.resumes(start.position());
       if (stored.isEmpty() || !stored.get().equals(start)) {
         // After a crash before the first batch, the next start must resume from here.

@@ -32,9 +32,9 @@ import picocli.CommandLine.TypeConversionException;
       "  MONGODB_URL  MongoDB connection string; the database in it is only for the login. Required.",
       "  MONGODB_DATABASE  Default: testdrive.",
       "  MONGODB_COLLECTION  Default: data.",
-      "  CRATEDB_SQLALCHEMY_URL  crate://user:password@host:4200, with the parameters schema and ssl=true if needed. Required without CRATEDB_URL.",
+      "  CRATEDB_SQLALCHEMY_URL  crate://user:password@host:4200, with /schema/table and ?ssl=true if needed. Required without CRATEDB_URL.",
       "  CRATEDB_URL  http://host:4200; several nodes are separated by commas. Required without CRATEDB_SQLALCHEMY_URL.",
-      "  CRATEDB_TABLE  table or schema.table. Default: cdc-testdrive.",
+      "  CRATEDB_TABLE  table or schema.table. Default: the address's, else cdc-testdrive.",
       "  MONGO_RESUME_TOKENS_COLLECTION  Collection that stores the resume position. Default: cs_resume_tokens.",
       "  HTTP_PORT  Port of the web page, health checks and HTTP API on all interfaces; 0 uses a free port. Default: 3000.",
       "  HTTP_TOKEN  Bearer token for HTTP requests that change something. Default: none, the HTTP API is read-only.",
@@ -112,6 +112,9 @@ public final class CdcRelayCommand implements PipelineCommand {
     set(variables, CollectionAddress.URL, mongoUrl);
     set(variables, CollectionAddress.DATABASE, database);
     set(variables, CollectionAddress.COLLECTION, collection);
+    if (crateUrl != null) {
+      CdcRelay.CRATE_URLS.forEach(variables::remove);
+    }
     set(variables, CdcRelay.SQLALCHEMY_URL, crateUrl);
     set(variables, CdcRelay.TABLE, table);
     return new CdcRelayReader(variables).read(new CdcRelay(snapshot, replaceTable));

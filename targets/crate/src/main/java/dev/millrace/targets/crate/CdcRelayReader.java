@@ -20,12 +20,14 @@ import dev.millrace.model.NamePattern;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Operation;
 import dev.millrace.settings.DatabaseLogin;
+import dev.millrace.settings.IgnoredSetting;
 import dev.millrace.settings.Secret;
 import dev.millrace.settings.Values;
 import dev.millrace.source.FullDocument;
 import dev.millrace.source.PreImage;
 import dev.millrace.source.StartFrom;
 import dev.millrace.source.Subset;
+import dev.millrace.source.mongo.IgnoredUriParts;
 import dev.millrace.source.mongo.MongoUri;
 import dev.millrace.table.TableName;
 import dev.millrace.table.TableOptions;
@@ -69,7 +71,7 @@ final class CdcRelayReader {
     demandFollowable(collection, positions);
     Secret uri = new Secret(variables.secret(CollectionAddress.URL).orElse(""));
     List<CrateUrl> nodes = nodes();
-    CrateTableAddress table = table();
+    CrateTableAddress table = table(nodes);
     CrateTarget sink =
         new CrateTarget(
             nodes.stream().map(CrateUrl::node).toList(),
@@ -96,13 +98,32 @@ final class CdcRelayReader {
     if (!variables.faults().isEmpty()) {
       return new ConfigResult.Faulty(variables.faults());
     }
-    return new ConfigResult.Valid(
+    reportIgnored(uri, collection, nodes, sink);
+    return variables.reading(
         new MillraceConfig(
             List.of(pipeline),
             cluster,
             http,
             LogConfig.DEFAULT,
             List.of(way(uri, collection, sink, table), told(relay.snapshot(), positions))));
+  }
+
+  private void reportIgnored(
+      Secret uri, Namespace collection, List<CrateUrl> nodes, CrateTarget sink) {
+    IgnoredUriParts.of(
+            uri.reveal(),
+            collection.database()::equals,
+            CollectionAddress.DATABASE,
+            CollectionAddress.COLLECTION)
+        .forEach(it -> variables.ignored(CollectionAddress.URL, it));
+    List<String> keys = CdcRelay.CRATE_URLS.stream().filter(variables::hasSecret).toList();
+    String used = keys.getFirst();
+    nodes.forEach(node -> node.ignoredBy(sink).forEach(it -> variables.ignored(used, it)));
+    keys.stream()
+        .skip(1)
+        .forEach(key ->
+            variables.ignored(
+                key, IgnoredSetting.because(used + " is set too", "Unset one of them")));
   }
 
   private static SourceConfig source(Secret uri, Namespace collection) {
@@ -157,10 +178,15 @@ final class CdcRelayReader {
     return nodes.stream().flatMap(node -> node.login().stream()).findFirst();
   }
 
-  private CrateTableAddress table() {
+  private CrateTableAddress table(List<CrateUrl> nodes) {
+    String name =
+        nodes.stream()
+            .flatMap(node -> node.table().stream())
+            .findFirst()
+            .orElse(CdcRelay.DEFAULT_TABLE);
     return variables
         .value(CdcRelay.TABLE, CrateTableAddress::parse, CrateTableAddress.EXPECTED)
-        .orElse(new CrateTableAddress(Optional.empty(), CdcRelay.DEFAULT_TABLE));
+        .orElse(new CrateTableAddress(Optional.empty(), name));
   }
 
   private static String way(

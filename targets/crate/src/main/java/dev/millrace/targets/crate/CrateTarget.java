@@ -3,6 +3,7 @@ package dev.millrace.targets.crate;
 import dev.millrace.deadletters.DeadLetterStore;
 import dev.millrace.model.Change;
 import dev.millrace.model.Finding;
+import dev.millrace.model.LastingSetting;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Probe;
 import dev.millrace.settings.DatabaseLogin;
@@ -37,6 +38,9 @@ public record CrateTarget(
     OnMisfit onMisfit,
     OnForeignTable onForeignTable)
     implements DeadLetterTarget, VerifiableTarget {
+  private static final String NEW_TABLES_ONLY =
+      "It has no effect on existing tables. Set it back, or fill new tables with another pipeline name and `sink.schema`";
+
   /** Refuses tables without a suitable key. */
   public CrateTarget(
       List<URI> nodes,
@@ -74,6 +78,14 @@ public record CrateTarget(
   public Map<Namespace, String> foreignRows(
       String pipeline, Set<Namespace> collections, Set<Namespace> recorded) {
     return CrateCheck.foreignRows(this, collections, recorded);
+  }
+
+  @Override
+  public List<LastingSetting> lastingSettings() {
+    return tables.lastingSettings(
+        LastingSetting.ofFirstStart("sink.object", objects, NEW_TABLES_ONLY),
+        LastingSetting.ofFirstStart("sink.table", tables.name().template(), NEW_TABLES_ONLY)
+            .atOnceIf(takesOneCollection()));
   }
 
   @Override

@@ -4,6 +4,7 @@ import dev.millrace.deadletters.MisfitPolicy;
 import dev.millrace.settings.DatabaseLogin;
 import dev.millrace.settings.Setting;
 import dev.millrace.settings.Settings;
+import dev.millrace.table.TableName;
 import dev.millrace.table.TableOptions;
 import dev.millrace.targets.Target;
 import dev.millrace.targets.TargetAddress;
@@ -94,14 +95,26 @@ public final class CrateType implements TargetType {
         settings
             .find(SCHEMA)
             .or(() -> urls.stream().flatMap(url -> url.schema().stream()).findFirst());
-    return new CrateTarget(
-        urls.stream().map(CrateUrl::node).toList(),
-        login,
-        schema.orElse(DEFAULT_SCHEMA),
-        TableOptions.in(settings, MisfitPolicy.DEAD_LETTER),
-        settings.get(OBJECT),
-        settings.get(ON_MISFIT),
-        settings.get(ON_FOREIGN_TABLE));
+    TableOptions configured = TableOptions.in(settings, MisfitPolicy.DEAD_LETTER);
+    TableOptions tables =
+        urls.stream()
+            .flatMap(url -> url.table().stream())
+            .findFirst()
+            .filter(any -> !settings.has("table"))
+            .map(name -> configured.named(new TableName(name)))
+            .orElse(configured);
+    CrateTarget target =
+        new CrateTarget(
+            urls.stream().map(CrateUrl::node).toList(),
+            login,
+            schema.orElse(DEFAULT_SCHEMA),
+            tables,
+            settings.get(OBJECT),
+            settings.get(ON_MISFIT),
+            settings.get(ON_FOREIGN_TABLE));
+    String key = (settings.has(URL) ? URL : URLS).key();
+    urls.forEach(url -> url.ignoredBy(target).forEach(it -> settings.ignored(key, it)));
+    return target;
   }
 
   private static List<CrateUrl> urls(Settings settings) {

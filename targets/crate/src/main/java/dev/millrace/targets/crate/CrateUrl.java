@@ -1,24 +1,35 @@
 package dev.millrace.targets.crate;
 
+import dev.millrace.settings.AddressParts;
 import dev.millrace.settings.Addresses;
 import dev.millrace.settings.DatabaseLogin;
+import dev.millrace.settings.IgnoredSetting;
 import dev.millrace.settings.Secret;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The address of a CrateDB node as people write it: {@code http://user:password@host:4200}, the
  * same with {@code https}, or as SQLAlchemy has it, {@code crate://host:4200?ssl=true&schema=doc},
- * where {@code crate://} alone is this machine.
+ * where {@code crate://} alone is this machine. As in cratedb-toolkit, that form can end with
+ * {@code /schema/table}.
  *
  * @param node without login and parameters
  */
-record CrateUrl(URI node, Optional<DatabaseLogin> login, Optional<String> schema) {
+record CrateUrl(
+    URI node,
+    Optional<DatabaseLogin> login,
+    Optional<String> schema,
+    Optional<String> table,
+    List<IgnoredSetting> ignoredOptions) {
   static final String EXPECTED = "http://host:4200, https://host:4200 or crate://host:4200";
 
   /** SQLAlchemy's without a host, which stands for this machine. */
@@ -32,7 +43,7 @@ record CrateUrl(URI node, Optional<DatabaseLogin> login, Optional<String> schema
       URI uri = new URI(HOSTLESS.matcher(text).replaceFirst("crate://$1localhost"));
       boolean sound =
           uri.getHost() != null
-              && (uri.getRawPath().isEmpty() || uri.getRawPath().equals("/"))
+              && uri.getPath().matches("crate".equals(uri.getScheme()) ? "(/[^/{}]+){0,2}/?" : "/?")
               && uri.getRawFragment() == null
               && !Addresses.hasUnencodedPassword(text);
       Optional<String> scheme = scheme(uri);
@@ -41,10 +52,65 @@ record CrateUrl(URI node, Optional<DatabaseLogin> login, Optional<String> schema
       }
       int port = uri.getPort() < 0 ? USUAL_PORT : uri.getPort();
       URI node = new URI(scheme.get(), null, uri.getHost(), port, "/", null, null);
-      return Optional.of(new CrateUrl(node, login(uri.getRawUserInfo()), parameter(uri, "schema")));
+      List<String> path =
+          Stream.of(uri.getPath().split("/", -1)).filter(it -> !it.isEmpty()).toList();
+      Optional<String> schema = path.stream().findFirst().or(() -> parameter(uri, "schema"));
+      return Optional.of(
+          new CrateUrl(
+              node,
+              login(uri.getRawUserInfo()),
+              schema,
+              path.stream().skip(1).findFirst(),
+              unusedOptions(new AddressParts(text), scheme.get().equals("https"), schema)));
     } catch (URISyntaxException e) {
       return Optional.empty();
     }
+  }
+
+  /** The parts that have no effect on this target, which has other settings and nodes too. */
+  List<IgnoredSetting> ignoredBy(CrateTarget target) {
+    List<IgnoredSetting> ignored = new ArrayList<>(ignoredOptions);
+    String used = target.tables().name().template();
+    schema
+        .filter(it -> !it.equals(target.schema()))
+        .ifPresent(it -> ignored.add(replaced("the schema", target.schema())));
+    table.filter(it -> !it.equals(used)).ifPresent(it -> ignored.add(replaced("the table", used)));
+    login
+        .filter(own -> target.login().filter(it -> agrees(own, it)).isEmpty())
+        .ifPresent(it -> ignored.add(replaced("the login", "another one")));
+    return ignored;
+  }
+
+  private static boolean agrees(DatabaseLogin own, DatabaseLogin used) {
+    return own.password().reveal().isEmpty() ? own.user().equals(used.user()) : own.equals(used);
+  }
+
+  private static IgnoredSetting replaced(String part, String used) {
+    return new IgnoredSetting(
+        part, "a setting or an earlier address names " + used, "Remove one of them");
+  }
+
+  private static List<IgnoredSetting> unusedOptions(
+      AddressParts address, boolean isEncrypted, Optional<String> schema) {
+    List<IgnoredSetting> ignored = new ArrayList<>();
+    for (String name : address.options()) {
+      Optional<String> value = address.option(name);
+      if (name.equals("schema")) {
+        if (!value.equals(schema)) {
+          ignored.add(
+              address.ignoredOption(
+                  name, "it is not the first schema that the address names", "Remove it"));
+        }
+      } else if (!name.equals("ssl")
+          || value.filter(String.valueOf(isEncrypted)::equalsIgnoreCase).isEmpty()) {
+        ignored.add(
+            address.ignoredOption(
+                name,
+                "Millrace reads only `schema` and, after crate://, `ssl=true`",
+                isEncrypted ? "Remove it" : "Remove it; for TLS, write https://"));
+      }
+    }
+    return ignored;
   }
 
   private static Optional<String> scheme(URI uri) {

@@ -6,6 +6,7 @@ import dev.millrace.deadletters.MisfitPolicy;
 import dev.millrace.json.CanonicalKey;
 import dev.millrace.json.JsonMode;
 import dev.millrace.model.Finding;
+import dev.millrace.model.LastingSetting;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Probe;
 import dev.millrace.sink.Sink;
@@ -65,6 +66,15 @@ record IcebergTarget(CatalogSettings catalog, LakeOptions lake, TableOptions tab
 
   private IcebergTarget with(DeclaredTypes types) {
     return new IcebergTarget(catalog, lake, tables.with(types));
+  }
+
+  @Override
+  public List<LastingSetting> lastingSettings() {
+    return tables.lastingSettings(
+        LastingSetting.ofFirstStart(
+            "sink.format_version",
+            lake.formatVersion(),
+            "It has no effect on existing tables. Set it back, or fill new tables with another pipeline name and `sink.namespace`"));
   }
 
   @Override

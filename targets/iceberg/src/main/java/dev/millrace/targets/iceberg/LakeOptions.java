@@ -1,6 +1,7 @@
 package dev.millrace.targets.iceberg;
 
 import dev.millrace.model.Namespace;
+import dev.millrace.settings.IgnoredSetting;
 import dev.millrace.settings.Setting;
 import dev.millrace.settings.Settings;
 import dev.millrace.settings.Values;
@@ -85,6 +86,12 @@ record LakeOptions(
           LAYOUT);
 
   static LakeOptions in(Settings settings) {
+    if (!settings.get(MAINTENANCE)) {
+      settings.ignored(
+          KEEP_SNAPSHOTS.key(),
+          IgnoredSetting.because(
+              "`maintenance` is false", "Set the expiry in the service that maintains the tables"));
+    }
     return new LakeOptions(
         settings.get(FORMAT_VERSION),
         settings.get(COMMIT_INTERVAL),

@@ -5,6 +5,7 @@ import dev.millrace.deadletters.DeadLetterStore;
 import dev.millrace.deadletters.MisfitPolicy;
 import dev.millrace.json.JsonMode;
 import dev.millrace.model.Finding;
+import dev.millrace.model.LastingSetting;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Probe;
 import dev.millrace.settings.Secret;
@@ -95,6 +96,15 @@ record KafkaTarget(
       String pipeline, Set<Namespace> collections, Set<Namespace> recorded) {
     return KafkaCheck.foreignRecords(
         this, collections.stream().filter(it -> !recorded.contains(it)).toList());
+  }
+
+  @Override
+  public List<LastingSetting> lastingSettings() {
+    return List.of(
+        LastingSetting.ofDocuments("sink.topic", topics.template()),
+        LastingSetting.ofDocuments("sink.value", value),
+        LastingSetting.ofDocuments("sink.json", json),
+        LastingSetting.ofDocuments("sink.headers", headers));
   }
 
   @Override

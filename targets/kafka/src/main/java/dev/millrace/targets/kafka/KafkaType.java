@@ -2,6 +2,7 @@ package dev.millrace.targets.kafka;
 
 import dev.millrace.deadletters.MisfitPolicy;
 import dev.millrace.model.Nearest;
+import dev.millrace.settings.IgnoredSetting;
 import dev.millrace.settings.Secret;
 import dev.millrace.settings.Setting;
 import dev.millrace.settings.Settings;
@@ -12,6 +13,7 @@ import dev.millrace.targets.TargetAddress;
 import dev.millrace.targets.TargetContext;
 import dev.millrace.targets.TargetType;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -130,6 +132,13 @@ public final class KafkaType implements TargetType {
 
   @Override
   public Target configure(Settings settings, TargetContext pipeline) {
+    if (settings.get(VALUE) == ValueForm.DOCUMENT && !settings.get(TOMBSTONES)) {
+      settings.ignored(
+          TOMBSTONES.key(),
+          IgnoredSetting.because(
+              "with `value: document` each delete is a tombstone",
+              "Remove it, or set `value: event`"));
+    }
     return new KafkaTarget(
         settings.find(SERVERS).orElse(List.of(DEFAULT_SERVER)),
         new TopicNames(settings.get(TOPIC), pipeline.severalDatabases()),
@@ -171,6 +180,25 @@ public final class KafkaType implements TargetType {
             .ifPresent(value -> properties.put(key, value));
       }
     }
+    reportUnusedSecurity(section, properties);
     return properties;
+  }
+
+  private static void reportUnusedSecurity(Settings section, Map<String, Secret> properties) {
+    String protocol =
+        properties
+            .getOrDefault("security.protocol", new Secret(""))
+            .reveal()
+            .toUpperCase(Locale.ROOT);
+    for (String key : properties.keySet()) {
+      String layer = key.split("\\.", 2)[0].toUpperCase(Locale.ROOT);
+      if (List.of("SASL", "SSL").contains(layer) && !protocol.contains(layer)) {
+        section.ignored(
+            key,
+            IgnoredSetting.because(
+                "the connection does not use " + layer,
+                "Set a `security.protocol` with %s, such as SASL_SSL".formatted(layer)));
+      }
+    }
   }
 }

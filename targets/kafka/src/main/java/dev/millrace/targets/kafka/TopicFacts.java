@@ -22,6 +22,7 @@ record TopicFacts(
     String name,
     String id,
     int partitions,
+    int replicas,
     Set<AclOperation> allowed,
     Optional<TopicSettings> settings,
     List<Long> firstOffsets) {
@@ -34,13 +35,14 @@ record TopicFacts(
         topic.name(),
         id == null || id.equals(Uuid.ZERO_UUID) ? "" : id.toString(),
         topic.partitions().size(),
+        topic.partitions().stream().mapToInt(it -> it.replicas().size()).min().orElse(0),
         allowed == null ? EnumSet.allOf(AclOperation.class) : allowed,
         Optional.empty(),
         List.of());
   }
 
   TopicFacts with(Optional<TopicSettings> itsSettings, List<Long> itsFirstOffsets) {
-    return new TopicFacts(name, id, partitions, allowed, itsSettings, itsFirstOffsets);
+    return new TopicFacts(name, id, partitions, replicas, allowed, itsSettings, itsFirstOffsets);
   }
 
   /** Whether it is known to be another topic than the one that had this id. */

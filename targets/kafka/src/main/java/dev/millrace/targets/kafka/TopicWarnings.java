@@ -1,6 +1,7 @@
 package dev.millrace.targets.kafka;
 
 import dev.millrace.model.Finding;
+import dev.millrace.settings.IgnoredSetting;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -55,7 +56,35 @@ final class TopicWarnings {
         && TopicChange.keysStay(config, now)) {
       warnings.add(Finding.warning("MR-KAFKA-PARTITIONS", unusedPartitions(before, now)));
     }
+    if (!config.isOwn(topic)) {
+      warnings.addAll(ignoredSettings(before, now));
+    }
     return warnings;
+  }
+
+  private List<Finding> ignoredSettings(TopicCatalog.Topic before, TopicFacts topic) {
+    List<Finding> ignored = new ArrayList<>();
+    // Added partitions have a warning of their own.
+    if (config.partitions() > 0
+        && config.partitions() != before.partitions()
+        && config.partitions() != topic.partitions()) {
+      ignored.add(
+          existsWith(topic, topic.partitions(), "fill new topics with another `sink.topic`")
+              .at("sink.partitions"));
+    }
+    if (config.replicas() > 0 && config.replicas() != topic.replicas()) {
+      ignored.add(
+          existsWith(
+                  topic, topic.replicas(), "change the topic with `kafka-reassign-partitions.sh`")
+              .at("sink.replicas"));
+    }
+    return ignored;
+  }
+
+  private static IgnoredSetting existsWith(TopicFacts topic, int number, String otherwise) {
+    return IgnoredSetting.because(
+        "topic %s already exists with %d".formatted(topic.name(), number),
+        "Set it to %d, or %s".formatted(number, otherwise));
   }
 
   private String unusedPartitions(TopicCatalog.Topic before, TopicFacts now) {

@@ -4,6 +4,7 @@ import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.deadletters.DeadLetterStore;
 import dev.millrace.deadletters.MisfitPolicy;
 import dev.millrace.model.Finding;
+import dev.millrace.model.LastingSetting;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Probe;
 import dev.millrace.settings.Secret;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
@@ -85,6 +87,17 @@ public record MongoTarget(
   public Map<Namespace, String> foreignRows(
       String pipeline, Set<Namespace> collections, Set<Namespace> recorded) {
     return MongoTargetCheck.foreignDocuments(this, pipeline, collections);
+  }
+
+  @Override
+  public List<LastingSetting> lastingSettings() {
+    return List.of(
+        LastingSetting.ofDocuments("sink.namespaces", new TreeMap<>(namespaces)),
+        LastingSetting.ofFirstStart(
+                "sink.indexes",
+                indexes || definitions,
+                "It has no effect on existing collections. To give them the indexes of the source, set `sink.definitions: true`")
+            .atOnceIf(!indexes || definitions));
   }
 
   @Override

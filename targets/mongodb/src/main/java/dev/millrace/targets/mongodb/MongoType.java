@@ -2,17 +2,21 @@ package dev.millrace.targets.mongodb;
 
 import dev.millrace.deadletters.MisfitPolicy;
 import dev.millrace.model.Namespace;
+import dev.millrace.settings.AddressParts;
 import dev.millrace.settings.DatabaseLogin;
+import dev.millrace.settings.IgnoredSetting;
 import dev.millrace.settings.Secret;
 import dev.millrace.settings.Setting;
 import dev.millrace.settings.Settings;
 import dev.millrace.settings.Values;
+import dev.millrace.source.mongo.IgnoredUriParts;
 import dev.millrace.source.mongo.MongoUri;
 import dev.millrace.source.mongo.internal.connection.MongoLogins;
 import dev.millrace.targets.Target;
 import dev.millrace.targets.TargetAddress;
 import dev.millrace.targets.TargetContext;
 import dev.millrace.targets.TargetType;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -113,8 +117,11 @@ public final class MongoType implements TargetType {
       MongoUri.check(
           uri, MongoUri.EXPECTED, (found, expected) -> settings.fault(URI, found, expected));
     }
+    String withLogin =
+        DatabaseLogin.in(settings, URI.key(), uri).map(it -> MongoLogins.with(uri, it)).orElse(uri);
+    reportIgnored(settings, withLogin, pipeline);
     return new MongoTarget(
-        new Secret(DatabaseLogin.in(settings).map(it -> MongoLogins.with(uri, it)).orElse(uri)),
+        new Secret(withLogin),
         pipeline.source(),
         settings.get(NAMESPACES),
         settings.get(DATABASE),
@@ -123,6 +130,31 @@ public final class MongoType implements TargetType {
         settings.get(DEFINITIONS),
         new AlteredFields(
             pipeline.privateFields(), pipeline.subset(), pipeline.severalDatabases()));
+  }
+
+  private static void reportIgnored(Settings settings, String uri, TargetContext pipeline) {
+    Map<String, String> names = settings.get(NAMESPACES);
+    List<String> written = new ArrayList<>(List.of(settings.get(DATABASE)));
+    names.values().forEach(it -> written.add(it.split("\\.", 2)[0]));
+    String read = new AddressParts(pipeline.source().reveal()).path();
+    written.add(names.getOrDefault(read, read));
+    IgnoredUriParts.of(uri, written::contains, "sink.namespaces", "sink.namespaces")
+        .forEach(it -> settings.ignored(URI.key(), it));
+    AddressParts address = new AddressParts(uri);
+    if (address
+        .option("readPreference")
+        .filter(it -> !it.equalsIgnoreCase("primary"))
+        .isPresent()) {
+      settings.ignored(
+          URI.key(),
+          address.ignoredOption(
+              "readPreference", "Millrace uses the target's primary", "Remove it"));
+    }
+    if (settings.get(DEFINITIONS) && !settings.get(INDEXES)) {
+      settings.ignored(
+          INDEXES.key(),
+          IgnoredSetting.because("`definitions: true` includes indexes", "Remove one of them"));
+    }
   }
 
   private static Map<String, String> namespaces(Settings names) {

@@ -22,6 +22,7 @@ import dev.millrace.source.FullDocument;
 import dev.millrace.source.PreImage;
 import dev.millrace.source.StartFrom;
 import dev.millrace.source.Subset;
+import dev.millrace.source.mongo.IgnoredUriParts;
 import dev.millrace.source.mongo.MongoUri;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -71,6 +72,8 @@ public final class ConnectorVariables implements VariablesProfile {
     Variables variables = new Variables(environment);
     String uri = uri(variables);
     String database = MongoUri.database(uri).orElse("");
+    IgnoredUriParts.of(uri, any -> true, URI, "MONGO_WATCH_COLLECTIONS")
+        .forEach(it -> variables.ignored(URI, it));
     String stream =
         variables
             .value("NATS_STREAM_NAME", Values::simpleName, NatsType.STREAM_NAME)
@@ -155,6 +158,9 @@ public final class ConnectorVariables implements VariablesProfile {
               servers::add,
               () -> variables.fault("NATS_SERVER_URL", Problems.NOT_SHOWN, NatsType.SERVER));
     }
+    servers.stream()
+        .flatMap(it -> NatsType.ignoredParts(it).stream())
+        .forEach(it -> variables.ignored("NATS_SERVER_URL", it));
     return servers;
   }
 

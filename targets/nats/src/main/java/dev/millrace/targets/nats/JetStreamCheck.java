@@ -3,6 +3,7 @@ package dev.millrace.targets.nats;
 import dev.millrace.model.Change;
 import dev.millrace.model.Finding;
 import dev.millrace.model.MillraceException;
+import dev.millrace.settings.IgnoredSetting;
 import dev.millrace.targets.Trial;
 import io.nats.client.impl.Headers;
 import java.time.Duration;
@@ -42,6 +43,7 @@ public final class JetStreamCheck {
           .or(() -> forbidden(config, session, trial))
           .map(obstacle -> Finding.fault(obstacle.failure()))
           .ifPresentOrElse(findings::add, () -> findings.add(found(config, session, stream)));
+      stream.flatMap(it -> ignoredReplicas(config, it)).ifPresent(findings::add);
       if (!session.isAtLeast(StreamAdmin.ATOMIC_SINCE)) {
         findings.add(notAtomic(session, stream));
       } else if (stream.isPresent() && !stream.get().isAtomic() && !admin.mayChange()) {
@@ -91,6 +93,19 @@ public final class JetStreamCheck {
         .put("Nats-Trace-Only", "true")
         .put("Nats-Trace-Dest", reportTo)
         .put("Nats-Expected-Stream", "none");
+  }
+
+  /** One replica is the default, which accepts any stream that the user has created. */
+  static Optional<Finding> ignoredReplicas(NatsTarget config, StreamView stream) {
+    if (config.replicas() == 1 || config.replicas() == stream.replicas()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        IgnoredSetting.because(
+                "stream %s already exists with %d".formatted(config.stream(), stream.replicas()),
+                "Run `nats stream edit %s --replicas %d`"
+                    .formatted(config.stream(), config.replicas()))
+            .at("sink.replicas"));
   }
 
   private static Finding staysNotAtomic(NatsTarget config) {

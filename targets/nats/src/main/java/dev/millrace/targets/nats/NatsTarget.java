@@ -4,6 +4,7 @@ import dev.millrace.deadletters.DeadLetterStore;
 import dev.millrace.deadletters.MisfitPolicy;
 import dev.millrace.json.JsonMode;
 import dev.millrace.model.Finding;
+import dev.millrace.model.LastingSetting;
 import dev.millrace.model.Probe;
 import dev.millrace.settings.Secret;
 import dev.millrace.sink.Sink;
@@ -60,6 +61,11 @@ public record NatsTarget(
   @Override
   public List<Finding> check(Trial trial) {
     return JetStreamCheck.check(this, trial);
+  }
+
+  @Override
+  public List<LastingSetting> lastingSettings() {
+    return List.of(LastingSetting.ofDocuments("sink.json", json));
   }
 
   @Override

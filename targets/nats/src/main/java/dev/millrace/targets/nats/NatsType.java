@@ -1,7 +1,9 @@
 package dev.millrace.targets.nats;
 
 import dev.millrace.deadletters.MisfitPolicy;
+import dev.millrace.settings.AddressParts;
 import dev.millrace.settings.Addresses;
+import dev.millrace.settings.IgnoredSetting;
 import dev.millrace.settings.Secret;
 import dev.millrace.settings.Setting;
 import dev.millrace.settings.Settings;
@@ -159,6 +161,15 @@ public final class NatsType implements TargetType {
     List<Secret> servers = new ArrayList<>();
     settings.find(URL).ifPresent(servers::addAll);
     settings.find(URLS).ifPresent(servers::addAll);
+    String key = (settings.has(URL) ? URL : URLS).key();
+    for (Secret server : servers) {
+      ignoredParts(server).forEach(it -> settings.ignored(key, it));
+      if (new AddressParts(server.reveal()).hasLogin()) {
+        IgnoredSetting why =
+            IgnoredSetting.because("the URL has a login too", "Remove one of the two logins");
+        List.of(USER, TOKEN).forEach(it -> settings.ignored(it.key(), why));
+      }
+    }
     return servers.isEmpty() ? List.of(new Secret(DEFAULT_SERVER)) : servers;
   }
 
@@ -193,7 +204,9 @@ public final class NatsType implements TargetType {
       tls.fault(
           tls.has(TLS_KEY) ? TLS_CERTIFICATE : TLS_KEY, "nothing", "both certificate and key");
     }
-    return new NatsTls(tls.find(TLS_CA), tls.find(TLS_CERTIFICATE), tls.find(TLS_KEY));
+    NatsTls files = new NatsTls(tls.find(TLS_CA), tls.find(TLS_CERTIFICATE), tls.find(TLS_KEY));
+    tls.warnOfUnknownKeys();
+    return files;
   }
 
   /** Empty for a text that is no address of a server. */
@@ -208,5 +221,27 @@ public final class NatsType implements TargetType {
     } catch (URISyntaxException e) {
       return Optional.empty();
     }
+  }
+
+  /** Only the request for a WebSocket can have a path and options. */
+  static List<IgnoredSetting> ignoredParts(Secret server) {
+    AddressParts address = new AddressParts(server.reveal());
+    String reason = "a NATS address has only a login, a host and a port";
+    List<IgnoredSetting> ignored = new ArrayList<>();
+    if (!server.reveal().matches("wss?://.*")) {
+      if (!address.path().isEmpty()) {
+        ignored.add(
+            new IgnoredSetting(
+                "the path", reason, "Name the stream in `sink.stream` or NATS_STREAM_NAME"));
+      }
+      address
+          .options()
+          .forEach(it ->
+              ignored.add(address.ignoredOption(it, reason, "Remove it; for TLS, write tls://")));
+    }
+    if (server.reveal().contains("#")) {
+      ignored.add(new IgnoredSetting("the text after #", reason, "Remove it"));
+    }
+    return ignored;
   }
 }

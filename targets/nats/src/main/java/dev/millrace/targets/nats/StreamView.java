@@ -70,7 +70,11 @@ record StreamView(StreamMark mark, long first, BsonDocument config) {
   }
 
   private boolean hasOneReplica() {
-    return config.getNumber("num_replicas", NONE).intValue() == 1;
+    return replicas() == 1;
+  }
+
+  int replicas() {
+    return config.getNumber("num_replicas", NONE).intValue();
   }
 
   boolean isInFiles() {

@@ -3,6 +3,7 @@ package dev.millrace.targets.postgres;
 import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.deadletters.DeadLetterStore;
 import dev.millrace.model.Finding;
+import dev.millrace.model.LastingSetting;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Probe;
 import dev.millrace.settings.DatabaseLogin;
@@ -82,6 +83,11 @@ public record PostgresTarget(
     try (PostgresDatabase database = PostgresDatabase.open(this, pipeline)) {
       return ExistingRows.foreign(database, tables, pipeline, collections, recorded);
     }
+  }
+
+  @Override
+  public List<LastingSetting> lastingSettings() {
+    return tables.lastingSettings();
   }
 
   @Override

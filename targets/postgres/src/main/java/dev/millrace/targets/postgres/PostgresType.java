@@ -74,9 +74,10 @@ public final class PostgresType implements TargetType {
     new UrlOptions(url.reveal())
         .problems()
         .forEach(problem -> settings.fault(URL, problem.found(), problem.expected()));
+    IgnoredUrlParts.report(settings, url.reveal(), settings.get(SCHEMA));
     return new PostgresTarget(
         url,
-        DatabaseLogin.in(settings),
+        DatabaseLogin.in(settings, URL.key(), url.reveal()),
         settings.get(SCHEMA),
         TableOptions.in(settings).with(ColumnOptions.in(settings)));
   }

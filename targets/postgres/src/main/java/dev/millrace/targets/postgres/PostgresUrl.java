@@ -2,10 +2,6 @@ package dev.millrace.targets.postgres;
 
 import dev.millrace.model.Failure;
 import java.util.Properties;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A URL as people write it, for libpq, and as the driver wants it: without user and password.
@@ -14,8 +10,6 @@ import org.slf4j.LoggerFactory;
  * @param shown for messages: no secret is in it, nor what stands behind the {@code ?}
  */
 record PostgresUrl(String jdbc, String shown, Properties properties) {
-  private static final Logger LOG = LoggerFactory.getLogger(PostgresUrl.class);
-  private static final Set<String> REPORTED = ConcurrentHashMap.newKeySet();
 
   static PostgresUrl of(PostgresTarget config, String pipeline) {
     String url = config.url().reveal();
@@ -46,7 +40,7 @@ record PostgresUrl(String jdbc, String shown, Properties properties) {
     int query = tail.indexOf('?');
     String shown = "postgresql://" + hosts + (query < 0 ? tail : tail.substring(0, query));
     UrlOptions options = new UrlOptions(tail);
-    report(options, shown);
+    refuseProblems(options, shown);
     properties.putAll(options.tls());
     if (options.needOfAnotherFactory().isEmpty()) {
       properties.setProperty("sslfactory", PostgresSslFactory.class.getName());
@@ -61,17 +55,12 @@ record PostgresUrl(String jdbc, String shown, Properties properties) {
         || jdbc.contains("&" + property + "=");
   }
 
-  private static void report(UrlOptions options, String shown) {
+  private static void refuseProblems(UrlOptions options, String shown) {
     if (!options.problems().isEmpty()) {
       UrlOptions.Problem first = options.problems().getFirst();
       throw Failure.fatal(
           "MR-CONFIG",
           "the URL of %s has %s (expected: %s)".formatted(shown, first.found(), first.expected()));
-    }
-    for (String option : options.withoutEffect()) {
-      if (REPORTED.add(shown + option)) {
-        LOG.warn("{}: this option of the URL has no effect: {}", shown, option);
-      }
     }
   }
 

@@ -3,6 +3,7 @@ package dev.millrace.targets.postgres;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.millrace.model.Nearest;
+import dev.millrace.settings.IgnoredSetting;
 import java.net.URLDecoder;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,6 +24,8 @@ import org.postgresql.PGProperty;
  */
 final class UrlOptions {
   record Problem(String found, String expected) {}
+
+  private static final String UNKNOWN = "the JDBC driver does not support it";
 
   /** libpq's names of what the driver has too. */
   static final Map<String, String> RENAMED =
@@ -74,7 +77,7 @@ final class UrlOptions {
   private final StringJoiner forDriver = new StringJoiner("&", "?", "").setEmptyValue("");
   private final Properties tls = new Properties();
   private final List<Problem> problems = new ArrayList<>();
-  private final List<String> withoutEffect = new ArrayList<>();
+  private final List<IgnoredSetting> withoutEffect = new ArrayList<>();
 
   /**
    * @param url its percent signs are valid
@@ -89,7 +92,9 @@ final class UrlOptions {
         read(parts[0], parts.length == 1 ? "" : parts[1]);
       } else if (!option.isEmpty()) {
         // It may be the rest of a password with an ampersand.
-        withoutEffect.add("one without a value");
+        withoutEffect.add(
+            new IgnoredSetting(
+                "an option without a value", UNKNOWN, "Remove it; in a password, write & as %26"));
       }
     }
     checkTogether();
@@ -111,8 +116,7 @@ final class UrlOptions {
     return problems;
   }
 
-  /** Names of options, perhaps with a reason. */
-  List<String> withoutEffect() {
+  List<IgnoredSetting> withoutEffect() {
     return withoutEffect;
   }
 
@@ -183,7 +187,11 @@ final class UrlOptions {
               "the option `%s`, which Millrace cannot honor".formatted(name),
               meant.map("`%s`"::formatted).orElse("no such option: remove it")));
     } else {
-      withoutEffect.add(name);
+      withoutEffect.add(
+          new IgnoredSetting(
+              "the option `%s`".formatted(name),
+              UNKNOWN,
+              plain.matches(".*schema|searchpath") ? IgnoredUrlParts.SET_SCHEMA : "Remove it"));
     }
   }
 
@@ -208,7 +216,11 @@ final class UrlOptions {
       tls.setProperty("sslmode", "verify-ca");
     }
     if (!authorities.isEmpty() && MODES.indexOf(mode) < MODES.indexOf("require")) {
-      withoutEffect.add("sslrootcert (add sslmode=verify-full to check the server)");
+      withoutEffect.add(
+          new IgnoredSetting(
+              "the option `sslrootcert`",
+              "this `sslmode` does not check the server",
+              "Add sslmode=verify-full"));
     }
   }
 

@@ -2,6 +2,7 @@ package dev.millrace.targets.postgres;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.millrace.settings.IgnoredSetting;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -75,7 +76,9 @@ class UrlOptionsTest {
             "?channelBinding=require&ApplicationName=a%2Bb&prepareThreshold=0"
                 + "&targetServerType=primary&password=a");
     assertThat(options.withoutEffect())
-        .containsExactly("pool_mode", "schema", "one without a value");
+        .extracting(IgnoredSetting::part)
+        .containsExactly(
+            "the option `pool_mode`", "the option `schema`", "an option without a value");
   }
 
   @Test

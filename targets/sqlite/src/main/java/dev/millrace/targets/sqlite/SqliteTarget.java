@@ -5,6 +5,7 @@ import dev.millrace.deadletters.DeadLetterStore;
 import dev.millrace.deadletters.NoDeadLetters;
 import dev.millrace.json.CanonicalKey;
 import dev.millrace.model.Finding;
+import dev.millrace.model.LastingSetting;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Probe;
 import dev.millrace.sink.Sink;
@@ -100,6 +101,11 @@ public record SqliteTarget(Path file, TableOptions tables)
     try (SqliteFile database = SqliteFile.openToRead(file)) {
       return ExistingRows.foreign(database, tables, pipeline, collections, recorded);
     }
+  }
+
+  @Override
+  public List<LastingSetting> lastingSettings() {
+    return tables.lastingSettings();
   }
 
   @Override

@@ -1,0 +1,180 @@
+package dev.millrace.engine;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.internal.Internal;
+import dev.millrace.model.Checkpoint;
+import dev.millrace.model.ClusterTime;
+import dev.millrace.model.CollectionCopy;
+import dev.millrace.model.CopyState;
+import dev.millrace.model.Finding;
+import dev.millrace.model.Generation;
+import dev.millrace.model.LastingSetting;
+import dev.millrace.model.Namespace;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.StringJoiner;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.zip.CRC32;
+
+/**
+ * Compares a pipeline's settings with those in its checkpoint. A setting that the checkpoint lacks
+ * counts as unchanged.
+ *
+ * <p>Each batch stores them, so their form is short: {@code key=value}, with spaces between. While
+ * a change waits for snapshots, {@code @time.revision} follows the value.
+ */
+@Internal
+public final class SettingChanges {
+  public static final String CODE = "MR-SETTING-CHANGED";
+
+  private static final Pattern ENTRY = Pattern.compile("([^ =]+)=([^ @]*)(?:@(-?\\d+)\\.(\\d+))?");
+  private static final String CHECKSUM = "#";
+  private static final int MOST_NAMES = 10;
+
+  private record Entry(String value, Optional<Moment> changed) {}
+
+  /** Separates snapshots. The time alone cannot, because it stands still in an idle source. */
+  private record Moment(long time, long revision) {
+    static Moment after(CopyState copy) {
+      return new Moment(
+          copy.collections().keySet().stream()
+              .mapToLong(copy::since)
+              .reduce(ClusterTime.NONE, ClusterTime::later),
+          copy.revision());
+    }
+
+    boolean follows(Generation generation) {
+      return Long.compareUnsigned(generation.since(), time) <= 0
+          && generation.revision().orElse(-1) < revision;
+    }
+  }
+
+  private final CopyState copy;
+  private final StringJoiner toStore = new StringJoiner(" ");
+  private final List<Finding> warnings = new ArrayList<>();
+  private final Set<Namespace> needSnapshot = new TreeSet<>();
+
+  public SettingChanges(Optional<Checkpoint> stored, List<LastingSetting> settings) {
+    copy = stored.map(Checkpoint::copy).orElse(CopyState.NONE);
+    Map<String, Entry> earlier = parse(stored.map(Checkpoint::settings).orElse(""));
+    for (LastingSetting setting : settings) {
+      Entry now = new Entry(shortened(setting.value()), Optional.empty());
+      Entry before = earlier.getOrDefault(setting.key(), now);
+      Entry next =
+          switch (setting.effect()) {
+            case AT_ONCE -> now;
+            case AFTER_SNAPSHOT -> awaitSnapshots(setting, before, now);
+            case AT_FIRST_START -> keepFirst(setting, before, now);
+          };
+      toStore.add(
+          setting.key()
+              + "="
+              + next.value()
+              + next.changed().map(it -> "@" + it.time() + "." + it.revision()).orElse(""));
+    }
+  }
+
+  /** The next {@link Checkpoint#settings}. */
+  public String toStore() {
+    return toStore.toString();
+  }
+
+  public List<Finding> warnings() {
+    return List.copyOf(warnings);
+  }
+
+  /** The collections with documents that were written with other settings. */
+  public Set<Namespace> needSnapshot() {
+    return Set.copyOf(needSnapshot);
+  }
+
+  private Entry keepFirst(LastingSetting setting, Entry before, Entry now) {
+    if (!before.value().equals(now.value())) {
+      warn(
+          "`%s` is %s, but the pipeline began with %s. %s"
+              .formatted(
+                  setting.key(),
+                  setting.value(),
+                  before.value().startsWith(CHECKSUM) ? "another value" : before.value(),
+                  setting.remedy()));
+    }
+    return before;
+  }
+
+  private Entry awaitSnapshots(LastingSetting setting, Entry before, Entry now) {
+    Optional<Moment> changed =
+        before.value().equals(now.value()) ? before.changed() : Optional.of(Moment.after(copy));
+    if (changed.isPresent() && !copy.active()) {
+      warn(
+          "`%s` has changed to %s, which applies only to later changes. To write all documents with it, use `snapshot: initial`"
+              .formatted(setting.key(), setting.value()));
+    }
+    List<Namespace> older = changed.map(this::writtenBefore).orElse(List.of());
+    if (older.isEmpty()) {
+      return now;
+    }
+    needSnapshot.addAll(older);
+    warn(
+        "`%s` has changed to %s, which has no effect on the documents that were already delivered. A new snapshot writes them again, and DELETES those that the source does not have: `millrace snapshot --keep-rows %s`%s"
+            .formatted(
+                setting.key(),
+                setting.value(),
+                older.stream()
+                    .limit(MOST_NAMES)
+                    .map(SettingChanges::shellWord)
+                    .collect(Collectors.joining(" ")),
+                older.size() > MOST_NAMES
+                    ? ", and the same for %d more collections".formatted(older.size() - MOST_NAMES)
+                    : ""));
+    return new Entry(now.value(), changed);
+  }
+
+  private List<Namespace> writtenBefore(Moment change) {
+    return copy.collections().entrySet().stream()
+        .filter(
+            it -> it.getValue().isPending() || it.getValue().status() == CollectionCopy.Status.DONE)
+        .filter(it -> change.follows(it.getValue().generation()))
+        .map(Map.Entry::getKey)
+        .sorted()
+        .toList();
+  }
+
+  private void warn(String message) {
+    warnings.add(Finding.warning(CODE, message));
+  }
+
+  private static String shellWord(Namespace collection) {
+    String name = collection.toString();
+    return name.matches("[\\w.-]+") ? name : "'" + name.replace("'", "'\\''") + "'";
+  }
+
+  private static String shortened(String value) {
+    if (value.matches("[\\w.{}:-]{0,32}")) {
+      return value;
+    }
+    CRC32 sum = new CRC32();
+    sum.update(value.getBytes(UTF_8));
+    return CHECKSUM + Long.toHexString(sum.getValue());
+  }
+
+  private static Map<String, Entry> parse(String stored) {
+    Map<String, Entry> entries = new HashMap<>();
+    ENTRY
+        .matcher(stored)
+        .results()
+        .forEach(it -> {
+          Optional<Moment> changed =
+              Optional.ofNullable(it.group(3))
+                  .map(time -> new Moment(Long.parseLong(time), Long.parseLong(it.group(4))));
+          entries.put(it.group(1), new Entry(it.group(2), changed));
+        });
+    return entries;
+  }
+}

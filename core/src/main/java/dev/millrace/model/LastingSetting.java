@@ -1,0 +1,39 @@
+package dev.millrace.model;
+
+import java.util.Locale;
+
+/**
+ * A setting whose earlier values last in what a pipeline has written. Millrace stores it with the
+ * checkpoint, and warns of a change that has not reached everything.
+ *
+ * @param key as in the configuration, such as {@code sink.json}
+ * @param value never a secret
+ * @param remedy for {@link Effect#AT_FIRST_START}: why, and what to type
+ */
+public record LastingSetting(String key, String value, Effect effect, String remedy) {
+  /** When a change to this value takes full effect. */
+  public enum Effect {
+    AT_ONCE,
+    AFTER_SNAPSHOT,
+    AT_FIRST_START
+  }
+
+  /** Applies to each document when it is written. */
+  public static LastingSetting ofDocuments(String key, Object value) {
+    return new LastingSetting(key, text(value), Effect.AFTER_SNAPSHOT, "");
+  }
+
+  /** Applies when the pipeline or a table is created. */
+  public static LastingSetting ofFirstStart(String key, Object value, String remedy) {
+    return new LastingSetting(key, text(value), Effect.AT_FIRST_START, remedy);
+  }
+
+  /** For a setting of which some values leave nothing to correct. */
+  public LastingSetting atOnceIf(boolean condition) {
+    return condition ? new LastingSetting(key, value, Effect.AT_ONCE, "") : this;
+  }
+
+  private static String text(Object value) {
+    return value instanceof Enum<?> word ? word.name().toLowerCase(Locale.ROOT) : value.toString();
+  }
+}

@@ -1,0 +1,85 @@
+package dev.millrace.settings;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.net.URLDecoder;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Splits an address, to find its parts that have no effect. Unlike {@link java.net.URI}, it accepts
+ * any text, such as an address with several hosts.
+ */
+public final class AddressParts {
+  private final String login;
+  private final String path;
+  private final Map<String, String> options = new LinkedHashMap<>();
+
+  public AddressParts(String address) {
+    String[] query = address.replaceFirst("^[a-z+:]+://", "").split("\\?", 2);
+    String[] place = query[0].split("/", 2);
+    login = place[0].substring(0, Math.max(0, place[0].lastIndexOf('@')));
+    path = place.length == 1 ? "" : decoded(place[1]);
+    for (String option : query.length == 1 ? new String[0] : query[1].split("&", -1)) {
+      String[] pair = option.split("=", 2);
+      if (!option.isEmpty()) {
+        options.put(pair[0], pair.length == 1 ? "" : decoded(pair[1]));
+      }
+    }
+  }
+
+  public boolean hasLogin() {
+    return !login.isEmpty();
+  }
+
+  /** Without its first slash. */
+  public String path() {
+    return path;
+  }
+
+  /** The names of the options. */
+  public List<String> options() {
+    return List.copyOf(options.keySet());
+  }
+
+  /** The value of an option, whatever the letter case of its name. */
+  public Optional<String> option(String name) {
+    return options.entrySet().stream()
+        .filter(it -> it.getKey().equalsIgnoreCase(name))
+        .map(Map.Entry::getValue)
+        .findFirst();
+  }
+
+  /** An option without a value stays unnamed: it may be the rest of a password. */
+  public IgnoredSetting ignoredOption(String name, String reason, String remedy) {
+    return new IgnoredSetting(
+        option(name).orElse("").isEmpty()
+            ? "an option without a value"
+            : "the option `%s`".formatted(name),
+        reason,
+        remedy);
+  }
+
+  /** The login of the address, unless it agrees with the one that replaces it. */
+  public Optional<IgnoredSetting> loginReplacedBy(DatabaseLogin other) {
+    String own = decoded(login);
+    return !hasLogin()
+            || own.equals(other.user())
+            || own.equals(other.user() + ":" + other.password().reveal())
+        ? Optional.empty()
+        : Optional.of(
+            new IgnoredSetting(
+                "the login", "`user` and `password` replace it", "Remove one of the two logins"));
+  }
+
+  private static String decoded(String text) {
+    try {
+      return URLDecoder.decode(text.replace("+", "%2B"), UTF_8);
+    } catch (IllegalArgumentException invalid) {
+      // The parser of the setting reports this.
+      return text;
+    }
+  }
+}

@@ -1,0 +1,27 @@
+package dev.millrace.settings;
+
+import dev.millrace.model.Finding;
+
+/**
+ * A valid setting, or a part of one, that has no effect. No text contains a secret.
+ *
+ * @param part such as {@code the option `timeout`}; empty for the whole setting
+ * @param reason continues "because"
+ * @param remedy what to type, as a sentence without its period
+ */
+public record IgnoredSetting(String part, String reason, String remedy) {
+  public static final String CODE = "MR-SETTING-IGNORED";
+
+  /** A whole setting. */
+  public static IgnoredSetting because(String reason, String remedy) {
+    return new IgnoredSetting("", reason, remedy);
+  }
+
+  /** The warning for the key or variable that has this setting. */
+  public Finding at(String key) {
+    return Finding.warning(
+        CODE,
+        "%s`%s` has no effect, because %s. %s"
+            .formatted(part.isEmpty() ? "" : part + " in ", key, reason, remedy));
+  }
+}
