@@ -83,9 +83,7 @@ public record CrateTarget(
   @Override
   public List<LastingSetting> lastingSettings() {
     return tables.lastingSettings(
-        LastingSetting.ofFirstStart("sink.object", objects, NEW_TABLES_ONLY),
-        LastingSetting.ofFirstStart("sink.table", tables.name().template(), NEW_TABLES_ONLY)
-            .atOnceIf(takesOneCollection()));
+        LastingSetting.ofFirstStart("sink.object", objects, NEW_TABLES_ONLY));
   }
 
   @Override
