@@ -135,7 +135,9 @@ class CrateColumnsTest extends CrateFixture {
     upgrade(crate.config(), false, 100);
     assertThat(select("data['price']")).containsExactly("10.0", "10.5", "4.0");
     assertThat(select("data['items']['n']")).startsWith("[1.0]", "[1.5,2.0]");
-    assertThat(select("data_misfit IS NULL")).containsExactly("true", "true", "false");
+    boolean keepsNulls = !crate.version().isBefore(5, 10);
+    assertThat(select("data_misfit IS NULL"))
+        .containsExactly(String.valueOf(keepsNulls), "true", "false");
     assertThat(select("deleted_at")).isEqualTo(deleted);
     assertThat(
             crate.query(
