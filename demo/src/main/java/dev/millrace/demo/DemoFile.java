@@ -26,10 +26,15 @@ public record DemoFile(Path path, Map<String, String> environment) {
    */
   static DemoFile write(
       Path folder, int instances, String database, String source, DemoTarget target) {
+    String cluster =
+        instances == 1
+            ? "{size: 1}"
+            : "{size: %d, log: \"%s\", address: 127.0.0.1}"
+                .formatted(instances, folder.resolve("raft"));
     String text =
         """
         http: {host: 127.0.0.1, port: "${%s:0}"}
-        cluster: {size: %d, log: "%s", address: 127.0.0.1}
+        cluster: %s
         log: {level: warn}
         pipelines:
           - name: demo
@@ -41,8 +46,7 @@ public record DemoFile(Path path, Map<String, String> environment) {
         """
             .formatted(
                 PORT,
-                instances,
-                folder.resolve("raft"),
+                cluster,
                 SOURCE,
                 database,
                 target.configured("${" + SINK + "}"),
