@@ -60,7 +60,9 @@ class CopySituationsTest extends CopyFixture {
     } finally {
       logger.detachAppender(warnings);
     }
-    assertThat(warnings.list).isEmpty();
+    assertThat(warnings.list)
+        .isNotEmpty()
+        .allMatch(it -> it.getFormattedMessage().startsWith("MR-NAME-SHARED"));
 
     assertThat(sql("SELECT name FROM \"%s.users\"".formatted(other.getName())))
         .containsExactly("Barbara");
