@@ -2,6 +2,7 @@ package dev.millrace.targets.iceberg;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.millrace.json.JsonBuffer;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.sql.FieldColumn;
@@ -59,7 +60,12 @@ final class RowFormat {
    *     version created it
    */
   record Column(
-      int id, String field, ColumnType type, boolean map, String settings, boolean widens) {
+      int id,
+      String field,
+      ColumnType type,
+      boolean map,
+      String settings,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean widens) {
     Column withId(int other) {
       return new Column(other, field, type, map, settings, widens);
     }
