@@ -264,8 +264,9 @@ class ShippedProgramTest {
     try (Program millrace = run("-Duser.language=de")) {
       await()
           .atMost(Duration.ofMinutes(3))
+          // Millrace recognizes this cause by the English text of the driver.
           .untilAsserted(
-              () -> assertThat(millrace.output()).contains("The server does not support SSL"));
+              () -> assertThat(millrace.output()).contains("the server does not offer it"));
     }
   }
 
