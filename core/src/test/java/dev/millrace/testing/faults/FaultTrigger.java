@@ -18,7 +18,7 @@ public final class FaultTrigger {
    * @param failing the index of the request that fails, among those with these words. So requests
    *     that timers cause do not shift it
    */
-  FaultTrigger(String words, int failing, @Nullable Fault fault) {
+  public FaultTrigger(String words, int failing, @Nullable Fault fault) {
     this.words = words;
     this.failing = failing;
     this.fault = fault;

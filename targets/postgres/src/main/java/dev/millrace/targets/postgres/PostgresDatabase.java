@@ -147,6 +147,7 @@ final class PostgresDatabase implements Database {
   private <T> T committed(String doing, Work<T> work) {
     try {
       try {
+        requireTransaction();
         limit();
         T outcome = work.on(connection);
         connection.commit();
@@ -192,6 +193,16 @@ final class PostgresDatabase implements Database {
     } finally {
       rollback();
     }
+  }
+
+  /**
+   * The driver sends the first statements without waiting for the result of its {@code BEGIN}. If
+   * that fails, for example by a cancel, the server would commit them by themselves. A savepoint
+   * fails outside a transaction, and the server then skips them.
+   */
+  private void requireTransaction() throws SQLException {
+    statements.prepend("SAVEPOINT millrace_begun");
+    statements.prepend("RELEASE millrace_begun");
   }
 
   /** The session's limits, where the transaction may have any session of a pooler. */
