@@ -26,7 +26,7 @@ final class AuditTable {
 
   Map<Namespace, String> read(Connection connection) throws SQLException {
     Map<Namespace, String> texts = new HashMap<>();
-    if (!dialect.exists(connection, NAME)) {
+    if (!dialect.metadata().exists(connection, NAME)) {
       return texts;
     }
     try (PreparedStatement select =
@@ -50,7 +50,7 @@ final class AuditTable {
    */
   void save(Connection connection, Namespace collection, @Nullable String json)
       throws SQLException {
-    if (!dialect.exists(connection, NAME)) {
+    if (!dialect.metadata().exists(connection, NAME)) {
       create(connection);
     }
     String sql =

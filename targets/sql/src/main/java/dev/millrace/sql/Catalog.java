@@ -114,7 +114,11 @@ final class Catalog {
     Optional<String> name = nameOf(namespace);
     boolean isVersioned =
         name.isEmpty()
-            || dialect.columns(connection, name.get()).map(OptionalColumns::versioned).orElse(true);
+            || dialect
+                .metadata()
+                .optionalColumns(connection, name.get())
+                .map(OptionalColumns::versioned)
+                .orElse(true);
     if (isVersioned) {
       incomplete.put(namespace, reason);
     }
@@ -159,7 +163,7 @@ final class Catalog {
       Optional<String> known = nameOf(namespace);
       String name =
           known.isPresent() ? known.get() : enter(namespace, names.free(namespace), first);
-      if (vanished.contains(namespace) && !dialect.exists(connection, name)) {
+      if (vanished.contains(namespace) && !dialect.metadata().exists(connection, name)) {
         make(namespace, name, first);
         madeAgain.add(namespace);
       }
@@ -238,14 +242,16 @@ final class Catalog {
 
   /** What people would lose with the table. */
   private List<String> attachments(String name) throws SQLException {
-    return dialect.attachments(
-        connection, name, typed.isPresent() ? typed.get().ownColumns(name) : List.of());
+    return dialect
+        .metadata()
+        .attachments(
+            connection, name, typed.isPresent() ? typed.get().ownColumns(name) : List.of());
   }
 
   /** Makes a table, or takes over one that is there and has our columns. */
   private String enter(Namespace namespace, String name, Collection<Row> first)
       throws SQLException {
-    if (!dialect.exists(connection, name)) {
+    if (!dialect.metadata().exists(connection, name)) {
       make(namespace, name, first);
     } else if (inventory().hasRows(name)) {
       foreign.add(name);
@@ -362,7 +368,7 @@ final class Catalog {
   private void save(TableShape table, String condition) throws SQLException {
     if (!table.softDeletes() && rows(table.name(), table.columns()).isAny(condition)) {
       String copy = names.unused(table.name() + BEFORE);
-      dialect.copy(connection, table.name(), copy, condition);
+      dialect.ddl().createPrivateCopy(connection, table.name(), copy, condition);
       LOG.warn(
           "{}: {}: Millrace deletes rows of table {} whose documents do not exist in MongoDB. Because they have no `version` of Millrace, another program may need them: they are saved in table {}",
           dialect.code(OVER),
@@ -379,11 +385,13 @@ final class Catalog {
     } else {
       Queries.enqueue(
           connection,
-          "CREATE TABLE %s (%s%s)"
+          "CREATE TABLE %s (%s, %s, %s%s)"
               .formatted(
                   dialect.quoted(name),
-                  dialect.columnsOfDocuments(),
-                  config.softDeletes() ? ", deleted_at " + dialect.instantType() : ""));
+                  dialect.ddl().keyColumn(),
+                  dialect.ddl().documentColumn(),
+                  dialect.ddl().versionColumn(),
+                  config.softDeletes() ? ", deleted_at " + dialect.ddl().timestampType() : ""));
     }
   }
 
@@ -391,7 +399,8 @@ final class Catalog {
   private OptionalColumns columns(String name) throws SQLException {
     OptionalColumns columns =
         dialect
-            .columns(connection, name)
+            .metadata()
+            .optionalColumns(connection, name)
             .orElseThrow(() ->
                 Failure.fatal(
                     dialect.code("TABLE"),
@@ -404,7 +413,7 @@ final class Catalog {
       Queries.enqueue(
           connection,
           "ALTER TABLE %s ADD COLUMN deleted_at %s"
-              .formatted(dialect.quoted(name), dialect.instantType()));
+              .formatted(dialect.quoted(name), dialect.ddl().timestampType()));
       return columns.withMarks();
     }
     return columns;
@@ -500,7 +509,7 @@ final class Catalog {
 
   private void dropRelated(Namespace namespace, String name, String version) throws SQLException {
     if (typed.isPresent() && typed.get().rules(namespace).hasRelatedTables()) {
-      if (!dialect.exists(connection, name)) {
+      if (!dialect.metadata().exists(connection, name)) {
         // A person dropped it, but its history and child tables are still there.
         make(namespace, name, List.of());
       }
@@ -648,7 +657,7 @@ final class Catalog {
 
   /** A table that rejects writes is suspended when the next row comes, not here. */
   private void openIfWritable(Namespace namespace, String name) throws SQLException {
-    if (dialect.columns(connection, name).isPresent()) {
+    if (dialect.metadata().optionalColumns(connection, name).isPresent()) {
       table(namespace);
     }
   }
@@ -672,11 +681,11 @@ final class Catalog {
       names.add(to, name);
       return true;
     }
-    if (!dialect.exists(connection, next)
+    if (!dialect.metadata().exists(connection, next)
         && typed.map(it -> it.haveSameNames(from, to)).orElse(true)
         && attachments(name).isEmpty()) {
       dropRelated(from, name, version);
-      Queries.enqueue(connection, dialect.renaming(name, next));
+      Queries.enqueue(connection, dialect.ddl().renameTableSql(name, next));
       if (typed.isPresent()) {
         typed.get().rename(name, next);
       }
@@ -716,7 +725,8 @@ final class Catalog {
         open.entrySet(),
         entry -> {
           TableShape shape = entry.getValue().shape();
-          Optional<OptionalColumns> now = dialect.columns(connection, shape.name());
+          Optional<OptionalColumns> now =
+              dialect.metadata().optionalColumns(connection, shape.name());
           if (now.isPresent() && !now.get().equals(shape.columns())) {
             found.add(entry.getKey());
           }
@@ -727,7 +737,8 @@ final class Catalog {
   /** Whether the collection has a table with the columns that Millrace needs. */
   boolean hasOwnColumns(Namespace namespace) throws SQLException {
     Optional<String> name = nameOf(namespace);
-    return name.isPresent() && dialect.columns(connection, name.get()).isPresent();
+    return name.isPresent()
+        && dialect.metadata().optionalColumns(connection, name.get()).isPresent();
   }
 
   /** Whether somebody dropped the collection's table, and no new one is due. */
@@ -735,7 +746,7 @@ final class Catalog {
     Optional<String> name = nameOf(namespace);
     return name.isPresent()
         && !vanished.contains(namespace)
-        && !dialect.exists(connection, name.get());
+        && !dialect.metadata().exists(connection, name.get());
   }
 
   /** Call it after a commit. If a recreated table is dropped again, that is reported again. */

@@ -60,7 +60,9 @@ final class ChangedTypes {
     FieldRules its = rules.of(namespace);
     Map<FieldColumn, ColumnType> columns = new LinkedHashMap<>();
     for (FieldColumn column :
-        dialect.exists(connection, table) ? catalog.present(table) : List.<FieldColumn>of()) {
+        dialect.metadata().exists(connection, table)
+            ? catalog.present(table)
+            : List.<FieldColumn>of()) {
       ColumnType type = its.type(prefix + column.field(), column.type());
       if (type != column.type()) {
         columns.put(column, type);
@@ -96,7 +98,7 @@ final class ChangedTypes {
   }
 
   private List<String> statements(Changed changed) throws SQLException {
-    return dialect.retyping(connection, changed.table(), changed.columns());
+    return dialect.ddl().changeColumnTypesSql(connection, changed.table(), changed.columns());
   }
 
   private void change(Changed changed) throws SQLException {
@@ -109,13 +111,13 @@ final class ChangedTypes {
                 ChildTables.POSITION));
     catalog.of(changed.table()).forEach(column -> own.add(column.name()));
     // After an error, the transaction answers no query.
-    List<String> attached = dialect.attachments(connection, changed.table(), own);
+    List<String> attached = dialect.metadata().attachments(connection, changed.table(), own);
     try {
       for (String sql : statements(changed)) {
         Queries.execute(connection, sql);
       }
     } catch (SQLException e) {
-      TableError trouble = dialect.trouble(e);
+      TableError trouble = dialect.errors().classify(e);
       if (trouble != TableError.TABLE && trouble != TableError.UNKNOWN && !trouble.isOfDocument()) {
         throw e;
       }
@@ -125,7 +127,7 @@ final class ChangedTypes {
               .formatted(
                   changed.table(),
                   ColumnWarnings.names(List.copyOf(changed.columns().keySet())),
-                  dialect.reason(e),
+                  dialect.errors().reason(e),
                   attached.isEmpty() ? "" : ". The table has: " + String.join(", ", attached)),
           e);
     }

@@ -69,7 +69,7 @@ final class ChildTables implements RelatedRows {
   private String name(String path, TableNames names) throws SQLException {
     RelatedTables related = new RelatedTables(dialect, connection);
     Optional<RelatedTables.Related> known = related.of(parent.name(), path);
-    if (known.isPresent() && dialect.exists(connection, known.get().name())) {
+    if (known.isPresent() && dialect.metadata().exists(connection, known.get().name())) {
       if (!known.get().isCurrent()) {
         related.setCurrent(known.get(), true);
         lacking = "its child table %s was not updated for a time".formatted(known.get().name());
@@ -101,7 +101,7 @@ final class ChildTables implements RelatedRows {
             .formatted(
                 dialect.quoted(name),
                 PARENT,
-                dialect.typeOf(connection, parent.name(), "id"),
+                dialect.metadata().declaredType(connection, parent.name(), "id"),
                 POSITION,
                 String.join("", columns.stream().map(it -> catalog.definition(it) + ", ").toList()),
                 TableShape.MISMATCHES,
@@ -124,7 +124,7 @@ final class ChildTables implements RelatedRows {
     List<String> own =
         Stream.concat(OWN.stream(), catalog.of(child.name).stream().map(FieldColumn::name))
             .toList();
-    if (!dialect.attachments(connection, child.name, own).isEmpty()) {
+    if (!dialect.metadata().attachments(connection, child.name, own).isEmpty()) {
       Queries.enqueue(connection, "DELETE FROM " + dialect.quoted(child.name));
       return;
     }
@@ -281,13 +281,13 @@ final class ChildTables implements RelatedRows {
         for (Item item : items(entry.getValue())) {
           some.add(new ElementRow(entry.getKey(), item.position(), values.of(item.cells())));
           if (some.size() == ROWS_AT_ONCE) {
-            dialect.insertElements(connection, name, columns, some);
+            dialect.dml().insertElements(connection, name, columns, some);
             some = new ArrayList<>();
           }
         }
       }
       if (!some.isEmpty()) {
-        dialect.insertElements(connection, name, columns, some);
+        dialect.dml().insertElements(connection, name, columns, some);
       }
       review.written(table, values);
     }
@@ -313,12 +313,12 @@ final class ChildTables implements RelatedRows {
     }
 
     private List<FieldColumn> extend(Map<String, ColumnType> fields) throws SQLException {
-      Queries.enqueue(connection, dialect.waitingBriefly());
+      Queries.enqueue(connection, dialect.locks().shortTimeoutSql());
       List<FieldColumn> added =
           new NewColumns(dialect, rules, path + ".").columns(fields, catalog.takenNames(name));
       if (table.isEmpty()
           && !TableRows.isAny(connection, dialect.quoted(name), PARENT + " IS NOT NULL")
-          && dialect.attachments(connection, name, OWN).isEmpty()) {
+          && dialect.metadata().attachments(connection, name, OWN).isEmpty()) {
         Queries.enqueue(connection, "DROP TABLE " + dialect.quoted(name));
         make(name, added);
       } else {

@@ -51,8 +51,8 @@ final class ColumnCatalog {
           """
               .formatted(dialect.quoted(NAME)));
     }
-    if (!dialect.hasColumn(connection, NAME, "is_map")) {
-      for (String sql : dialect.adding(NAME, NOTES)) {
+    if (!dialect.metadata().hasColumn(connection, NAME, "is_map")) {
+      for (String sql : dialect.ddl().addColumnsSql(NAME, NOTES)) {
         Queries.execute(connection, sql);
       }
     }
@@ -81,7 +81,7 @@ final class ColumnCatalog {
   /** The columns of all tables, by table; empty before the first start. */
   Map<String, List<FieldColumn>> all() throws SQLException {
     Map<String, List<FieldColumn>> all = new TreeMap<>();
-    if (dialect.exists(connection, NAME)) {
+    if (dialect.metadata().exists(connection, NAME)) {
       Queries.select(
           connection,
           sql("SELECT field_path, column_name, type, table_name FROM %s ORDER BY position"),
@@ -122,7 +122,7 @@ final class ColumnCatalog {
    * The tables that lacked a column when they were last opened; for a child table, its parent too.
    */
   Set<String> tablesWithMissingColumns() throws SQLException {
-    if (!dialect.hasColumn(connection, NAME, "is_missing")) {
+    if (!dialect.metadata().hasColumn(connection, NAME, "is_missing")) {
       return Set.of();
     }
     Set<String> tables =
@@ -205,26 +205,26 @@ final class ColumnCatalog {
 
   /** As {@link #of}, without those that a person dropped. */
   List<FieldColumn> present(String table) throws SQLException {
-    Set<String> present = new HashSet<>(dialect.columnNames(connection, table));
+    Set<String> present = new HashSet<>(dialect.metadata().columnNames(connection, table));
     return of(table).stream().filter(it -> present.contains(it.name())).toList();
   }
 
   /** As {@link #present}, with {@link FieldColumn#isMap}. Also before {@link #create}. */
   List<FieldColumn> presentWithMaps(String table) throws SQLException {
-    Set<String> present = new HashSet<>(dialect.columnNames(connection, table));
+    Set<String> present = new HashSet<>(dialect.metadata().columnNames(connection, table));
     return withMaps(table).stream().filter(it -> present.contains(it.name())).toList();
   }
 
   /** As {@link #of}, with {@link FieldColumn#isMap}. Also before {@link #create}. */
   List<FieldColumn> withMaps(String table) throws SQLException {
-    return dialect.hasColumn(connection, NAME, "is_map")
+    return dialect.metadata().hasColumn(connection, NAME, "is_map")
         ? entries(table).stream().map(Entry::column).toList()
         : of(table);
   }
 
   /** The names that a new column cannot have: also those of columns that a person may restore. */
   List<String> takenNames(String table) throws SQLException {
-    List<String> names = new ArrayList<>(dialect.columnNames(connection, table));
+    List<String> names = new ArrayList<>(dialect.metadata().columnNames(connection, table));
     of(table).forEach(column -> names.add(column.name()));
     names.addAll(dialect.fixedColumnNames());
     return names;
@@ -249,7 +249,8 @@ final class ColumnCatalog {
 
   /** Gives a table these columns too. */
   void extend(String table, List<FieldColumn> columns) throws SQLException {
-    for (String sql : dialect.adding(table, columns.stream().map(this::definition).toList())) {
+    for (String sql :
+        dialect.ddl().addColumnsSql(table, columns.stream().map(this::definition).toList())) {
       Queries.enqueue(connection, sql);
     }
     add(table, columns, of(table).size());

@@ -48,7 +48,7 @@ final class ColumnReview {
   TableColumns open(Namespace namespace, String name, String prefix) throws SQLException {
     FieldRules rules = options.rules().of(namespace);
     List<ColumnCatalog.Entry> entries = catalog.entries(name);
-    Map<String, String> types = dialect.columnTypes(connection, name);
+    Map<String, String> types = dialect.metadata().columnTypes(connection, name);
     TableColumns table = new TableColumns(namespace, name, prefix, rules, entries, types.keySet());
     noteMissing(table, entries, types.keySet());
     warnings.unused(table, having(table, it -> !rules.hasColumn(table.path(it.field()))));

@@ -47,8 +47,8 @@ final class CommitTable {
             excluded TEXT NOT NULL,
             dead_letters BIGINT NOT NULL DEFAULT 0)
           """
-              .formatted(table(), dialect.instantType()));
-      if (!dialect.hasColumn(connection, NAME, "dead_letters")) {
+              .formatted(table(), dialect.ddl().timestampType()));
+      if (!dialect.metadata().hasColumn(connection, NAME, "dead_letters")) {
         statement.execute(
             "ALTER TABLE %s ADD COLUMN dead_letters BIGINT NOT NULL DEFAULT 0".formatted(table()));
       }
@@ -92,7 +92,7 @@ final class CommitTable {
           consistent = excluded.consistent, reason = excluded.reason,
           excluded = excluded.excluded, dead_letters = excluded.dead_letters
         """
-            .formatted(table(), dialect.instant()),
+            .formatted(table(), dialect.dml().timestampParameter()),
         pipeline,
         any ? ClusterTime.iso(point.time()) : null,
         any ? RowVersion.digits(point.time()) : null,

@@ -43,7 +43,7 @@ final class DeadLetters extends DeadLetterRules<Connection, SQLException> {
           document TEXT,
           PRIMARY KEY (pipeline, database_name, collection_name, id))
         """
-            .formatted(table(), dialect.instantType()));
+            .formatted(table(), dialect.ddl().timestampType()));
   }
 
   private String table() {
@@ -88,7 +88,7 @@ final class DeadLetters extends DeadLetterRules<Connection, SQLException> {
           code = excluded.code, reason = excluded.reason, document = excluded.document
         WHERE excluded.version >= held.version
         """
-            .formatted(table(), dialect.instant());
+            .formatted(table(), dialect.dml().timestampParameter());
     StatementQueue.of(connection)
         .addAll(sql, letters.stream().map(it -> reasonAndKey(it, it.version(), it.at())).toList());
   }

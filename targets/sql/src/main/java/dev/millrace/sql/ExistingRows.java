@@ -35,7 +35,7 @@ public final class ExistingRows {
                       config,
                       new Catalog(database, connection, config)
                           .inventory()
-                          .filled(dialect.tables(connection)),
+                          .filled(dialect.metadata().tableNames(connection)),
                       "do not start the pipeline before you choose");
             });
     return found.map(text -> Finding.warning(dialect.code(Catalog.OVER), text));

@@ -25,7 +25,7 @@ final class FormerTables {
   }
 
   boolean isThere() throws SQLException {
-    return dialect.exists(connection, NAME);
+    return dialect.metadata().exists(connection, NAME);
   }
 
   void create() throws SQLException {
@@ -39,7 +39,7 @@ final class FormerTables {
           table_name %s,
           PRIMARY KEY (database_name, collection_name, table_name))
         """
-            .formatted(table, dialect.nameColumn()));
+            .formatted(table, dialect.ddl().tableNameType()));
   }
 
   /**

@@ -49,7 +49,7 @@ final class HistoryTable implements RelatedRows {
     this.catalog = new ColumnCatalog(dialect, connection);
     RelatedTables related = new RelatedTables(dialect, connection);
     Optional<RelatedTables.Related> known = related.of(held.name(), RelatedTables.HISTORY);
-    boolean exists = known.isPresent() && dialect.exists(connection, known.get().name());
+    boolean exists = known.isPresent() && dialect.metadata().exists(connection, known.get().name());
     if (known.isPresent() && !exists) {
       related.remove(known.get());
       catalog.remove(known.get().name());
@@ -63,7 +63,7 @@ final class HistoryTable implements RelatedRows {
     copy("document", "document");
     copy(TableShape.MISMATCHES, TableShape.MISMATCHES);
     copyFields();
-    dialect.identifyRows(connection, name, !exists);
+    dialect.ddl().ensureReplicaIdentity(connection, name, !exists);
     this.isBehind = !exists || !known.get().isCurrent();
     if (exists && isBehind) {
       related.setCurrent(known.get(), true);
@@ -80,15 +80,15 @@ final class HistoryTable implements RelatedRows {
         "CREATE TABLE %s (id %s NOT NULL, document %s, %s %s, %s %s, %s %s)"
             .formatted(
                 quoted(),
-                dialect.typeOf(connection, held.name(), "id"),
+                dialect.metadata().declaredType(connection, held.name(), "id"),
                 held.columns().documentType(),
                 TableShape.MISMATCHES,
                 dialect.columnValues().mismatchesType(),
                 FROM,
-                dialect.instantType(),
+                dialect.ddl().timestampType(),
                 TO,
-                dialect.instantType()));
-    Queries.enqueue(connection, dialect.indexing(connection, name, List.of("id", TO)));
+                dialect.ddl().timestampType()));
+    Queries.enqueue(connection, dialect.ddl().createIndexSql(connection, name, List.of("id", TO)));
     catalog.remove(name);
     new PrivateNotes(dialect, connection).copy(held.name(), name);
   }
@@ -103,7 +103,7 @@ final class HistoryTable implements RelatedRows {
     Map<String, FieldColumn> known = new HashMap<>();
     catalog.present(name).forEach(column -> known.put(column.field(), column));
     List<String> taken = new ArrayList<>(OWN);
-    taken.addAll(dialect.columnNames(connection, name));
+    taken.addAll(dialect.metadata().columnNames(connection, name));
     taken.addAll(dialect.fixedColumnNames());
     List<FieldColumn> added = new ArrayList<>();
     for (FieldColumn column : held.fields().orElse(List.of())) {
@@ -149,7 +149,7 @@ final class HistoryTable implements RelatedRows {
 
   /** No state ends before it begins. */
   private String end(String time) {
-    return dialect.later(time, "past.valid_from");
+    return dialect.dml().laterOf(time, "past.valid_from");
   }
 
   /** Ends the states of rows whose documents differ. Conditions on {@code past.id} can follow. */
@@ -192,7 +192,7 @@ final class HistoryTable implements RelatedRows {
             quoted(),
             String.join(", ", copies),
             String.join(", ", copied),
-            dialect.later(time, lastEnd),
+            dialect.dml().laterOf(time, lastEnd),
             table(),
             alive(),
             quoted());
@@ -249,7 +249,7 @@ final class HistoryTable implements RelatedRows {
   public void replaced(String version) throws SQLException {
     removed(version);
     // The rows were written earlier, but under another name.
-    String arrival = dialect.later(CHANGED, dialect.columnValues().time());
+    String arrival = dialect.dml().laterOf(CHANGED, dialect.columnValues().time());
     atTime(ending(arrival), version);
     atTime(beginning(arrival), version);
   }

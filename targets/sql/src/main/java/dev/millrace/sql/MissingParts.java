@@ -44,7 +44,7 @@ final class MissingParts {
             "the pipeline writes no child table for %s of %s. Start it with these settings, or run `millrace reload`"
                 .formatted(path, namespace);
         parts.put(new MissingPart(name, Optional.of(advice)), any -> true);
-      } else if (dialect.exists(connection, child.get().name())) {
+      } else if (dialect.metadata().exists(connection, child.get().name())) {
         findColumns(connection, child.get().name(), path + ".");
       } else {
         parts.put(new MissingPart(name, Optional.empty()), any -> true);
@@ -54,7 +54,7 @@ final class MissingParts {
 
   private void findColumns(Connection connection, String name, String prefix) throws SQLException {
     ColumnCatalog catalog = new ColumnCatalog(dialect, connection);
-    Set<String> present = Set.copyOf(dialect.columnNames(connection, name));
+    Set<String> present = Set.copyOf(dialect.metadata().columnNames(connection, name));
     TableColumns table = new TableColumns(namespace, name, prefix, rules, List.of(), present);
     for (FieldColumn column : catalog.withMaps(name)) {
       String path = table.path(column.field());
@@ -66,7 +66,8 @@ final class MissingParts {
               .formatted(
                   name,
                   column.name(),
-                  String.join("; ", dialect.adding(name, List.of(catalog.definition(column)))),
+                  String.join(
+                      "; ", dialect.ddl().addColumnsSql(name, List.of(catalog.definition(column)))),
                   path,
                   namespace);
       FieldValues values = new FieldValues(dialect.columnValues(), List.of(column));

@@ -156,10 +156,10 @@ final class NamePlanner {
               String wanted = names.configured(entry.getKey());
               if (names.isWithheld(entry.getKey(), wanted)
                   || (names.isSubstitute(entry.getKey(), entry.getValue())
-                      && dialect.exists(connection, wanted))) {
+                      && dialect.metadata().exists(connection, wanted))) {
                 withheld.add(entry.getKey());
               }
-              if (dialect.exists(connection, entry.getValue())) {
+              if (dialect.metadata().exists(connection, entry.getValue())) {
                 freed.add(entry.getValue());
               }
             });
@@ -204,7 +204,7 @@ final class NamePlanner {
     String name = dialect.fitting(wanted);
     if (dialect.isSameName(present, name)
         || present.replaceFirst("_\\d+$", "").equals(wanted)
-        || !dialect.exists(connection, present)) {
+        || !dialect.metadata().exists(connection, present)) {
       return present;
     }
     for (int i = 2; !name.equals(present) && (isOccupied(name) || !claimed.add(name)); i++) {
@@ -215,7 +215,8 @@ final class NamePlanner {
 
   private boolean isOccupied(String name) throws SQLException {
     return !freed.contains(name)
-        && (dialect.exists(connection, name) || dialect.isBlocked(connection, name));
+        && (dialect.metadata().exists(connection, name)
+            || dialect.metadata().isNameBlocked(connection, name));
   }
 
   private List<FieldColumn> misnamed(String table, FieldRules rules, String prefix) {
@@ -259,10 +260,10 @@ final class NamePlanner {
   /** Leaves out the columns that a user has dropped or renamed. */
   private Map<FieldColumn, String> nextNames(
       String table, List<FieldColumn> candidates, Naming naming) throws SQLException {
-    if (candidates.isEmpty() || !dialect.exists(connection, table)) {
+    if (candidates.isEmpty() || !dialect.metadata().exists(connection, table)) {
       return Map.of();
     }
-    List<String> present = dialect.columnNames(connection, table);
+    List<String> present = dialect.metadata().columnNames(connection, table);
     List<FieldColumn> moving =
         candidates.stream().filter(it -> present.contains(it.name())).toList();
     List<String> taken = new ColumnCatalog(dialect, connection).takenNames(table);

@@ -53,7 +53,7 @@ final class NameUpgrade {
           .forEach((column, name) ->
               statements.add(renamingColumn(change.table(), column.name(), name)));
       if (change.renamesTable()) {
-        statements.add(dialect.renaming(change.table(), change.next()));
+        statements.add(dialect.ddl().renameTableSql(change.table(), change.next()));
       }
       parts.add(new Part(change.namespace(), change.table(), 0, 0, statements));
     }
@@ -69,11 +69,11 @@ final class NameUpgrade {
     columns.create();
     related.create();
     notes.create();
-    Queries.execute(connection, dialect.followingRenames(true));
+    Queries.execute(connection, dialect.ddl().followRenamesSql(true));
     try {
       renameAll();
     } finally {
-      Queries.execute(connection, dialect.followingRenames(false));
+      Queries.execute(connection, dialect.ddl().followRenamesSql(false));
     }
   }
 
@@ -108,7 +108,7 @@ final class NameUpgrade {
   }
 
   private void renameTable(NameChange change, String from, String to) throws SQLException {
-    execute(change, dialect.renaming(from, to));
+    execute(change, dialect.ddl().renameTableSql(from, to));
     names.rename(from, to);
     columns.rename(from, to);
     related.rename(from, to);
@@ -120,14 +120,14 @@ final class NameUpgrade {
     try {
       Queries.execute(connection, sql);
     } catch (SQLException e) {
-      TableError trouble = dialect.trouble(e);
+      TableError trouble = dialect.errors().classify(e);
       if (trouble != TableError.TABLE && trouble != TableError.UNKNOWN) {
         throw e;
       }
       throw Failure.fatal(
           dialect.code("COLUMNS"),
           "all tables and columns keep their names, because the database refused a change of table %s: %s. Correct that or choose other names, and run the command again"
-              .formatted(change.table(), dialect.reason(e)),
+              .formatted(change.table(), dialect.errors().reason(e)),
           e);
     }
   }

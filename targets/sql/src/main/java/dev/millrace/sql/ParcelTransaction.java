@@ -121,7 +121,7 @@ final class ParcelTransaction {
   /** Classifies an error that may have come from the statements of a collection. */
   TableError ofPart(Exception failure) {
     return switch (failure) {
-      case SQLException e -> dialect().trouble(e);
+      case SQLException e -> dialect().errors().classify(e);
       // Another object has the table's name.
       case MillraceException e when e.failure().code().equals(dialect().code("TABLE")) ->
           TableError.TABLE;
@@ -135,7 +135,7 @@ final class ParcelTransaction {
 
   void apply(List<TableStep> steps) throws SQLException {
     if (care == Care.EACH_TABLE) {
-      Queries.execute(connection, dialect().waitingBriefly());
+      Queries.execute(connection, dialect().locks().shortTimeoutSql());
     }
     // The engine withdraws the commit point too, but other changes may come before that.
     if (through.copy().isAnyPending()) {
@@ -393,7 +393,7 @@ final class ParcelTransaction {
       // The rollback may have removed tables or columns that the catalog has cached.
       parts.tables().forget(names);
     } catch (SQLException e) {
-      if (!dialect().isSavepointMissing(e)) {
+      if (!dialect().errors().isSavepointMissing(e)) {
         throw e;
       }
       Map<Namespace, String> because = new HashMap<>();
@@ -445,8 +445,8 @@ final class ParcelTransaction {
   private String reason(SQLException failure, Set<Namespace> names) throws SQLException {
     Namespace name = names.iterator().next();
     String table = parts.tables().nameOf(name).orElse(name.collection());
-    String remedy = dialect().remedy(connection, failure, table);
-    String said = dialect().reason(failure);
+    String remedy = dialect().errors().remedy(connection, failure, table);
+    String said = dialect().errors().reason(failure);
     return remedy.isEmpty() ? said : said + ". " + remedy;
   }
 

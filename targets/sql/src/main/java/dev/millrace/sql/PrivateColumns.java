@@ -63,7 +63,7 @@ final class PrivateColumns {
     }
     for (RelatedTables.Related child :
         new RelatedTables(dialect, connection).children(table.name())) {
-      boolean isOff = !child.isCurrent() && dialect.exists(connection, child.name());
+      boolean isOff = !child.isCurrent() && dialect.metadata().exists(connection, child.name());
       clean(
           child.name(),
           child.path() + ".",
@@ -79,7 +79,8 @@ final class PrivateColumns {
    */
   private void clean(String table, String prefix, Optional<String> oldRows, ColumnWarnings warnings)
       throws SQLException {
-    List<String> present = oldRows.isEmpty() ? List.of() : dialect.columnNames(connection, table);
+    List<String> present =
+        oldRows.isEmpty() ? List.of() : dialect.metadata().columnNames(connection, table);
     List<FieldColumn> clear = new ArrayList<>();
     List<FieldColumn> unknown = new ArrayList<>();
     for (ColumnCatalog.Entry entry : catalog.entries(table)) {

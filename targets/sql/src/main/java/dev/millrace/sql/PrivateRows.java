@@ -148,7 +148,7 @@ final class PrivateRows {
    */
   private void review(Namespace namespace, String table, String unreached) throws SQLException {
     List<String> paths = source.privatePaths(namespace);
-    if (paths.isEmpty() || !dialect.exists(connection, table)) {
+    if (paths.isEmpty() || !dialect.metadata().exists(connection, table)) {
       return;
     }
     Note note = notes.of(table).orElse(null);
@@ -185,7 +185,7 @@ final class PrivateRows {
     try {
       found = TableRows.isAny(connection, dialect.quoted(table), condition);
     } catch (SQLException e) {
-      if (!dialect.trouble(e).mayBeOfTable()) {
+      if (!dialect.errors().classify(e).mayBeOfTable()) {
         throw e;
       }
     }

@@ -52,7 +52,9 @@ final class Recovery {
       return attempts.after(unblamed.diagnosis());
     }
     TableError error =
-        failure.getCause() instanceof SQLException e ? dialect.trouble(e) : TableError.DATABASE;
+        failure.getCause() instanceof SQLException e
+            ? dialect.errors().classify(e)
+            : TableError.DATABASE;
     return attempts.after(error.diagnosis(null));
   }
 
@@ -63,7 +65,7 @@ final class Recovery {
    * @throws SQLException if the transaction is to be repeated at once
    */
   boolean blames(Namespace collection, SQLException error) throws SQLException {
-    Diagnosis diagnosis = dialect.trouble(error).diagnosis(collection);
+    Diagnosis diagnosis = dialect.errors().classify(error).diagnosis(collection);
     // The pause before a repeat follows the rollback, which frees the locks.
     boolean repeats = attempts.willRepeat(diagnosis);
     if (!repeats && attempts.after(diagnosis) == Cure.BLAME) {

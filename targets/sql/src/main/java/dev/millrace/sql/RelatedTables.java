@@ -47,7 +47,7 @@ final class RelatedTables {
             is_current BOOLEAN NOT NULL,
             PRIMARY KEY (table_name, field_path))
           """
-              .formatted(dialect.quoted(NAME), dialect.nameColumn()));
+              .formatted(dialect.quoted(NAME), dialect.ddl().tableNameType()));
     }
   }
 
@@ -57,13 +57,13 @@ final class RelatedTables {
 
   /** Whether one of them has this name. */
   boolean has(String name) throws SQLException {
-    return dialect.exists(connection, NAME)
+    return dialect.metadata().exists(connection, NAME)
         && Queries.any(connection, sql("SELECT 1 FROM %s WHERE related_name = ?"), name);
   }
 
   /** Whether one of them belongs to a table of this name. */
   boolean areAnyOf(String table) throws SQLException {
-    return dialect.exists(connection, NAME)
+    return dialect.metadata().exists(connection, NAME)
         && Queries.any(
             connection,
             "SELECT 1 FROM %s WHERE table_name = ?".formatted(dialect.quoted(NAME)),
@@ -134,7 +134,7 @@ final class RelatedTables {
   }
 
   boolean isThere() throws SQLException {
-    return dialect.exists(connection, NAME);
+    return dialect.metadata().exists(connection, NAME);
   }
 
   void remove(Related related) throws SQLException {
@@ -143,7 +143,7 @@ final class RelatedTables {
 
   /** Empty if it is no related table. */
   List<String> parentOf(String table) throws SQLException {
-    return dialect.exists(connection, NAME)
+    return dialect.metadata().exists(connection, NAME)
         ? Queries.texts(
             connection,
             "SELECT table_name FROM %s WHERE related_name = ?".formatted(dialect.quoted(NAME)),

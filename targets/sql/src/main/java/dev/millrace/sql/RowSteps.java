@@ -238,7 +238,7 @@ final class RowSteps {
       }
       for (Map.Entry<String, SQLException> it : rejected.entrySet()) {
         if (!renewed.contains(it.getKey())
-            && database.dialect().trouble(it.getValue()) == TableError.UNKNOWN) {
+            && database.dialect().errors().classify(it.getValue()) == TableError.UNKNOWN) {
           throw it.getValue();
         }
       }
@@ -250,7 +250,7 @@ final class RowSteps {
 
     private boolean isDuplicate(String id) {
       SQLException why = rejected.get(id);
-      return why != null && database.dialect().trouble(why) == TableError.DUPLICATE;
+      return why != null && database.dialect().errors().classify(why) == TableError.DUPLICATE;
     }
 
     private void writeAgain(List<Map.Entry<String, Row>> rows) throws SQLException {
@@ -307,7 +307,7 @@ final class RowSteps {
         pace.passed(rows.size());
         return true;
       }
-      TableError error = database.dialect().trouble(failure);
+      TableError error = database.dialect().errors().classify(failure);
       return switch (error) {
         case TIME_LIMIT -> {
           if (rows.size() == 1) {
@@ -343,7 +343,7 @@ final class RowSteps {
       try {
         put(map(rows));
       } catch (SQLException e) {
-        if (!database.dialect().trouble(e).mayBeOfTable()) {
+        if (!database.dialect().errors().classify(e).mayBeOfTable()) {
           throw e;
         }
         failure = e;
@@ -351,7 +351,7 @@ final class RowSteps {
         try {
           Queries.execute(connection, "ROLLBACK TO SAVEPOINT millrace_rows");
         } catch (SQLException ended) {
-          throw database.dialect().isSavepointMissing(ended) ? e : ended;
+          throw database.dialect().errors().isSavepointMissing(ended) ? e : ended;
         }
       }
       Queries.execute(connection, "RELEASE SAVEPOINT millrace_rows");
@@ -366,7 +366,7 @@ final class RowSteps {
 
     private Row.Misfit misfit(String id, Row row, SQLException why) {
       String code = database.dialect().code("MISFIT");
-      String reason = database.dialect().reason(why);
+      String reason = database.dialect().errors().reason(why);
       if (policy == MisfitPolicy.STOP) {
         throw Failure.fatal(
             code,

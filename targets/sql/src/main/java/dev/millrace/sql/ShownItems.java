@@ -38,7 +38,7 @@ record ShownItems(String path, String table, List<FieldColumn> columns, Dialect 
           new RelatedTables(dialect, connection).of(table, path);
       if (child.isPresent()
           && child.get().isCurrent()
-          && dialect.exists(connection, child.get().name())) {
+          && dialect.metadata().exists(connection, child.get().name())) {
         String name = child.get().name();
         List<FieldColumn> columns = new ColumnCatalog(dialect, connection).presentWithMaps(name);
         all.add(new ShownItems(path, name, columns, dialect));

@@ -22,7 +22,7 @@ public final class SqlDeadLetterStore extends DeadLetterTable {
 
   private boolean exists(Connection connection) throws SQLException {
     state.demandKnown(connection);
-    return database.dialect().exists(connection, NAME);
+    return database.dialect().metadata().exists(connection, NAME);
   }
 
   @Override

@@ -116,7 +116,7 @@ public final class SqlTableUpgrade implements TableUpgrade {
             return changedTypes(connection).left(own(connection, tables));
           }
           for (Map.Entry<Namespace, String> entry : own(connection, tables).entrySet()) {
-            if (dialect().columns(connection, entry.getValue()).isPresent()) {
+            if (dialect().metadata().optionalColumns(connection, entry.getValue()).isPresent()) {
               parts.add(part(connection, entry.getKey(), entry.getValue()));
             }
           }
@@ -181,7 +181,7 @@ public final class SqlTableUpgrade implements TableUpgrade {
 
   /** The condition for rows that have no columns for their fields. */
   private String open(Connection connection, String table) throws SQLException {
-    return dialect().hasColumn(connection, table, TableShape.CHANGED_AT)
+    return dialect().metadata().hasColumn(connection, table, TableShape.CHANGED_AT)
         ? TableShape.CHANGED_AT + " IS NULL"
         : TableRows.ALL;
   }
@@ -261,7 +261,7 @@ public final class SqlTableUpgrade implements TableUpgrade {
 
   private Page page(Connection connection, Namespace namespace, String table, String after)
       throws SQLException {
-    OptionalColumns columns = dialect().columns(connection, table).orElseThrow();
+    OptionalColumns columns = dialect().metadata().optionalColumns(connection, table).orElseThrow();
     Map<String, Row> rows = new LinkedHashMap<>();
     String last = after;
     long read = 0;

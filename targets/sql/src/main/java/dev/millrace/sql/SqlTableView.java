@@ -379,7 +379,8 @@ public final class SqlTableView implements TableView {
     if (name.isEmpty()) {
       return Optional.empty();
     }
-    Optional<OptionalColumns> columns = database.dialect().columns(connection, name.get());
+    Optional<OptionalColumns> columns =
+        database.dialect().metadata().optionalColumns(connection, name.get());
     if (columns.isEmpty()) {
       return Optional.empty();
     }

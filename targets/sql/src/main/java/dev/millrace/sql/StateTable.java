@@ -49,7 +49,7 @@ final class StateTable {
 
   /** Makes the table, and keeps others from taking a pipeline until this transaction ends. */
   void create(Connection connection) throws SQLException {
-    dialect.lock(connection);
+    dialect.locks().lockSetup(connection);
     try (Statement statement = connection.createStatement()) {
       statement.execute(
           """
@@ -77,13 +77,13 @@ final class StateTable {
 
   /** As {@link #read} or {@link #readToWrite}, with only the head of the checkpoint. */
   Optional<Stored> readHead(Connection connection, boolean toWrite) throws SQLException {
-    return read(connection, toWrite ? dialect.lockingRows() : "", StateParts::headIn);
+    return read(connection, toWrite ? dialect.locks().forUpdateClause() : "", StateParts::headIn);
   }
 
   /** The snapshot progress of all pipelines that have a checkpoint here, by their names. */
   Map<String, CopyState> snapshotsOfAll(Connection connection) throws SQLException {
     Map<String, CopyState> all = new HashMap<>();
-    if (dialect.exists(connection, NAME)) {
+    if (dialect.metadata().exists(connection, NAME)) {
       for (String name : Queries.texts(connection, "SELECT pipeline FROM " + table())) {
         new StateTable(dialect, name)
             .read(connection)
@@ -108,7 +108,10 @@ final class StateTable {
 
   /** As {@link #read}, and nobody else writes the row until this transaction ends. */
   Optional<Stored> readToWrite(Connection connection) throws SQLException {
-    return read(connection, dialect.lockingRows(), text -> parts.read(connection, table(), text));
+    return read(
+        connection,
+        dialect.locks().forUpdateClause(),
+        text -> parts.read(connection, table(), text));
   }
 
   /** Converts the column {@code checkpoint}. */
@@ -118,7 +121,7 @@ final class StateTable {
 
   private Optional<Stored> read(Connection connection, String clause, CheckpointReader reader)
       throws SQLException {
-    if (!dialect.exists(connection, NAME)) {
+    if (!dialect.metadata().exists(connection, NAME)) {
       return Optional.empty();
     }
     try (PreparedStatement select =
@@ -138,7 +141,7 @@ final class StateTable {
    * Refuses tables that a newer Millrace wrote: those beside this one have no format of their own.
    */
   void demandKnown(Connection connection) throws SQLException {
-    if (dialect.exists(connection, NAME)) {
+    if (dialect.metadata().exists(connection, NAME)) {
       try (PreparedStatement select =
           prepare(connection, "SELECT format FROM %s WHERE pipeline = ?")) {
         select.setString(1, pipeline);
@@ -166,7 +169,8 @@ final class StateTable {
 
   /** What the pipeline's tables have; nothing says so of older ones. */
   Layout layout(Connection connection) throws SQLException {
-    if (!dialect.exists(connection, NAME) || !dialect.hasColumn(connection, NAME, COLUMNS)) {
+    if (!dialect.metadata().exists(connection, NAME)
+        || !dialect.metadata().hasColumn(connection, NAME, COLUMNS)) {
       return Layout.DOCUMENTS;
     }
     try (PreparedStatement select =
@@ -180,7 +184,7 @@ final class StateTable {
 
   /** Notes what the pipeline's tables have. */
   void setLayout(Connection connection, Layout layout) throws SQLException {
-    if (!dialect.hasColumn(connection, NAME, COLUMNS)) {
+    if (!dialect.metadata().hasColumn(connection, NAME, COLUMNS)) {
       try (Statement statement = connection.createStatement()) {
         statement.execute("ALTER TABLE %s ADD COLUMN columns TEXT".formatted(table()));
       }

@@ -56,7 +56,7 @@ final class SuspendedTables extends Suspensions {
           cluster_time TEXT NOT NULL,
           PRIMARY KEY (pipeline, database_name, collection_name))
         """
-            .formatted(table(), dialect.instantType()));
+            .formatted(table(), dialect.ddl().timestampType()));
   }
 
   /** Whether a suspension of the collection is stored. Older schemas have no such table. */
@@ -64,7 +64,7 @@ final class SuspendedTables extends Suspensions {
     String sql =
         "SELECT 1 FROM %s WHERE pipeline = ? AND database_name = ? AND collection_name = ?"
             .formatted(table());
-    return dialect.exists(connection, NAME)
+    return dialect.metadata().exists(connection, NAME)
         && !Queries.rows(
                 connection,
                 sql,
@@ -129,7 +129,8 @@ final class SuspendedTables extends Suspensions {
       if (it != null) {
         Queries.enqueue(
             connection,
-            "INSERT INTO %s VALUES (?, ?, ?, ?, %s, ?)".formatted(table(), dialect.instant()),
+            "INSERT INTO %s VALUES (?, ?, ?, ?, %s, ?)"
+                .formatted(table(), dialect.dml().timestampParameter()),
             pipeline,
             name.database(),
             name.collection(),

@@ -36,7 +36,7 @@ final class Table implements AutoCloseable {
     this.connection = connection;
     this.dialect = dialect;
     this.shape = shape;
-    this.rows = dialect.rows(connection, shape);
+    this.rows = dialect.dml().rowWriter(connection, shape);
     this.typed = typed;
   }
 
@@ -114,7 +114,7 @@ final class Table implements AutoCloseable {
 
   /** Whether a row that is deleted takes rows of other tables along. */
   boolean deletesElsewhere() throws SQLException {
-    return dialect.deletesElsewhere(connection, shape.name());
+    return dialect.metadata().hasCascadingDeletes(connection, shape.name());
   }
 
   /**
@@ -141,7 +141,7 @@ final class Table implements AutoCloseable {
     }
     String table = dialect.quoted(shape.name());
     boolean isTyped = shape.fields().isPresent();
-    String instant = isTyped ? dialect.columnValues().time() : dialect.instant();
+    String instant = isTyped ? dialect.columnValues().time() : dialect.dml().timestampParameter();
     String sql =
         shape.softDeletes()
             ? "UPDATE %s SET deleted_at = %s%s%s WHERE deleted_at IS NULL AND %s"

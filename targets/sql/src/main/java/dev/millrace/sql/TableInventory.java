@@ -51,7 +51,7 @@ final class TableInventory {
       if (!doubtful.contains(entry.getValue())) {
         continue;
       }
-      if (!dialect.exists(connection, entry.getValue())) {
+      if (!dialect.metadata().exists(connection, entry.getValue())) {
         found.vanished().add(entry.getKey());
       } else if (isUnversioned(entry.getValue())) {
         found.unversioned().add(entry.getKey());
@@ -69,7 +69,7 @@ final class TableInventory {
   /** Those of these collections that {@link #isUnversioned(Namespace)} holds for. */
   Set<Namespace> unversioned(Set<Namespace> collections) throws SQLException {
     Set<Namespace> found = new HashSet<>();
-    if (!versioned().containsAll(dialect.tables(connection))) {
+    if (!versioned().containsAll(dialect.metadata().tableNames(connection))) {
       StatementQueue.of(connection)
           .together(
               collections,
@@ -83,11 +83,15 @@ final class TableInventory {
   }
 
   private Set<String> versioned() throws SQLException {
-    return dialect.tablesWith(connection, "version");
+    return dialect.metadata().tablesWithColumn(connection, "version");
   }
 
   private boolean isUnversioned(String table) throws SQLException {
-    return dialect.columns(connection, table).filter(columns -> !columns.versioned()).isPresent();
+    return dialect
+        .metadata()
+        .optionalColumns(connection, table)
+        .filter(columns -> !columns.versioned())
+        .isPresent();
   }
 
   /** The filled tables that these collections would take from another program or pipeline. */
@@ -125,7 +129,7 @@ final class TableInventory {
 
   /** Whether it is a table with our columns that is not empty. */
   boolean hasRows(String table) throws SQLException {
-    Optional<OptionalColumns> columns = dialect.columns(connection, table);
+    Optional<OptionalColumns> columns = dialect.metadata().optionalColumns(connection, table);
     return columns.isPresent()
         && new TableRows(connection, dialect, table, columns.get()).isAny(TableRows.ALL);
   }

@@ -48,13 +48,13 @@ final class TableNames {
             table_name %s,
             PRIMARY KEY (database_name, collection_name))
           """
-              .formatted(dialect.quoted(NAME), dialect.nameColumn()));
+              .formatted(dialect.quoted(NAME), dialect.ddl().tableNameType()));
     }
   }
 
   /** Whether a sink ever wrote here. */
   boolean isThere() throws SQLException {
-    return dialect.exists(connection, NAME);
+    return dialect.metadata().exists(connection, NAME);
   }
 
   private String sql(String template) {
@@ -141,7 +141,7 @@ final class TableNames {
   /** Whether the collection cannot have this name, even if no other collection has it. */
   boolean isWithheld(Namespace namespace, String name) throws SQLException {
     return dialect.isReserved(name)
-        || dialect.isBlocked(connection, name)
+        || dialect.metadata().isNameBlocked(connection, name)
         || related.has(name)
         || (former.isThere() && isReservedAgainst(namespace, name));
   }
@@ -181,7 +181,7 @@ final class TableNames {
     }
     Optional<String> history =
         related.of(name, RelatedTables.HISTORY).map(RelatedTables.Related::name);
-    return history.isPresent() && dialect.exists(connection, history.get())
+    return history.isPresent() && dialect.metadata().exists(connection, history.get())
         ? history
         : Optional.empty();
   }
@@ -206,7 +206,7 @@ final class TableNames {
       return free(namespace);
     }
     String name = configured(namespace);
-    return dialect.isReserved(name) || dialect.isBlocked(connection, name)
+    return dialect.isReserved(name) || dialect.metadata().isNameBlocked(connection, name)
         ? dialect.fitting(namespace.toString())
         : name;
   }
@@ -217,8 +217,8 @@ final class TableNames {
         namespace,
         name ->
             isTaken(name)
-                || (dialect.exists(connection, name)
-                    && dialect.columns(connection, name).isEmpty()));
+                || (dialect.metadata().exists(connection, name)
+                    && dialect.metadata().optionalColumns(connection, name).isEmpty()));
   }
 
   private String free(Namespace namespace, Condition inUse) throws SQLException {
@@ -237,7 +237,9 @@ final class TableNames {
   String unused(String wanted) throws SQLException {
     String name = dialect.fitting(wanted);
     for (int i = 2;
-        dialect.exists(connection, name) || isTaken(name) || former.ownerOf(name).isPresent();
+        dialect.metadata().exists(connection, name)
+            || isTaken(name)
+            || former.ownerOf(name).isPresent();
         i++) {
       name = dialect.fitting(wanted + "_" + i);
     }
@@ -246,7 +248,7 @@ final class TableNames {
 
   private boolean isTaken(String name) throws SQLException {
     return dialect.isReserved(name)
-        || dialect.isBlocked(connection, name)
+        || dialect.metadata().isNameBlocked(connection, name)
         || related.has(name)
         || Queries.any(connection, sql("SELECT 1 FROM %s WHERE table_name = ?"), name);
   }

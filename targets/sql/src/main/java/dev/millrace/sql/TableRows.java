@@ -228,7 +228,7 @@ final class TableRows {
     try {
       statements.run();
     } catch (SQLException e) {
-      TableError trouble = dialect.trouble(e);
+      TableError trouble = dialect.errors().classify(e);
       if (!trouble.isOfDocument() && trouble != TableError.TIME_LIMIT) {
         throw e;
       }

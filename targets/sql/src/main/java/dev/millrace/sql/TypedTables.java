@@ -128,26 +128,27 @@ final class TypedTables {
 
   private void make(String table, List<FieldColumn> columns) throws SQLException {
     List<String> definitions = new ArrayList<>();
-    definitions.add(dialect.keyColumn());
+    definitions.add(dialect.ddl().keyColumn());
     columns.forEach(column -> definitions.add(catalog.definition(column)));
-    definitions.add(dialect.documentColumn());
+    definitions.add(dialect.ddl().documentColumn());
     definitions.add(changeTimeColumn());
     if (softDeletes) {
-      definitions.add("deleted_at " + dialect.instantType());
+      definitions.add("deleted_at " + dialect.ddl().timestampType());
     }
     definitions.add(mismatchesColumn());
-    definitions.add(dialect.versionColumn());
+    definitions.add(dialect.ddl().versionColumn());
     Queries.enqueue(
         connection,
         "CREATE TABLE %s (%s)".formatted(dialect.quoted(table), String.join(", ", definitions)));
     Queries.enqueue(
-        connection, dialect.indexing(connection, table, List.of(TableShape.CHANGED_AT)));
+        connection,
+        dialect.ddl().createIndexSql(connection, table, List.of(TableShape.CHANGED_AT)));
     catalog.remove(table);
     catalog.add(table, columns, 0);
   }
 
   private String changeTimeColumn() {
-    return TableShape.CHANGED_AT + " " + dialect.instantType();
+    return TableShape.CHANGED_AT + " " + dialect.ddl().timestampType();
   }
 
   private String mismatchesColumn() {
@@ -156,17 +157,18 @@ final class TypedTables {
 
   /** To a table that another program made, or an older pipeline. */
   void addOwnColumns(String table) throws SQLException {
-    if (!dialect.hasColumn(connection, table, TableShape.CHANGED_AT)) {
+    if (!dialect.metadata().hasColumn(connection, table, TableShape.CHANGED_AT)) {
       if (columns(table).isEmpty()) {
         // What is noted is of another table, which a person replaced.
         catalog.remove(table);
       }
-      executeAll(dialect.adding(table, List.of(changeTimeColumn())));
+      executeAll(dialect.ddl().addColumnsSql(table, List.of(changeTimeColumn())));
       Queries.enqueue(
-          connection, dialect.indexing(connection, table, List.of(TableShape.CHANGED_AT)));
+          connection,
+          dialect.ddl().createIndexSql(connection, table, List.of(TableShape.CHANGED_AT)));
     }
-    if (!dialect.hasColumn(connection, table, TableShape.MISMATCHES)) {
-      executeAll(dialect.adding(table, List.of(mismatchesColumn())));
+    if (!dialect.metadata().hasColumn(connection, table, TableShape.MISMATCHES)) {
+      executeAll(dialect.ddl().addColumnsSql(table, List.of(mismatchesColumn())));
     }
   }
 
@@ -201,7 +203,7 @@ final class TypedTables {
     hasMore |= ColumnSettings.giveMoreColumns(before, review.open(namespace, table, ""));
     for (RelatedTables.Related child : new RelatedTables(dialect, connection).children(table)) {
       if (rules(namespace).childTables().contains(child.path())
-          && dialect.exists(connection, child.name())) {
+          && dialect.metadata().exists(connection, child.name())) {
         hasMore |=
             ColumnSettings.giveMoreColumns(
                 before, review.open(namespace, child.name(), child.path() + "."));
@@ -230,7 +232,7 @@ final class TypedTables {
       Namespace namespace, String table, Map<String, ColumnType> fields, boolean isUnused)
       throws SQLException {
     // A reader who waits for this lock lets nobody else read meanwhile.
-    Queries.enqueue(connection, dialect.waitingBriefly());
+    Queries.enqueue(connection, dialect.locks().shortTimeoutSql());
     List<FieldColumn> columns;
     if (isUnused && catalog.of(table).isEmpty()) {
       columns = columns(namespace, fields, List.of());
@@ -255,7 +257,7 @@ final class TypedTables {
           naming.columns(Map.of(column.field(), column.type()), List.of()).getFirst().name();
       FieldColumn chosen =
           taken.contains(name) && !ownColumns(table).contains(name)
-              ? dialect.preparedColumn(connection, table, name, column)
+              ? dialect.metadata().preparedColumn(connection, table, name, column)
               : column;
       if (chosen.equals(column)) {
         added.add(column);
@@ -282,7 +284,9 @@ final class TypedTables {
     if (byPath.keySet().containsAll(paths)) {
       Queries.enqueue(
           connection,
-          dialect.indexing(connection, table, paths.stream().map(byPath::get).toList()));
+          dialect
+              .ddl()
+              .createIndexSql(connection, table, paths.stream().map(byPath::get).toList()));
     }
   }
 
@@ -292,13 +296,13 @@ final class TypedTables {
     Map<String, ColumnType> fields =
         planner.plan(TableColumns.none(namespace, table, rules(namespace)), rows, true).fields();
     List<String> columns = new ArrayList<>(List.of(changeTimeColumn(), mismatchesColumn()));
-    List<String> taken = new ArrayList<>(dialect.columnNames(connection, table));
+    List<String> taken = new ArrayList<>(dialect.metadata().columnNames(connection, table));
     taken.addAll(dialect.fixedColumnNames());
     new NewColumns(dialect, rules(namespace), "")
         .columns(fields, taken)
         .forEach(column -> columns.add(catalog.definition(column)));
-    List<String> statements = new ArrayList<>(dialect.adding(table, columns));
-    statements.add(dialect.indexing(connection, table, List.of(TableShape.CHANGED_AT)));
+    List<String> statements = new ArrayList<>(dialect.ddl().addColumnsSql(table, columns));
+    statements.add(dialect.ddl().createIndexSql(connection, table, List.of(TableShape.CHANGED_AT)));
     return statements;
   }
 
@@ -328,7 +332,7 @@ final class TypedTables {
       if (its != null
           && !each.path().equals(RelatedTables.HISTORY)
           && !its.childTables().contains(each.path())
-          && dialect.exists(connection, each.name())) {
+          && dialect.metadata().exists(connection, each.name())) {
         warnings.unusedChildTable(each.name(), each.path());
       }
     }

@@ -39,7 +39,7 @@ public abstract class OlderTableCases extends SqlFixture {
             table_name %s,
             PRIMARY KEY (database_name, collection_name))
           """
-              .formatted(place().dialect().nameColumn()));
+              .formatted(place().dialect().ddl().tableNameType()));
       for (String name : List.of("orders", "items")) {
         makeOlder(name);
         execute(

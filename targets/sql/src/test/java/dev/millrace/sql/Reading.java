@@ -74,7 +74,9 @@ public final class Reading {
 
   private String alive(String table) {
     boolean marking =
-        with(connection -> place.dialect().columns(connection, table)).orElseThrow().marking();
+        with(connection -> place.dialect().metadata().optionalColumns(connection, table))
+            .orElseThrow()
+            .marking();
     return marking ? " WHERE deleted_at IS NULL" : "";
   }
 
@@ -108,7 +110,7 @@ public final class Reading {
 
   /** The names of a table's columns. */
   public List<String> columns(String table) {
-    return with(connection -> place.dialect().columnNames(connection, table));
+    return with(connection -> place.dialect().metadata().columnNames(connection, table));
   }
 
   /** Each row of the answer as one text, its values with a bar between. */

@@ -60,7 +60,7 @@ final class PartitionedTables {
     if (role.isEmpty()) {
       return Optional.empty();
     }
-    String declared = dialect.columnTypes(connection, table).getOrDefault(column, "");
+    String declared = dialect.metadata().columnTypes(connection, table).getOrDefault(column, "");
     if (role.contains("key")) {
       return Optional.of(TIMES.contains(declared) ? ColumnType.TIMESTAMP : found);
     }

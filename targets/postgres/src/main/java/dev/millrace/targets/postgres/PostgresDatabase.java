@@ -109,7 +109,7 @@ final class PostgresDatabase implements Database {
     write(
         "creating the schema in",
         it -> {
-          dialect.lock(it);
+          dialect.locks().lockSetup(it);
           locks.read(it);
           return createSchema(it);
         });

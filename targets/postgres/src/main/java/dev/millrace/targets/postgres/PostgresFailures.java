@@ -49,7 +49,7 @@ final class PostgresFailures {
   }
 
   /** What a statement on one table failed for. */
-  static TableError trouble(SQLException e) {
+  static TableError classify(SQLException e) {
     String state = state(e);
     return switch (state) {
       case "23505" -> TableError.DUPLICATE;

@@ -63,7 +63,7 @@ class PostgresFailuresTest {
     SQLException refusal =
         new PSQLException(new ServerErrorMessage("SERROR\0C54000\0Mno\0RGetNewTransactionId\0"));
 
-    assertThat(PostgresFailures.trouble(refusal)).isEqualTo(TableError.PASSING);
+    assertThat(PostgresFailures.classify(refusal)).isEqualTo(TableError.PASSING);
     assertThat(of(refusal)).isInstanceOf(Failure.Transient.class);
   }
 

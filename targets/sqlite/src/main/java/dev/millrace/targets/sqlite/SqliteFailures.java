@@ -50,7 +50,7 @@ final class SqliteFailures {
   }
 
   /** What a statement on one table failed for. */
-  static TableError trouble(SQLException e) {
+  static TableError classify(SQLException e) {
     return switch (code(e)) {
       case CONSTRAINT ->
           e instanceof SQLiteException it

@@ -31,7 +31,7 @@ final class SqliteRetyping {
 
   private SqliteRetyping() {}
 
-  /** As {@link SqliteDialect#retyping}. */
+  /** As {@link SqliteDdl#changeColumnTypesSql}. */
   static List<String> statements(
       Connection connection, String table, Map<FieldColumn, ColumnType> columns)
       throws SQLException {
@@ -46,8 +46,9 @@ final class SqliteRetyping {
       String name = SqliteDialect.quote(column.name());
       statements.add("ALTER TABLE %s DROP COLUMN %s".formatted(SqliteDialect.quote(table), name));
       statements.addAll(
-          SqliteDialect.INSTANCE.adding(
-              table, List.of(name + " " + SqliteValues.INSTANCE.definition(type))));
+          SqliteDialect.INSTANCE
+              .ddl()
+              .addColumnsSql(table, List.of(name + " " + SqliteValues.INSTANCE.definition(type))));
     });
     statements.addAll(indexes.values());
     return statements;

@@ -1,0 +1,63 @@
+package dev.millrace.sql;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** Reads the database's catalog. Changes nothing. */
+public interface SqlMetadata {
+  /** Whether there is a table or view of that name. */
+  boolean exists(Connection connection, String name) throws SQLException;
+
+  /** Whether another kind of object, such as an index, keeps a table from having the name. */
+  boolean isNameBlocked(Connection connection, String name) throws SQLException;
+
+  /** The names of all tables except Millrace's bookkeeping. */
+  List<String> tableNames(Connection connection) throws SQLException;
+
+  /** The tables that have this column, by one query. */
+  Set<String> tablesWithColumn(Connection connection, String column) throws SQLException;
+
+  /** Empty if the table does not exist, or lacks the key or {@code document}. */
+  Optional<OptionalColumns> optionalColumns(Connection connection, String table)
+      throws SQLException;
+
+  /** Whether a table has a column. */
+  boolean hasColumn(Connection connection, String table, String column) throws SQLException;
+
+  /** The names of a table's columns. */
+  List<String> columnNames(Connection connection, String table) throws SQLException;
+
+  /** The types of a table's columns by their names, as {@link ColumnValues#definition} begins. */
+  Map<String, String> columnTypes(Connection connection, String table) throws SQLException;
+
+  /** The type of a column as a definition has it, with its collation. */
+  String declaredType(Connection connection, String table, String column) throws SQLException;
+
+  /**
+   * Returns the column that a user has prepared for a field, or the given one, which is still to be
+   * added.
+   *
+   * @param name of the column that may be prepared; it exists and belongs to no field
+   */
+  default FieldColumn preparedColumn(
+      Connection connection, String table, String name, FieldColumn otherwise) throws SQLException {
+    return otherwise;
+  }
+
+  /**
+   * What users would lose if the table were dropped and created again, in words for messages:
+   * views, indexes, triggers, privileges, columns and more.
+   *
+   * @param own the columns that Millrace added to the standard ones
+   */
+  List<String> attachments(Connection connection, String table, Collection<String> own)
+      throws SQLException;
+
+  /** Whether deleting a row deletes or changes other rows through a foreign key. */
+  boolean hasCascadingDeletes(Connection connection, String table) throws SQLException;
+}

@@ -1,0 +1,22 @@
+package dev.millrace.targets.sqlite;
+
+import dev.millrace.sql.SqlLocks;
+import java.sql.Connection;
+
+/** A transaction that writes holds the only lock that SQLite has. */
+final class SqliteLocks implements SqlLocks {
+  @Override
+  public void lockSetup(Connection connection) {
+    // Held since the transaction began.
+  }
+
+  @Override
+  public String forUpdateClause() {
+    return "";
+  }
+
+  @Override
+  public String shortTimeoutSql() {
+    return "";
+  }
+}

@@ -1,0 +1,126 @@
+package dev.millrace.targets.sqlite;
+
+import dev.millrace.sql.OptionalColumns;
+import dev.millrace.sql.Queries;
+import dev.millrace.sql.SqlMetadata;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** Reads SQLite's catalog. */
+final class SqliteMetadata implements SqlMetadata {
+  @Override
+  public boolean exists(Connection connection, String name) throws SQLException {
+    return mayExist(connection, name)
+        && Queries.any(
+            connection,
+            "SELECT 1 FROM sqlite_schema WHERE name = ? COLLATE NOCASE AND type IN ('table', 'view')",
+            name);
+  }
+
+  /** Fast, but also true for the tables that SQLite has in every file. */
+  private static boolean mayExist(Connection connection, String name) {
+    try {
+      return Queries.any(connection, "SELECT 1 FROM pragma_table_info(?)", name);
+    } catch (SQLException e) {
+      // A view that refers to what is gone.
+      return true;
+    }
+  }
+
+  /** Tables, views and indexes share their names. */
+  @Override
+  public boolean isNameBlocked(Connection connection, String name) throws SQLException {
+    // The schema has no index: going through it for each of thousands of tables takes minutes.
+    return Queries.any(connection, "SELECT 1 FROM pragma_index_info(?)", name)
+        && Queries.any(
+            connection,
+            "SELECT 1 FROM sqlite_schema WHERE name = ? COLLATE NOCASE AND type = 'index'",
+            name);
+  }
+
+  @Override
+  public List<String> tableNames(Connection connection) throws SQLException {
+    return Queries.texts(
+        connection,
+        "SELECT name FROM sqlite_schema WHERE type = 'table' AND name NOT LIKE 'sqlite\\_%' ESCAPE '\\' AND name NOT LIKE 'millrace\\_%' ESCAPE '\\' ORDER BY 1");
+  }
+
+  /**
+   * Without virtual tables, which have no page: their modules may be missing. If the statement of a
+   * table ends with the column, its columns are not listed, which takes ten times as long.
+   */
+  @Override
+  public Set<String> tablesWithColumn(Connection connection, String column) throws SQLException {
+    return Set.copyOf(
+        Queries.texts(
+            connection,
+            """
+            SELECT s.name FROM sqlite_schema s WHERE s.type = 'table' AND s.rootpage > 0
+              AND (s.sql GLOB ? OR EXISTS (SELECT 1 FROM pragma_table_info(s.name) c WHERE c.name = ?))
+            """,
+            "*, %s TEXT NOT NULL)".formatted(column),
+            column));
+  }
+
+  @Override
+  public Optional<OptionalColumns> optionalColumns(Connection connection, String table)
+      throws SQLException {
+    Set<String> names = new HashSet<>();
+    boolean keyed = false;
+    try (PreparedStatement select =
+        connection.prepareStatement("SELECT lower(name), pk FROM pragma_table_info(?)")) {
+      select.setString(1, table);
+      try (ResultSet row = select.executeQuery()) {
+        while (row.next()) {
+          names.add(row.getString(1));
+          keyed |= row.getString(1).equals("id") && row.getInt(2) == 1;
+        }
+      }
+    }
+    return keyed && names.contains("document")
+        ? Optional.of(
+            new OptionalColumns(names.contains("version"), names.contains("deleted_at"), "TEXT"))
+        : Optional.empty();
+  }
+
+  @Override
+  public boolean hasColumn(Connection connection, String table, String column) throws SQLException {
+    return Queries.any(
+        connection, "SELECT 1 FROM pragma_table_info(?) WHERE name = ?", table, column);
+  }
+
+  @Override
+  public List<String> columnNames(Connection connection, String table) throws SQLException {
+    return Queries.texts(connection, "SELECT name FROM pragma_table_info(?)", table);
+  }
+
+  @Override
+  public Map<String, String> columnTypes(Connection connection, String table) throws SQLException {
+    return Queries.pairs(connection, "SELECT name, type FROM pragma_table_info(?)", table);
+  }
+
+  @Override
+  public String declaredType(Connection connection, String table, String column) {
+    return "TEXT";
+  }
+
+  @Override
+  public List<String> attachments(Connection connection, String table, Collection<String> own)
+      throws SQLException {
+    return SqliteAttachments.of(connection, table, own);
+  }
+
+  /** SQLite enforces foreign keys only where a connection asks for that, and ours do not. */
+  @Override
+  public boolean hasCascadingDeletes(Connection connection, String table) {
+    return false;
+  }
+}
