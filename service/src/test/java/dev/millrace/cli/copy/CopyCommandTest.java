@@ -3,6 +3,7 @@ package dev.millrace.cli.copy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.SystemTest;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
@@ -14,6 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 @NeedsServers
 @Timeout(300)
+@SystemTest
 class CopyCommandTest extends CopyFixture {
   @Test
   void secondRunBringsTheTargetUpToDate() throws SQLException {

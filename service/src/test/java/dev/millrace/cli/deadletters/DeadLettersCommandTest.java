@@ -18,6 +18,7 @@ import dev.millrace.lab.NatsClients;
 import dev.millrace.lab.Ports;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.Patience;
+import dev.millrace.testing.SystemTest;
 import io.nats.client.Connection;
 import io.nats.client.api.StreamConfiguration;
 import java.io.IOException;
@@ -45,6 +46,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Misfits of a real pipeline, looked at, repaired, replayed and discarded by command line. */
 @NeedsServers
+@SystemTest
 class DeadLettersCommandTest {
 
   private final String database = Lab.freshName("letters");

@@ -8,6 +8,7 @@ import dev.millrace.lab.Lab;
 import dev.millrace.lab.Ports;
 import dev.millrace.lab.PostgresServer;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.SystemTest;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** A mistake in an address gets one error, on the right side, that names the cause. */
 @NeedsServers
+@SystemTest
 class FirstMistakesTest {
   private static final String DATABASE = Lab.freshName("mistakes");
 

@@ -16,6 +16,7 @@ import dev.millrace.sink.internal.Escalation;
 import dev.millrace.targets.iceberg.RestServer.Fate;
 import dev.millrace.testing.CopyStates;
 import dev.millrace.testing.Repeats;
+import dev.millrace.testing.SystemTest;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -42,6 +43,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Crashes, second writers, and other programs that change the tables. */
+@SystemTest
 class IcebergCommitTest extends LakeFixture {
   @Test
   void showsAndKeepsNothingWithoutACommit() {

@@ -17,6 +17,7 @@ import dev.millrace.sink.Parcel;
 import dev.millrace.sink.Sink;
 import dev.millrace.testing.Changes;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.SystemTest;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -40,6 +41,7 @@ import org.junit.jupiter.api.Test;
 
 /** What Kafka's users find in the topics. */
 @NeedsServers
+@SystemTest
 class KafkaRecordsTest {
   private static final Term TERM = new Term(1);
 

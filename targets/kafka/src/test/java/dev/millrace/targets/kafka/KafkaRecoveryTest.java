@@ -8,6 +8,7 @@ import dev.millrace.lab.Lab;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Term;
 import dev.millrace.sink.internal.Escalation;
+import dev.millrace.testing.SystemTest;
 import dev.millrace.testing.faults.Fault;
 import dev.millrace.testing.faults.SocketFaults;
 import java.io.IOException;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Failed reads, time limits, and waits that only the engine ends. */
+@SystemTest
 class KafkaRecoveryTest extends PipelineFixture {
   private final Map<String, Fault> faults = new ConcurrentHashMap<>();
   private final Set<String> requests = ConcurrentHashMap.newKeySet();

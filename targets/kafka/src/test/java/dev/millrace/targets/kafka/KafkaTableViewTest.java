@@ -7,6 +7,7 @@ import dev.millrace.json.JsonBuffer;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
 import dev.millrace.table.TableView;
+import dev.millrace.testing.SystemTest;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** What {@code verify} sees of topics is what a consumer has after it has read them. */
+@SystemTest
 class KafkaTableViewTest extends PipelineFixture {
   private TableView view() {
     return config.tables("test").orElseThrow();

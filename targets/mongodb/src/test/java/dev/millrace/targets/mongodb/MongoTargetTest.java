@@ -37,6 +37,7 @@ import dev.millrace.testing.Changes;
 import dev.millrace.testing.CopyStates;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.Repeats;
+import dev.millrace.testing.SystemTest;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,6 +61,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** What another MongoDB is as a target beyond what every sink keeps to. */
 @NeedsServers
+@SystemTest
 class MongoTargetTest {
   private static final Namespace ORDERS = new Namespace("shop", "orders");
   private static final Namespace ITEMS = new Namespace("shop", "items");

@@ -3,10 +3,12 @@ package dev.millrace.targets.nats;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.model.Change;
+import dev.millrace.testing.SystemTest;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
+@SystemTest
 class JetStreamAtomicFullStorageTest extends JetStreamFullStorageCases {
   JetStreamAtomicFullStorageTest() {
     super(NatsKind.ATOMIC);

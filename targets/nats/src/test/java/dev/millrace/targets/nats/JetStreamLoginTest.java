@@ -13,6 +13,7 @@ import dev.millrace.model.Failure;
 import dev.millrace.model.Finding;
 import dev.millrace.model.Term;
 import dev.millrace.settings.Secret;
+import dev.millrace.testing.SystemTest;
 import io.nats.client.Connection;
 import io.nats.client.ErrorListener;
 import io.nats.client.NKey;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Getting in: logins, TLS, and what the probe says where that does not work. */
+@SystemTest
 class JetStreamLoginTest {
   private static final Term FIRST = new Term(1);
 
