@@ -381,7 +381,7 @@ public final class DeliverStage implements Stage {
   @Override
   public void awaitWork() throws InterruptedException {
     long millis = waitsForStream() ? 20 : LONGEST_WAIT_MILLIS;
-    if (coordinator.holdsStream()) {
+    if (coordinator.defersEvents()) {
       queue.awaitWake(millis);
     } else {
       queue.awaitItem(millis);

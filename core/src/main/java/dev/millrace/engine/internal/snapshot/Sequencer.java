@@ -269,10 +269,7 @@ public final class Sequencer {
     }
     ChunkWindow ready = chunkIsNext ? snapshotter.ready() : null;
     chunkIsNext = false;
-    if (ready == null
-        && !snapshotter.holdsStream()
-        && !coordinator.catchUp().holdsStream()
-        && beginBatch()) {
+    if (ready == null && !coordinator.defersEvents() && beginBatch()) {
       return true;
     }
     if (ready == null) {

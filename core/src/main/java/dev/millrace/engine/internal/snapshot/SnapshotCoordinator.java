@@ -172,6 +172,11 @@ public final class SnapshotCoordinator {
     return snapshotter.holdsStream();
   }
 
+  /** Whether queued events must wait, for a snapshot or for a collection that is catching up. */
+  public boolean defersEvents() {
+    return holdsStream() || catchUp.holdsStream();
+  }
+
   /** Whether a commit point waits for the checkpoint store to save the position. */
   public boolean waitsForStore() {
     return progress.isActive() && commits.waitsForStore();
