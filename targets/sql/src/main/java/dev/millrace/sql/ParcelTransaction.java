@@ -186,7 +186,7 @@ final class ParcelTransaction {
             Set.of(from, to),
             () -> {
               letters.renamed(connection, from, to);
-              tables.rename(from, to, rename.version(), parts.rows()::oneByOne);
+              tables.dropsAndRenames().rename(from, to, rename.version(), parts.rows()::oneByOne);
               suspended.renamed(from, to);
             });
       }
@@ -203,7 +203,7 @@ final class ParcelTransaction {
         Part begin =
             () -> {
               suspended.snapshotBegins(name, RowVersion.time(reset.version()));
-              unlessSuspended(name, () -> tables.reset(reset, parts.rows()::oneByOne));
+              unlessSuspended(name, () -> tables.sweeps().reset(reset, parts.rows()::oneByOne));
             };
         jobs.add(new Job(name, begin));
       }
@@ -215,7 +215,7 @@ final class ParcelTransaction {
               if (!sweep.keepsRows()) {
                 letters.swept(connection, name, sweep.version());
               }
-              tables.sweep(sweep, parts.rows()::oneByOne);
+              tables.sweeps().sweep(sweep, parts.rows()::oneByOne);
             });
       }
       case TableStep.Commit commit -> commit(commit.point());
@@ -242,7 +242,7 @@ final class ParcelTransaction {
         Set.of(name),
         () -> {
           parts.letters().dropped(connection, name);
-          parts.tables().drop(name, version, parts.rows()::oneByOne);
+          parts.tables().dropsAndRenames().drop(name, version, parts.rows()::oneByOne);
           parts.suspended().end(name);
         });
   }

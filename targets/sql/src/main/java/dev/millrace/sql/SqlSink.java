@@ -183,7 +183,11 @@ public final class SqlSink implements TableSink, DeadLetterSink, SuspendingSink,
               opened.inventory().filled(reachable.values()),
               "stop the pipeline now and choose")
           .ifPresent(rows ->
-              LOG.warn("{}: {}: {}", database.dialect().code(Catalog.OVER), database.name(), rows));
+              LOG.warn(
+                  "{}: {}: {}",
+                  database.dialect().code(AdoptedTables.OVER),
+                  database.name(),
+                  rows));
     }
     catalog = Optional.of(opened);
     Set<Namespace> vanished = found.vanished();
@@ -195,8 +199,8 @@ public final class SqlSink implements TableSink, DeadLetterSink, SuspendingSink,
       applySettings(connection, opened, own);
     }
     if (own.isPresent()) {
-      opened.reviewPrivateRows(own.get().copy());
-      opened.reviewNames(state, own.get());
+      opened.settings().reviewPrivateRows(own.get().copy());
+      opened.settings().reviewNames(state, own.get());
     }
     return holding.map(checkpoint -> without(vanished, checkpoint).marked(batches.mark()));
   }
@@ -207,7 +211,8 @@ public final class SqlSink implements TableSink, DeadLetterSink, SuspendingSink,
     Optional<ColumnRules> before = settings.replace(connection, config.columns().rules());
     Set<String> lacking =
         new ColumnCatalog(database.dialect(), connection).tablesWithMissingColumns();
-    if (own.isEmpty() || (before.isEmpty() && lacking.isEmpty() && !tables.hasRelatedTables())) {
+    if (own.isEmpty()
+        || (before.isEmpty() && lacking.isEmpty() && !tables.settings().hasRelatedTables())) {
       return;
     }
     Map<Namespace, String> mine = tables.known();
@@ -226,8 +231,8 @@ public final class SqlSink implements TableSink, DeadLetterSink, SuspendingSink,
     if (before.isEmpty()) {
       toReview.values().retainAll(lacking);
     }
-    tables.settingsChanged(before.orElse(config.columns().rules()), toReview);
-    tables.createRelatedTables(mine);
+    tables.settings().settingsChanged(before.orElse(config.columns().rules()), toReview);
+    tables.settings().createRelatedTables(mine);
     suspended.addIncomplete(connection, tables, own.get());
     if (suspended.preventCommitPoint(own.get())) {
       commits.withdraw(connection, "a collection is suspended");

@@ -1,0 +1,223 @@
+package dev.millrace.sql;
+
+import dev.millrace.model.Namespace;
+import dev.millrace.table.TableOptions;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Applies the drop or rename of a collection to its tables. */
+final class DropsAndRenames {
+  private static final Logger LOG = LoggerFactory.getLogger(DropsAndRenames.class);
+
+  /** How many attachments a message names. */
+  private static final int SHOWN = 5;
+
+  private final Catalog tables;
+  private final String database;
+  private final Dialect dialect;
+  private final Connection connection;
+  private final TableOptions config;
+  private final TableNames names;
+  private final PrivateRows privateRows;
+  private final Optional<TypedTables> typed;
+
+  DropsAndRenames(Catalog tables, CatalogParts parts) {
+    this.tables = tables;
+    this.database = parts.database();
+    this.dialect = parts.dialect();
+    this.connection = parts.connection();
+    this.config = parts.config();
+    this.names = parts.names();
+    this.privateRows = parts.privateRows();
+    this.typed = parts.typed();
+  }
+
+  /**
+   * The rows go with their collection, or are marked, unless they are to stay.
+   *
+   * @param oneByOne as for {@link #rename}
+   */
+  void drop(Namespace namespace, String version, RowsOneByOne oneByOne) throws SQLException {
+    drop(namespace, version, oneByOne, false);
+  }
+
+  private void drop(Namespace namespace, String version, RowsOneByOne oneByOne, boolean isRefill)
+      throws SQLException {
+    tables.mismatches().cleared(namespace);
+    tables.incomplete().remove(namespace);
+    typed.ifPresent(it -> it.dropped(namespace));
+    if (config.keepOnDrop()) {
+      return;
+    }
+    if (!config.softDeletes()) {
+      remove(namespace, version, oneByOne, isRefill);
+    } else if (tables.nameOf(namespace).isPresent()) {
+      tables.sweeps().removeAll(tables.table(namespace), namespace, version, oneByOne);
+    }
+  }
+
+  /**
+   * Drops the table; or deletes its rows alone, if people would lose what they attached to it. The
+   * collection has that table then, should there ever be one of its name again.
+   */
+  private void remove(Namespace namespace, String version, RowsOneByOne oneByOne, boolean isRefill)
+      throws SQLException {
+    tables.close(namespace);
+    Optional<String> name = tables.nameOf(namespace);
+    if (name.isEmpty()) {
+      return;
+    }
+    dropRelated(namespace, name.get(), version);
+    List<String> attached = new ArrayList<>(tables.attachments(name.get()));
+    if (isRefill && hasOlderNames(namespace, name.get()) && tables.hasOwnColumns(namespace)) {
+      attached.add("its names, which queries use");
+    }
+    if (attached.isEmpty()) {
+      Queries.enqueue(connection, "DROP TABLE IF EXISTS " + dialect.quoted(name.get()));
+      if (typed.isPresent()) {
+        typed.get().forget(name.get());
+      }
+      names.remove(namespace);
+      names.reserve(namespace, name.get());
+      privateRows.dropped(name.get());
+      return;
+    }
+    LOG.info(
+        "{}: collection {} was dropped, replaced or renamed. Millrace deletes the rows of table {} and keeps the table, because of: {}",
+        database,
+        namespace,
+        name.get(),
+        shown(attached));
+    tables
+        .rows(name.get(), tables.columns(name.get()))
+        .delete(tables, namespace, version, oneByOne);
+  }
+
+  private boolean hasOlderNames(Namespace namespace, String table) throws SQLException {
+    return !(dialect.isSameName(table, names.configured(namespace))
+            || names.isSubstitute(namespace, table))
+        || (typed.isPresent() && typed.get().hasOlderNames(namespace, table));
+  }
+
+  private void dropRelated(Namespace namespace, String name, String version) throws SQLException {
+    if (typed.isPresent() && typed.get().rules(namespace).hasRelatedTables()) {
+      if (!dialect.metadata().exists(connection, name)) {
+        // A person dropped it, but its history and child tables are still there.
+        tables.make(namespace, name, List.of());
+      }
+      for (RelatedRows each : typed.get().related(namespace, tables.shape(name))) {
+        each.dropped(version);
+        each.close();
+      }
+    }
+  }
+
+  private static String shown(List<String> attached) {
+    int more = attached.size() - SHOWN;
+    return String.join(", ", attached.subList(0, Math.min(SHOWN, attached.size())))
+        + (more > 0 ? ", and %d more".formatted(more) : "");
+  }
+
+  /**
+   * The rows follow their collection to its new name, also to one that is not followed itself: they
+   * then stay as they were. What was at that name was dropped by this; where its rows stay, as they
+   * were or marked, the arriving rows join them, and replace them where they are of the same
+   * document. A table to which people attached something stays at its name: they mean the
+   * collection of that name, and expect to find it there when another one takes the name.
+   *
+   * @param oneByOne for rows that a table does not accept or give up together with all others
+   */
+  void rename(Namespace from, Namespace to, String version, RowsOneByOne oneByOne)
+      throws SQLException {
+    drop(to, version, oneByOne, true);
+    tables.mismatches().renamed(from, to);
+    typed.ifPresent(it -> it.dropped(from));
+    Optional<String> arriving = tables.nameOf(from);
+    if (arriving.isEmpty()) {
+      return;
+    }
+    if (tables.isToBeMadeAgain(from)) {
+      tables.table(from);
+    }
+    tables.close(from);
+    if (typed.isEmpty()) {
+      bringRows(arriving.get(), from, to, version, oneByOne);
+      return;
+    }
+    tables.close(to);
+    typed.get().withoutHistory(to, () -> bringRows(arriving.get(), from, to, version, oneByOne));
+    tables.close(to);
+    if (typed.get().hasHistory(to)) {
+      typed.get().arrived(tables.shape(tables.nameOf(to).orElseThrow()), version);
+    }
+  }
+
+  private void bringRows(
+      String name, Namespace from, Namespace to, String version, RowsOneByOne oneByOne)
+      throws SQLException {
+    if (tables.nameOf(to).isPresent() || !move(name, from, to, version)) {
+      TableShape arrived = tables.shape(name);
+      Table target = tables.table(to);
+      if (typed.isPresent()) {
+        Table.Typed source = typed.get().open(from, arrived.name());
+        target =
+            tables.withColumns(
+                target, to, typed.get().planLike(target.columns(), source.columns()));
+        source.review().copied(source.columns(), target.columns());
+      }
+      new TableRows(connection, dialect, arrived).copy(tables, to, target.shape(), oneByOne);
+      remove(from, version, oneByOne, false);
+    }
+    Optional.ofNullable(tables.incomplete().remove(from))
+        .ifPresent(reason -> tables.incomplete().put(to, reason));
+    if (typed.isPresent()) {
+      if (!typed.get().rules(from).equals(typed.get().rules(to))) {
+        tables
+            .incomplete()
+            .put(to, "its rows come from %s, which has other columns".formatted(from));
+      } else if (!typed.get().rules(to).childTables().isEmpty()) {
+        tables.incomplete().put(to, "its child tables lack the rows of %s".formatted(from));
+      }
+      if (typed.get().rules(to).hasRelatedTables()) {
+        tables.table(to).replaced(version);
+      }
+    }
+  }
+
+  /**
+   * Gives the table the name that its collection has now.
+   *
+   * @return false if it has to stay, or there is a table already
+   */
+  private boolean move(String name, Namespace from, Namespace to, String version)
+      throws SQLException {
+    names.remove(from);
+    String next = names.freeOfOthers(to);
+    if (dialect.isSameName(next, name)) {
+      // A database that takes both for one refuses to change nothing but the case.
+      names.add(to, name);
+      return true;
+    }
+    if (!dialect.metadata().exists(connection, next)
+        && typed.map(it -> it.haveSameNames(from, to)).orElse(true)
+        && tables.attachments(name).isEmpty()) {
+      dropRelated(from, name, version);
+      Queries.enqueue(connection, dialect.ddl().renameTableSql(name, next));
+      if (typed.isPresent()) {
+        typed.get().rename(name, next);
+      }
+      tables.assign(to, next);
+      names.reserve(from, name);
+      privateRows.renamed(name, next);
+      return true;
+    }
+    names.add(from, name);
+    tables.enter(to, next, List.of());
+    return false;
+  }
+}
