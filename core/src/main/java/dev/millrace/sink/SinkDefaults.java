@@ -30,6 +30,15 @@ public interface SinkDefaults {
   }
 
   /**
+   * Returns the collections that each of these refers to, if the target enforces foreign keys. The
+   * result must have no cycles. Snapshots then read parents first, and sweep them last. Called when
+   * snapshots begin, possibly while a batch is in flight.
+   */
+  default Map<Namespace, Set<Namespace>> parents(Set<Namespace> collections) {
+    return Map.of();
+  }
+
+  /**
    * Whether consumers depend on the order of different documents, as those of an outbox do. The
    * stream then waits for snapshots, which read each collection in the order of {@code _id}. A
    * change can follow a row that already contains it.
