@@ -53,6 +53,8 @@ final class Catalog {
   private final ColumnWarnings warnings;
   private final PrivateRows privateRows;
   private final CatalogParts parts;
+  private final ForeignKeyCatalog foreignKeys;
+  private final RowSecurity rowSecurity;
   private final AdoptedTables adopted;
   private boolean keepsPrivateNotes;
 
@@ -91,7 +93,17 @@ final class Catalog {
     this.parts =
         new CatalogParts(
             this.database, dialect, connection, config, names, warnings, privateRows, this.typed);
+    this.foreignKeys = new ForeignKeyCatalog(parts);
+    this.rowSecurity = new RowSecurity(parts);
     this.adopted = new AdoptedTables(parts);
+  }
+
+  ForeignKeyCatalog foreignKeys() {
+    return foreignKeys;
+  }
+
+  RowSecurity rowSecurity() {
+    return rowSecurity;
   }
 
   Sweeps sweeps() {
@@ -423,6 +435,7 @@ final class Catalog {
   void forget(Set<Namespace> names) {
     incomplete.keySet().removeAll(names);
     madeAgain.removeAll(names);
+    rowSecurity.rolledBack();
     mismatches().rolledBack(names);
     for (Namespace name : names) {
       adopted.rolledBack(name);

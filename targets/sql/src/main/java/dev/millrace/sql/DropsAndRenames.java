@@ -1,7 +1,9 @@
 package dev.millrace.sql;
 
 import dev.millrace.model.Namespace;
+import dev.millrace.sql.StatementQueue.Task;
 import dev.millrace.table.TableOptions;
+import dev.millrace.table.TableStep;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -48,9 +50,7 @@ final class DropsAndRenames {
 
   private void drop(Namespace namespace, String version, RowsOneByOne oneByOne, boolean isRefill)
       throws SQLException {
-    tables.mismatches().cleared(namespace);
-    tables.incomplete().remove(namespace);
-    typed.ifPresent(it -> it.dropped(namespace));
+    forgetNotes(namespace);
     if (config.keepOnDrop()) {
       return;
     }
@@ -59,6 +59,16 @@ final class DropsAndRenames {
     } else if (tables.nameOf(namespace).isPresent()) {
       tables.sweeps().removeAll(tables.table(namespace), namespace, version, oneByOne);
     }
+  }
+
+  private void forgetNotes(Namespace namespace) {
+    tables.mismatches().cleared(namespace);
+    tables.incomplete().remove(namespace);
+    typed.ifPresent(it -> it.dropped(namespace));
+  }
+
+  boolean deletesRows() {
+    return !config.keepOnDrop() && !config.softDeletes();
   }
 
   /**
@@ -135,6 +145,58 @@ final class DropsAndRenames {
   void rename(Namespace from, Namespace to, String version, RowsOneByOne oneByOne)
       throws SQLException {
     drop(to, version, oneByOne, true);
+    arrive(from, to, version, oneByOne, () -> {});
+  }
+
+  /**
+   * A {@link #rename} onto a table that foreign keys refer to. The rows of documents that are in
+   * both collections are updated, because their delete would fail or cascade.
+   *
+   * @param isSnapshotDue whether the rename brings only some rows, and a snapshot the others
+   */
+  void refillReferenced(TableStep.Rename step, boolean isSnapshotDue, RowsOneByOne oneByOne)
+      throws SQLException {
+    Namespace to = step.to();
+    Optional<String> name = tables.nameOf(to);
+    Optional<String> arriving = tables.nameOf(step.from());
+    boolean isSweptLater = isSnapshotDue && !config.keepsRows();
+    if (!deletesRows() || name.isEmpty() || (arriving.isEmpty() && !isSweptLater)) {
+      rename(step.from(), to, step.version(), oneByOne);
+      return;
+    }
+    forgetNotes(to);
+    tables.close(to);
+    if (!isSweptLater) {
+      dropRelated(to, name.get(), step.version());
+    }
+    arrive(
+        step.from(),
+        to,
+        step.version(),
+        oneByOne,
+        () -> {
+          if (!isSweptLater) {
+            String missing =
+                "NOT EXISTS (SELECT 1 FROM %s AS millrace_new WHERE millrace_new.id = %s.id)"
+                    .formatted(dialect.quoted(arriving.orElseThrow()), dialect.quoted(name.get()));
+            String delete =
+                "DELETE FROM %s WHERE %s".formatted(dialect.quoted(name.get()), missing);
+            tables
+                .rows(name.get(), tables.columns(name.get()))
+                .remove(
+                    () -> Queries.execute(connection, delete),
+                    missing,
+                    tables,
+                    to,
+                    step.version(),
+                    oneByOne);
+          }
+        });
+  }
+
+  private void arrive(
+      Namespace from, Namespace to, String version, RowsOneByOne oneByOne, Task afterCopy)
+      throws SQLException {
     tables.mismatches().renamed(from, to);
     typed.ifPresent(it -> it.dropped(from));
     Optional<String> arriving = tables.nameOf(from);
@@ -146,11 +208,14 @@ final class DropsAndRenames {
     }
     tables.close(from);
     if (typed.isEmpty()) {
-      bringRows(arriving.get(), from, to, version, oneByOne);
+      bringRows(arriving.get(), from, to, version, oneByOne, afterCopy);
       return;
     }
     tables.close(to);
-    typed.get().withoutHistory(to, () -> bringRows(arriving.get(), from, to, version, oneByOne));
+    typed
+        .get()
+        .withoutHistory(
+            to, () -> bringRows(arriving.get(), from, to, version, oneByOne, afterCopy));
     tables.close(to);
     if (typed.get().hasHistory(to)) {
       typed.get().arrived(tables.shape(tables.nameOf(to).orElseThrow()), version);
@@ -158,7 +223,12 @@ final class DropsAndRenames {
   }
 
   private void bringRows(
-      String name, Namespace from, Namespace to, String version, RowsOneByOne oneByOne)
+      String name,
+      Namespace from,
+      Namespace to,
+      String version,
+      RowsOneByOne oneByOne,
+      Task afterCopy)
       throws SQLException {
     if (tables.nameOf(to).isPresent() || !move(name, from, to, version)) {
       TableShape arrived = tables.shape(name);
@@ -171,6 +241,7 @@ final class DropsAndRenames {
         source.review().copied(source.columns(), target.columns());
       }
       new TableRows(connection, dialect, arrived).copy(tables, to, target.shape(), oneByOne);
+      afterCopy.run();
       remove(from, version, oneByOne, false);
     }
     Optional.ofNullable(tables.incomplete().remove(from))

@@ -244,6 +244,16 @@ public final class SqlSink implements TableSink, DeadLetterSink, SuspendingSink,
     return fenced().columnWarnings();
   }
 
+  /**
+   * Reports the tables in which row security can lose changes. Do not call while a batch is in
+   * flight.
+   */
+  List<Finding> rowSecurityFindings(Set<Namespace> replicated) {
+    return database.read(
+        "reading the policies of tables in",
+        connection -> fenced().rowSecurity().findings(database, replicated));
+  }
+
   /** Returns the stored layout, or the configured one for a new pipeline. */
   private Layout layout(Connection connection, Optional<Checkpoint> own) throws SQLException {
     Catalog tables = new Catalog(database, connection, config);
@@ -326,6 +336,18 @@ public final class SqlSink implements TableSink, DeadLetterSink, SuspendingSink,
             database.read(
                 "reading the columns of tables in",
                 connection -> tables.inventory().unversioned(collections))));
+  }
+
+  @Override
+  public Map<Namespace, Set<Namespace>> parents(Set<Namespace> collections) {
+    if (!database.dialect().constraints().enforcesForeignKeys()) {
+      return Map.of();
+    }
+    ForeignKeyCatalog keys = fenced().foreignKeys();
+    return await(
+        submit(() ->
+            database.read(
+                "reading the foreign keys in", connection -> keys.read(collections).parents())));
   }
 
   @Override

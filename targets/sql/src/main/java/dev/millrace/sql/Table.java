@@ -1,5 +1,6 @@
 package dev.millrace.sql;
 
+import dev.millrace.sql.StatementQueue.Task;
 import dev.millrace.table.Row;
 import dev.millrace.table.RowVersion;
 import java.sql.Connection;
@@ -61,13 +62,29 @@ final class Table implements AutoCloseable {
     }
   }
 
+  boolean hasRelatedRows() {
+    return !related.isEmpty();
+  }
+
+  /** For a dry run, which needs a writer that only enqueues statements. */
+  void writeWithoutRelatedRows(Map<String, Row> written) throws SQLException {
+    rows.write(written);
+  }
+
   void write(Map<String, Row> written) throws SQLException {
+    write(written, Task::run);
+  }
+
+  /**
+   * @param runner runs the write of this table's own rows, perhaps in one statement with others
+   */
+  void write(Map<String, Row> written, StatementQueue.TaskFor<Task> runner) throws SQLException {
     for (RelatedRows each : related) {
       each.writing(written);
     }
     // Discards the counts of a write that failed.
     rows.values().takeMissing();
-    rows.write(written);
+    runner.run(() -> rows.write(written));
     if (typed.isPresent()) {
       typed.get().review().written(columns(), rows.values());
       typed.get().review().idsWritten(columns(), written.keySet());
@@ -110,11 +127,6 @@ final class Table implements AutoCloseable {
     if (!ids.isEmpty()) {
       ManyIds.update(connection, sql.formatted(dialect.quoted(shape.name())), ids);
     }
-  }
-
-  /** Whether a row that is deleted takes rows of other tables along. */
-  boolean deletesElsewhere() throws SQLException {
-    return dialect.metadata().hasCascadingDeletes(connection, shape.name());
   }
 
   /**

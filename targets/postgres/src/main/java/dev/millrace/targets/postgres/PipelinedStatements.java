@@ -46,10 +46,11 @@ final class PipelinedStatements implements StatementQueue {
   private int parameterCount;
   private boolean isHolding;
   private @Nullable Lockstep tasks;
+  private @Nullable List<Queued> recorded;
   private long lastSentNanos;
 
   @SuppressWarnings("ArrayRecordComponent") // never compared
-  private record Queued(String sql, @Nullable Object[] parameters, @Nullable RowReader reader) {}
+  record Queued(String sql, @Nullable Object[] parameters, @Nullable RowReader reader) {}
 
   PipelinedStatements(Connection driver) throws SQLException {
     this.driver = driver;
@@ -89,8 +90,21 @@ final class PipelinedStatements implements StatementQueue {
     }
   }
 
-  /** Lets a statement travel with the next ones, also if these are not held back. */
-  void prepend(String sql) throws SQLException {
+  /** Returns the statements that the task passes to {@link #add}, instead of running them. */
+  static List<Queued> record(Connection connection, Task task) throws SQLException {
+    PipelinedStatements queue = (PipelinedStatements) StatementQueue.of(connection);
+    List<Queued> statements = new ArrayList<>();
+    queue.recorded = statements;
+    try {
+      task.run();
+    } finally {
+      queue.recorded = null;
+    }
+    return statements;
+  }
+
+  @Override
+  public void prepend(String sql) throws SQLException {
     if (canHold) {
       queued.add(new Queued(sql, new Object[0], null));
     } else {
@@ -100,7 +114,9 @@ final class PipelinedStatements implements StatementQueue {
 
   @Override
   public void add(String sql, @Nullable Object... parameters) throws SQLException {
-    if (isHolding) {
+    if (recorded != null) {
+      recorded.add(new Queued(sql, parameters, null));
+    } else if (isHolding) {
       enqueue(new Queued(sql, parameters, null));
     } else {
       immediate.add(sql, parameters);
@@ -197,11 +213,15 @@ final class PipelinedStatements implements StatementQueue {
   public void alone(Task task) throws SQLException {
     send();
     boolean wasHolding = isHolding;
+    // The task may hold statements back itself, and must not give the others a turn then.
+    Lockstep others = tasks;
+    tasks = null;
     isHolding = false;
     try {
       task.run();
     } finally {
       isHolding = wasHolding;
+      tasks = others;
       lastSentNanos = System.nanoTime();
     }
   }
