@@ -134,11 +134,10 @@ class CrateColumnsTest extends CrateFixture {
   void namesLackingFieldsAsRetypingNeedsThem() {
     create("n BIGINT", "");
     Sink sink = started();
-    String document =
-        "{_id: 1, 'a.b': ?, 'c%2Ed': ?, items: [{'e[0]': ?}], event: {$os: ?}, '': {f: ?}}";
+    String document = "{_id: 1, 'a.b': ?, 'c%2Ed': ?, items: [{'e[0]': ?}], event: {$os: ?}}";
     write(sink, document.replace("?", "1"), document.replace("?", "'x'"));
     assertThat(differingRows()).isEmpty();
-    assertThat(lacking).containsExactly(".f", "a\\.b", "c%2Ed", "event.$os", "items.e[0]");
+    assertThat(lacking).containsExactly("a\\.b", "c%2Ed", "event.$os", "items.e[0]");
     assertThat(sink.missingValues().get(ORDERS)).containsOnlyKeys(lacking);
 
     Map<String, ColumnType> types = new HashMap<>();
@@ -147,6 +146,20 @@ class CrateColumnsTest extends CrateFixture {
     upgrade(crate.config(), Map.of(ORDERS, types), 100);
     assertThat(differingRows()).isEmpty();
     assertThat(lacking).isEmpty();
+  }
+
+  @Test
+  void anEmptyNameKeepsNoOtherFieldFromItsColumn() {
+    create("n BIGINT", "");
+    Sink sink = started();
+    write(
+        sink, "{_id: 1, '': {f: 1}, a: 1}", "{_id: 1, '': {f: 'x'}, a: 2, items: [{'': 1, b: 3}]}");
+    assertThat(select("data['a']")).containsExactly("2.0");
+    assertThat(select("data['items']['b']")).containsExactly("[3.0]");
+    assertThat(differingRows()).isEmpty();
+    assertThat(lacking)
+        .isEqualTo(crate.version().isBefore(5, 10) ? List.of("", "items.") : List.of(".f"));
+    assertThat(sink.missingValues().get(ORDERS)).containsOnlyKeys(lacking);
   }
 
   @Test
