@@ -2,6 +2,7 @@ package dev.millrace.sink;
 
 import dev.millrace.model.Change;
 import dev.millrace.model.Checkpoint;
+import dev.millrace.model.Finding;
 import dev.millrace.model.Namespace;
 import java.util.List;
 import java.util.Map;
@@ -95,6 +96,15 @@ public interface SinkDefaults {
    */
   default Map<Namespace, Map<String, Long>> missingValues() {
     return Map.of();
+  }
+
+  /**
+   * Changes of tables, such as new columns, that the target completes after their batch: a warning
+   * for each table that is blocked, and {@link Finding#ok} for each that is under way. Thread-safe;
+   * must not block.
+   */
+  default List<Finding> postponedChanges() {
+    return List.of();
   }
 
   /** See {@link DeadLetterSink}. */

@@ -67,15 +67,20 @@ final class Catalog {
   /** Least recently used first. */
   private final Map<Namespace, Table> open = new LinkedHashMap<>(16, 0.75f, true);
 
-  /** Of tables that have documents alone, or that are only looked at. */
+  /** Of tables that are only looked at. */
   Catalog(Database database, Connection connection, TableOptions config) {
-    this(database, connection, config, false);
+    this(database, connection, config, false, "");
   }
 
   /**
    * @param typed whether tables have columns for fields
    */
-  Catalog(Database database, Connection connection, TableOptions config, boolean typed) {
+  Catalog(
+      Database database,
+      Connection connection,
+      TableOptions config,
+      boolean typed,
+      String pipeline) {
     this.database = database.name();
     this.dialect = database.dialect();
     this.connection = connection;
@@ -84,15 +89,30 @@ final class Catalog {
     this.names = new TableNames(dialect, connection, config.name());
     this.warnings = new ColumnWarnings(database, this::fillBySnapshot);
     this.privateRows = new PrivateRows(dialect, connection, config.columns().declared(), warnings);
+    PostponedChanges postponed = new PostponedChanges(dialect, connection, pipeline);
     this.typed =
         typed
             ? Optional.of(
                 new TypedTables(
-                    database, connection, config.columns(), config.softDeletes(), names, warnings))
+                    database,
+                    connection,
+                    config.columns(),
+                    config.softDeletes(),
+                    names,
+                    warnings,
+                    postponed))
             : Optional.empty();
     this.parts =
         new CatalogParts(
-            this.database, dialect, connection, config, names, warnings, privateRows, this.typed);
+            this.database,
+            dialect,
+            connection,
+            config,
+            names,
+            warnings,
+            privateRows,
+            postponed,
+            this.typed);
     this.foreignKeys = new ForeignKeyCatalog(parts);
     this.rowSecurity = new RowSecurity(parts);
     this.adopted = new AdoptedTables(parts);
@@ -104,6 +124,10 @@ final class Catalog {
 
   RowSecurity rowSecurity() {
     return rowSecurity;
+  }
+
+  CatalogParts parts() {
+    return parts;
   }
 
   Sweeps sweeps() {
@@ -153,6 +177,7 @@ final class Catalog {
   void create() throws SQLException {
     names.create();
     privateRows.create();
+    parts.postponed().create();
     if (typed.isPresent()) {
       typed.get().create();
     }
@@ -186,7 +211,11 @@ final class Catalog {
           typed.isPresent() ? Optional.of(typed.get().open(namespace, name)) : Optional.empty();
       TableShape shape =
           new TableShape(
-              name, columns, config.softDeletes(), fields.map(it -> it.columns().present()));
+              name,
+              columns,
+              config.softDeletes(),
+              fields.map(it -> it.columns().present()),
+              fields.map(it -> it.columns().waiting()).orElse(List.of()));
       List<RelatedRows> related =
           typed.isPresent() ? typed.get().related(namespace, shape) : List.of();
       for (RelatedRows each : related) {
@@ -314,10 +343,14 @@ final class Catalog {
       typed.get().addOwnColumns(name);
     }
     if (config.softDeletes() && !columns.marking()) {
-      Queries.enqueue(
-          connection,
-          "ALTER TABLE %s ADD COLUMN deleted_at %s"
-              .formatted(dialect.quoted(name), dialect.ddl().timestampType()));
+      parts
+          .postponed()
+          .exclusive()
+          .require(
+              name,
+              dialect
+                  .ddl()
+                  .addColumnsSql(name, List.of("deleted_at " + dialect.ddl().timestampType())));
       return columns.withMarks();
     }
     return columns;

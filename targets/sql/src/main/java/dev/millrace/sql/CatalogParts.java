@@ -18,4 +18,5 @@ record CatalogParts(
     TableNames names,
     ColumnWarnings warnings,
     PrivateRows privateRows,
+    PostponedChanges postponed,
     Optional<TypedTables> typed) {}

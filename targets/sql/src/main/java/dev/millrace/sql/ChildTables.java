@@ -124,11 +124,12 @@ final class ChildTables implements RelatedRows {
     List<String> own =
         Stream.concat(OWN.stream(), catalog.of(child.name).stream().map(FieldColumn::name))
             .toList();
-    if (!dialect.metadata().attachments(connection, child.name, own).isEmpty()) {
+    if (!dialect.metadata().attachments(connection, child.name, own).isEmpty()
+        || review.late().postponed().dropNowOrLater(child.name).isPresent()) {
       Queries.enqueue(connection, "DELETE FROM " + dialect.quoted(child.name));
       return;
     }
-    Queries.enqueue(connection, "DROP TABLE " + dialect.quoted(child.name));
+
     catalog.remove(child.name);
     RelatedTables related = new RelatedTables(dialect, connection);
     Optional<RelatedTables.Related> known = related.of(parent.name(), child.path);
@@ -266,7 +267,7 @@ final class ChildTables implements RelatedRows {
     private void look() throws SQLException {
       table = review.open(namespace, name, path + ".");
       columns = table.present();
-      values = new FieldValues(dialect.columnValues(), columns);
+      values = new FieldValues(dialect.columnValues(), columns, table.waiting());
     }
 
     void delete(Collection<String> ids) throws SQLException {
@@ -290,6 +291,7 @@ final class ChildTables implements RelatedRows {
         dialect.dml().insertElements(connection, name, columns, some);
       }
       review.written(table, values);
+      review.late().written(table, rows);
     }
 
     private List<Item> items(Row row) {
@@ -313,16 +315,16 @@ final class ChildTables implements RelatedRows {
     }
 
     private List<FieldColumn> extend(Map<String, ColumnType> fields) throws SQLException {
-      Queries.enqueue(connection, dialect.locks().shortTimeoutSql());
+
       List<FieldColumn> added =
           new NewColumns(dialect, rules, path + ".").columns(fields, catalog.takenNames(name));
       if (table.isEmpty()
           && !TableRows.isAny(connection, dialect.quoted(name), PARENT + " IS NOT NULL")
-          && dialect.metadata().attachments(connection, name, OWN).isEmpty()) {
-        Queries.enqueue(connection, "DROP TABLE " + dialect.quoted(name));
+          && dialect.metadata().attachments(connection, name, OWN).isEmpty()
+          && review.late().dropUnused(name)) {
         make(name, added);
       } else {
-        catalog.extend(name, added);
+        review.late().add(name, added, !table.waiting().isEmpty());
       }
       return added;
     }

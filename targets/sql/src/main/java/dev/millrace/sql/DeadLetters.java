@@ -28,8 +28,10 @@ final class DeadLetters extends DeadLetterRules<Connection, SQLException> {
   }
 
   void create(Connection connection) throws SQLException {
-    Queries.execute(
+    OwnTables.create(
+        dialect,
         connection,
+        DeadLetterTable.NAME,
         """
         CREATE TABLE IF NOT EXISTS %s (
           pipeline TEXT NOT NULL,

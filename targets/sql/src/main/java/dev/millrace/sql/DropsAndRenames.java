@@ -1,11 +1,15 @@
 package dev.millrace.sql;
 
+import dev.millrace.model.CollectionCopy;
+import dev.millrace.model.CopyState;
 import dev.millrace.model.Namespace;
+import dev.millrace.sql.ExclusiveStatements.Refusal;
 import dev.millrace.sql.StatementQueue.Task;
 import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableStep;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -19,6 +23,12 @@ final class DropsAndRenames {
   /** How many attachments a message names. */
   private static final int SHOWN = 5;
 
+  /** From this many rows on, readers would notice the time that it takes to copy them. */
+  private static final int MANY_ROWS = 10_000;
+
+  /** Longer than for a column, because the alternative is to copy all rows. */
+  private static final Duration RENAME_WAIT = Duration.ofMillis(400);
+
   private final Catalog tables;
   private final String database;
   private final Dialect dialect;
@@ -26,6 +36,7 @@ final class DropsAndRenames {
   private final TableOptions config;
   private final TableNames names;
   private final PrivateRows privateRows;
+  private final PostponedChanges postponed;
   private final Optional<TypedTables> typed;
 
   DropsAndRenames(Catalog tables, CatalogParts parts) {
@@ -37,6 +48,7 @@ final class DropsAndRenames {
     this.names = parts.names();
     this.privateRows = parts.privateRows();
     this.typed = parts.typed();
+    this.postponed = parts.postponed();
   }
 
   /**
@@ -72,8 +84,9 @@ final class DropsAndRenames {
   }
 
   /**
-   * Drops the table; or deletes its rows alone, if people would lose what they attached to it. The
-   * collection has that table then, should there ever be one of its name again.
+   * Drops the table; or deletes its rows alone, if people would lose what they attached to it, or
+   * use it right now. The collection has that table then, should there ever be one of its name
+   * again.
    */
   private void remove(Namespace namespace, String version, RowsOneByOne oneByOne, boolean isRefill)
       throws SQLException {
@@ -88,14 +101,15 @@ final class DropsAndRenames {
       attached.add("its names, which queries use");
     }
     if (attached.isEmpty()) {
-      Queries.enqueue(connection, "DROP TABLE IF EXISTS " + dialect.quoted(name.get()));
-      if (typed.isPresent()) {
-        typed.get().forget(name.get());
+      Optional<Refusal> refusal =
+          isRefill
+              ? postponed.exclusive().attempt(name.get(), postponed.dropSql(name.get()))
+              : postponed.dropNowOrLater(name.get());
+      if (refusal.isEmpty()) {
+        forget(new TableOwner(namespace, name.get(), Optional.empty()));
+        return;
       }
-      names.remove(namespace);
-      names.reserve(namespace, name.get());
-      privateRows.dropped(name.get());
-      return;
+      attached.add(refusal.get().reason());
     }
     LOG.info(
         "{}: collection {} was dropped, replaced or renamed. Millrace deletes the rows of table {} and keeps the table, because of: {}",
@@ -106,6 +120,42 @@ final class DropsAndRenames {
     tables
         .rows(name.get(), tables.columns(name.get()))
         .delete(tables, namespace, version, oneByOne);
+  }
+
+  /** Whether a table that could not be dropped with its collection is still of no use. */
+  boolean isLeftOver(TableOwner owner, CopyState collections) throws SQLException {
+    CollectionCopy copy = collections.collections().get(owner.namespace());
+    if ((copy != null && (copy.isPending() || copy.status() == CollectionCopy.Status.DONE))
+        || hasRows(owner.parent())
+        || hasRows(owner.table())) {
+      return false;
+    }
+    if (!owner.isChildTable()) {
+      return tables.attachments(owner.table()).isEmpty();
+    }
+    List<String> own = new ArrayList<>(List.of(ChildTables.PARENT, ChildTables.POSITION));
+    own.addAll(typed.orElseThrow().ownColumns(owner.table()));
+    return dialect.metadata().attachments(connection, owner.table(), own).isEmpty();
+  }
+
+  private boolean hasRows(String table) throws SQLException {
+    return dialect.metadata().exists(connection, table)
+        && TableRows.isAny(connection, dialect.quoted(table), "TRUE");
+  }
+
+  /** Removes the records of a table that was dropped. */
+  void forget(TableOwner owner) throws SQLException {
+    tables.close(owner.namespace());
+    if (typed.isPresent()) {
+      typed.get().forget(owner.table());
+    }
+    if (owner.related().isPresent()) {
+      new RelatedTables(dialect, connection).remove(owner.related().get());
+    } else {
+      names.remove(owner.namespace());
+      names.reserve(owner.namespace(), owner.table());
+      privateRows.dropped(owner.table());
+    }
   }
 
   private boolean hasOlderNames(Namespace namespace, String table) throws SQLException {
@@ -235,9 +285,7 @@ final class DropsAndRenames {
       Table target = tables.table(to);
       if (typed.isPresent()) {
         Table.Typed source = typed.get().open(from, arrived.name());
-        target =
-            tables.withColumns(
-                target, to, typed.get().planLike(target.columns(), source.columns()));
+        target = withColumnsOf(source.columns(), target, to);
         source.review().copied(source.columns(), target.columns());
       }
       new TableRows(connection, dialect, arrived).copy(tables, to, target.shape(), oneByOne);
@@ -260,6 +308,25 @@ final class DropsAndRenames {
     }
   }
 
+  private Table withColumnsOf(TableColumns source, Table target, Namespace to) throws SQLException {
+    ColumnPlan plan = typed.orElseThrow().planLike(target.columns(), source);
+    // A table without columns is new, and has no readers yet.
+    if (plan.isEmpty() || target.columns().isEmpty() || !wouldKeepReadersOut(source.name())) {
+      return tables.withColumns(target, to, plan);
+    }
+    tables.close(to);
+    typed.orElseThrow().addLater(target.columns(), plan);
+    return tables.table(to);
+  }
+
+  /** Whether a lock that lasts while this table is copied would be noticed. */
+  private boolean wouldKeepReadersOut(String table) throws SQLException {
+    return dialect.locks().ddlBlocksReaders()
+        && Queries.any(
+            connection,
+            "SELECT 1 FROM %s LIMIT 1 OFFSET %d".formatted(dialect.quoted(table), MANY_ROWS));
+  }
+
   /**
    * Gives the table the name that its collection has now.
    *
@@ -276,9 +343,8 @@ final class DropsAndRenames {
     }
     if (!dialect.metadata().exists(connection, next)
         && typed.map(it -> it.haveSameNames(from, to)).orElse(true)
-        && tables.attachments(name).isEmpty()) {
-      dropRelated(from, name, version);
-      Queries.enqueue(connection, dialect.ddl().renameTableSql(name, next));
+        && tables.attachments(name).isEmpty()
+        && renames(name, next, from, version)) {
       if (typed.isPresent()) {
         typed.get().rename(name, next);
       }
@@ -290,5 +356,22 @@ final class DropsAndRenames {
     names.add(from, name);
     tables.enter(to, next, List.of());
     return false;
+  }
+
+  private boolean renames(String name, String next, Namespace from, String version)
+      throws SQLException {
+    dropRelated(from, name, version);
+    Optional<Refusal> refusal =
+        postponed
+            .exclusive()
+            .attempt(name, List.of(dialect.ddl().renameTableSql(name, next)), RENAME_WAIT);
+    refusal.ifPresent(it ->
+        LOG.info(
+            "{}: Millrace copies the rows of table {} to table {} instead of renaming it, because {}",
+            database,
+            name,
+            next,
+            it.reason()));
+    return refusal.isEmpty();
   }
 }

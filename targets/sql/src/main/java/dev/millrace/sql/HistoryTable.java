@@ -23,14 +23,13 @@ final class HistoryTable implements RelatedRows {
   private static final String FROM = "valid_from";
   private static final String TO = "valid_to";
   private static final String CHANGED = "held.changed_at";
-  private static final List<String> OWN =
-      List.of("id", "document", FROM, TO, TableShape.MISMATCHES);
 
   private final Connection connection;
   private final Dialect dialect;
   private final TableShape held;
   private final ColumnCatalog catalog;
   private final String name;
+  private final HistoryColumns fields;
 
   /** Whether it is new, or was switched off for a time. */
   private final boolean isBehind;
@@ -41,7 +40,8 @@ final class HistoryTable implements RelatedRows {
   private final List<String> copies = new ArrayList<>();
 
   /** Creates the table if it does not exist. {@link #catchUp} or {@link #replaced} must follow. */
-  HistoryTable(Connection connection, Dialect dialect, TableShape held, TableNames names)
+  HistoryTable(
+      Connection connection, Dialect dialect, TableShape held, TableNames names, LateColumns late)
       throws SQLException {
     this.connection = connection;
     this.dialect = dialect;
@@ -62,7 +62,8 @@ final class HistoryTable implements RelatedRows {
     copy("id", "id");
     copy("document", "document");
     copy(TableShape.MISMATCHES, TableShape.MISMATCHES);
-    copyFields();
+    this.fields = new HistoryColumns(dialect, connection, late, held, name);
+    fields.open(!exists).forEach(this::copy);
     dialect.ddl().ensureReplicaIdentity(connection, name, !exists);
     this.isBehind = !exists || !known.get().isCurrent();
     if (exists && isBehind) {
@@ -96,30 +97,6 @@ final class HistoryTable implements RelatedRows {
   private void copy(String from, String to) {
     copied.add(dialect.quotedColumn(from));
     copies.add(dialect.quotedColumn(to));
-  }
-
-  /** Adds columns for the fields that have none of their type here. */
-  private void copyFields() throws SQLException {
-    Map<String, FieldColumn> known = new HashMap<>();
-    catalog.present(name).forEach(column -> known.put(column.field(), column));
-    List<String> taken = new ArrayList<>(OWN);
-    taken.addAll(dialect.metadata().columnNames(connection, name));
-    taken.addAll(dialect.fixedColumnNames());
-    List<FieldColumn> added = new ArrayList<>();
-    for (FieldColumn column : held.fields().orElse(List.of())) {
-      FieldColumn here = known.get(column.field());
-      if (here == null || here.type() != column.type()) {
-        here =
-            new FieldColumn(
-                column.field(), freeColumn(dialect, column.name(), taken), column.type());
-        taken.add(here.name());
-        added.add(here);
-      }
-      copy(column.name(), here.name());
-    }
-    if (!added.isEmpty()) {
-      catalog.replace(name, added);
-    }
   }
 
   static String freeColumn(Dialect dialect, String wanted, List<String> taken) {
@@ -213,6 +190,7 @@ final class HistoryTable implements RelatedRows {
     if (!isBehind) {
       return;
     }
+    fields.allWritten();
     Queries.enqueue(connection, endingGone("(SELECT max(changed_at) FROM %s)".formatted(table())));
     Queries.enqueue(connection, ending(CHANGED));
     Queries.enqueue(connection, beginning(CHANGED));
@@ -220,6 +198,7 @@ final class HistoryTable implements RelatedRows {
 
   @Override
   public void written(Map<String, Row> rows) throws SQLException {
+    fields.written(rows);
     ManyIds.update(connection, ending(CHANGED) + " AND past.id IN", rows.keySet());
     ManyIds.update(connection, refreshing() + " AND past.id IN", rows.keySet());
     ManyIds.update(connection, beginning(CHANGED) + " AND held.id IN", rows.keySet());
@@ -247,6 +226,7 @@ final class HistoryTable implements RelatedRows {
 
   @Override
   public void replaced(String version) throws SQLException {
+    fields.allWritten();
     removed(version);
     // The rows were written earlier, but under another name.
     String arrival = dialect.dml().laterOf(CHANGED, dialect.columnValues().time());

@@ -7,6 +7,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
@@ -42,6 +43,14 @@ final class PrivateColumns {
         catalog.setPrivatePaths(table.name(), column.field(), hidden);
       }
     }
+  }
+
+  /** The fields of a collection's table that became private after their columns were chosen. */
+  Set<String> newlyPrivate(String table) throws SQLException {
+    return catalog.entries(table).stream()
+        .filter(it -> !it.privatePaths().orElse(List.of()).containsAll(hiddenIn("", it.column())))
+        .map(it -> it.column().field())
+        .collect(Collectors.toSet());
   }
 
   private List<String> hiddenIn(String prefix, FieldColumn column) {

@@ -2,6 +2,8 @@ package dev.millrace.sql;
 
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CopyState;
+import dev.millrace.model.Finding;
+import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.table.ColumnRules;
 import dev.millrace.table.FieldRules;
@@ -114,7 +116,14 @@ final class SettingsReview {
   /** A table that rejects writes is suspended when the next row comes, not here. */
   private void openIfWritable(Namespace namespace, String name) throws SQLException {
     if (dialect.metadata().optionalColumns(connection, name).isPresent()) {
-      tables.table(namespace);
+      try {
+        tables.table(namespace);
+      } catch (MillraceException e) {
+        if (!ExclusiveStatements.isOfTableInUse(dialect, e)) {
+          throw e;
+        }
+        tables.parts().warnings().add(Finding.warning(e.failure().code(), e.failure().message()));
+      }
     }
   }
 }

@@ -43,6 +43,7 @@ import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.bson.BsonValue;
@@ -68,6 +69,7 @@ public final class SqlSink implements TableSink, DeadLetterSink, SuspendingSink,
   private static final Logger LOG = LoggerFactory.getLogger(SqlSink.class);
 
   private final Database database;
+  private final String pipeline;
   private final TableOptions config;
   private final Function<RawValue, String> key;
   private final StateTable state;
@@ -82,6 +84,7 @@ public final class SqlSink implements TableSink, DeadLetterSink, SuspendingSink,
   private final ExecutorService writer;
   private final JsonBuffer json = new JsonBuffer();
   private volatile Optional<Catalog> catalog = Optional.empty();
+  private volatile Optional<PostponedWork> postponed = Optional.empty();
   private volatile TableParcel.Form form;
 
   private final BatchChain batches = new BatchChain(System::nanoTime);
@@ -95,6 +98,7 @@ public final class SqlSink implements TableSink, DeadLetterSink, SuspendingSink,
   public SqlSink(
       Database database, TableOptions config, Function<RawValue, String> key, String pipeline) {
     this.database = database;
+    this.pipeline = pipeline;
     this.config = config;
     this.key = key;
     this.form = form(Layout.DOCUMENTS);
@@ -136,7 +140,7 @@ public final class SqlSink implements TableSink, DeadLetterSink, SuspendingSink,
     // The lock waits for a batch of an earlier start whose COMMIT is under way.
     Optional<Stored> before = state.readToWrite(connection);
     Layout layout = layout(connection, before.flatMap(Stored::checkpoint));
-    Catalog opened = new Catalog(database, connection, config, layout.hasColumns());
+    Catalog opened = new Catalog(database, connection, config, layout.hasColumns(), pipeline);
     opened.create();
     commits.create(connection);
     letters.create(connection);
@@ -201,6 +205,9 @@ public final class SqlSink implements TableSink, DeadLetterSink, SuspendingSink,
     if (own.isPresent()) {
       opened.settings().reviewPrivateRows(own.get().copy());
       opened.settings().reviewNames(state, own.get());
+    }
+    if (!(database instanceof TrialDatabase)) {
+      postponed = Optional.of(new PostponedWork(database, state, opened, layout));
     }
     return holding.map(checkpoint -> without(vanished, checkpoint).marked(batches.mark()));
   }
@@ -413,12 +420,22 @@ public final class SqlSink implements TableSink, DeadLetterSink, SuspendingSink,
 
   @Override
   public boolean needsParcel() {
-    return database.isLost() || batches.isCheckDue();
+    return database.isLost()
+        || batches.isCheckDue()
+        || postponed.filter(PostponedWork::isDue).isPresent();
+  }
+
+  @Override
+  public List<Finding> postponedChanges() {
+    return postponed.map(PostponedWork::notices).orElse(List.of());
   }
 
   private Delivery send(List<TableStep> steps, Checkpoint through) {
     Catalog tables = fenced();
-    Future<Checkpoint> done = submit(new BatchWrite(steps, through, tables)::write);
+    Future<Checkpoint> done =
+        submit(
+            new BatchWrite(steps, through, tables)::write,
+            stored -> postponed.ifPresent(it -> it.afterBatch(stored)));
     return () -> await(done);
   }
 
@@ -428,8 +445,19 @@ public final class SqlSink implements TableSink, DeadLetterSink, SuspendingSink,
   }
 
   private <T> Future<T> submit(Supplier<T> transaction) {
+    return submit(transaction, result -> {});
+  }
+
+  /**
+   * @param next follows the commit, so its errors must not repeat the transaction
+   */
+  private <T> Future<T> submit(Supplier<T> transaction, Consumer<T> next) {
     try {
-      return writer.submit(() -> recovery.repeating(transaction));
+      return writer.submit(() -> {
+        T result = recovery.repeating(transaction);
+        next.accept(result);
+        return result;
+      });
     } catch (RejectedExecutionException e) {
       throw closed(e);
     }

@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the tables of {@link SqlSink} for {@code millrace verify}. */
@@ -369,7 +370,20 @@ public final class SqlTableView implements TableView {
     SuspendedTables suspended = new SuspendedTables(database.dialect(), pipeline, false);
     return database.read(
         "reading the suspended tables from",
-        connection -> suspended.isStored(connection, namespace));
+        connection ->
+            suspended.isStored(connection, namespace) || awaitsColumns(connection, namespace));
+  }
+
+  private boolean awaitsColumns(Connection connection, Namespace namespace) throws SQLException {
+    Found table = table(connection, namespace).orElse(null);
+    return table != null
+        && table
+            .missing()
+            .areOnTheirWay(
+                connection,
+                Stream.concat(
+                        Stream.of(table.name()), table.children().stream().map(ShownItems::table))
+                    .toList());
   }
 
   /** Returns the collection's table; empty if it is missing or lacks Millrace's columns. */

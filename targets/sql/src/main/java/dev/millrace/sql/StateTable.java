@@ -14,8 +14,8 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -50,19 +50,21 @@ final class StateTable {
   /** Makes the table, and keeps others from taking a pipeline until this transaction ends. */
   void create(Connection connection) throws SQLException {
     dialect.locks().lockSetup(connection);
-    try (Statement statement = connection.createStatement()) {
-      statement.execute(
-          """
-          CREATE TABLE IF NOT EXISTS %s (
-            pipeline TEXT NOT NULL PRIMARY KEY,
-            term BIGINT NOT NULL,
-            checkpoint TEXT,
-            owner_instance TEXT,
-            owner_address TEXT,
-            format INTEGER NOT NULL)
-          """
-              .formatted(table()));
-    }
+    OwnTables.create(
+        dialect,
+        connection,
+        NAME,
+        """
+        CREATE TABLE IF NOT EXISTS %s (
+          pipeline TEXT NOT NULL PRIMARY KEY,
+          term BIGINT NOT NULL,
+          checkpoint TEXT,
+          owner_instance TEXT,
+          owner_address TEXT,
+          format INTEGER NOT NULL,
+          columns TEXT)
+        """
+            .formatted(table()));
     parts.create(connection);
   }
 
@@ -185,9 +187,8 @@ final class StateTable {
   /** Notes what the pipeline's tables have. */
   void setLayout(Connection connection, Layout layout) throws SQLException {
     if (!dialect.metadata().hasColumn(connection, NAME, COLUMNS)) {
-      try (Statement statement = connection.createStatement()) {
-        statement.execute("ALTER TABLE %s ADD COLUMN columns TEXT".formatted(table()));
-      }
+      new ExclusiveStatements(dialect, connection)
+          .require(NAME, dialect.ddl().addColumnsSql(NAME, List.of(COLUMNS + " TEXT")));
     }
     try (PreparedStatement update =
         prepare(connection, "UPDATE %s SET columns = ? WHERE pipeline = ?")) {

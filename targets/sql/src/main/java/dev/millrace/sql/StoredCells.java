@@ -63,6 +63,15 @@ final class StoredCells {
     }
   }
 
+  /** None if another program wrote something else into the column. */
+  static List<String> fieldNamesIfValid(@Nullable String mismatches) {
+    try {
+      return mismatches == null ? List.of() : fieldNames(mismatches);
+    } catch (JsonParseException | BsonInvalidOperationException e) {
+      return List.of();
+    }
+  }
+
   static List<String> fieldNames(String mismatches) {
     return BsonArray.parse(mismatches).stream().map(name -> name.asString().getValue()).toList();
   }

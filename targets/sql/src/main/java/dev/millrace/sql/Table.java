@@ -88,6 +88,7 @@ final class Table implements AutoCloseable {
     if (typed.isPresent()) {
       typed.get().review().written(columns(), rows.values());
       typed.get().review().idsWritten(columns(), written.keySet());
+      typed.get().review().late().written(columns(), written);
     }
     for (RelatedRows each : related) {
       each.written(written);

@@ -41,7 +41,7 @@ final class PostgresRows implements RowWriter {
     this.columns = shape.columns();
     this.softDeletes = shape.softDeletes();
     this.fields = shape.fields();
-    this.values = new FieldValues(dialect.columnValues(), fields.orElse(List.of()));
+    this.values = shape.newValues(dialect.columnValues());
     String table = dialect.quoted(shape.name());
     this.copy = new SnapshotCopy(connection, dialect, shape);
     this.upsert = upsertSql(table);

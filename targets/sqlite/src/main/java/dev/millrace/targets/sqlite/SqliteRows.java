@@ -35,7 +35,7 @@ final class SqliteRows implements RowWriter {
     this.table = SqliteDialect.quote(shape.name());
     this.softDeletes = shape.softDeletes();
     this.fields = shape.fields();
-    this.values = new FieldValues(SqliteValues.INSTANCE, fields.orElse(List.of()));
+    this.values = shape.newValues(SqliteValues.INSTANCE);
     this.upsert = connection.prepareStatement(upsertSql());
     PreparedStatement second;
     try {
