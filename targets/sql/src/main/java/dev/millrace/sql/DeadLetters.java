@@ -69,6 +69,16 @@ final class DeadLetters extends DeadLetterRules<Connection, SQLException> {
     return counts;
   }
 
+  /** The ids of the collection's dead letters, without those of deletes. */
+  List<String> idsWithDocuments(Connection connection, Namespace collection) throws SQLException {
+    return Queries.texts(
+        connection,
+        sql("SELECT id FROM %s WHERE %s AND document IS NOT NULL"),
+        pipeline,
+        database(collection),
+        name(collection));
+  }
+
   /** Returns the dead letter of a rejected row. */
   DeadLetter deadLetter(Namespace collection, String id, Row.Misfit row) {
     byte[] json = row.json();

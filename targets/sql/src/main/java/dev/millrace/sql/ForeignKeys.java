@@ -74,10 +74,12 @@ final class ForeignKeys {
     return cascades.containsKey(collection);
   }
 
-  /** The other collections whose rows its deletes can change, also indirectly. */
-  List<Namespace> reachedByDeletes(Namespace collection) {
-    List<Namespace> reached = DependencyOrder.reach(collection, cascades, new HashSet<>());
-    reached.remove(collection);
+  /** The collections whose rows its deletes can change, also indirectly. */
+  Set<Namespace> reachedByDeletes(Namespace collection) {
+    Set<Namespace> reached = new HashSet<>();
+    cascades
+        .getOrDefault(collection, Set.of())
+        .forEach(it -> DependencyOrder.reach(it, cascades, reached));
     return reached;
   }
 }

@@ -31,6 +31,7 @@ final class ParcelTransaction {
   private final Care care;
   private final WaitingRows waiting;
   private final CollectionJobs jobs;
+  private final CascadeWatch cascades;
 
   /** They are written last, because they count the dead letters. */
   private final List<CommitPoint> points = new ArrayList<>();
@@ -85,6 +86,7 @@ final class ParcelTransaction {
     this.through = through;
     this.care = care;
     this.waiting = parts.rows().newWaitingRows(connection, tables);
+    this.cascades = new CascadeWatch(dialect(), connection, tables, parts.letters());
     this.jobs = new CollectionJobs(parts, connection, through, care, unsafe, waiting);
   }
 
@@ -117,6 +119,9 @@ final class ParcelTransaction {
       apply(step);
     }
     settle();
+    for (Namespace damaged : cascades.damaged()) {
+      keys().reachedByDeletes(damaged).forEach(child -> restore(child, damaged));
+    }
     for (CommitPoint point : points) {
       parts.commits().write(connection, point, parts.letters().recount(connection));
     }
@@ -217,7 +222,11 @@ final class ParcelTransaction {
 
   private void addDeletes(CollectionRows deletes) throws SQLException {
     Namespace name = deletes.collection();
-    if (waiting.isEmpty() || !currentKeys().cascades(name)) {
+    ForeignKeys keys = waiting.isEmpty() ? keys() : currentKeys();
+    if (keys.cascades(name)) {
+      jobs.add(name, () -> cascades.beforeDeletes(name, keys, waiting));
+    }
+    if (waiting.isEmpty() || !keys.cascades(name)) {
       add(deletes);
       return;
     }
@@ -336,15 +345,18 @@ final class ParcelTransaction {
 
   /** An emptied table is often filled again, as by a restore. No event brings its children back. */
   private void restoreAfterCascades(Namespace emptied, ForeignKeys keys) {
-    for (Namespace child : keys.reachedByDeletes(emptied)) {
-      if (!through.copy().active() || through.copy().collections().containsKey(child)) {
-        tables
-            .incomplete()
-            .put(
-                child,
-                "a foreign key changed its rows when the table of %s was emptied"
-                    .formatted(emptied));
-      }
+    keys.reachedByDeletes(emptied).stream()
+        .filter(it -> !it.equals(emptied))
+        .forEach(it -> restore(it, emptied));
+  }
+
+  private void restore(Namespace child, Namespace parent) {
+    if (!through.copy().active() || through.copy().collections().containsKey(child)) {
+      tables
+          .incomplete()
+          .put(
+              child,
+              "a foreign key changed its rows when rows of %s were deleted".formatted(parent));
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.millrace.sql;
 
+import dev.millrace.model.Namespace;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.LinkedHashMap;
@@ -40,6 +41,13 @@ final class WaitingRows {
 
   boolean hasAny(Predicate<RowChange> which) {
     return rows.keySet().stream().anyMatch(which);
+  }
+
+  List<String> idsWithDocuments(Namespace collection) {
+    return rows.keySet().stream()
+        .filter(it -> it.collection().equals(collection) && !it.isDelete())
+        .map(RowChange::id)
+        .toList();
   }
 
   void discard(Predicate<RowChange> which) {

@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.lab.Lab;
 import dev.millrace.model.Change;
+import dev.millrace.model.CollectionCopy;
+import dev.millrace.model.CopyState;
+import dev.millrace.model.Namespace;
+import dev.millrace.sink.Parcel;
 import dev.millrace.testing.Repeats;
 import dev.millrace.testing.SystemTest;
 import java.util.ArrayList;
@@ -14,6 +18,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -189,6 +194,48 @@ class ForeignKeysTest extends ConstraintFixture {
     assertThat(lines("SELECT id, ref FROM c_history WHERE valid_to IS NULL ORDER BY 1"))
         .containsExactly("0|0", "1|7");
     assertThat(letters()).isEmpty();
+  }
+
+  /** Delivers with a checkpoint in which the snapshots of the chain have this state. */
+  private void deliverDuring(CollectionCopy copy, Change... changes) {
+    Parcel parcel = sink.newParcel();
+    Stream.of(changes).forEach(parcel::add);
+    Map<Namespace, CollectionCopy> all =
+        Map.of(collection("a"), copy, collection("b"), copy, collection("c"), copy);
+    parcel
+        .send(
+            source
+                .checkpoint(TERM)
+                .with(new CopyState(true, 1, true, all, 0, 0, false, CopyState.Edits.NONE)))
+        .await();
+  }
+
+  @Test
+  void aRefillWithoutEventsLeavesTheRowsToTheSweep() {
+    chain("{}", CASCADE);
+    deliverDuring(
+        CollectionCopy.pending(null, source.generation(), true),
+        source.rename(collection("unknown"), collection("c")));
+    assertThat(lines("SELECT id FROM a")).containsExactly("0");
+  }
+
+  @Test
+  void asksForSnapshotsAfterADropHasCascaded() {
+    chain("{}", CASCADE);
+    deliverDuring(CollectionCopy.empty(null, source.generation()), source.drop(collection("c")));
+    assertThat(sink.suspended()).containsOnlyKeys(collection("a"), collection("b"));
+  }
+
+  @Test
+  void asksForASnapshotAfterACascadeThroughTheRowOfARejectedDocument() {
+    chain("{}", CASCADE);
+    CollectionCopy done = CollectionCopy.empty(null, source.generation());
+    deliver(put("c", 1, 0), put("c", 2, 0), put("b", 1, 1), put("a", 1, 1));
+    deliverDuring(done, put("b", 1, 9), put("b", 2, 9), delete("c", 2));
+    assertThat(sink.suspended()).isEmpty();
+
+    deliverDuring(done, delete("c", 1));
+    assertThat(sink.suspended()).containsOnlyKeys(collection("a"));
   }
 
   @Test
