@@ -9,6 +9,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -237,16 +238,18 @@ final class PostponedTable {
     if (ids.isEmpty()) {
       return new Blocked(why, messages.failed(why), true);
     }
-    Finding notice = messages.unfilled(pass.columns, why);
+
     if (error == TableError.TABLE || error == TableError.LOCK || error == TableError.PASSING) {
-      return new Blocked(why, notice, true);
+      return new Blocked(why, messages.unfilled(pass.columns, why), true);
     }
     pass.size = Math.max(1, ids.size() / 2);
     if (ids.size() > 1) {
       return new Continues(messages.filling(pass.columns));
     }
     pass.after = ids.getFirst();
-    pass.skipped = why;
-    return new Continues(notice);
+    // A trigger can have another message for each row, and one warning is enough.
+    Refusal first = Objects.requireNonNullElse(pass.skipped, why);
+    pass.skipped = first;
+    return new Continues(messages.unfilled(pass.columns, first));
   }
 }
