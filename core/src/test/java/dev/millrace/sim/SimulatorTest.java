@@ -75,6 +75,12 @@ class SimulatorTest {
   }
 
   @Test
+  void holdsEveryInvariantIfSideConnectionsWriteSnapshots() {
+    runSeeds(
+        List.of(SinkKind.VERSIONED_TABLE_WITH_STATE), world -> world.hasSideConnections = true);
+  }
+
+  @Test
   void removesNoRowOfAnArchive() {
     runSeeds(
         List.of(SinkKind.values()),
