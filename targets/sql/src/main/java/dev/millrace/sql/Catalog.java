@@ -356,6 +356,10 @@ final class Catalog {
     return columns;
   }
 
+  Optional<TableShape> shapeIfOpen(Namespace namespace) {
+    return Optional.ofNullable(open.get(namespace)).map(Table::shape);
+  }
+
   TableInventory inventory() {
     return new TableInventory(dialect, connection, names);
   }

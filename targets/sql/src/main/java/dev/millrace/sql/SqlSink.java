@@ -61,9 +61,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A batch is one transaction. Its first statement checks the term and the previous batch, and
  * writes the checkpoint to {@code millrace_state}. So rows and resume position always agree, and an
- * old leader writes nothing. A separate thread writes, so that the next batch is converted
- * meanwhile. The first attempt holds its statements back ({@link StatementQueue}), and usually
- * costs two round trips.
+ * old leader writes nothing. Only {@link EarlyWrites} can commit before it. A separate thread
+ * writes, so that the next batch is converted meanwhile. The first attempt holds its statements
+ * back ({@link StatementQueue}), and usually costs two round trips.
  */
 public final class SqlSink implements TableSink, DeadLetterSink, SuspendingSink, RecoveringSink {
   private static final Logger LOG = LoggerFactory.getLogger(SqlSink.class);
@@ -520,7 +520,12 @@ public final class SqlSink implements TableSink, DeadLetterSink, SuspendingSink,
 
     private Checkpoint commit() {
       BatchChain.Link link = batches.next(through);
-      database.write("writing to", connection -> apply(connection, link));
+      EarlyWrites early =
+          care == Care.NOTHING
+              ? EarlyWrites.of(steps, link, tables, config.columns().rules())
+              : EarlyWrites.NONE;
+      database.writeBatch("writing to", early, connection -> apply(connection, link));
+      database.afterBatch(through.copy().isAnyPending());
       batches.committed(link);
       tables.committed();
       letters.committed();

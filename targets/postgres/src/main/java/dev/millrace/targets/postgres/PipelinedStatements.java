@@ -39,6 +39,7 @@ final class PipelinedStatements implements StatementQueue {
 
   private final Connection driver;
   private final PgConnection session;
+  private final SideConnections sides;
   private final Connection connection;
   private final StatementQueue immediate;
   private final boolean canHold;
@@ -52,7 +53,8 @@ final class PipelinedStatements implements StatementQueue {
   @SuppressWarnings("ArrayRecordComponent") // never compared
   record Queued(String sql, @Nullable Object[] parameters, @Nullable RowReader reader) {}
 
-  PipelinedStatements(Connection driver) throws SQLException {
+  PipelinedStatements(Connection driver, SideConnections sides) throws SQLException {
+    this.sides = sides;
     this.driver = driver;
     this.session = driver.unwrap(PgConnection.class);
     this.connection =
@@ -68,7 +70,10 @@ final class PipelinedStatements implements StatementQueue {
             && session.getAutosave() == AutoSave.NEVER;
   }
 
-  /** The connection for all work. Using it directly first sends what is queued. */
+  /**
+   * The connection for all work. Using it directly first sends what is queued. It unwraps to its
+   * {@link SideConnections}.
+   */
   Connection connection() {
     return connection;
   }
@@ -76,6 +81,9 @@ final class PipelinedStatements implements StatementQueue {
   private @Nullable Object call(Method method, @Nullable Object[] arguments) throws Throwable {
     if (method.getName().equals("queue")) {
       return this;
+    }
+    if (method.getName().equals("unwrap") && SideConnections.class.equals(arguments[0])) {
+      return sides;
     }
     if (method.getName().equals("rollback")) {
       discard();
@@ -101,6 +109,10 @@ final class PipelinedStatements implements StatementQueue {
       queue.recorded = null;
     }
     return statements;
+  }
+
+  static boolean isRecording(Connection connection) {
+    return ((PipelinedStatements) StatementQueue.of(connection)).recorded != null;
   }
 
   @Override

@@ -16,8 +16,8 @@ import java.util.Optional;
 
 /**
  * All rows in two statements, as arrays: documents as the bytes they are, so that neither text nor
- * escaping stands between our JSON and the server's parser, which is where the time goes. The new
- * rows of a snapshot go by {@link SnapshotCopy}.
+ * escaping stands between our JSON and the server's parser, which is where the time goes. The rows
+ * of a snapshot go by {@link SnapshotWriter}.
  */
 final class PostgresRows implements RowWriter {
   static final String MISMATCHES =
@@ -32,7 +32,7 @@ final class PostgresRows implements RowWriter {
   private final Optional<List<FieldColumn>> fields;
 
   private final FieldValues values;
-  private final SnapshotCopy copy;
+  private final SnapshotWriter snapshots;
   private final String upsert;
   private final String delete;
 
@@ -43,7 +43,7 @@ final class PostgresRows implements RowWriter {
     this.fields = shape.fields();
     this.values = shape.newValues(dialect.columnValues());
     String table = dialect.quoted(shape.name());
-    this.copy = new SnapshotCopy(connection, dialect, shape);
+    this.snapshots = new SnapshotWriter(connection, dialect, shape, this::upsert);
     this.upsert = upsertSql(table);
     this.delete = deleteSql(table);
   }
@@ -140,8 +140,8 @@ final class PostgresRows implements RowWriter {
             throw new IllegalArgumentException("a rejected document cannot be written as a row");
       }
     });
-    if (!puts.ids.isEmpty() && !copy.wrote(puts)) {
-      upsert(puts);
+    if (!puts.ids.isEmpty()) {
+      snapshots.write(puts);
     }
     if (!gone.ids.isEmpty()) {
       ArrayParameters parameters = new ArrayParameters(connection);
@@ -152,8 +152,9 @@ final class PostgresRows implements RowWriter {
     }
   }
 
-  private void upsert(RowColumns rows) throws SQLException {
-    ArrayParameters parameters = new ArrayParameters(connection);
+  /** Side connections call it too, on their own threads. */
+  private void upsert(Connection on, RowColumns rows) throws SQLException {
+    ArrayParameters parameters = new ArrayParameters(on);
     parameters.addTexts(rows.ids);
     parameters.addBytes(rows.documents);
     if (columns.versioned()) {
@@ -167,7 +168,7 @@ final class PostgresRows implements RowWriter {
       parameters.addTexts(rows.instants());
       parameters.addMismatches(rows.fields);
     }
-    Queries.enqueue(connection, upsert, parameters.all());
+    Queries.enqueue(on, upsert, parameters.all());
   }
 
   @Override

@@ -4,6 +4,7 @@ import dev.millrace.sql.FieldValues;
 import dev.millrace.table.RowVersion;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** Columns of rows to be written, a list each. */
@@ -29,10 +30,52 @@ final class RowColumns {
     marks.add(mark);
   }
 
+  private void add(RowColumns from, int row) {
+    ids.add(from.ids.get(row));
+    documents.add(from.documents.get(row));
+    versions.add(from.versions.get(row));
+    marks.add(from.marks.get(row));
+    fields.add(from.fields.get(row));
+  }
+
   void add(String id, String version) {
     ids.add(id);
     versions.add(version);
     marks.add(RowVersion.instant(version));
+  }
+
+  /** The size of the documents. */
+  long bytes() {
+    return documents.stream().mapToLong(document -> document.length).sum();
+  }
+
+  /** The rows whose indexes pass the test. All rows must have documents. */
+  RowColumns where(IntPredicate test) {
+    RowColumns some = new RowColumns(binary);
+    for (int row = 0; row < ids.size(); row++) {
+      if (test.test(row)) {
+        some.add(this, row);
+      }
+    }
+    return some;
+  }
+
+  /**
+   * At most so many parts of similar size. Neighbours stay together, so that the writers of
+   * different parts seldom need the same page of an index.
+   */
+  List<RowColumns> divided(int parts) {
+    List<RowColumns> all = new ArrayList<>();
+    long total = bytes();
+    long before = 0;
+    for (int row = 0; row < ids.size(); row++) {
+      if (before * parts >= total * all.size()) {
+        all.add(new RowColumns(binary));
+      }
+      all.getLast().add(this, row);
+      before += documents.get(row).length;
+    }
+    return all;
   }
 
   /** The times of the versions. Many rows of a snapshot have the same version. */
