@@ -117,6 +117,9 @@ final class CopyKillTrial {
       writing.join();
       awaitAll(target, process);
       judge(target, database, kills);
+      if (kind == Kind.POSTGRES) {
+        countSideConnections(target);
+      }
       Jvm.stop(process);
       return kills;
     }
@@ -233,6 +236,19 @@ final class CopyKillTrial {
     count("extra", comparison.extra());
     count("duplicates", comparison.duplicates());
     count("out_of_order", comparison.outOfOrder());
+  }
+
+  /** With a silent fallback to one connection, the trial would show nothing about several. */
+  private void countSideConnections(CopyTarget target) throws IOException {
+    long starts =
+        target.program().lines().stream()
+            .filter(it -> it.contains("over several connections"))
+            .count();
+    count("starts_with_several_connections", starts);
+    if (starts == 0) {
+      good = false;
+      Soak.say("NOT COVERED: one connection wrote the whole snapshot");
+    }
   }
 
   private void count(String name, long more) {
