@@ -68,10 +68,13 @@ final class AdoptedTables {
 
   /** Keeps rows that are about to be deleted, and that a person wrote. */
   void save(TableShape table, String condition) throws SQLException {
-    if (!table.softDeletes()
-        && new TableRows(connection, dialect, table.name(), table.columns()).isAny(condition)) {
+    KeyRanges ranges = new KeyRanges(connection, dialect, table.name());
+    if (!table.softDeletes() && ranges.isAny(condition)) {
       String copy = names.unused(table.name() + BEFORE);
-      dialect.ddl().createPrivateCopy(connection, table.name(), copy, condition);
+      dialect.ddl().createPrivateCopy(connection, table.name(), copy, "1 = 0");
+      ranges.execute(
+          "INSERT INTO %s SELECT * FROM %s WHERE %s"
+              .formatted(dialect.quoted(copy), dialect.quoted(table.name()), condition));
       LOG.warn(
           "{}: {}: Millrace deletes rows of table {} whose documents do not exist in MongoDB. Because they have no `version` of Millrace, another program may need them: they are saved in table {}",
           dialect.code(OVER),

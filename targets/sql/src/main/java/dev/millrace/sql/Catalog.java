@@ -57,6 +57,7 @@ final class Catalog {
   private final RowSecurity rowSecurity;
   private final AdoptedTables adopted;
   private boolean keepsPrivateNotes;
+  private Optional<UnchangedRows> unchanged = Optional.empty();
 
   /** Empty if tables have documents alone. */
   private final Optional<TypedTables> typed;
@@ -130,8 +131,14 @@ final class Catalog {
     return parts;
   }
 
+  /** Must come before {@link #sweeps}, and before a table is opened. */
+  void prepareSweeps(String pipeline) throws SQLException {
+    unchanged = Optional.of(new UnchangedRows(dialect, connection, pipeline));
+    unchanged.get().create();
+  }
+
   Sweeps sweeps() {
-    return new Sweeps(this, parts);
+    return new Sweeps(this, parts, unchanged.orElseThrow());
   }
 
   DropsAndRenames dropsAndRenames() {
@@ -226,6 +233,9 @@ final class Catalog {
             namespace, name, related.stream().anyMatch(HistoryTable.class::isInstance));
       }
       table = new Table(connection, dialect, shape, fields, related);
+      if (unchanged.isPresent()) {
+        table.compareSnapshots(namespace, unchanged.get());
+      }
       open.put(namespace, table);
     }
     return table;

@@ -11,15 +11,18 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The elements of arrays, as rows of tables of their own. Those of a document are replaced when its
+ * The elements of arrays, as rows of tables of their own. Those of a document are updated when its
  * row is written, and deleted when the document is, also if its own row stays.
  */
 final class ChildTables implements RelatedRows {
@@ -28,8 +31,6 @@ final class ChildTables implements RelatedRows {
 
   static final String POSITION = "position";
   private static final List<String> OWN = List.of(PARENT, POSITION, TableShape.MISMATCHES);
-
-  private static final int ROWS_AT_ONCE = 5_000;
 
   private final Connection connection;
   private final Dialect dialect;
@@ -126,7 +127,7 @@ final class ChildTables implements RelatedRows {
             .toList();
     if (!dialect.metadata().attachments(connection, child.name, own).isEmpty()
         || review.late().postponed().dropNowOrLater(child.name).isPresent()) {
-      Queries.enqueue(connection, "DELETE FROM " + dialect.quoted(child.name));
+      child.ranges().deleteAll();
       return;
     }
 
@@ -152,9 +153,14 @@ final class ChildTables implements RelatedRows {
 
   @Override
   public void written(Map<String, Row> rows) throws SQLException {
-    Map<String, Row> current = current(rows);
+    List<Set<String>> withRows = new ArrayList<>();
     for (Child child : children) {
-      child.replace(current);
+      withRows.add(child.askForParents(rows.keySet()));
+    }
+    Map<String, Row> current = current(rows);
+    StatementQueue.of(connection).await();
+    for (int i = 0; i < children.size(); i++) {
+      children.get(i).update(current, withRows.get(i));
     }
   }
 
@@ -182,19 +188,7 @@ final class ChildTables implements RelatedRows {
     }
   }
 
-  @Override
-  public void removing(String condition, String version) throws SQLException {
-    for (Child child : children) {
-      Queries.enqueue(
-          connection,
-          "DELETE FROM %s WHERE %s IN (SELECT id FROM %s WHERE %s)"
-              .formatted(
-                  dialect.quoted(child.name), PARENT, dialect.quoted(parent.name()), condition),
-          version);
-    }
-  }
-
-  /** Those that the table has, or that it has no row for. */
+  /** Those of which the table has no newer state. An unchanged row keeps its older version. */
   private Map<String, Row> current(Map<String, Row> rows) throws SQLException {
     if (!parent.columns().versioned()) {
       return rows;
@@ -203,7 +197,7 @@ final class ChildTables implements RelatedRows {
     Map<String, Row> current = new HashMap<>();
     rows.forEach((id, row) -> {
       String held = versions.get(id);
-      if (held == null || held.equals(row.version())) {
+      if (held == null || held.compareTo(row.version()) <= 0) {
         current.put(id, row);
       }
     });
@@ -227,21 +221,28 @@ final class ChildTables implements RelatedRows {
 
   /** Also deletes the rows whose parents another program deleted. */
   @Override
-  public void removed(String version) throws SQLException {
-    replaced(version);
+  public void removing(String condition) throws SQLException {
+    keepOnlyWithParent("NOT (%s)".formatted(condition));
   }
 
   @Override
   public void replaced(String version) throws SQLException {
+    keepOnlyWithParent(TableRows.ALL);
+  }
+
+  private void keepOnlyWithParent(String condition) throws SQLException {
     for (Child child : children) {
-      Queries.enqueue(
-          connection,
-          "DELETE FROM %s AS child WHERE NOT EXISTS (SELECT 1 FROM %s AS held WHERE held.id = child.%s%s)"
-              .formatted(
-                  dialect.quoted(child.name),
-                  dialect.quoted(parent.name()),
-                  PARENT,
-                  parent.columns().marking() ? " AND held.deleted_at IS NULL" : ""));
+      child
+          .ranges()
+          .execute(
+              "DELETE FROM %s AS millrace_child WHERE NOT EXISTS (SELECT 1 FROM %s WHERE id = millrace_child.%s AND %s%s %s)"
+                  .formatted(
+                      dialect.quoted(child.name),
+                      dialect.quoted(parent.name()),
+                      PARENT,
+                      condition,
+                      parent.columns().marking() ? " AND deleted_at IS NULL" : "",
+                      KeyRanges.ROW_BY_ROW));
     }
   }
 
@@ -270,26 +271,32 @@ final class ChildTables implements RelatedRows {
       values = new FieldValues(dialect.columnValues(), columns, table.waiting());
     }
 
+    KeyRanges ranges() {
+      return new KeyRanges(connection, dialect, name, PARENT);
+    }
+
     void delete(Collection<String> ids) throws SQLException {
       ManyIds.update(
           connection, "DELETE FROM " + dialect.quoted(name) + " WHERE " + PARENT + " IN", ids);
     }
 
-    void replace(Map<String, Row> rows) throws SQLException {
-      delete(rows.keySet());
-      List<ElementRow> some = new ArrayList<>();
-      for (Map.Entry<String, Row> entry : rows.entrySet()) {
-        for (Item item : items(entry.getValue())) {
-          some.add(new ElementRow(entry.getKey(), item.position(), values.of(item.cells())));
-          if (some.size() == ROWS_AT_ONCE) {
-            dialect.dml().insertElements(connection, name, columns, some);
-            some = new ArrayList<>();
-          }
-        }
-      }
-      if (!some.isEmpty()) {
-        dialect.dml().insertElements(connection, name, columns, some);
-      }
+    /** Asks which of these documents have rows here. The set is filled by the next round trip. */
+    Set<String> askForParents(Collection<String> ids) throws SQLException {
+      Set<String> found = new HashSet<>();
+      ManyIds.addSelect(
+          connection,
+          "SELECT DISTINCT %1$s FROM %2$s WHERE %1$s IN".formatted(PARENT, dialect.quoted(name)),
+          ids,
+          "",
+          row -> found.add(row.getString(1)));
+      return found;
+    }
+
+    void update(Map<String, Row> rows, Set<String> withRows) throws SQLException {
+      Map<String, List<Item>> arrays = new LinkedHashMap<>();
+      rows.forEach((id, row) -> arrays.put(id, items(row)));
+      new ElementChanges(dialect.dml().elementWriter(connection, name, columns), values)
+          .write(arrays, withRows);
       review.written(table, values);
       review.late().written(table, rows);
     }

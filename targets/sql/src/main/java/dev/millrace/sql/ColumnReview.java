@@ -207,7 +207,8 @@ final class ColumnReview {
         && (converted.stream()
                 .map(it -> held.getOrDefault(it.field(), it.type()))
                 .anyMatch(type -> type.accepts(ColumnType.TEXT))
-            || TableRows.isAny(connection, source, TableShape.MISMATCHES + " IS NOT NULL"))) {
+            || new KeyRanges(connection, dialect, from.name())
+                .isAny(TableShape.MISMATCHES + " IS NOT NULL"))) {
       lacking = converted;
     }
     if (!lacking.isEmpty() && TableRows.isAny(connection, source, TableRows.ALL)) {

@@ -73,7 +73,8 @@ final class DropsAndRenames {
     }
   }
 
-  private void forgetNotes(Namespace namespace) {
+  private void forgetNotes(Namespace namespace) throws SQLException {
+    tables.sweeps().cancel(namespace);
     tables.mismatches().cleared(namespace);
     tables.incomplete().remove(namespace);
     typed.ifPresent(it -> it.dropped(namespace));
@@ -227,14 +228,17 @@ final class DropsAndRenames {
         () -> {
           if (!isSweptLater) {
             String missing =
-                "NOT EXISTS (SELECT 1 FROM %s AS millrace_new WHERE millrace_new.id = %s.id)"
-                    .formatted(dialect.quoted(arriving.orElseThrow()), dialect.quoted(name.get()));
+                "NOT EXISTS (SELECT 1 FROM %s AS millrace_new WHERE millrace_new.id = %s.id %s)"
+                    .formatted(
+                        dialect.quoted(arriving.orElseThrow()),
+                        dialect.quoted(name.get()),
+                        KeyRanges.ROW_BY_ROW);
             String delete =
                 "DELETE FROM %s WHERE %s".formatted(dialect.quoted(name.get()), missing);
             tables
                 .rows(name.get(), tables.columns(name.get()))
                 .remove(
-                    () -> Queries.execute(connection, delete),
+                    ranges -> ranges.execute(delete),
                     missing,
                     tables,
                     to,
@@ -247,6 +251,7 @@ final class DropsAndRenames {
   private void arrive(
       Namespace from, Namespace to, String version, RowsOneByOne oneByOne, Task afterCopy)
       throws SQLException {
+    tables.sweeps().cancel(from);
     tables.mismatches().renamed(from, to);
     typed.ifPresent(it -> it.dropped(from));
     Optional<String> arriving = tables.nameOf(from);

@@ -47,6 +47,12 @@ public final class FieldValues {
     }
   }
 
+  /** Returns one for the same columns, with counts of its own. */
+  public FieldValues uncounted() {
+    return new FieldValues(
+        database, columns.subList(0, presentCount), columns.subList(presentCount, columns.size()));
+  }
+
   /** How many values did not fit. */
   public long mismatches() {
     return misfits;

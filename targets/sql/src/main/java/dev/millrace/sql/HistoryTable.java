@@ -1,5 +1,7 @@
 package dev.millrace.sql;
 
+import static dev.millrace.sql.KeyRanges.ROW_BY_ROW;
+
 import dev.millrace.table.Row;
 import dev.millrace.table.RowVersion;
 import java.sql.Connection;
@@ -23,6 +25,9 @@ final class HistoryTable implements RelatedRows {
   private static final String FROM = "valid_from";
   private static final String TO = "valid_to";
   private static final String CHANGED = "held.changed_at";
+
+  /** In place of {@link KeyRanges#ROW_BY_ROW}, for statements whose plans the server keeps. */
+  private static final String ANY_JOIN = "";
 
   private final Connection connection;
   private final Dialect dialect;
@@ -130,14 +135,14 @@ final class HistoryTable implements RelatedRows {
   }
 
   /** Ends the states of rows whose documents differ. Conditions on {@code past.id} can follow. */
-  private String ending(String time) {
+  private String ending(String time, String lookup) {
     return """
     UPDATE %s AS past SET valid_to = (SELECT %s FROM %s AS held WHERE held.id = past.id)
     WHERE past.valid_to IS NULL AND EXISTS (
       SELECT 1 FROM %s AS held WHERE held.id = past.id
-      AND NOT (%s AND CAST(held.document AS TEXT) = CAST(past.document AS TEXT)))\
+      AND NOT (%s AND CAST(held.document AS TEXT) = CAST(past.document AS TEXT)) %s)\
     """
-        .formatted(quoted(), end(time), table(), table(), alive());
+        .formatted(quoted(), end(time), table(), table(), alive(), lookup);
   }
 
   /**
@@ -147,23 +152,32 @@ final class HistoryTable implements RelatedRows {
   private String refreshing() {
     return """
     UPDATE %s AS past SET (%s) = (SELECT %s FROM %s AS held WHERE held.id = past.id)
-    WHERE past.valid_to IS NULL AND EXISTS (SELECT 1 FROM %s AS held WHERE held.id = past.id)\
+    WHERE past.valid_to IS NULL AND EXISTS (SELECT 1 FROM %s AS held WHERE held.id = past.id AND NOT %s)\
     """
         .formatted(
-            quoted(), String.join(", ", copies), String.join(", ", copied), table(), table());
+            quoted(),
+            String.join(", ", copies),
+            String.join(", ", copied),
+            table(),
+            table(),
+            dialect
+                .dml()
+                .areSame(
+                    copied.stream().map(it -> "held." + it).toList(),
+                    copies.stream().map(it -> "past." + it).toList()));
   }
 
   /**
    * Begins a state for each row that has none, if Millrace wrote the row. Conditions on {@code
    * held.id} can follow.
    */
-  private String beginning(String time) {
+  private String beginning(String time, String lookup) {
     String lastEnd =
         "(SELECT max(past.valid_to) FROM %s AS past WHERE past.id = held.id)".formatted(quoted());
     return """
     INSERT INTO %s (%s, valid_from) SELECT %s, %s FROM %s AS held
     WHERE changed_at IS NOT NULL AND %s
-      AND NOT EXISTS (SELECT 1 FROM %s AS past WHERE past.id = held.id AND past.valid_to IS NULL)\
+      AND NOT EXISTS (SELECT 1 FROM %s AS past WHERE past.id = held.id AND past.valid_to IS NULL %s)\
     """
         .formatted(
             quoted(),
@@ -172,7 +186,8 @@ final class HistoryTable implements RelatedRows {
             dialect.dml().laterOf(time, lastEnd),
             table(),
             alive(),
-            quoted());
+            quoted(),
+            lookup);
   }
 
   /**
@@ -180,9 +195,9 @@ final class HistoryTable implements RelatedRows {
    *
    * @param time of the change, as an expression
    */
-  private String endingGone(String time) {
-    return "UPDATE %s AS past SET valid_to = %s WHERE past.valid_to IS NULL AND NOT EXISTS (SELECT 1 FROM %s AS held WHERE held.id = past.id AND %s)"
-        .formatted(quoted(), end(time), table(), alive());
+  private String endingGone(String time, String lookup) {
+    return "UPDATE %s AS past SET valid_to = %s WHERE past.valid_to IS NULL AND NOT EXISTS (SELECT 1 FROM %s AS held WHERE held.id = past.id AND %s %s)"
+        .formatted(quoted(), end(time), table(), alive(), lookup);
   }
 
   /** Records the present state of all rows, if the history has not followed them. */
@@ -191,17 +206,26 @@ final class HistoryTable implements RelatedRows {
       return;
     }
     fields.allWritten();
-    Queries.enqueue(connection, endingGone("(SELECT max(changed_at) FROM %s)".formatted(table())));
-    Queries.enqueue(connection, ending(CHANGED));
-    Queries.enqueue(connection, beginning(CHANGED));
+    if (!TableRows.isAny(connection, table(), TableRows.ALL)
+        && !TableRows.isAny(connection, quoted(), TableRows.ALL)) {
+      return;
+    }
+    String lastChange = "(SELECT max(changed_at) FROM %s)".formatted(table());
+    // Unlike a batch, a start is not repeated with savepoints after a timeout.
+    StatementQueue.of(connection)
+        .alone(() -> {
+          ranges(name).execute(endingGone(lastChange, ROW_BY_ROW));
+          ranges(name).execute(ending(CHANGED, ROW_BY_ROW));
+          ranges(held.name()).execute(beginning(CHANGED, ROW_BY_ROW));
+        });
   }
 
   @Override
   public void written(Map<String, Row> rows) throws SQLException {
     fields.written(rows);
-    ManyIds.update(connection, ending(CHANGED) + " AND past.id IN", rows.keySet());
+    ManyIds.update(connection, ending(CHANGED, ANY_JOIN) + " AND past.id IN", rows.keySet());
     ManyIds.update(connection, refreshing() + " AND past.id IN", rows.keySet());
-    ManyIds.update(connection, beginning(CHANGED) + " AND held.id IN", rows.keySet());
+    ManyIds.update(connection, beginning(CHANGED, ANY_JOIN) + " AND held.id IN", rows.keySet());
     Map<String, List<String>> goneByTime = new HashMap<>();
     rows.forEach((id, row) -> {
       if (row instanceof Row.Gone) {
@@ -213,7 +237,7 @@ final class HistoryTable implements RelatedRows {
     for (Map.Entry<String, List<String>> gone : goneByTime.entrySet()) {
       ManyIds.update(
           connection,
-          endingGone(dialect.columnValues().time()) + " AND past.id IN",
+          endingGone(dialect.columnValues().time(), ANY_JOIN) + " AND past.id IN",
           gone.getValue(),
           gone.getKey());
     }
@@ -221,7 +245,7 @@ final class HistoryTable implements RelatedRows {
 
   @Override
   public void removed(String version) throws SQLException {
-    atTime(endingGone(dialect.columnValues().time()), version);
+    atTime(name, endingGone(dialect.columnValues().time(), ROW_BY_ROW), version);
   }
 
   @Override
@@ -230,21 +254,26 @@ final class HistoryTable implements RelatedRows {
     removed(version);
     // The rows were written earlier, but under another name.
     String arrival = dialect.dml().laterOf(CHANGED, dialect.columnValues().time());
-    atTime(ending(arrival), version);
-    atTime(beginning(arrival), version);
+    atTime(name, ending(arrival, ROW_BY_ROW), version);
+    atTime(held.name(), beginning(arrival, ROW_BY_ROW), version);
   }
 
   /** The history itself stays. */
   @Override
   public void dropped(String version) throws SQLException {
     atTime(
+        name,
         "UPDATE %s AS past SET valid_to = %s WHERE valid_to IS NULL"
             .formatted(quoted(), end(dialect.columnValues().time())),
         version);
   }
 
-  private void atTime(String sql, String version) throws SQLException {
-    Queries.enqueue(connection, sql, RowVersion.instant(version));
+  private void atTime(String table, String sql, String version) throws SQLException {
+    ranges(table).execute(sql, RowVersion.instant(version));
+  }
+
+  private KeyRanges ranges(String table) {
+    return new KeyRanges(connection, dialect, table);
   }
 
   @Override

@@ -65,7 +65,7 @@ final class PrivateColumns {
     boolean hasDeletedRows =
         !paths.isEmpty()
             && table.columns().marking()
-            && TableRows.isAny(connection, dialect.quoted(table.name()), DELETED);
+            && new KeyRanges(connection, dialect, table.name()).isAny(DELETED);
     clean(table.name(), "", hasDeletedRows ? Optional.of(DELETED) : Optional.empty(), warnings);
     if (hasDeletedRows) {
       warnings.privateValuesInDeletedRows(table.name());
@@ -109,7 +109,8 @@ final class PrivateColumns {
       }
     }
     if (!clear.isEmpty()) {
-      Queries.enqueue(connection, emptying(table, clear, oldRows.orElseThrow()));
+      new KeyRanges(connection, dialect, table, prefix.isEmpty() ? "id" : ChildTables.PARENT)
+          .execute(emptying(table, clear, oldRows.orElseThrow()));
     }
     if (!unknown.isEmpty()) {
       warnings.privateValuesUnknown(

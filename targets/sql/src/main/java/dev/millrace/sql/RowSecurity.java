@@ -15,6 +15,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Keeps row security from losing changes. An update or a delete skips a hidden row without an
@@ -24,12 +26,15 @@ import java.util.Set;
  * <p>It collects what a transaction does, and asks with one query for all tables.
  */
 final class RowSecurity {
+  private static final Logger LOG = LoggerFactory.getLogger(RowSecurity.class);
+
   private final Dialect dialect;
   private final Connection connection;
   private final TableNames names;
   private final boolean isTyped;
   private final TableOptions config;
   private final Set<Access> unverified = new HashSet<>();
+  private final Set<Access> ofSnapshots = new HashSet<>();
 
   RowSecurity(CatalogParts parts) {
     this.dialect = parts.dialect();
@@ -55,22 +60,26 @@ final class RowSecurity {
 
   /** For a reset or a sweep. */
   void noteRemoval(Namespace collection) throws SQLException {
+    noteRemoval(collection, ofSnapshots);
+  }
+
+  private void noteRemoval(Namespace collection, Set<Access> accesses) throws SQLException {
     Optional<String> name = names.of(collection);
     if (name.isPresent()) {
-      unverified.add(removal(name.get()));
+      accesses.add(removal(name.get()));
       noteRelated(collection, name.get());
     }
   }
 
   void noteDrop(Namespace collection) throws SQLException {
     if (!config.keepOnDrop()) {
-      noteRemoval(collection);
+      noteRemoval(collection, unverified);
     }
   }
 
   /** A rename deletes the rows that it has copied, also with soft deletes. */
   void noteMove(Namespace collection) throws SQLException {
-    noteRemoval(collection);
+    noteRemoval(collection, unverified);
     names.of(collection).ifPresent(name -> unverified.add(new Access(name, Command.DELETE)));
   }
 
@@ -88,13 +97,37 @@ final class RowSecurity {
    * @throws SQLException if the noted work can miss rows; the caller must undo it
    */
   void verify() throws SQLException {
+    verifySnapshots();
     List<SQLException> errors = takeErrors();
     if (!errors.isEmpty()) {
       throw errors.getFirst();
     }
   }
 
+  /**
+   * A snapshot fails on the hidden row of any existing document. So it may complete, with a
+   * warning, if its sweep reaches all rows that Millrace can see.
+   */
+  private void verifySnapshots() throws SQLException {
+    List<Access> accesses = List.copyOf(ofSnapshots);
+    ofSnapshots.clear();
+    if (accesses.isEmpty() || dialect.constraints().hiddenRows(connection, accesses).isEmpty()) {
+      return;
+    }
+    for (Access access : accesses) {
+      for (SQLException error : dialect.constraints().hiddenRows(connection, List.of(access))) {
+        if (dialect.constraints().reachesVisibleRows(connection, access)) {
+          LOG.warn(
+              "a snapshot removes only the rows that Millrace can see: {}", error.getMessage());
+        } else {
+          unverified.add(access);
+        }
+      }
+    }
+  }
+
   void rolledBack() {
+    ofSnapshots.clear();
     unverified.clear();
   }
 

@@ -89,4 +89,9 @@ public interface SqlConstraints {
       throws SQLException {
     return List.of();
   }
+
+  /** Whether the command has the same row security policies as a query. */
+  default boolean reachesVisibleRows(Connection connection, Access access) throws SQLException {
+    return true;
+  }
 }

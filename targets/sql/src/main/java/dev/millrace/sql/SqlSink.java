@@ -142,6 +142,7 @@ public final class SqlSink implements TableSink, DeadLetterSink, SuspendingSink,
     Layout layout = layout(connection, before.flatMap(Stored::checkpoint));
     Catalog opened = new Catalog(database, connection, config, layout.hasColumns(), pipeline);
     opened.create();
+    opened.prepareSweeps(state.pipeline());
     commits.create(connection);
     letters.create(connection);
     letters.load(connection);

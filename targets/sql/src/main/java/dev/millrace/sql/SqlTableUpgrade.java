@@ -20,7 +20,6 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -154,15 +153,8 @@ public final class SqlTableUpgrade implements TableUpgrade {
   }
 
   private Part part(Connection connection, Namespace namespace, String table) throws SQLException {
-    long rows = 0;
-    try (Statement select = connection.createStatement();
-        ResultSet count =
-            select.executeQuery(
-                "SELECT count(*) FROM %s WHERE %s"
-                    .formatted(dialect().quoted(table), open(connection, table)))) {
-      count.next();
-      rows = count.getLong(1);
-    }
+    long rows =
+        new KeyRanges(connection, dialect(), table).count(open(connection, table), Long.MAX_VALUE);
     Collection<Row> sample = page(connection, namespace, table, "").rows().values();
     long bytes = 0;
     for (Row row : sample) {
@@ -302,7 +294,8 @@ public final class SqlTableUpgrade implements TableUpgrade {
                     columns.versioned() ? "version" : "NULL",
                     columns.marking() ? "deleted_at" : "NULL",
                     dialect().quoted(table),
-                    open(connection, table),
+                    new KeyRanges(connection, dialect(), table)
+                        .forPage(open(connection, table), after, ROWS_AT_ONCE),
                     ROWS_AT_ONCE))) {
       select.setFetchSize(FETCHED);
       select.setString(1, after);

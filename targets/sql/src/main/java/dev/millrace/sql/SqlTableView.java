@@ -158,9 +158,10 @@ public final class SqlTableView implements TableView {
           if (table != null && table.fields().isPresent()) {
             counts.putAll(
                 StoredCells.countMismatches(
-                    connection, database.dialect(), table.name(), alive(table)));
+                    connection, database.dialect(), table.name(), "id", alive(table)));
             for (ShownItems child : table.children()) {
-              StoredCells.countMismatches(connection, database.dialect(), child.table(), "TRUE")
+              StoredCells.countMismatches(
+                      connection, database.dialect(), child.table(), ChildTables.PARENT, "TRUE")
                   .forEach((field, count) -> counts.put(child.path() + "." + field, count));
             }
           }
@@ -201,7 +202,11 @@ public final class SqlTableView implements TableView {
   private List<String> keys(Connection connection, Found table, @Nullable String after, int most)
       throws SQLException {
     List<String> pages = new ArrayList<>();
-    pages.add(page(quoted(table), "id", alive(table), after, most));
+    String alive =
+        table.columns().marking()
+            ? ranges(connection, table).forPage(alive(table), after, most)
+            : alive(table);
+    pages.add(page(quoted(table), "id", alive, after, most));
     for (ShownItems child : table.children()) {
       // A child row can have lost its parent.
       pages.add(
@@ -240,14 +245,11 @@ public final class SqlTableView implements TableView {
   }
 
   private long count(Connection connection, Found table, long most) throws SQLException {
-    String sql =
-        "SELECT count(*) FROM (SELECT 1 FROM %s WHERE %s LIMIT %d) AS counted"
-            .formatted(quoted(table), alive(table), most);
-    try (PreparedStatement select = connection.prepareStatement(sql);
-        ResultSet row = select.executeQuery()) {
-      row.next();
-      return row.getLong(1);
-    }
+    return ranges(connection, table).count(alive(table), most);
+  }
+
+  private KeyRanges ranges(Connection connection, Found table) {
+    return new KeyRanges(connection, database.dialect(), table.name());
   }
 
   @Override

@@ -16,8 +16,10 @@ final class Sweeps {
   private final TableOptions config;
   private final PrivateRows privateRows;
   private final Optional<TypedTables> typed;
+  private final UnchangedRows unchanged;
 
-  Sweeps(Catalog tables, CatalogParts parts) {
+  Sweeps(Catalog tables, CatalogParts parts, UnchangedRows unchanged) {
+    this.unchanged = unchanged;
     this.tables = tables;
     this.dialect = parts.dialect();
     this.connection = parts.connection();
@@ -44,6 +46,22 @@ final class Sweeps {
       tables.adopted().saveAll(namespace, table.shape());
       removeAll(table, namespace, step.version(), oneByOne);
     }
+    if (table.isVersioned() && rows(table).isAny(TableRows.ALL)) {
+      unchanged.begin(namespace);
+    } else {
+      unchanged.discard(namespace);
+    }
+    table.snapshotBeganOrEnded();
+  }
+
+  /** A drop or a rename ends the collection's snapshot without a sweep. */
+  void cancel(Namespace namespace) throws SQLException {
+    unchanged.discard(namespace);
+    tables.close(namespace);
+  }
+
+  private TableRows rows(Table table) {
+    return tables.rows(table.shape().name(), table.shape().columns());
   }
 
   /** Deletes or marks the rows up to this version. */
@@ -51,33 +69,67 @@ final class Sweeps {
       throws SQLException {
     remove(
         table,
-        () -> table.removeAll(version),
         table.isVersioned() ? "coalesce(version, '') <= '%s'".formatted(version) : TableRows.ALL,
         namespace,
         version,
         oneByOne);
   }
 
-  /** A collection is copied: what has an earlier version than this is gone. */
+  /** A snapshot is complete: removes the older rows, unless it has found them unchanged. */
   void sweep(TableStep.Sweep step, RowsOneByOne oneByOne) throws SQLException {
     Namespace namespace = step.namespace();
-    String version = step.version();
     Table table = tables.table(namespace);
+    switch (unchanged.evidence(namespace, step.version())) {
+      case VERSIONS -> sweep(table, step, Optional.empty(), oneByOne);
+      case VERSIONS_AND_NOTES -> {
+        sweep(
+            table,
+            step,
+            Optional.of(unchanged.notedVersion(namespace, table.shape().name())),
+            oneByOne);
+        unchanged.swept(namespace, step.version());
+        table.snapshotBeganOrEnded();
+      }
+      case LOST ->
+          tables
+              .incomplete()
+              .put(namespace, "table millrace_unchanged_rows was emptied during its snapshot");
+      case USED -> {}
+    }
+  }
+
+  /**
+   * @param noted an expression for the version at which a row was found unchanged
+   */
+  private void sweep(
+      Table table, TableStep.Sweep step, Optional<String> noted, RowsOneByOne oneByOne)
+      throws SQLException {
+    Namespace namespace = step.namespace();
+    String version = step.version();
+    String name = table.shape().name();
+    // A row of the version itself stays: the snapshot read it at the very time when it began.
     String earlier =
         table.isVersioned() ? "coalesce(version, '') < '%s'".formatted(version) : TableRows.ALL;
+    String unseen =
+        noted.map(it -> "%s AND %s < '%s'".formatted(earlier, it, version)).orElse(earlier);
     if (table.isVersioned() && !step.keepsRows()) {
       tables
           .adopted()
           .save(
               table.shape(),
-              earlier + " AND length(coalesce(version, '')) <> %d".formatted(version.length()));
-      remove(table, () -> table.sweep(version), earlier, namespace, version, oneByOne);
+              "length(coalesce(version, '')) <> %d AND %s".formatted(version.length(), unseen));
+      remove(table, unseen, namespace, version, oneByOne);
     }
-    boolean hasOlderRows =
-        step.keepsRows()
-            && tables.rows(table.shape().name(), table.shape().columns()).isAny(earlier);
+    boolean hasOlderRows = step.keepsRows() && rows(table).ranges().isAny(unseen);
     if (hasOlderRows) {
-      privateRows.kept(namespace, table.shape().name(), earlier);
+      if (privateRows.kept(namespace, name, earlier) && noted.isPresent() && table.isVersioned()) {
+        // A user may delete the rows that the warning names, and it names them by their versions.
+        rows(table)
+            .ranges()
+            .execute(
+                "UPDATE %s SET version = %s WHERE %s AND NOT (%s)"
+                    .formatted(dialect.quoted(name), noted.get(), earlier, unseen));
+      }
     } else {
       privateRows.renewed(namespace, table.shape().name());
     }
@@ -90,17 +142,11 @@ final class Sweeps {
   }
 
   private void remove(
-      Table table,
-      TableRows.Statements all,
-      String condition,
-      Namespace namespace,
-      String version,
-      RowsOneByOne oneByOne)
+      Table table, String condition, Namespace namespace, String version, RowsOneByOne oneByOne)
       throws SQLException {
-    tables
-        .rows(table.shape().name(), table.shape().columns())
+    rows(table)
         .remove(
-            all,
+            ranges -> table.removeAll(ranges, condition, version),
             config.softDeletes() ? condition + " AND deleted_at IS NULL" : condition,
             tables,
             namespace,

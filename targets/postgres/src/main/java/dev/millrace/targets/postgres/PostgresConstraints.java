@@ -170,4 +170,17 @@ record PostgresConstraints(PostgresDialect dialect) implements SqlConstraints {
       throws SQLException {
     return RowPolicies.errors(connection, dialect, accesses);
   }
+
+  @Override
+  public boolean reachesVisibleRows(Connection connection, Access access) throws SQLException {
+    return Queries.any(
+        connection,
+        """
+        SELECT 1 FROM pg_policy WHERE polrelid = ?::regclass AND polcmd::text IN ('*', 'r', ?) AND EXISTS (
+          SELECT 1 FROM unnest(polroles) r WHERE CASE r WHEN 0 THEN true ELSE pg_has_role(r, 'USAGE') END)
+        HAVING bool_and(polcmd = '*') AND bool_or(polpermissive)
+        """,
+        dialect.quoted(access.table()),
+        access.command() == Command.UPDATE ? "w" : "d");
+  }
 }

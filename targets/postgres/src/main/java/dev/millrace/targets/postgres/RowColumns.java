@@ -9,6 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Columns of rows to be written, a list each. */
 final class RowColumns {
+  private static final int DIGITS_OF_SECONDS = 8;
+
   private final boolean binary;
   final List<String> ids = new ArrayList<>();
   final List<byte[]> documents = new ArrayList<>();
@@ -78,13 +80,13 @@ final class RowColumns {
     return all;
   }
 
-  /** The times of the versions. Many rows of a snapshot have the same version. */
+  /** The times of the versions. Many rows of a batch are of the same second. */
   List<String> instants() {
     List<String> instants = new ArrayList<>(versions.size());
     String last = "";
     String instant = "";
     for (String version : versions) {
-      if (!version.equals(last)) {
+      if (!version.regionMatches(0, last, 0, DIGITS_OF_SECONDS)) {
         last = version;
         instant = RowVersion.instant(version);
       }
