@@ -34,7 +34,8 @@ public final class EarlyWrites {
     Set<TableShape> tables = new HashSet<>();
     for (Namespace name : withoutRefreshes(steps)) {
       if (early.continuesSnapshot(name) && hasOneTable(rules.of(name))) {
-        catalog.shapeIfOpen(name).ifPresent(tables::add);
+        // A row must be committed together with the note that it waits for a column.
+        catalog.shapeIfOpen(name).filter(it -> it.waiting().isEmpty()).ifPresent(tables::add);
       }
     }
     return new EarlyWrites(tables, early::covers);

@@ -2,6 +2,7 @@ package dev.millrace.targets.postgres;
 
 import static dev.millrace.sql.ColumnSetup.settings;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.millrace.lab.Lab;
@@ -280,5 +281,22 @@ class PostgresPostponedTest extends ColumnFixture {
 
     assertThat(sink.suspended().get(ORDERS)).contains("another session uses the table");
     assertThat(lines("SELECT id FROM other")).containsExactly("x");
+  }
+
+  @Test
+  @SystemTest
+  void upgradeGivesUpOnATableThatIsBeingRead() throws SQLException {
+    open(settings("{}"));
+    deliver(order("{_id: 'a', n: 1}"));
+    sink.close();
+
+    read("orders");
+
+    assertThatThrownBy(() -> upgradeAll(settings("{types: {n: 'text'}}")))
+        .hasMessageContaining("holds a lock");
+    endReading();
+    upgradeAll(settings("{types: {n: 'text'}}"));
+
+    assertThat(lines("SELECT pg_typeof(n) FROM orders")).containsExactly("text");
   }
 }
