@@ -28,8 +28,11 @@ final class RowAttempts {
 
   private static final int DRY_RUN_ROWS = 500;
 
-  /** Larger documents take longer to send than a round trip. */
-  private static final int DRY_RUN_DOCUMENT_BYTES = 1 << 20;
+  /**
+   * Larger documents take longer to send than a round trip, and a snapshot may write them with
+   * COPY.
+   */
+  private static final int DRY_RUN_DOCUMENT_BYTES = 256 << 10;
 
   private final Dialect dialect;
   private final Connection connection;

@@ -98,7 +98,10 @@ final class PipelinedStatements implements StatementQueue {
     }
   }
 
-  /** Returns the statements that the task passes to {@link #add}, instead of running them. */
+  /**
+   * Returns the statements that the task passes to {@link #add}, instead of running them. Work that
+   * must run {@link #alone}, such as COPY, does run.
+   */
   static List<Queued> record(Connection connection, Task task) throws SQLException {
     PipelinedStatements queue = (PipelinedStatements) StatementQueue.of(connection);
     List<Queued> statements = new ArrayList<>();
@@ -228,12 +231,15 @@ final class PipelinedStatements implements StatementQueue {
     // The task may hold statements back itself, and must not give the others a turn then.
     Lockstep others = tasks;
     tasks = null;
+    List<Queued> recording = recorded;
+    recorded = null;
     isHolding = false;
     try {
       task.run();
     } finally {
       isHolding = wasHolding;
       tasks = others;
+      recorded = recording;
       lastSentNanos = System.nanoTime();
     }
   }
