@@ -15,7 +15,7 @@ final class LargeSnapshotSteps {
   static final String SEVERAL_CONNECTIONS = "over several connections";
 
   private static final int DOCUMENTS = 4_000;
-  private static final BsonString PADDING = new BsonString("x".repeat(4_000));
+  private static final BsonString PADDING = new BsonString("x".repeat(10_000));
 
   private LargeSnapshotSteps() {}
 
