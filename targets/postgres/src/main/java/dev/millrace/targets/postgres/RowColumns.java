@@ -5,6 +5,7 @@ import dev.millrace.table.RowVersion;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Columns of rows to be written, a list each. */
@@ -17,6 +18,7 @@ final class RowColumns {
   final List<String> versions = new ArrayList<>();
   final List<@Nullable String> marks = new ArrayList<>();
   final List<FieldValues.Fitted> fields = new ArrayList<>();
+  private long bytes;
 
   /**
    * @param binary whether documents are {@code jsonb}
@@ -28,6 +30,7 @@ final class RowColumns {
   void add(String id, byte[] document, String version, @Nullable String mark) {
     ids.add(id);
     documents.add(binary ? PostgresJson.fitting(document) : document);
+    bytes += documents.getLast().length;
     versions.add(version);
     marks.add(mark);
   }
@@ -35,6 +38,7 @@ final class RowColumns {
   private void add(RowColumns from, int row) {
     ids.add(from.ids.get(row));
     documents.add(from.documents.get(row));
+    bytes += documents.getLast().length;
     versions.add(from.versions.get(row));
     marks.add(from.marks.get(row));
     fields.add(from.fields.get(row));
@@ -48,11 +52,14 @@ final class RowColumns {
 
   /** The size of the documents. */
   long bytes() {
-    return documents.stream().mapToLong(document -> document.length).sum();
+    return bytes;
   }
 
   /** The rows whose indexes pass the test. All rows must have documents. */
   RowColumns where(IntPredicate test) {
+    if (IntStream.range(0, ids.size()).allMatch(test)) {
+      return this;
+    }
     RowColumns some = new RowColumns(binary);
     for (int row = 0; row < ids.size(); row++) {
       if (test.test(row)) {
@@ -68,10 +75,9 @@ final class RowColumns {
    */
   List<RowColumns> divided(int parts) {
     List<RowColumns> all = new ArrayList<>();
-    long total = bytes();
     long before = 0;
     for (int row = 0; row < ids.size(); row++) {
-      if (before * parts >= total * all.size()) {
+      if (before * parts >= bytes * all.size()) {
         all.add(new RowColumns(binary));
       }
       all.getLast().add(this, row);

@@ -10,6 +10,7 @@ import dev.millrace.table.RowVersion;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.BitSet;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -113,6 +114,7 @@ final class SnapshotCopy {
 
   private void copy(Connection connection, RowColumns rows) throws SQLException {
     List<String> instants = rows.instants();
+    Map<String, byte[]> times = new HashMap<>();
     String names =
         types.keySet().stream().map(PostgresDialect::quote).collect(Collectors.joining(", "));
     String sql = "COPY %s (%s) FROM STDIN (FORMAT binary)".formatted(table, names);
@@ -128,18 +130,21 @@ final class SnapshotCopy {
           add(ColumnType.TIMESTAMP, rows.marks.get(row), out);
         }
         if (shape.fields().isPresent()) {
-          addFields(rows.fields.get(row), instants.get(row), out);
+          addFields(
+              rows.fields.get(row),
+              times.computeIfAbsent(instants.get(row), BinaryValues::time),
+              out);
         }
       }
       out.end();
     }
   }
 
-  private void addFields(FieldValues.Fitted row, String instant, CopyRows out) {
+  private void addFields(FieldValues.Fitted row, byte[] changedAt, CopyRows out) {
     for (int column = 0; column < fields.size(); column++) {
       add(fields.get(column).type(), row.stored()[column], out);
     }
-    out.value(BinaryValues.time(instant));
+    out.value(changedAt);
     String mismatches = row.mismatches();
     out.value(mismatches == null ? null : BinaryValues.texts(names(mismatches)));
   }
