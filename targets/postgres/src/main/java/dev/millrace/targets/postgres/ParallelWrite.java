@@ -160,7 +160,7 @@ final class ParallelWrite {
           sides.discard(side, "the server or its pooler has few connections left");
         }
       } catch (MillraceException e) {
-        sides.discard(side, e.failure().code());
+        sides.discard(side, e.failure());
       } finally {
         if (share != null) {
           if (outcome == Outcome.NOT_COMMITTED) {

@@ -167,6 +167,9 @@ final class PostgresDatabase implements Database {
   @Override
   public void afterBatch(boolean isSnapshotPending) {
     sides.trim(isSnapshotPending);
+    if (sides.takeLostSession()) {
+      endStalledSessions();
+    }
   }
 
   /** Whether others can still connect. Several pipelines may have connected at the same time. */

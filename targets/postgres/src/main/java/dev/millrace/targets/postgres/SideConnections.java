@@ -1,5 +1,6 @@
 package dev.millrace.targets.postgres;
 
+import dev.millrace.model.Failure;
 import dev.millrace.sql.EarlyWrites;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -34,6 +35,7 @@ final class SideConnections implements AutoCloseable {
   private boolean hasReportedFewer;
   private long usedAtNanos = System.nanoTime();
   private long opensFromNanos = System.nanoTime();
+  private boolean hasLostSession;
   private boolean isClosed;
   private volatile EarlyWrites permitted = EarlyWrites.NONE;
 
@@ -98,6 +100,18 @@ final class SideConnections implements AutoCloseable {
       opensFromNanos = System.nanoTime() + PAUSE_NANOS;
       reportFewer(reason);
     }
+  }
+
+  synchronized void discard(SideConnection side, Failure failure) {
+    hasLostSession |= failure.code().equals("MR-POSTGRES-AWAY");
+    discard(side, failure.code());
+  }
+
+  /** Whether a connection broke since the last call. Its session may still hold locks. */
+  synchronized boolean takeLostSession() {
+    boolean lost = hasLostSession;
+    hasLostSession = false;
+    return lost;
   }
 
   private boolean remove(SideConnection side) {

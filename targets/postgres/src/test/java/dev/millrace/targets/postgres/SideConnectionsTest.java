@@ -237,6 +237,25 @@ class SideConnectionsTest {
   }
 
   @Test
+  void sessionThatALostConnectionLeavesBehindIsEnded() throws SQLException {
+    start();
+    Delivery delivery = sendToGates(4);
+    terminate(sessions("NOT " + IS_MAIN).getFirst());
+    PostgresTarget config = schema.config(ColumnSetup.settings(settings));
+    try (Connection stalled = PostgresSession.connect(PostgresUrl.of(config, schema.name()))) {
+      stalled.setAutoCommit(false);
+      String itself = "pid = " + Queries.texts(stalled, "SELECT pg_backend_pid()").getFirst();
+      await()
+          .until(
+              () -> sessions(itself + " AND state_change > now() - interval '1 second'").isEmpty());
+
+      finish(delivery);
+
+      await().until(() -> sessions(itself).isEmpty());
+    }
+  }
+
+  @Test
   void batchWritesAShareThatWaitsForALock() throws SQLException {
     start();
     try (Connection other = schema.connect()) {
