@@ -42,6 +42,8 @@ class SimulatorTest {
           298,
           Mutant.DELIVERED_AGAIN,
           222,
+          Mutant.SIDE_WITHOUT_BATCH,
+          131,
           Mutant.SUSPENSION_FORGOTTEN,
           250);
 
