@@ -2,7 +2,6 @@ package dev.millrace.verify;
 
 import dev.millrace.model.Namespace;
 import dev.millrace.table.ColumnAdvice;
-import dev.millrace.table.MissingValues;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -43,7 +42,7 @@ public record MissingValueReport(Map<Namespace, Map<String, Long>> counts) {
         Locale.ROOT,
         "%s: the column of field %s lacks %,d %s that it cannot hold. %s",
         name,
-        MissingValues.inSentence(field),
+        field,
         count,
         count == 1 ? "value" : "values",
         ColumnAdvice.retyping(name, field));

@@ -144,7 +144,7 @@ public final class Program {
   }
 
   /** All that it logged. */
-  public List<String> lines() throws IOException {
+  List<String> lines() throws IOException {
     return Files.readAllLines(log);
   }
 }

@@ -76,7 +76,6 @@ final class CopySteps {
       }
       view = watch.awaitSnapshots();
     }
-    watch.awaitPostponedChanges();
     return new CopySummary(
         view,
         checked.before(),

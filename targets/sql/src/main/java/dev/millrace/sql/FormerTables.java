@@ -29,10 +29,8 @@ final class FormerTables {
   }
 
   void create() throws SQLException {
-    OwnTables.create(
-        dialect,
+    Queries.execute(
         connection,
-        NAME,
         """
         CREATE TABLE IF NOT EXISTS %s (
           database_name TEXT NOT NULL,

@@ -56,11 +56,6 @@ public final class SqlTrial {
                   report(table, columns);
                 });
             findings.addAll(sink.columnWarnings());
-            findings.addAll(
-                sink.rowSecurityFindings(
-                    trial.documents().stream()
-                        .map(Change.Read::namespace)
-                        .collect(Collectors.toSet())));
           }
           return true;
         });
@@ -96,7 +91,7 @@ public final class SqlTrial {
     }
   }
 
-  /** The columns that tables would get, and the problems of columns and policies. */
+  /** The columns that tables would get, and the warnings about columns. */
   public List<Finding> findings() {
     return List.copyOf(findings);
   }

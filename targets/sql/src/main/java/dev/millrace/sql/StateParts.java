@@ -32,10 +32,8 @@ final class StateParts {
   }
 
   void create(Connection connection) throws SQLException {
-    OwnTables.create(
-        dialect,
+    Queries.execute(
         connection,
-        NAME,
         """
         CREATE TABLE IF NOT EXISTS %s (
           pipeline TEXT NOT NULL,

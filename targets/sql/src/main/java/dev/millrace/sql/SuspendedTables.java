@@ -44,10 +44,8 @@ final class SuspendedTables extends Suspensions {
   }
 
   void create(Connection connection) throws SQLException {
-    OwnTables.create(
-        dialect,
+    Queries.execute(
         connection,
-        NAME,
         """
         CREATE TABLE IF NOT EXISTS %s (
           pipeline TEXT NOT NULL,

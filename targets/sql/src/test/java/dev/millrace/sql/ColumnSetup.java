@@ -57,7 +57,7 @@ public final class ColumnSetup {
     return new Known(List.of(documents), List.of());
   }
 
-  public static DeclaredTypes hiding(String... paths) {
+  static DeclaredTypes hiding(String... paths) {
     return new Known(List.of(), List.of(paths));
   }
 

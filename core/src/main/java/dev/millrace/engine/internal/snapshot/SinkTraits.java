@@ -70,10 +70,6 @@ public final class SinkTraits {
     return sink.bookmarks();
   }
 
-  Map<Namespace, Set<Namespace>> parents(Set<Namespace> collections) {
-    return sink.parents(collections);
-  }
-
   long deadLetters() {
     return sink.deadLetters();
   }

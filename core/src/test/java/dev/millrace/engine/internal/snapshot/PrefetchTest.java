@@ -32,8 +32,7 @@ class PrefetchTest {
 
   private final AtomicLong nanos = new AtomicLong();
   private final ReadRequests reads = new ReadRequests(() -> {});
-  private final SnapshotContext context = smallCollections();
-  private final Prefetch prefetch = new Prefetch(context, reads, new SnapshotOrder(context));
+  private final Prefetch prefetch = new Prefetch(smallCollections(), reads);
 
   private SnapshotContext smallCollections() {
     Map<Namespace, CollectionCopy> copies = new HashMap<>();

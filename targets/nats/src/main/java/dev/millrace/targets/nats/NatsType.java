@@ -151,8 +151,7 @@ public final class NatsType implements TargetType {
         pipeline.severalDatabases(),
         settings.get(TableOptions.JSON),
         settings.get(REPLICAS),
-        settings.get(MisfitPolicy.SETTING),
-        settings.has(REPLICAS));
+        settings.get(MisfitPolicy.SETTING));
   }
 
   private static List<Secret> servers(Settings settings) {
