@@ -1,6 +1,7 @@
 package dev.millrace.testing.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import dev.millrace.lab.Lab;
@@ -14,6 +15,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
@@ -26,6 +30,7 @@ import org.junit.jupiter.api.TestFactory;
  *
  * <p>The build runs a sample, and {@code bench/soak} all of it. {@code -Dfaults.runs} and {@code
  * -Dfaults.seed} choose another sample; {@code -Dfaults.only} is a pattern for the names of runs.
+ * Most of a run is waiting, so {@code -Dfaults.parallel} of them run at the same time.
  */
 @NeedsServers
 public abstract class FaultContractTest {
@@ -33,6 +38,9 @@ public abstract class FaultContractTest {
       Integer.getInteger("faults.runs", Repeats.of(6, Integer.MAX_VALUE));
   private static final long SEED = Long.getLong("faults.seed", 1);
   private static final Pattern ONLY = Pattern.compile(System.getProperty("faults.only", ""));
+  private static final int PARALLEL =
+      Integer.getInteger(
+          "faults.parallel", Repeats.of(1, 4 * Runtime.getRuntime().availableProcessors()));
 
   private record Run(Purpose purpose, int index, String request, Fault fault) {
     String name() {
@@ -79,13 +87,27 @@ public abstract class FaultContractTest {
     regressions().forEach(name -> assertThat(runs).map(Run::name).contains(name));
     runs.removeIf(run -> !ONLY.matcher(run.name()).find());
     assertThat(runs).as("runs with a fault").isNotEmpty();
-    return variedFirst(runs)
-        .sorted(Comparator.comparing(it -> !regressions().contains(it.name())))
-        .limit(RUNS)
-        .map(it ->
-            dynamicTest(
-                it.name(),
-                () -> run(it.purpose(), new FaultTrigger(it.request(), it.index(), it.fault()))));
+    ExecutorService pool = Executors.newFixedThreadPool(PARALLEL);
+    List<DynamicTest> started =
+        variedFirst(runs)
+            .sorted(Comparator.comparing(it -> !regressions().contains(it.name())))
+            .limit(RUNS)
+            .map(it -> start(it, pool))
+            .toList();
+    System.out.printf(
+        "%s: %d of %d runs%n", getClass().getSimpleName(), started.size(), runs.size());
+    return started.stream().onClose(pool::shutdownNow);
+  }
+
+  private DynamicTest start(Run run, ExecutorService pool) {
+    Future<Boolean> fired =
+        pool.submit(() -> {
+          FaultTrigger trigger = new FaultTrigger(run.request(), run.index(), run.fault());
+          run(run.purpose(), trigger);
+          return trigger.hasFired();
+        });
+    // Timing decides how changes form batches, so a run can have fewer requests than the first.
+    return dynamicTest(run.name(), () -> assumeTrue(fired.get(), "the run had no such request"));
   }
 
   /** Each kind of request gets each kind of fault once, before any such pair comes again. */

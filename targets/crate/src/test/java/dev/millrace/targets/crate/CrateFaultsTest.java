@@ -17,6 +17,9 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.bson.BsonDocument;
@@ -29,12 +32,12 @@ class CrateFaultsTest extends FaultContractTest implements HttpFaults.Protocol {
   private static final Pattern TABLE =
       Pattern.compile("(?:\"\\.\"|information_schema\\.)([a-z_]+)");
 
-  /** All runs share the schema and Millrace's own tables, because creating a table is slow. */
-  private final LiveCrate crate = new LiveCrate();
+  /** A run reuses an earlier one's schema with Millrace's tables, which are slow to create. */
+  private final Queue<LiveCrate> idleSchemas = new ConcurrentLinkedQueue<>();
 
   @AfterEach
   void dropAll() {
-    crate.close();
+    idleSchemas.forEach(LiveCrate::close);
   }
 
   /** A gateway's statuses, then codes from CrateDB's {@code HttpErrorStatus} with exceptions. */
@@ -95,6 +98,7 @@ class CrateFaultsTest extends FaultContractTest implements HttpFaults.Protocol {
 
   @Override
   protected FaultyTarget newTarget(String name, FaultTrigger trigger) throws IOException {
+    LiveCrate crate = Objects.requireNonNullElseGet(idleSchemas.poll(), LiveCrate::new);
     HttpFaults proxy = new HttpFaults(LiveCrate.node(), trigger, this);
     return new FaultyTarget() {
       @Override
@@ -114,12 +118,13 @@ class CrateFaultsTest extends FaultContractTest implements HttpFaults.Protocol {
       @Override
       public void close() {
         proxy.close();
-        dropCollections();
+        dropCollections(crate);
+        idleSchemas.add(crate);
       }
     };
   }
 
-  private void dropCollections() {
+  private static void dropCollections(LiveCrate crate) {
     for (String table : crate.tables()) {
       if (table.equals(CatalogEntries.NAME)) {
         crate.run("REFRESH TABLE " + crate.quoted(table));

@@ -61,6 +61,7 @@ class PostgresFaultsTest extends FaultContractTest {
       @Override
       public void close() {
         proxy.close();
+        schema.lose();
       }
     };
   }
