@@ -12,9 +12,11 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -30,7 +32,8 @@ import org.junit.jupiter.api.TestFactory;
  *
  * <p>The build runs a sample, and {@code bench/soak} all of it. {@code -Dfaults.runs} and {@code
  * -Dfaults.seed} choose another sample; {@code -Dfaults.only} is a pattern for the names of runs.
- * Most of a run is waiting, so {@code -Dfaults.parallel} of them run at the same time.
+ * {@code -Dfaults.cover} keeps a small part of them that still reaches every request. Most of a run
+ * is waiting, so {@code -Dfaults.parallel} of them run at the same time.
  */
 @NeedsServers
 public abstract class FaultContractTest {
@@ -87,9 +90,10 @@ public abstract class FaultContractTest {
     regressions().forEach(name -> assertThat(runs).map(Run::name).contains(name));
     runs.removeIf(run -> !ONLY.matcher(run.name()).find());
     assertThat(runs).as("runs with a fault").isNotEmpty();
+    Collections.shuffle(runs, new Random(SEED));
     ExecutorService pool = Executors.newFixedThreadPool(PARALLEL);
     List<DynamicTest> started =
-        variedFirst(runs)
+        variedFirst(Boolean.getBoolean("faults.cover") ? cover(runs) : runs)
             .sorted(Comparator.comparing(it -> !regressions().contains(it.name())))
             .limit(RUNS)
             .map(it -> start(it, pool))
@@ -110,9 +114,27 @@ public abstract class FaultContractTest {
     return dynamicTest(run.name(), () -> assumeTrue(fired.get(), "the run had no such request"));
   }
 
+  /** Few runs in which each request fails once, and each kind of request gets each fault once. */
+  private static List<Run> cover(List<Run> runs) {
+    Set<List<?>> covered = new HashSet<>();
+    List<Run> chosen = new ArrayList<>();
+    for (int gain = 2; gain > 0; gain--) {
+      for (Run run : runs) {
+        List<List<?>> aspects =
+            List.of(
+                List.of(run.purpose(), run.request(), run.index()),
+                List.of(run.request(), run.fault()));
+        if (aspects.stream().filter(it -> !covered.contains(it)).count() == gain) {
+          covered.addAll(aspects);
+          chosen.add(run);
+        }
+      }
+    }
+    return chosen;
+  }
+
   /** Each kind of request gets each kind of fault once, before any such pair comes again. */
   private static Stream<Run> variedFirst(List<Run> runs) {
-    Collections.shuffle(runs, new Random(SEED));
     Map<List<Object>, Integer> seen = new HashMap<>();
     Map<Run, Integer> rounds = new HashMap<>();
     for (Run run : runs) {
