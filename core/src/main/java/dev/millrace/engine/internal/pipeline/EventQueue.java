@@ -85,9 +85,12 @@ final class EventQueue implements StreamInput {
     woken = false;
   }
 
-  /** As {@link #awaitItem}, for a consumer that takes no batch at present. */
+  /**
+   * Waits for a call of {@link #wake} or {@link #close}, even if batches are queued. May return
+   * early.
+   */
   synchronized void awaitWake(long millis) throws InterruptedException {
-    if (!closed && !woken) {
+    if (!woken) {
       wait(millis);
     }
     woken = false;
@@ -96,7 +99,7 @@ final class EventQueue implements StreamInput {
   /** Rejects further batches. Queued batches can still be polled. */
   synchronized void close() {
     closed = true;
-    notifyAll();
+    wake();
   }
 
   synchronized boolean isClosed() {
