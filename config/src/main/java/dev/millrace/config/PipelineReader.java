@@ -4,7 +4,6 @@ import dev.millrace.engine.CopyPlan;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Operation;
 import dev.millrace.model.Position;
-import dev.millrace.settings.DatabaseLogin;
 import dev.millrace.settings.Secret;
 import dev.millrace.settings.Values;
 import dev.millrace.settings.Words;
@@ -13,7 +12,6 @@ import dev.millrace.source.PreImage;
 import dev.millrace.source.StartFrom;
 import dev.millrace.source.Subset;
 import dev.millrace.source.mongo.MongoUri;
-import dev.millrace.source.mongo.internal.connection.MongoLogins;
 import dev.millrace.targets.Target;
 import dev.millrace.targets.TargetContext;
 import dev.millrace.targets.TargetTypes;
@@ -140,13 +138,7 @@ final class PipelineReader {
   /** With {@code user} and {@code password} in it. Empty if it is missing. */
   private static String uri(Section source) {
     String uri = source.required("uri", Optional::of, MongoUri.EXPECTED).orElse("");
-    if (!uri.isEmpty()) {
-      MongoUri.check(
-          uri, MongoUri.EXPECTED, (found, expected) -> source.fault("uri", found, expected));
-    }
-    return DatabaseLogin.in(source, "uri", uri)
-        .map(login -> MongoLogins.with(uri, login))
-        .orElse(uri);
+    return MongoUri.withLogin(source, "uri", uri);
   }
 
   private static SourceConfig stub() {

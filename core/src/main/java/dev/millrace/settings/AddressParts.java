@@ -34,6 +34,12 @@ public final class AddressParts {
     return !login.isEmpty();
   }
 
+  /** The user name in the option {@code user}, as JDBC writes it, or else before the host. */
+  Optional<String> user() {
+    return Optional.of(options.getOrDefault("user", decoded(login.split(":", 2)[0])))
+        .filter(name -> !name.isEmpty());
+  }
+
   /** The path, without its leading slash. */
   public String path() {
     return path;

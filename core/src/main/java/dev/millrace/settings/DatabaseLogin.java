@@ -16,23 +16,38 @@ public record DatabaseLogin(String user, Secret password) {
   /** The settings that {@link #in} reads. */
   public static final List<Setting<?>> SETTINGS = List.of(USER, PASSWORD);
 
+  /** Replaces a password whose error was reported, so that no check reports it as missing too. */
+  private static final Secret PLACEHOLDER = new Secret("invalid");
+
   /** Reads the login; empty if the configuration has no user. */
   public static Optional<DatabaseLogin> in(Settings settings) {
-    Optional<String> user = settings.find(USER);
+    return in(settings, Optional.empty());
+  }
+
+  /**
+   * Reads the login; empty if the configuration has neither {@code user} nor {@code password}.
+   *
+   * @param userOfAddress applies if only {@code password} is set
+   */
+  public static Optional<DatabaseLogin> in(Settings settings, Optional<String> userOfAddress) {
+    Optional<String> configuredUser = settings.find(USER);
     Optional<Secret> password = settings.find(PASSWORD);
+    if (!settings.has(PASSWORD)) {
+      return configuredUser.map(name -> new DatabaseLogin(name, new Secret("")));
+    }
+    Optional<String> user = configuredUser.or(() -> userOfAddress);
     if (password.isPresent() && user.isEmpty()) {
       settings.fault(
           PASSWORD, "a password without a user", "both user and password, or both in the url");
     }
-    return user.map(name -> new DatabaseLogin(name, password.orElse(new Secret(""))));
+    return user.map(name -> new DatabaseLogin(name, password.orElse(PLACEHOLDER)));
   }
 
-  /** As {@link #in(Settings)}, but warns if the login overrides a different one in the address. */
+  /** Reads the login for this address, and warns if it overrides a different one in the address. */
   public static Optional<DatabaseLogin> in(Settings settings, String key, String address) {
-    Optional<DatabaseLogin> login = in(settings);
-    login
-        .flatMap(new AddressParts(address)::loginReplacedBy)
-        .ifPresent(it -> settings.ignored(key, it));
+    AddressParts parts = new AddressParts(address);
+    Optional<DatabaseLogin> login = in(settings, parts.user());
+    login.flatMap(parts::loginReplacedBy).ifPresent(it -> settings.ignored(key, it));
     return login;
   }
 }

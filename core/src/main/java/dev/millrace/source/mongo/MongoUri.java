@@ -1,7 +1,11 @@
 package dev.millrace.source.mongo;
 
+import dev.millrace.internal.Internal;
 import dev.millrace.settings.Addresses;
+import dev.millrace.settings.DatabaseLogin;
+import dev.millrace.settings.Settings;
 import dev.millrace.source.mongo.internal.connection.ConnectionStrings;
+import dev.millrace.source.mongo.internal.connection.MongoLogins;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
@@ -43,6 +47,23 @@ public final class MongoUri {
             ConnectionStrings.problems(uri)
                 .forEach(problem -> fault.accept(problem.found(), problem.expected())));
     return wrong.isEmpty();
+  }
+
+  /**
+   * Puts the settings {@code user} and {@code password} into the URI, and reports the problems of
+   * the result. The URI cannot be checked earlier, because the driver rejects an incomplete login.
+   *
+   * @param key the setting that has the URI
+   * @param uri empty if the setting is missing
+   */
+  @Internal
+  public static String withLogin(Settings settings, String key, String uri) {
+    String complete =
+        DatabaseLogin.in(settings, key, uri).map(login -> MongoLogins.with(uri, login)).orElse(uri);
+    if (!uri.isEmpty()) {
+      check(complete, EXPECTED, (found, expected) -> settings.fault(key, found, expected));
+    }
+    return complete;
   }
 
   /** Describes the problem without quoting the URI; empty if the URI is valid. */
