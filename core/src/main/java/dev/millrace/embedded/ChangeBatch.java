@@ -7,8 +7,8 @@ public interface ChangeBatch extends Iterable<ChangeEvent> {
 
   /**
    * The position after this batch: everything that {@link Replication.Builder#lastPosition} needs
-   * to resume here, and nothing secret. It is text of some hundred characters, and longer while a
-   * snapshot runs. Do not change it or depend on its form.
+   * to resume here, and nothing secret. It is text of some hundred characters, and grows with each
+   * collection and while a snapshot runs. Do not change it or depend on its form.
    */
   String position();
 }

@@ -38,7 +38,13 @@ final class HandlerThread implements AutoCloseable {
   private volatile @Nullable Thread busy;
   private volatile boolean closing;
 
-  private record Batch(List<ChangeEvent> events, String position) implements ChangeBatch {
+  private record Batch(List<ChangeEvent> events, Checkpoint through) implements ChangeBatch {
+    /** Builds the text on demand: it lists every collection, and most programs never need it. */
+    @Override
+    public String position() {
+      return through.toJson();
+    }
+
     @Override
     public int size() {
       return events.size();
@@ -121,7 +127,7 @@ final class HandlerThread implements AutoCloseable {
       throw ended();
     }
     if (storesPositions() || !events.isEmpty()) {
-      Batch batch = new Batch(events, through.toJson());
+      Batch batch = new Batch(events, through);
       call(() -> {
         handler.handle(batch);
         return batch;
