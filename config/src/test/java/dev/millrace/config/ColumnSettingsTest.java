@@ -7,17 +7,12 @@ import dev.millrace.table.ColumnType;
 import dev.millrace.table.FieldRules;
 import dev.millrace.targets.sqlite.SqliteTarget;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** The settings that choose columns. */
-class ColumnSettingsTest {
-  @TempDir Path folder;
-
+class ColumnSettingsTest extends ConfigFixture {
   private ConfigResult read(String settings) throws IOException {
     String file =
         """
@@ -29,7 +24,7 @@ class ColumnSettingsTest {
               file: shop.db
         """
             + settings.indent(6);
-    return new ConfigReader(Map.of()).file(Files.writeString(folder.resolve("m.yaml"), file));
+    return read(file, Map.of());
   }
 
   @Test

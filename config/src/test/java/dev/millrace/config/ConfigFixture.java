@@ -1,5 +1,7 @@
 package dev.millrace.config;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,6 +27,29 @@ abstract class ConfigFixture {
   ConfigResult read(String yaml, Map<String, String> variables) throws IOException {
     Path file = Files.writeString(folder.resolve("millrace.yaml"), yaml);
     return new ConfigReader(variables).file(file);
+  }
+
+  /**
+   * Reads a pipeline of the database {@code shop}, with these further lines under {@code source}.
+   */
+  ConfigResult readSource(String lines, Map<String, String> variables) throws IOException {
+    return read(
+        """
+        pipelines:
+          - name: a
+            sink: {type: stdout}
+            source:
+              uri: "mongodb://h/shop"
+        """
+            + lines.indent(6),
+        variables);
+  }
+
+  /** The message of a file that must have exactly one error. */
+  String onlyError(String yaml) throws IOException {
+    List<ConfigProblem> all = faults(yaml);
+    assertThat(all).hasSize(1);
+    return all.getFirst().toString();
   }
 
   MillraceConfig valid(String yaml, Map<String, String> variables) throws IOException {

@@ -12,15 +12,9 @@ class OversizedConfigTest extends ConfigFixture {
     return "pipelines: [{name: p, sink: {type: stdout}, source: {%s}}]".formatted(source);
   }
 
-  private String only(String yaml) throws IOException {
-    List<ConfigProblem> all = faults(yaml);
-    assertThat(all).hasSize(1);
-    return all.getFirst().toString();
-  }
-
   @Test
   void refusesAFileOverTheLimit() throws IOException {
-    assertThat(only("#".repeat((3 << 20) + 1))).contains("larger than 3 MiB");
+    assertThat(onlyError("#".repeat((3 << 20) + 1))).contains("larger than 3 MiB");
   }
 
   @Test
@@ -32,9 +26,10 @@ class OversizedConfigTest extends ConfigFixture {
 
   @Test
   void namesTheLimitAndTheLine() throws IOException {
-    assertThat(only("\na: " + "[".repeat(300) + "]".repeat(300))).contains("line 2", "200 levels");
-    assertThat(only("a: \"" + "x".repeat(2 << 20) + "\"")).contains("line 1", "a value of 2");
-    assertThat(only("? " + "k".repeat(2_000) + "\n: 1")).contains("a key of 2");
+    assertThat(onlyError("\na: " + "[".repeat(300) + "]".repeat(300)))
+        .contains("line 2", "200 levels");
+    assertThat(onlyError("a: \"" + "x".repeat(2 << 20) + "\"")).contains("line 1", "a value of 2");
+    assertThat(onlyError("? " + "k".repeat(2_000) + "\n: 1")).contains("a key of 2");
   }
 
   @Test

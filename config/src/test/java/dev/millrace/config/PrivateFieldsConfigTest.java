@@ -18,17 +18,8 @@ class PrivateFieldsConfigTest extends ConfigFixture {
   private static final String KEY = "0123456789abcdef";
 
   private ConfigResult read(String source) throws IOException {
-    return read(
-        """
-        pipelines:
-          - name: a
-            source:
-              uri: "mongodb://h/shop"
-              collections: [users, orders_*]
-        %s
-            sink: {type: stdout}
-        """
-            .formatted(source.indent(6).stripTrailing()),
+    return readSource(
+        "collections: [users, orders_*]\n" + source,
         Map.of("HASH_KEY", KEY, "SHORT", "short-secret"));
   }
 

@@ -14,13 +14,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The same configuration as editors, web forms and people write it. */
-class SavedConfigTest {
+class SavedConfigTest extends ConfigFixture {
   private static final String PLAIN =
       """
       # für den Bericht
@@ -31,8 +30,6 @@ class SavedConfigTest {
             type: sqlite
             file: /data/büro.db
       """;
-
-  @TempDir Path folder;
 
   @ParameterizedTest
   @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
@@ -51,7 +48,7 @@ class SavedConfigTest {
 
   @Test
   void namesTheLineThatIsInAnotherEncoding() throws IOException {
-    assertThat(problems(read(PLAIN.substring(18).getBytes(StandardCharsets.ISO_8859_1))))
+    assertThat(faults(read(PLAIN.substring(18).getBytes(StandardCharsets.ISO_8859_1))))
         .singleElement()
         .asString()
         .contains("neither UTF-8 nor UTF-16, first in line 6", "saved as UTF-8");
@@ -67,13 +64,13 @@ class SavedConfigTest {
       })
   void namesCharactersThatLookLikeThoseOfYaml(String plain, String typed, String line, String found)
       throws IOException {
-    assertThat(problems(read(PLAIN.replace(plain, typed))))
+    assertThat(faults(read(PLAIN.replace(plain, typed))))
         .anySatisfy(problem -> assertThat(problem.toString()).contains(line, found));
   }
 
   @Test
   void namesATabInTheIndentation() throws IOException {
-    assertThat(problems(read(PLAIN.replace("    source:", "\tsource:"))))
+    assertThat(faults(read(PLAIN.replace("    source:", "\tsource:"))))
         .anySatisfy(problem ->
             assertThat(problem.toString()).contains("line 4", "a tab in the indentation"));
   }
@@ -81,7 +78,7 @@ class SavedConfigTest {
   @Test
   void saysNothingOfSuchCharactersInQuotesAndComments() throws IOException {
     assertThat(
-            problems(
+            faults(
                 read(
                     PLAIN
                             .replace("für", "\u201Cfür\u201D")
@@ -144,7 +141,7 @@ class SavedConfigTest {
   @Test
   void suggestsTheFileWithTheOtherExtension() throws IOException {
     Files.writeString(folder.resolve("millrace.yml"), PLAIN);
-    assertThat(problems(new ConfigReader(Map.of()).file(folder.resolve("millrace.yaml"))))
+    assertThat(faults(new ConfigReader(Map.of()).file(folder.resolve("millrace.yaml"))))
         .singleElement()
         .asString()
         .contains("no such file", "did you mean " + folder.resolve("millrace.yml"));
@@ -160,17 +157,7 @@ class SavedConfigTest {
     return new ConfigReader(Map.of("SET", "set")).file(file);
   }
 
-  private static MillraceConfig valid(ConfigResult reading) {
-    assertThat(reading).isInstanceOf(ConfigResult.Valid.class);
-    return ((ConfigResult.Valid) reading).config();
-  }
-
   private static String file(ConfigResult reading) {
     return ((SqliteTarget) valid(reading).pipelines().getFirst().target()).file().toString();
-  }
-
-  private static List<ConfigProblem> problems(ConfigResult reading) {
-    assertThat(reading).isInstanceOf(ConfigResult.Faulty.class);
-    return ((ConfigResult.Faulty) reading).problems();
   }
 }

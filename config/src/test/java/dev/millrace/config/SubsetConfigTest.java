@@ -15,17 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Filter and projection as they stand in the file. */
 class SubsetConfigTest extends ConfigFixture {
   private ConfigResult read(String source) throws IOException {
-    return read(
-        """
-        pipelines:
-          - name: a
-            source:
-              uri: "mongodb://h/shop"
-        %s
-            sink: {type: stdout}
-        """
-            .formatted(source.indent(6).stripTrailing()),
-        Map.of("WANTED", "active"));
+    return readSource(source, Map.of("WANTED", "active"));
   }
 
   private Subset subset(String source) throws IOException {

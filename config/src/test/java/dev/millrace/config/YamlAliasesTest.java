@@ -20,12 +20,6 @@ class YamlAliasesTest extends ConfigFixture {
         .toList();
   }
 
-  private String only(String yaml) throws IOException {
-    List<ConfigProblem> all = faults(yaml);
-    assertThat(all).hasSize(1);
-    return all.getFirst().toString();
-  }
-
   @Test
   void anAliasStandsForATextAListOrAMapping() throws IOException {
     String written = "{uri: '${URI}', collections: [a, b], filter: {$expr: {$eq: [$n, 1]}}}";
@@ -69,16 +63,16 @@ class YamlAliasesTest extends ConfigFixture {
 
   @Test
   void anAliasWithoutAnAnchorIsAnErrorThatDoesNotShowIt() throws IOException {
-    assertThat(only("a: 1\npassword: *hunter2"))
+    assertThat(onlyError("a: 1\npassword: *hunter2"))
         .contains("line 2", "without an anchor", "in quotes")
         .doesNotContain("hunter2");
-    assertThat(only("a: &a 1\nb: &a [*a]")).contains("line 2", "without an anchor");
+    assertThat(onlyError("a: &a 1\nb: &a [*a]")).contains("line 2", "without an anchor");
   }
 
   @Test
   void onlyMappingsCanBeMerged() throws IOException {
-    assertThat(only("a: &a 1\nb: {<<: *a}")).contains("line 2", "a mapping");
-    assertThat(only("a: &a 1\nb: {<<: [*a]}")).contains("line 2", "a mapping");
+    assertThat(onlyError("a: &a 1\nb: {<<: *a}")).contains("line 2", "a mapping");
+    assertThat(onlyError("a: &a 1\nb: {<<: [*a]}")).contains("line 2", "a mapping");
   }
 
   @Test
@@ -90,7 +84,7 @@ class YamlAliasesTest extends ConfigFixture {
       deep.append("a%d: &a%d [*a%d]%n".formatted(i, i, i - 1));
     }
 
-    assertThat(only(huge.toString())).contains("aliases", "3 MiB");
-    assertThat(only(deep.toString())).contains("200 levels");
+    assertThat(onlyError(huge.toString())).contains("aliases", "3 MiB");
+    assertThat(onlyError(deep.toString())).contains("200 levels");
   }
 }

@@ -4,30 +4,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.settings.Secret;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A value is read as it is written, or the file is refused. */
-class YamlAsWrittenTest {
+class YamlAsWrittenTest extends ConfigFixture {
   private static final String PIPELINES =
       "\npipelines: [{name: p, source: {uri: 'mongodb://h/d', filter: {$expr: {$gt: [$n, 1.50]}}}, sink: {type: stdout}}]\n";
 
-  @TempDir Path folder;
-
   private ConfigResult read(String yaml) throws IOException {
-    return new ConfigReader(Map.of())
-        .file(Files.writeString(folder.resolve("m.yaml"), yaml + PIPELINES));
+    return read(yaml + PIPELINES, Map.of());
   }
 
   private MillraceConfig withToken(String written) throws IOException {
-    ConfigResult result = read("http:\n  token: " + written);
-    assertThat(result).isInstanceOf(ConfigResult.Valid.class);
-    return ((ConfigResult.Valid) result).config();
+    return valid(read("http:\n  token: " + written));
   }
 
   @ParameterizedTest
