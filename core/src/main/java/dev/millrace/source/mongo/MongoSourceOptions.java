@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What to read from a MongoDB deployment, and how.
@@ -223,10 +224,18 @@ public record MongoSourceOptions(
         : redacted(e);
   }
 
+  /** Returns a new rewriter that hides the private fields; null if there are none. */
+  @Internal
+  public @Nullable PrivateFieldRewriter newRewriter() {
+    return privateFields.isNone()
+        ? null
+        : new PrivateFieldRewriter(privateFields, scope.isDeployment());
+  }
+
   /** Returns a function that hides the private fields of a document. It is not thread-safe. */
   @Internal
   public BiFunction<Namespace, RawValue, RawValue> hiding() {
-    PrivateFieldRewriter rewriter = PrivateFieldRewriter.of(this);
+    PrivateFieldRewriter rewriter = newRewriter();
     return rewriter == null ? (collection, document) -> document : rewriter::document;
   }
 

@@ -5,13 +5,13 @@ import dev.millrace.model.CopyState;
 import dev.millrace.model.NamePattern;
 import dev.millrace.model.Namespace;
 import dev.millrace.source.PrivateFields;
-import dev.millrace.source.mongo.internal.stream.CollectionChanges;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
@@ -39,6 +39,8 @@ public record Scope(
     boolean excludesTemporary) {
 
   private static final Set<String> SYSTEM_DATABASES = Set.of("admin", "local", "config");
+  private static final Pattern BEING_CONVERTED =
+      Pattern.compile("(?s)tmp\\w{5}\\.convertToCapped\\..+");
 
   public Scope {
     patterns = List.copyOf(new LinkedHashSet<>(patterns));
@@ -97,12 +99,18 @@ public record Scope(
     return SYSTEM_DATABASES.contains(database);
   }
 
+  /** Whether this is a temporary collection of {@code convertToCapped}, which no scope includes. */
+  @Internal
+  public static boolean isBeingConverted(Namespace namespace) {
+    return BEING_CONVERTED.matcher(namespace.collection()).matches();
+  }
+
   /** Whether this name is followed. The collection need not exist. */
   public boolean includes(Namespace namespace) {
     if (own.contains(namespace)
         || SYSTEM_DATABASES.contains(namespace.database())
         || namespace.collection().startsWith("system.")
-        || CollectionChanges.isBeingConverted(namespace)
+        || isBeingConverted(namespace)
         || (database != null && !database.equals(namespace.database()))) {
       return false;
     }

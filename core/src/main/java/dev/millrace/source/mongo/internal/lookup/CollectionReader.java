@@ -57,7 +57,7 @@ public final class CollectionReader {
     this.reads = DocumentReads.ofStream(client, options);
     this.options = options;
     this.lookahead = lookahead;
-    this.privateFields = PrivateFieldRewriter.of(options);
+    this.privateFields = options.newRewriter();
   }
 
   boolean isSharded() {

@@ -8,7 +8,6 @@ import dev.millrace.model.RawValue;
 import dev.millrace.source.PrivateFields;
 import dev.millrace.source.PrivateFields.Field;
 import dev.millrace.source.PrivateFields.Treatment;
-import dev.millrace.source.mongo.MongoSourceOptions;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -48,17 +47,10 @@ public final class PrivateFieldRewriter {
   /**
    * @param deployment whether names of collections begin with their database
    */
-  PrivateFieldRewriter(PrivateFields fields, boolean deployment) {
+  public PrivateFieldRewriter(PrivateFields fields, boolean deployment) {
     this.fields = fields;
     this.deployment = deployment;
     this.hash = new KeyedHash(fields.hashKey());
-  }
-
-  /** Returns null if there are no private fields. */
-  public static @Nullable PrivateFieldRewriter of(MongoSourceOptions options) {
-    return options.privateFields().isNone()
-        ? null
-        : new PrivateFieldRewriter(options.privateFields(), options.scope().isDeployment());
   }
 
   private static byte[] ascii(String text) {

@@ -60,7 +60,7 @@ public final class DocumentSample {
         sample.add(stages(subset, size - FEWEST_DOCUMENTS));
       }
     }
-    PrivateFieldRewriter privateFields = PrivateFieldRewriter.of(source);
+    PrivateFieldRewriter privateFields = source.newRewriter();
     if (privateFields != null) {
       sample.documents.replaceAll(it -> privateFields.document(namespace, it));
     }

@@ -440,7 +440,7 @@ public final class MongoSnapshotSource implements CopySource {
   }
 
   private ReplyRows rows(Namespace namespace, RawReply reply, int most, @Nullable BsonValue after) {
-    PrivateFieldRewriter privateFields = PrivateFieldRewriter.of(options);
+    PrivateFieldRewriter privateFields = options.newRewriter();
     return new ReplyRows(
         reply,
         most,

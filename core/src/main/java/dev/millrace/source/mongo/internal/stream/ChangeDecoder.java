@@ -203,7 +203,7 @@ public final class ChangeDecoder {
     if (!scope.includes(from) && !scope.includes(to)) {
       return null;
     }
-    if (CollectionChanges.isBeingConverted(from) || scope.excludes(from)) {
+    if (Scope.isBeingConverted(from) || scope.excludes(from)) {
       return Change.Created.of(event, to, Contents.UNREPORTED);
     }
     if (scope.excludes(to)) {

@@ -4,6 +4,7 @@ import com.mongodb.client.MongoClient;
 import com.mongodb.client.model.Filters;
 import dev.millrace.model.Change.Created.Contents;
 import dev.millrace.model.Namespace;
+import dev.millrace.source.mongo.Scope;
 import dev.millrace.source.mongo.internal.lookup.CollectionId;
 import dev.millrace.source.mongo.internal.lookup.CollectionLookahead;
 import dev.millrace.source.mongo.internal.protocol.CollectionEvent;
@@ -11,7 +12,6 @@ import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.UUID;
-import java.util.regex.Pattern;
 import org.bson.BsonDocument;
 import org.jspecify.annotations.Nullable;
 
@@ -29,8 +29,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Each stream has one instance, which the delivering thread calls with the events in order.
  */
 public final class CollectionChanges {
-  private static final Pattern BEING_CONVERTED =
-      Pattern.compile("(?s)tmp\\w{5}\\.convertToCapped\\..+");
 
   private final MongoClient client;
   private final @Nullable CollectionLookahead lookahead;
@@ -47,11 +45,6 @@ public final class CollectionChanges {
   CollectionChanges(MongoClient client, @Nullable CollectionLookahead lookahead) {
     this.client = client;
     this.lookahead = lookahead;
-  }
-
-  /** Whether this is a temporary collection of {@code convertToCapped}, which is not replicated. */
-  public static boolean isBeingConverted(Namespace namespace) {
-    return BEING_CONVERTED.matcher(namespace.collection()).matches();
   }
 
   /** Whether another shard has reported this rename already. */
@@ -102,7 +95,7 @@ public final class CollectionChanges {
     return switch (event.type()) {
       case CollectionEvent.CREATE ->
           EnumSet.of(Contents.UNREPORTED, Contents.NOT_REPLICATED).contains(contentsAfter(event));
-      case CollectionEvent.RENAME -> isBeingConverted(event.namespace());
+      case CollectionEvent.RENAME -> Scope.isBeingConverted(event.namespace());
       default -> false;
     };
   }

@@ -26,7 +26,6 @@ import dev.millrace.source.mongo.internal.lookup.CollectionLookahead;
 import dev.millrace.source.mongo.internal.lookup.CollectionReader;
 import dev.millrace.source.mongo.internal.lookup.DocumentLookup;
 import dev.millrace.source.mongo.internal.lookup.PositionCollections;
-import dev.millrace.source.mongo.internal.privacy.PrivateFieldRewriter;
 import dev.millrace.source.mongo.internal.protocol.DocumentReads;
 import dev.millrace.source.mongo.internal.protocol.EventFields;
 import dev.millrace.source.mongo.internal.protocol.QueryExpression;
@@ -188,7 +187,7 @@ public final class MongoSource implements Source {
             new CollectionChanges(client, lookahead),
             lookup,
             positions,
-            PrivateFieldRewriter.of(context.options),
+            context.options.newRewriter(),
             options.subset(),
             new FilterCollations(client, options)::require,
             context.options.rules());
