@@ -50,7 +50,7 @@ public final class SourceCodes implements CodeSection {
         new Code(
             "MR-SOURCE-SAME-ID",
             Reaction.CONTINUES,
-            "Documents on different shards have the same `_id`. The target keeps one of them.",
+            "Documents on different shards have the same `_id`. The target keeps one of them. Snapshots, `verify` and lookups of updates find such documents; inserts are not tested.",
             "Find them with `$group` by `_id`, and give each an `_id` of its own."),
         new Code(
             "MR-SOURCE-UNREPORTED",
@@ -100,7 +100,7 @@ public final class SourceCodes implements CodeSection {
         new Code(
             "MR-SOURCE-SECONDARY-BEHIND",
             Reaction.RETRIES,
-            "The secondary has not applied the changes that a read needs, or answers too slowly. Millrace waits for it.",
+            "The secondary has not applied the changes that a read needs, or answers too slowly. Millrace waits for it. In a sharded cluster with `secondary_reads: all`, changes wait while secondaries lag more than 25 s.",
             "Check it with `rs.printSecondaryReplicationInfo()`. If snapshots overload it, set `scan_limit`."),
         new Code(
             "MR-SOURCE-SECONDARY-OPLOG",

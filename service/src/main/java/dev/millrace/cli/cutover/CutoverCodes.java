@@ -30,7 +30,7 @@ public final class CutoverCodes implements CodeSection {
         new Code(
             WRITES,
             Reaction.REFUSES,
-            "A program still writes to the source, or has an open transaction. The pipeline has not ended.",
+            "A program still writes to the source, or has an open transaction. A transaction counts after 5 s, in a sharded cluster also on another database. Deletes of expired documents do not count. The pipeline has not ended.",
             "Stop all writers of the source, then run `millrace cutover` again."),
         new Code(
             BEHIND,

@@ -28,7 +28,7 @@ public final class KafkaCodes implements CodeSection {
         new Code(
             "MR-KAFKA-INTERRUPTED",
             Reaction.RETRIES,
-            "Kafka ended the transaction: it timed out, or another producer uses the same `transactional.id`.",
+            "Kafka ended the transaction: it timed out, or another producer uses the same `transactional.id`. Unless you have set `transaction.timeout.ms`, Millrace doubles it after a timeout, up to 15 minutes or the broker's maximum.",
             "If it stays, give each pipeline its own `sink.state_topic`, and raise "
                 + "`transaction.timeout.ms` in `sink.kafka`."),
         new Code(

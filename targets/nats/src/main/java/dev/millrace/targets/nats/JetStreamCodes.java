@@ -18,7 +18,7 @@ public final class JetStreamCodes implements CodeSection {
         new Code(
             "MR-NATS-UNREACHABLE",
             Reaction.RETRIES,
-            "No NATS server answers, or the connection was lost.",
+            "No NATS server answers, or the connection was lost. Millrace waits 10 s for a connection, and at first 5 s for a reply, plus 2 s for each megabyte. At a start, the stream's last message must arrive within the server's `write_deadline`.",
             "Check the server and `sink.url`."),
         new Code(
             "MR-NATS-NO-STREAM",
@@ -34,13 +34,13 @@ public final class JetStreamCodes implements CodeSection {
         new Code(
             "MR-NATS-STORAGE",
             Reaction.RETRIES,
-            "The NATS server or the account has no storage left.",
+            "The NATS server or the account has no storage left. In a stream with one replica, a transaction can then arrive in two parts.",
             "Free or add storage."),
         new Code(
             "MR-NATS-GAP",
             Reaction.RETRIES,
             "NATS ran out of storage within an atomic batch, and left out some of its messages. "
-                + "Millrace delivers them, and then the later changes of that batch again.",
+                + "Millrace delivers them, and then the later changes of that batch again. Consumers can receive these changes and a `$commit` twice: too early, then in order, with `.again.` in the `Nats-Msg-Id` of a change. Only streams with one replica have gaps.",
             "Free or add storage. Allow the NATS user to publish to `$JS.API.INFO`, so that "
                 + "Millrace knows the account's limit, and to `$JS.API.STREAM.MSG.DELETE.STREAM`, "
                 + "so that it can delete the duplicates."),
