@@ -5,8 +5,9 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Describes an invalid address without showing it. It repairs one common mistake at a time, and
- * asks the setting's own parser whether that was all. So it needs to know no target.
+ * Describes an invalid address without showing it, because it may contain a password. To find the
+ * cause, it corrects one common mistake at a time and tests whether the setting's parser accepts
+ * the result.
  */
 final class AddressMistakes {
   private record Mistake(String description, String pattern, String repair) {}
@@ -25,7 +26,7 @@ final class AddressMistakes {
 
   private AddressMistakes() {}
 
-  /** What was found in a secret value that the parser rejects. */
+  /** Describes the mistake in a secret value that the parser rejects. */
   static <T> String describe(String value, Function<String, Optional<T>> parser) {
     return COMMON.stream()
         .filter(it -> parser.apply(value.replaceFirst(it.pattern(), it.repair())).isPresent())

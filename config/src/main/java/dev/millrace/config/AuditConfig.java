@@ -9,7 +9,7 @@ import java.time.Duration;
  * @param interval the pause between two passes over a collection
  * @param maxLag the audit waits while the pipeline is further behind
  * @param repair whether rows that differ are refreshed
- * @param maxDeletes a person decides if a repair would delete more rows of a collection
+ * @param maxDeletes a repair that would delete more rows of a collection waits for an operator
  */
 public record AuditConfig(
     int rate, Duration interval, Duration maxLag, boolean repair, int maxDeletes) {

@@ -6,12 +6,15 @@ import dev.millrace.settings.Values;
 import dev.millrace.targets.Target;
 import java.util.Optional;
 
-/** Reads the key {@code audit} of one pipeline: a mapping, which may be empty, or a truth value. */
+/** Reads the key {@code audit} of one pipeline: a boolean, or a mapping that may be empty. */
 final class AuditReader {
   private static final String KEY = "audit";
   private static final int HIGHEST_RATE = 100_000_000;
 
-  /** The audit stores the {@code _id} of each row that it may delete. */
+  /**
+   * The highest {@code max_deletes}. It is limited because the audit stores the {@code _id} of each
+   * row to delete.
+   */
   private static final int MOST_DELETES = 10_000;
 
   private final Section pipeline;

@@ -5,12 +5,12 @@ import java.nio.file.Path;
 
 /** Where a pipeline keeps its position. */
 public sealed interface CheckpointConfig {
-  /** In a collection of the deployment that is followed. */
+  /** The position is stored in a collection of the source. */
   record Source(Namespace namespace) implements CheckpointConfig {}
 
-  /** In the sink, in one transaction with the rows. */
+  /** The position is stored in the target, in the same transaction as the rows. */
   record InSink() implements CheckpointConfig {}
 
-  /** In a SQLite file. */
+  /** The position is stored in a local SQLite file. */
   record File(Path path) implements CheckpointConfig {}
 }

@@ -9,16 +9,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Several instances, of which one runs the pipelines.
+ * The settings of a cluster: several instances, which elect a leader to run the pipelines.
  *
- * @param size how many there are to be; three or more, for of two neither can lead alone
- * @param name tells clusters apart that register in one place
- * @param log where each instance keeps what it is and its elections, in a folder of its own
- * @param address where the others reach this one, {@code host:port} or {@code host}; found where
+ * @param size the number of instances; at least three, so that a majority survives one failure
+ * @param name distinguishes clusters that share a registry
+ * @param log the parent of the folders in which instances store their identity and Raft log
+ * @param address how other instances reach this one, {@code host:port} or {@code host}; detected if
  *     empty
- * @param port what it listens on; 0 takes the one it had, or a free one
- * @param replaceAfter for how long an instance may be gone before a newcomer takes its place
- * @param registry where they register: a deployment and a collection of it
+ * @param port the port for elections; 0 reuses the previous one, or takes a free one
+ * @param replaceAfter how long an instance may be absent before a new one takes its place
  */
 public record ClusterConfig(
     int size,
@@ -31,15 +30,18 @@ public record ClusterConfig(
     Registry registry) {
 
   /**
-   * What each end shows the other, in PEM files.
+   * The PEM files with which instances authenticate each other.
    *
-   * @param authority who signed the certificates that are let in
+   * @param authority the certificate authority that must have signed the other instance's
+   *     certificate
    */
   public record Tls(Path certificate, Path key, Path authority) {}
 
-  /** Where instances register. */
+  /** The MongoDB collection in which instances register, so that they find each other. */
   public record Registry(Secret uri, Namespace namespace) {
-    /** The connection string with the login that these pipelines have for the registry. */
+    /**
+     * Returns the registry's URI with the pipelines' current login, which may have been rotated.
+     */
     public Secret uriIn(List<PipelineConfig> pipelines) {
       Secret now = pipelines.isEmpty() ? uri : ClusterReader.registry(pipelines).uri();
       boolean isSameAddress =

@@ -14,9 +14,9 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** Reads whether this process is one of several, out of a file's mapping or out of variables. */
+/** Reads the cluster settings from the configuration file or from environment variables. */
 final class ClusterReader {
-  /** Of the connector whose variables are taken over. */
+  /** The default cluster size of mongodb-nats-connector, whose variables Millrace accepts. */
   static final int USUAL_SIZE = 3;
 
   private static final String SIZE =
@@ -28,12 +28,12 @@ final class ClusterReader {
       "a directory that contains the PEM files tls.crt, tls.key and ca.crt";
   private static final Duration REPLACE_AFTER = Duration.ofSeconds(30);
 
-  /** Where a setting is looked for, and what is wrong with it is noted. */
+  /** Reads a setting from the file or from the environment, and reports it if it is invalid. */
   private interface Settings {
     <T> Optional<T> value(String key, Function<String, Optional<T>> parser, String expected);
   }
 
-  /** What is set, by its words in a file and in the environment. */
+  /** The cluster settings, each with its key in the file and its environment variable. */
   private enum Key {
     SIZE("size", "RAFT_CLUSTER_SIZE"),
     NAME("name", "RAFT_CLUSTER_NAME"),
@@ -52,7 +52,7 @@ final class ClusterReader {
     }
   }
 
-  /** Where a fault is noted that no one value has. */
+  /** Reports an error that results from a combination of settings. */
   private interface Faults {
     void add(String key, String found, String expected);
   }
@@ -73,12 +73,7 @@ final class ClusterReader {
     this.environment = environment;
   }
 
-  /**
-   * Out of variables.
-   *
-   * @param usualSize where it is not set
-   * @param usualName likewise
-   */
+  /** Reads the {@code RAFT_…} variables; empty if this instance runs alone. */
   static Optional<ClusterConfig> read(
       Variables variables, int usualSize, String usualName, PipelineConfig pipeline) {
     Optional<ClusterConfig> cluster =
@@ -95,7 +90,7 @@ final class ClusterReader {
     return cluster;
   }
 
-  /** Out of a file's mapping, which may be absent. */
+  /** Reads the file's section {@code cluster}; empty if this instance runs alone. */
   static Optional<ClusterConfig> read(
       Section section, Variables environment, List<PipelineConfig> pipelines) {
     Optional<ClusterConfig> cluster =
@@ -113,7 +108,11 @@ final class ClusterReader {
     return cluster;
   }
 
-  /** A key that the file has may refer to its variable, and one instance is the file's default. */
+  /**
+   * Warns that {@code RAFT_…} variables are ignored if there is a configuration file. It does not
+   * warn if the file has the matching key, which may refer to the variable, or of a cluster size of
+   * 1, which is the default anyway.
+   */
   private static void warnOfVariables(Section section, Variables environment) {
     for (Key key : Key.values()) {
       boolean asksForChange =
@@ -187,7 +186,7 @@ final class ClusterReader {
         .filter(t -> t.matches("(\\[[0-9a-fA-F:]+]|[^\\s:/\\[\\]]+)(:\\d{1,5})?"));
   }
 
-  /** As Kubernetes mounts a secret of type tls. */
+  /** Finds the PEM files in a folder, by the names that they have in a Kubernetes TLS secret. */
   private static Optional<Tls> tls(String folder) {
     Tls tls =
         new Tls(Path.of(folder, "tls.crt"), Path.of(folder, "tls.key"), Path.of(folder, "ca.crt"));
@@ -198,7 +197,10 @@ final class ClusterReader {
                 && Files.isReadable(it.authority()));
   }
 
-  /** Beside what else can be made anew. To lose it costs a vote, and nothing that was delivered. */
+  /**
+   * The Raft log is in the user's cache folder by default: its loss affects elections, but no
+   * replicated data.
+   */
   private Path usualLog() {
     return environment
         .apply("XDG_CACHE_HOME")
@@ -209,7 +211,10 @@ final class ClusterReader {
         .resolve("raft");
   }
 
-  /** Beside the first position that is kept in MongoDB, or where it would be by default. */
+  /**
+   * Instances register in the checkpoint collection of the first pipeline that stores its position
+   * in the source. If none does, they use the default collection in the first pipeline's source.
+   */
   static Registry registry(List<PipelineConfig> pipelines) {
     for (PipelineConfig pipeline : pipelines) {
       if (pipeline.checkpoint() instanceof CheckpointConfig.Source source) {

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** One collection of one MongoDB, as environment variables of their own name it. */
+/** The collection that the {@code MONGODB_…} environment variables name. */
 public record CollectionAddress(Secret url, Namespace namespace) {
   public static final String URL = "MONGODB_URL";
   public static final String DATABASE = "MONGODB_DATABASE";
@@ -18,11 +18,7 @@ public record CollectionAddress(Secret url, Namespace namespace) {
   private static final String EXAMPLE =
       "a connection string such as mongodb://localhost:27017/?replicaSet=rs0";
 
-  /**
-   * Reads it.
-   *
-   * @return all faults; none where {@link #of} can be called
-   */
+  /** Validates the variables, and returns all errors. */
   public static List<ConfigProblem> faults(Map<String, String> variables) {
     Problems problems = new Problems();
     Optional<String> url = new Variables(variables, problems).secret(URL);
@@ -43,13 +39,13 @@ public record CollectionAddress(Secret url, Namespace namespace) {
     return problems.found();
   }
 
-  /** Of variables without a fault. */
+  /** Reads variables in which {@link #faults} has found no error. */
   public static CollectionAddress of(Map<String, String> variables) {
     return new CollectionAddress(
         new Secret(new Variables(variables).secret(URL).orElseThrow()), namespace(variables));
   }
 
-  /** Also where they have faults. */
+  /** Returns the collection's name, without validating the variables. */
   public static Namespace namespace(Map<String, String> variables) {
     return new Namespace(
         text(variables, DATABASE).orElse(DEFAULT_DATABASE),

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Names of collections and patterns of such names, as configurations and requests spell them. */
+/** Validates and interprets the collection names and patterns that users write. */
 public final class CollectionNames {
   public static final String IN_DATABASE =
       "collection names, in which * matches any text (without this key: all collections)";
@@ -14,9 +14,9 @@ public final class CollectionNames {
   private CollectionNames() {}
 
   /**
-   * Whether it can be a name or a pattern.
+   * Whether the text is a valid collection name or pattern.
    *
-   * @param deployment whether names have to say their database
+   * @param deployment whether it must have the form {@code database.collection}
    */
   public static boolean isSound(String name, boolean deployment) {
     int dot = name.indexOf('.');
@@ -26,12 +26,12 @@ public final class CollectionNames {
   }
 
   /**
-   * What names can mean. In a pipeline of database {@code shop}, {@code shop.users} is {@code
-   * users}; but the name of a collection may itself begin with that of its database, so it stays
-   * too. {@code shop.*} has only that meaning: otherwise a pipeline of such collections would
-   * deliver all others.
+   * Returns all meanings of these names. In a pipeline of database {@code shop}, the name {@code
+   * shop.users} can mean the collection {@code users}, or a collection that is literally called
+   * {@code shop.users}. The pattern {@code shop.*} is only taken literally, or it would select
+   * every collection.
    *
-   * @param database empty for a pipeline of several
+   * @param database empty if the pipeline follows several databases
    */
   public static List<String> withAndWithoutDatabase(List<String> names, Optional<String> database) {
     return names.stream()
@@ -44,13 +44,14 @@ public final class CollectionNames {
   }
 
   /**
-   * What the name in a rule can mean: in database {@code shop}, {@code shop.*} is also {@code *}.
+   * Returns all meanings of the name in a per-collection rule. Here, in database {@code shop}, the
+   * pattern {@code shop.*} also means {@code *}.
    */
   static Stream<String> meanings(String name, Optional<String> database) {
     return Stream.of(withoutDatabase(name, database), name).filter(it -> !it.isEmpty()).distinct();
   }
 
-  /** What {@link #isSound} accepts, for a setting that has no default. */
+  /** Describes valid names, for error messages. */
   static String expected(boolean deployment) {
     return (deployment ? "names as database.collection" : "collection names")
         + ", in which * matches any text";

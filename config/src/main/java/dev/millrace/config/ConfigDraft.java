@@ -27,7 +27,7 @@ public final class ConfigDraft {
   private final Map<String, String> missingVariables = new LinkedHashMap<>();
   private final Node pipeline = new Node();
 
-  /** Has either a value, as YAML, or keys. */
+  /** A node of the YAML tree: either a value or a mapping. */
   private static final class Node {
     final Map<String, Node> keys = new LinkedHashMap<>();
     String value = "";
@@ -41,7 +41,7 @@ public final class ConfigDraft {
     put(key, literal(value));
   }
 
-  /** Leaves out an empty list. */
+  /** Sets a key to a list, unless the list is empty. */
   public void set(String key, List<String> values) {
     if (!values.isEmpty()) {
       put(
@@ -51,9 +51,10 @@ public final class ConfigDraft {
   }
 
   /**
-   * Refers to a variable that already has this value, or else to one that is not set.
+   * Sets a key to a reference to an environment variable. It uses a variable that already has this
+   * secret, and otherwise one that is unset.
    *
-   * @param preferred the name for that variable, in any spelling
+   * @param preferred the text from which the name of a new variable is derived
    */
   public void setSecret(String key, String value, String preferred) {
     String wanted = preferred.toUpperCase(Locale.ROOT).replaceAll("\\W", "_");
@@ -82,7 +83,7 @@ public final class ConfigDraft {
     return "pipelines:\n  - " + mapping(pipeline).indent(4).stripLeading();
   }
 
-  /** Reads {@link #text} as a file is read when all its variables are set. */
+  /** Parses the draft as if the user had set all its variables. */
   public ConfigResult read() {
     return new FileReader(environment).read(Path.of("the arguments"), Optional.of(text()));
   }

@@ -7,8 +7,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The door of this package: a configuration is read as a whole, or every fault in it is told at
- * once.
+ * The entry point of this package. It returns a complete configuration, or all its errors at once.
  */
 public final class ConfigReader {
   private final Map<String, String> environment;
@@ -17,7 +16,10 @@ public final class ConfigReader {
     this.environment = Map.copyOf(environment);
   }
 
-  /** From environment variables alone, by the profile that they are meant for. */
+  /**
+   * Reads the configuration from environment variables, with the first {@link VariablesProfile}
+   * that matches them.
+   */
   public ConfigResult variables() {
     return profiles().stream()
         .filter(it -> it.isMeantBy(environment))
@@ -34,25 +36,25 @@ public final class ConfigReader {
 
   /** Whether the variables describe a pipeline, even one with errors. */
   public boolean hasPipelineInVariables() {
-    // The default profile takes any environment, to report that this variable is missing.
+    // The default profile matches any environment, so test for its required variable instead.
     return new Variables(environment).hasSecret("MONGO_URI")
         || profiles().stream().anyMatch(it -> !it.isDefault() && it.isMeantBy(environment));
   }
 
-  /** Those that there are, the default one last. */
+  /** Returns the installed profiles, the default one last. */
   public static List<VariablesProfile> profiles() {
     return Plugins.all(VariablesProfile.class).stream()
         .sorted(Comparator.comparing(VariablesProfile::isDefault))
         .toList();
   }
 
-  /** From a YAML file, whose {@code ${NAME}} stand for environment variables. */
+  /** Reads a YAML file, in which {@code ${NAME}} stands for an environment variable. */
   public ConfigResult file(Path file) {
     try {
       return new FileReader(environment).read(file);
     } catch (StackOverflowError e) {
-      // The parsers of drivers and plugins recurse, for example into a filter that is given as
-      // text.
+      // A deeply nested value, such as a filter in JSON, can overflow the parser of a driver or
+      // plugin.
       return new ConfigResult.Faulty(
           List.of(
               new ConfigProblem(

@@ -2,14 +2,14 @@ package dev.millrace.config;
 
 import java.util.List;
 
-/** What reading a configuration came to. */
+/** The result of reading a configuration. */
 public sealed interface ConfigResult {
   record Valid(MillraceConfig config) implements ConfigResult {}
 
   /**
-   * Nothing was taken over.
+   * The configuration is invalid.
    *
-   * @param problems all of them, in the order of the file; at least one
+   * @param problems all errors, in the order of the file; at least one
    */
   record Faulty(List<ConfigProblem> problems) implements ConfigResult {
     public Faulty {

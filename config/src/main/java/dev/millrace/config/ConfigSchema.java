@@ -13,8 +13,9 @@ import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * The JSON Schema of the configuration file, for editors. Its keys are those that the readers ask
- * for, so a new key or a plugin needs no change here. Rules between keys are left to the readers.
+ * Generates the JSON Schema of the configuration file, for editors. It learns the keys by observing
+ * the code that reads them ({@link ReaderProbe}), so a new key or plugin needs no change here. The
+ * schema has no rules that involve several keys.
  */
 public final class ConfigSchema {
   private static final String FRAME =
@@ -38,7 +39,7 @@ public final class ConfigSchema {
 
   private ConfigSchema() {}
 
-  /** With the targets that are installed. */
+  /** Generates the schema, including the settings of all installed targets. */
   public static JsonNode generate() {
     ObjectNode schema = (ObjectNode) JsonMapper.shared().readTree(FRAME);
     schema.setAll(mapping(ReaderProbe.ofFile()));
@@ -94,7 +95,7 @@ public final class ConfigSchema {
       List<ObjectNode> single = single(place.value.words(), place.value.schema());
       if (place.isListOfValues) {
         forms.add(listOf(anyOf(single)).put("minItems", 1));
-        // One text with commas.
+        // A list can also be written as one comma-separated string.
         forms.add(object().put("type", "string").put("pattern", ","));
       }
       forms.addAll(single);
@@ -123,9 +124,9 @@ public final class ConfigSchema {
   }
 
   /**
-   * The forms of a single value.
+   * Returns the schemas of the ways to write a scalar value.
    *
-   * @param words those that an editor offers
+   * @param words the values that an editor suggests
    */
   private static List<ObjectNode> single(List<String> words, ObjectNode written) {
     List<ObjectNode> forms = new ArrayList<>();
@@ -156,11 +157,11 @@ public final class ConfigSchema {
     if (place.value != null) {
       lines.add("Expected: " + place.value.expected());
     }
-    // Links of the manual are relative to their page.
+    // Remove the links of a description: they are relative, and work only in the manual.
     return LINK.matcher(String.join("\n", lines)).replaceAll("$1").strip();
   }
 
-  /** Accepts anything if no form is known. */
+  /** Combines alternative schemas. Without any, the result accepts every value. */
   private static ObjectNode anyOf(List<ObjectNode> forms) {
     return switch (forms.size()) {
       case 0 -> object();

@@ -7,7 +7,7 @@ import dev.millrace.settings.Values;
 import dev.millrace.settings.Words;
 import java.util.Optional;
 
-/** Reads what one pipeline of the file says about copying. */
+/** Reads the snapshot settings of one pipeline. */
 final class CopyReader {
   private static final int PARALLELISM = 4;
   private static final int MOST_PARALLELISM = 64;
@@ -21,7 +21,7 @@ final class CopyReader {
     this.pipeline = pipeline;
   }
 
-  /** What follows from the two that environment variables can say. */
+  /** Returns the plan with defaults for all settings that have no environment variable. */
   static CopyPlan usual(Snapshot snapshot, boolean commitPoints) {
     return new CopyPlan(
         snapshot, PARALLELISM, PREFETCH_BYTES, commitPoints, snapshot.usuallyOnHistoryLost());

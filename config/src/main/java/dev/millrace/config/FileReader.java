@@ -29,7 +29,10 @@ final class FileReader {
   private final VariableReferences references;
   private final Variables variables;
 
-  /** The variable counts beside a file too: a token has little business in a file. */
+  /**
+   * The HTTP token from the environment. It applies even with a configuration file, so that the
+   * file need not contain the secret.
+   */
   private final Optional<Secret> tokenOutside;
 
   FileReader(Map<String, String> environment) {
@@ -102,7 +105,9 @@ final class FileReader {
     }
   }
 
-  /** The file that may be meant, such as {@code .yml} for {@code .yaml}. */
+  /**
+   * Finds an existing file that the user may have meant, such as {@code .yml} for {@code .yaml}.
+   */
   private static String similar(Path file) {
     Path folder = Optional.ofNullable(file.toAbsolutePath().getParent()).orElse(file);
     Path name = file.getFileName();
@@ -122,7 +127,10 @@ final class FileReader {
     }
   }
 
-  /** Where something is wrong: which characters are not what they look like. */
+  /**
+   * If the file has errors, also reports characters that only look like YAML syntax, because they
+   * may be the cause.
+   */
   private void explain(Path file, String text) {
     if (!problems.found().isEmpty()) {
       SavedText.lookAlikes(text)
@@ -147,7 +155,7 @@ final class FileReader {
     } catch (YamlAliases.FaultException e) {
       problems.add(e.problem.key(), e.problem.found(), e.problem.expected());
     } catch (JacksonException e) {
-      // The parser's own words quote the file, and so perhaps a password.
+      // Hide the parser's message: it quotes the file, which may contain a password.
       TokenStreamLocation at = e.getLocation();
       String where =
           at == null ? "" : " at line %d, column %d".formatted(at.getLineNr(), at.getColumnNr());
@@ -194,7 +202,9 @@ final class FileReader {
     return log;
   }
 
-  /** Two pipelines may share a server or a file, but neither a name nor a stream. */
+  /**
+   * Reports pipelines that have the same name, or the same exclusive destination, such as a stream.
+   */
   private void unique(List<PipelineConfig> pipelines) {
     Set<String> names = new HashSet<>();
     Set<String> targets = new HashSet<>();

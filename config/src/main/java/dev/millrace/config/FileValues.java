@@ -7,7 +7,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 
-/** The values that one reading of a configuration takes from files, each once. Not thread-safe. */
+/**
+ * Caches the values that a configuration takes from other files, so that each is read once. Not
+ * thread-safe.
+ */
 final class FileValues {
   private final Map<String, Value> values;
 
@@ -18,7 +21,7 @@ final class FileValues {
   }
 
   /**
-   * @param known values that apply whatever their files contain
+   * @param known values to use instead of reading their files
    */
   FileValues(Map<String, Value> known) {
     this.values = new HashMap<>(known);
@@ -26,7 +29,7 @@ final class FileValues {
 
   /** As {@link SecretFile#read}, for the setting or variable with this key. */
   Optional<String> read(String key, Path file, BiConsumer<String, String> fault) {
-    // A pipeline stays the same if it moves in the list.
+    // Omit the pipeline's index, so that reordering pipelines does not count as a change.
     String own = key.replaceFirst("^pipelines\\[\\d+]\\.", "");
     if (!values.containsKey(own)) {
       SecretFile.read(file, fault)
@@ -35,7 +38,7 @@ final class FileValues {
     return Optional.ofNullable(values.get(own)).map(it -> it.text().reveal());
   }
 
-  /** By keys such as {@code sink.password} or {@code MONGO_URI}. */
+  /** Returns the values by their keys, such as {@code sink.password} or {@code MONGO_URI}. */
   Map<String, Value> all() {
     return Map.copyOf(values);
   }

@@ -6,11 +6,12 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Where HTTP listens, and who may change things over it.
+ * The settings of the HTTP server.
  *
- * @param host an address of this machine; {@code 0.0.0.0} is all of them
+ * @param host the address to listen on; {@code 0.0.0.0} for all interfaces
  * @param port 0 takes a free one
- * @param token whoever shows it may; without one nobody may
+ * @param token the bearer token for requests that change something; without one, the API is
+ *     read-only
  * @param tls empty for HTTP without encryption
  * @param tokenFile the file that the token was read from
  */
@@ -30,12 +31,12 @@ public record HttpConfig(
     this(host, port, token, tls, Optional.empty());
   }
 
-  /** Without encryption. */
+  /** Creates the settings of a server without TLS. */
   public HttpConfig(String host, int port, Optional<Secret> token) {
     this(host, port, token, Optional.empty());
   }
 
-  /** For reading alone. */
+  /** Creates the settings of a read-only server. */
   public HttpConfig(String host, int port) {
     this(host, port, Optional.empty(), Optional.empty());
   }

@@ -32,7 +32,7 @@ public record HttpsConfig(
     if (!tls.isPresent()) {
       return Optional.empty();
     }
-    // As secrets, because a user may paste the content of a file, and that can include the key.
+    // Treat the paths as secrets: a user may paste the private key itself instead of its path.
     Optional<Path> certificate = tls.secret("certificate", HttpsConfig::path, FILE);
     if (!tls.has("certificate")) {
       tls.fault("certificate", "nothing", FILE);

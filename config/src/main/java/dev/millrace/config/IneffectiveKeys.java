@@ -10,7 +10,7 @@ final class IneffectiveKeys {
   private IneffectiveKeys() {}
 
   /**
-   * @param written the source as the file has it
+   * @param written the source settings as configured, before they were adapted to the target
    */
   static void report(Section section, SourceConfig written, PipelineConfig pipeline) {
     ofSource(section.section("source"), written, pipeline);

@@ -3,15 +3,15 @@ package dev.millrace.config;
 import java.time.Duration;
 
 /**
- * Bounds of one pipeline.
+ * The limits of one pipeline.
  *
- * @param readAheadBytes most bytes of the stream read ahead of the sink
- * @param transactionBytes transactions of the source up to this size reach the sink as one unit
- *     where it has units
- * @param saveEvery how often at most a position is written while changes flow
- * @param stopWithin how long a stop may take
- * @param isReadAheadSet whether the user has set it; otherwise the memory budget may lower it
- * @param isPrefetchSet the same for the limit of snapshots
+ * @param readAheadBytes the limit for events that wait for delivery
+ * @param transactionBytes transactions of the source up to this size stay in one batch
+ * @param saveEvery the shortest interval between two saves of the position
+ * @param stopWithin the time limit for a stop
+ * @param isReadAheadSet whether the user has set {@code readAheadBytes}; if not, the memory budget
+ *     may lower it
+ * @param isPrefetchSet the same for the limit of snapshot rows that are read ahead
  */
 public record LimitsConfig(
     long readAheadBytes,

@@ -20,18 +20,24 @@ import org.jspecify.annotations.Nullable;
 public final class LoginFiles {
   static final LoginFiles NONE = new LoginFiles(Map.of(), (values, problems) -> Optional.empty());
 
-  /** All values from files, also those that are no logins. */
+  /** All values that came from files, including those that are not part of a login. */
   private final Map<String, Value> values;
 
   private final Reader reader;
 
-  /** Each changes its password at a time of its own. */
+  /**
+   * The servers whose logins are reloaded separately, because their passwords are rotated at
+   * different times.
+   */
   public enum Server {
     SOURCE,
     TARGET
   }
 
-  /** Reads the pipeline as it was written, with these values in place of its files. */
+  /**
+   * Parses the pipeline's original configuration again, with these values as the contents of its
+   * files.
+   */
   @FunctionalInterface
   interface Reader {
     Optional<PipelineConfig> read(Map<String, Value> values, Problems problems);
@@ -85,7 +91,10 @@ public final class LoginFiles {
     return values.keySet().stream().filter(key -> LoginKeys.isLogin(key, server)).sorted().toList();
   }
 
-  /** The contents are left out: source and target have them. */
+  /**
+   * The path of each file. Equality ignores the contents, because the settings of source and target
+   * include them.
+   */
   private Map<String, Path> paths() {
     return values.entrySet().stream()
         .collect(Collectors.toMap(Map.Entry::getKey, it -> it.getValue().file()));

@@ -35,7 +35,10 @@ final class LoginKeys {
     };
   }
 
-  /** Whether two values of such a key differ in nothing but the login. */
+  /**
+   * Whether two values of a login key are equal apart from the login. This matters for addresses,
+   * which also name a server.
+   */
   static boolean differOnlyInLogin(String key, String one, String other) {
     return !isAddress(key) || withoutLogin(one).equals(withoutLogin(other));
   }
@@ -48,7 +51,7 @@ final class LoginKeys {
     return Passwords.isSecretName(name) || OTHER_PART.matcher(name).matches();
   }
 
-  /** The address up to its options, then each option. */
+  /** Splits an address into its base and its options, and removes all parts of the login. */
   private static List<String> withoutLogin(String address) {
     String bare = LOGIN_IN_ADDRESS.matcher(Values.stripped(address)).replaceAll("$1");
     return Arrays.stream(bare.split("[?&]"))

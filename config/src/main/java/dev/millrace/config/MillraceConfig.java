@@ -8,11 +8,11 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * All that one process is told.
+ * The configuration of one Millrace process.
  *
- * @param cluster empty where this process runs alone
- * @param notes what a person should know about how it was read; one log line each at the start
- * @param warnings of settings that have no effect
+ * @param cluster empty if this process runs alone
+ * @param notes lines to log at the start, about how the configuration was interpreted
+ * @param warnings messages about settings that have no effect
  */
 public record MillraceConfig(
     List<PipelineConfig> pipelines,
@@ -27,7 +27,7 @@ public record MillraceConfig(
     warnings = List.copyOf(warnings);
   }
 
-  /** One without warnings. */
+  /** Creates a configuration without warnings. */
   public MillraceConfig(
       List<PipelineConfig> pipelines,
       Optional<ClusterConfig> cluster,
@@ -41,15 +41,14 @@ public record MillraceConfig(
     return new MillraceConfig(pipelines, cluster, http, log, notes, found);
   }
 
-  /** The same process with other pipelines. */
+  /** Returns a copy with other pipelines. */
   public MillraceConfig with(List<PipelineConfig> others) {
     return new MillraceConfig(others, cluster, http, log, notes, warnings);
   }
 
   /**
-   * The collections in which any pipeline here keeps its position, or instances register. No
-   * pipeline follows any of them: each would otherwise be kept busy for ever by the other's
-   * position.
+   * The collections in which this process stores positions or registers instances. No pipeline
+   * follows them, or two pipelines would replicate each other's positions endlessly.
    */
   public Set<Namespace> own() {
     Set<Namespace> own = new LinkedHashSet<>();

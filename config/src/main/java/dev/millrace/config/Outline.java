@@ -8,21 +8,21 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the readers have asked of one place in the file, over one or more readings. {@link Section}
- * records it, and {@link ConfigSchema} describes it. A place can have several forms, as {@code
- * audit} has: a single value or a mapping.
+ * The structure of one key of the configuration file, as observed while the file is read. {@link
+ * Section} records it, and {@link ConfigSchema} converts it to JSON Schema. A key can have several
+ * forms: {@code audit} is a boolean or a mapping.
  */
 final class Outline {
-  /** The keys that were asked for, if it is a mapping. */
+  /** The nested keys, if this key can be a mapping. */
   final Map<String, Outline> keys = new LinkedHashMap<>();
 
-  /** Null unless it can be a single value. */
+  /** The rule for a scalar value; null if this key cannot have one. */
   @Nullable ValueRule value;
 
-  /** Null unless it can be a list of mappings. */
+  /** The structure of a list element; null if this key cannot be a list of mappings. */
   @Nullable Outline element;
 
-  /** Null unless a {@link Setting} declares it. */
+  /** The {@link Setting} that declares this key; null if there is none. */
   @Nullable Setting<?> setting;
 
   boolean isListOfValues;
@@ -31,7 +31,7 @@ final class Outline {
   /** Whether the user chooses the keys, such as names of collections. */
   boolean takesAnyKey;
 
-  /** Null until a reader has finished the mapping, and thereby refused all other keys. */
+  /** The required nested keys; null until the mapping was checked for unknown keys. */
   private @Nullable Set<String> required;
 
   Outline key(String key) {
@@ -45,7 +45,10 @@ final class Outline {
     return element;
   }
 
-  /** A key is required if every reading has either found it or reported it as missing. */
+  /**
+   * Records one complete read of the mapping. A key counts as required if each read has either
+   * found it or reported it as missing.
+   */
   void finished(Set<String> foundOrMissed) {
     if (required == null) {
       required = new HashSet<>(foundOrMissed);

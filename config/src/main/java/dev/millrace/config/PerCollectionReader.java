@@ -33,7 +33,7 @@ final class PerCollectionReader {
 
   /**
    * @param followed names and patterns of the pipeline's collections; empty for all
-   * @param database empty for a pipeline of several
+   * @param database empty if the pipeline follows several databases
    */
   PerCollectionReader(Section source, List<String> followed, Optional<String> database) {
     this.source = source;
@@ -45,7 +45,7 @@ final class PerCollectionReader {
   Subset read() {
     Subset common = new SubsetReader(source).read();
     section.keys().forEach(this::readEntry);
-    // The order in the file has no meaning, so it must not reach the fingerprint.
+    // Sort the rules, so that reordering them in the file does not change the stored fingerprint.
     List<Entry> narrowestFirst =
         entries.stream()
             .sorted(

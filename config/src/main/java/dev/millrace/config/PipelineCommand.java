@@ -3,15 +3,11 @@ package dev.millrace.config;
 import java.util.Map;
 
 /**
- * A command of the command line that runs pipelines without a configuration file, in place of
- * another program. Found as a service; its class has picocli's annotations for its name, help and
- * options.
+ * A subcommand that replaces another program, and runs pipelines without a configuration file. It
+ * is found by the service loader, and declares its name, help and options with picocli's
+ * annotations.
  */
 public interface PipelineCommand {
-  /**
-   * What to run, by the options and the environment.
-   *
-   * <p>Called again for each reload.
-   */
+  /** Builds the configuration from the options and the environment. Each reload calls it again. */
   ConfigResult read(Map<String, String> environment);
 }

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One source, one target, one checkpoint.
+ * The configuration of one pipeline.
  *
  * @param name unique in a process and in the checkpoint store
  */
@@ -26,7 +26,7 @@ public record PipelineConfig(
     Optional<AuditConfig> audit,
     LoginFiles logins) {
 
-  /** One without logins from files. */
+  /** Creates a pipeline whose logins do not come from files. */
   public PipelineConfig(
       String name,
       SourceConfig source,
@@ -38,7 +38,7 @@ public record PipelineConfig(
     this(name, source, checkpoint, target, limits, copy, audit, LoginFiles.NONE);
   }
 
-  /** One without an audit. */
+  /** Creates a pipeline without an audit. */
   public PipelineConfig(
       String name,
       SourceConfig source,
@@ -63,7 +63,7 @@ public record PipelineConfig(
     return new KeptRows(source.operations(), target.keepsDropped());
   }
 
-  /** The settings whose change after the first start does not reach everything. */
+  /** The settings whose change does not affect data that the target already has. */
   public List<LastingSetting> lastingSettings() {
     String start =
         switch (source.start()) {

@@ -22,7 +22,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Reads one pipeline of the file. Where something is at fault it goes on with a stand-in. */
+/**
+ * Reads one pipeline of the file. It replaces invalid values by placeholders, so that it can find
+ * further errors.
+ */
 final class PipelineReader {
   static final String DEFAULT_DATABASE = "millrace";
   private static final String CHECKPOINT = "source, sink, file:/path/to/state.db or a mapping";
@@ -135,7 +138,10 @@ final class PipelineReader {
     return read;
   }
 
-  /** With {@code user} and {@code password} in it. Empty if it is missing. */
+  /**
+   * Returns the source's URI, with the settings {@code user} and {@code password} applied; empty if
+   * it is missing.
+   */
   private static String uri(Section source) {
     String uri = source.required("uri", Optional::of, MongoUri.EXPECTED).orElse("");
     return MongoUri.withLogin(source, "uri", uri);
@@ -188,7 +194,7 @@ final class PipelineReader {
 
   private static PreImage preImage(Section source) {
     Words<PreImage> words = Words.of(PreImage.class);
-    // To YAML of old, off is a truth value.
+    // YAML 1.1 treats "off" as the boolean false.
     return source
         .value(
             "pre_images",

@@ -50,14 +50,15 @@ final class PrivateFieldsReader {
       } else if (!followed.isEmpty()
           && followed.stream()
               .noneMatch(each -> NamePattern.meet(each, name) || NamePattern.meet(each, bare))) {
-        // A wrong name would leave the fields readable.
+        // Reject a name that matches no followed collection: a typo would leave the fields
+        // readable.
         collections.fault(
             name, "a collection that source.collections does not contain", "one that it contains");
       }
       int first = fields.size();
       read(one, bare);
       if (!NamePattern.matches(bare, name)) {
-        // The name of a collection may itself begin with that of its database.
+        // In database "shop", "shop.users" can mean "users" or a collection with that whole name.
         List.copyOf(fields.subList(first, fields.size())).stream()
             .map(field -> new Field(name, field.path(), field.treatment()))
             .filter(field -> fields.stream().noneMatch(field::overlaps))

@@ -6,13 +6,13 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Collects faults, so that a person sees all of them at once. */
+/** Collects configuration errors, so that the user sees all of them at once. */
 public final class Problems {
-  /** For values that can contain a secret. */
+  /** Replaces a value in a message if the value may contain a secret. */
   public static final String NOT_SHOWN =
       "an invalid value (hidden, because it can contain a secret)";
 
-  /** A file with more errors is hardly a configuration. */
+  /** The limit of reported errors. A file with more is probably not a configuration at all. */
   private static final int MOST = 100;
 
   private final List<ConfigProblem> found = new ArrayList<>();
@@ -24,7 +24,7 @@ public final class Problems {
 
   void add(String key, String what, String expected) {
     ConfigProblem problem = new ConfigProblem(key, what, expected);
-    // Some settings are read twice.
+    // Skip duplicates, because some settings are read twice.
     if (!isFull() && !found.contains(problem)) {
       found.add(
           found.size() < MOST

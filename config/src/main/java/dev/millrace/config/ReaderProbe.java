@@ -10,11 +10,12 @@ import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Finds all keys of a reader by running it on sample files. Some keys are asked for only if another
- * one is a mapping, a list or a certain word, so each key takes each of these forms once.
+ * Discovers all configuration keys by running the reading code on generated files. Some keys are
+ * read only if another one is a mapping, a list or a certain word, so it tries each key in each of
+ * these forms.
  */
 final class ReaderProbe {
-  /** Stands for the keys that the user chooses. */
+  /** A sample key for mappings whose keys the user chooses, such as collection names. */
   static final String ANY_KEY = "any_key";
 
   private final ObjectNode sample;
@@ -28,7 +29,7 @@ final class ReaderProbe {
     this.reader = reader;
   }
 
-  /** The file, without the inside of {@code sink}. */
+  /** Discovers the keys of the whole file, except those under {@code sink}. */
   static Outline ofFile() {
     return new ReaderProbe(
             JsonNodeFactory.instance.objectNode(),
@@ -37,7 +38,7 @@ final class ReaderProbe {
         .outline();
   }
 
-  /** The mapping {@code sink} of this type. */
+  /** Discovers the keys under {@code sink} for this type of target. */
   static Outline of(TargetType type) {
     TargetContext pipeline =
         new TargetContext("sample", new Secret("mongodb://localhost/sample"), false);
@@ -58,7 +59,7 @@ final class ReaderProbe {
     if (outline.takesAnyKey) {
       outline.key(ANY_KEY);
     }
-    // By index, because a reading can add keys.
+    // Iterate by index, because each attempt can discover further keys.
     for (int i = 0; i < outline.keys.size(); i++) {
       String key = List.copyOf(outline.keys.keySet()).get(i);
       String inner = path + "." + key;

@@ -27,10 +27,10 @@ public final class SavedText {
 
   private static final char MARK = '\uFEFF';
 
-  /** More of the same teach nothing. */
+  /** The limit of reported lines with look-alike characters. */
   private static final int MOST_LINES = 5;
 
-  /** What YAML itself reads as quoted, and comments: there every character is as it should be. */
+  /** Matches quoted strings and comments, in which look-alike characters do no harm. */
   private static final Pattern QUOTED_OR_COMMENT =
       Pattern.compile("(?<![^\\s\\[{,:])(?:\"(?:\\\\.|[^\"\\\\]++)*+\"|'[^']*+')|(?<!\\S)#.*");
 
@@ -56,7 +56,7 @@ public final class SavedText {
   }
 
   /**
-   * Reads a file, which may be a pipe without an end.
+   * Reads a file up to a size limit, because it may be an endless pipe.
    *
    * @throws TooLargeException as soon as it exceeds the limit
    */
@@ -74,9 +74,10 @@ public final class SavedText {
   }
 
   /**
-   * Decodes it.
+   * Decodes the bytes of a file.
    *
-   * @throws CharacterCodingException when it is neither; {@link #firstUnreadableLine} says where
+   * @throws CharacterCodingException if they are neither UTF-8 nor UTF-16; {@link
+   *     #firstUnreadableLine} finds the place
    */
   public static String of(byte[] bytes) throws CharacterCodingException {
     String text = charset(bytes).newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
@@ -87,7 +88,10 @@ public final class SavedText {
     return text.substring(from);
   }
 
-  /** By the mark, or, as YAML has it, by where the first character has its zero byte. */
+  /**
+   * Detects the encoding as YAML specifies: from the byte-order mark, or else from the position of
+   * a zero byte in the first character.
+   */
   private static Charset charset(byte[] bytes) {
     if (bytes.length < 2) {
       return StandardCharsets.UTF_8;
@@ -102,7 +106,7 @@ public final class SavedText {
         : StandardCharsets.UTF_8;
   }
 
-  /** The line, from 1, of the first byte that is no text in UTF-8. */
+  /** Returns the number of the first line that is not valid UTF-8, counted from 1. */
   static int firstUnreadableLine(byte[] bytes) {
     CharsetDecoder decoder = StandardCharsets.UTF_8.newDecoder();
     ByteBuffer in = ByteBuffer.wrap(bytes);
@@ -118,7 +122,9 @@ public final class SavedText {
     return line;
   }
 
-  /** Whether the value stands in quotation marks that YAML does not know, and so has them in it. */
+  /**
+   * Whether the value is enclosed in typographic quotes, which YAML treats as part of the value.
+   */
   static boolean isInTypographicQuotes(String value) {
     return IN_TYPOGRAPHIC.matcher(value).matches();
   }
@@ -127,8 +133,8 @@ public final class SavedText {
   record LookAlike(int line, String found, String expected) {}
 
   /**
-   * Characters that look like those of YAML and are others, as word processors and web pages write
-   * them. Most do no harm: they are worth a word only where something else is wrong.
+   * Finds characters that only look like YAML syntax, as pasted from word processors and web pages.
+   * Most are harmless, so report them only if the file has errors.
    */
   static List<LookAlike> lookAlikes(String text) {
     List<LookAlike> found = new ArrayList<>();

@@ -47,7 +47,7 @@ final class SecretFile {
     if (Files.exists(file)) {
       return "the file %s, which Millrace may not read".formatted(file);
     }
-    // The secret itself may stand in place of its path.
+    // The user may have written the secret itself instead of its path, so hide a relative path.
     return file.isAbsolute()
         ? "the path %s, which does not exist or is not accessible".formatted(file)
         : "a relative path that does not exist in " + Path.of("").toAbsolutePath();

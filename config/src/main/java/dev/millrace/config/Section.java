@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
- * One mapping of the file. Whoever reads it asks for each key that there may be; what was never
- * asked for is unknown, and a fault.
+ * One mapping of the configuration file. The caller reads every key that it supports; {@code
+ * finish} then reports all other keys as unknown.
  */
 final class Section implements Settings {
   private static final String FILE = "file";
@@ -36,15 +36,15 @@ final class Section implements Settings {
   private final FileValues files;
 
   /**
-   * @param path of this mapping; empty for the whole file
-   * @param node null where the mapping is absent, which is as if it were empty
+   * @param path the path of this mapping; empty for the whole file
+   * @param node null if the mapping is absent, which counts as empty
    */
   Section(String path, @Nullable JsonNode node, Problems problems, VariableReferences references) {
     this(path, node, problems, references, new Outline());
   }
 
   /**
-   * @param outline receives what the readers ask of this mapping
+   * @param outline records which keys are read, for the JSON Schema
    */
   Section(
       String path,
@@ -71,17 +71,17 @@ final class Section implements Settings {
     this.references = references;
   }
 
-  /** The values that this element of a list has taken from files so far. */
+  /** The values that this pipeline has read from other files so far. */
   FileValues files() {
     return files;
   }
 
-  /** The same mapping, for another reading. */
+  /** Returns a fresh copy of this mapping, so that it can be read again. */
   Section again(FileValues values, Problems found) {
     return new Section(path, node, found, references, new Outline(), values);
   }
 
-  /** Whether it is there at all. */
+  /** Whether the file has this mapping. */
   boolean isPresent() {
     return node != null;
   }
@@ -149,7 +149,7 @@ final class Section implements Settings {
     return Settings.super.find(setting);
   }
 
-  /** A text, number or truth value, through a parser. */
+  /** Parses a string, number or boolean. */
   @Override
   public <T> Optional<T> value(String key, Function<String, Optional<T>> parser, String expected) {
     outline.key(key).value = new ValueRule(parser, expected);
@@ -167,14 +167,17 @@ final class Section implements Settings {
     return value(key, t -> Optional.of(t).filter(x -> !x.isBlank()), expected);
   }
 
-  /** As {@link #value}, but what is found is never shown. */
+  /** As {@link #value}, but messages never show the configured value. */
   @Override
   public <T> Optional<T> secret(String key, Function<String, Optional<T>> parser, String expected) {
     outline.key(key).value = new ValueRule(parser, expected);
     return has(key) ? scalar(path(key), child(key), true, parser, expected) : Optional.empty();
   }
 
-  /** A list, or one text with commas. Empty when absent; a fault when there and empty. */
+  /**
+   * Reads a YAML list or a comma-separated string. An absent key gives an empty list, but an
+   * explicitly empty one is an error.
+   */
   @Override
   public <T> List<T> list(
       String key, boolean secret, Function<String, Optional<T>> parser, String expected) {
@@ -225,13 +228,13 @@ final class Section implements Settings {
     return values;
   }
 
-  /** A mapping as JSON, as it stands there: no variables are put into it. */
+  /** Returns a mapping as JSON, without resolving references to variables. */
   Optional<String> json(String key) {
     outline.key(key).isMapping = true;
     return isMapping(key) ? Optional.of(child(key).toString()) : Optional.empty();
   }
 
-  /** A mapping under this one. With nothing in it, it is as if absent. */
+  /** Returns a nested mapping. A key without a value counts as absent. */
   @Override
   public Section section(String key) {
     JsonNode child = has(key) ? child(key) : null;
@@ -244,7 +247,7 @@ final class Section implements Settings {
     return new Section(path(key), child, problems, references, outline.key(key), files);
   }
 
-  /** The keys that there are, for who takes any. */
+  /** Returns all keys, for a mapping whose keys the user chooses. */
   @Override
   public Collection<String> keys() {
     outline.takesAnyKey = true;
@@ -273,9 +276,9 @@ final class Section implements Settings {
   }
 
   /**
-   * Faults all that was not asked for.
+   * Reports each key that was never read as an error.
    *
-   * @param elsewhere keys that have a meaning in another kind of this mapping
+   * @param elsewhere the keys of other target types, which get a more specific message
    */
   void finish(Collection<String> elsewhere) {
     if (node == null) {
@@ -335,7 +338,7 @@ final class Section implements Settings {
         }
         Optional<T> value = parser.apply(stripped);
         if (value.isEmpty()) {
-          // What the environment holds may be a secret in the wrong place: its name will do.
+          // Show the reference to a variable, not its value, which may be a misplaced secret.
           problems.add(
               at, secret ? AddressMistakes.describe(stripped, parser) : quoted(raw), expected);
         }
@@ -361,7 +364,7 @@ final class Section implements Settings {
   private <T> Optional<T> fromFile(
       String at, Path file, Function<String, Optional<T>> parser, String expected) {
     Optional<String> text = files.read(at, file, (found, fix) -> problems.add(at, found, fix));
-    // Only a password can begin or end with a space.
+    // Keep the spaces around a password, and trim all other values.
     Optional<T> value =
         text.map(it -> at.endsWith("password") ? it : Values.stripped(it)).flatMap(parser);
     if (text.isPresent() && value.isEmpty()) {
@@ -395,8 +398,8 @@ final class Section implements Settings {
   }
 
   /**
-   * Whether the first part begins an address, and a later one without a scheme ends a login. It is
-   * an address of its own if it only repeats the login of the first.
+   * Whether splitting a list of addresses at commas has cut a password in two. The sign is a later
+   * part that has an at sign but no scheme, unless it repeats the login of the first address.
    */
   private static boolean isSplitWithinLogin(List<String> parts) {
     return parts.size() > 1

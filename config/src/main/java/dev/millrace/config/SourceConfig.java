@@ -18,17 +18,17 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * What is followed, and how.
+ * The source settings of a pipeline.
  *
  * @param uri the MongoDB connection string, with its secrets
- * @param database the one database that is followed; empty follows the deployment
- * @param collections names and patterns with {@code *}, as {@code database.collection} where the
- *     deployment is followed; empty means all
+ * @param database the followed database; empty for the whole deployment
+ * @param collections names and patterns with {@code *}; empty means all. Without a {@code
+ *     database}, they have the form {@code database.collection}.
  * @param exclude names and patterns that are left out, even if {@code collections} has them
- * @param subset which documents of them, and what of those
- * @param operations those that are delivered
+ * @param subset the filter and the projection
+ * @param operations the operations to deliver
  * @param start where a pipeline without a stored position begins
- * @param privateFields what is masked, hashed or left out of documents
+ * @param privateFields the fields to mask, hash or remove
  * @param secondaries the reads that go to secondaries
  * @param scanLimit how fast snapshots and {@code verify} read
  */
@@ -51,7 +51,7 @@ public record SourceConfig(
     operations = Set.copyOf(operations);
   }
 
-  /** Without private fields; reads from the primary, without a limit. */
+  /** Creates settings without private fields, secondaries or a scan limit. */
   public SourceConfig(
       Secret uri,
       Optional<String> database,
@@ -76,7 +76,10 @@ public record SourceConfig(
         ScanLimit.NONE);
   }
 
-  /** For a target that needs the whole document of an update: {@code delta} reads it too. */
+  /**
+   * Returns a copy in which updates have their whole document, even if {@code delta} is configured.
+   * Some targets require that.
+   */
   SourceConfig withDocuments() {
     return fullDocument != FullDocument.DELTA
         ? this
@@ -111,12 +114,12 @@ public record SourceConfig(
         limit);
   }
 
-  /** Whether there is, and can be, only one. */
+  /** Whether the settings name exactly one collection, without a pattern. */
   public boolean followsOneCollection() {
     return collections.size() == 1 && !NamePattern.isPattern(collections.getFirst());
   }
 
-  /** For people: {@code shop: orders_*, users}. */
+  /** Describes the followed collections for messages: {@code shop: orders_*, users}. */
   public String summary() {
     String what = collections.isEmpty() ? "all collections" : String.join(", ", collections);
     return database.orElse("all databases")
@@ -125,7 +128,7 @@ public record SourceConfig(
         + (exclude.isEmpty() ? "" : " except " + String.join(", ", exclude));
   }
 
-  /** The {@link #collections} as they are matched. */
+  /** The {@link #collections} in all their meanings: with and without a leading database name. */
   public List<String> patterns() {
     return CollectionNames.withAndWithoutDatabase(collections, database);
   }

@@ -17,14 +17,17 @@ import org.bson.codecs.DecoderContext;
 import org.bson.json.JsonParseException;
 import org.bson.json.JsonReader;
 
-/** Reads which documents a pipeline follows, and what of them. */
+/** Reads the filter and the projection of a pipeline or a collection. */
 final class SubsetReader {
   private static final String FILTER = "a MongoDB query, such as {status: paid}";
 
   private static final String PROJECTION =
       "field paths, all with 1 or all with 0, such as {status: 1, total.net: 1} (the complete _id is always included)";
 
-  /** As they begin a JSON string. */
+  /**
+   * Variables and operators whose value changes although the document does not. Each has its
+   * opening quote, for a search in the filter's JSON.
+   */
   private static final List<String> RESTLESS =
       List.of("\"$$NOW", "\"$$CLUSTER_TIME", "\"$rand", "\"$sampleRate");
 
@@ -52,7 +55,6 @@ final class SubsetReader {
       refuseMisreadYaml("", filter);
     }
     String json = filter.toJson();
-    // Of an event that is the event.
     if (json.contains("\"$$ROOT")) {
       section.fault(
           "filter",
@@ -71,8 +73,8 @@ final class SubsetReader {
   }
 
   /**
-   * The JSON parser takes {@code $regex} with {@code $options} for a value, which {@code
-   * $elemMatch} rejects.
+   * Restores a {@code $regex} operator inside {@code $elemMatch}. The JSON parser turns {@code
+   * $regex} with {@code $options} into a BSON regular expression, which {@code $elemMatch} rejects.
    */
   private static void restoreRegexOperators(BsonValue query) {
     if (query instanceof BsonArray list) {
@@ -85,7 +87,10 @@ final class SubsetReader {
     }
   }
 
-  /** These mistakes give a valid query that selects all documents or none. */
+  /**
+   * Reports YAML mistakes, such as a missing space after a colon, that silently give a query for
+   * all documents or none.
+   */
   private void refuseMisreadYaml(String key, BsonValue value) {
     if (value instanceof BsonArray list) {
       list.forEach(it -> refuseMisreadYaml("", it));
@@ -118,11 +123,14 @@ final class SubsetReader {
       section.fault("projection", projection.toJson(), PROJECTION);
       return new BsonDocument();
     }
-    // The _id alone.
+    // Keep a projection of only the _id, because an empty one means whole documents.
     return projection.isEmpty() && id != null ? new BsonDocument("_id", id) : projection;
   }
 
-  /** A part of the _id would be another _id: of the rows, and of where a copy goes on. */
+  /**
+   * Whether a projection may name this path. Fields inside the {@code _id} are not allowed, because
+   * row keys and snapshot progress need the whole {@code _id}.
+   */
   private static boolean isPath(String path) {
     return !path.isEmpty()
         && !path.startsWith("_id.")
@@ -139,7 +147,9 @@ final class SubsetReader {
             && (value.asNumber().doubleValue() == 0 || value.asNumber().doubleValue() == 1));
   }
 
-  /** A mapping, or its Extended JSON as a text; empty where there is none. */
+  /**
+   * Reads a YAML mapping, or a string with Extended JSON; an empty document if the key is missing.
+   */
   private BsonDocument document(String key, String expected) {
     Optional<BsonDocument> read =
         section.isMapping(key)

@@ -58,7 +58,7 @@ final class TargetReader {
       return new Unreadable();
     }
     Target target = read(type.get());
-    // A key in the wrong place is told from a misspelt one.
+    // Distinguish a key of another target type from a misspelt one.
     section.finish(
         TargetTypes.all().stream()
             .flatMap(each -> each.settings().stream())
@@ -81,7 +81,7 @@ final class TargetReader {
           "a target for this version of Millrace");
       return new Unreadable();
     } finally {
-      // Those behind the first wrong one too: a person sees all errors at once.
+      // Read every setting, even after an invalid one, so that the user sees all errors at once.
       List<Setting<?>> all = type.settings();
       all.forEach(section::find);
     }

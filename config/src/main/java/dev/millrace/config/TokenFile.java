@@ -7,9 +7,9 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * The HTTP token that a file contains at the moment. It cannot wait for a reload, because {@code
- * millrace reload} already sends the new token. While the file is missing or invalid, the last
- * token stays. Thread-safe.
+ * Reads the HTTP token from its file for each request. Reading it only at a reload would not work,
+ * because {@code millrace reload} already authenticates with the new token. While the file is
+ * missing or invalid, the last token stays. Thread-safe.
  */
 final class TokenFile implements Supplier<Optional<Secret>> {
   private final Path file;

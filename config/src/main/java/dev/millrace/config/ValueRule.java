@@ -14,7 +14,8 @@ import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * How a single value is read. Its schema may accept more than the parser, but never less.
+ * The parser of a scalar value, from which a JSON Schema is derived. The schema may accept more
+ * than the parser, but never less.
  *
  * @param expected what to write, as error messages say it
  */
@@ -23,7 +24,10 @@ record ValueRule(Function<String, ? extends Optional<?>> parser, String expected
   private static final Pattern RANGE =
       Pattern.compile("^(?:a|the) [a-z ]*number[a-z ,]* (\\d{1,9}) to (\\d{1,9})(?: \\(.*\\))?$");
 
-  /** The words of {@link #expected} that are values; none if any word is one. */
+  /**
+   * Returns the words in {@link #expected} that the parser accepts, as suggestions for editors;
+   * none if it accepts any text.
+   */
   List<String> words() {
     return accepts("anything")
         ? List.of()
@@ -74,7 +78,10 @@ record ValueRule(Function<String, ? extends Optional<?>> parser, String expected
     return schema;
   }
 
-  /** Matches the words as {@link Words#plain} compares them. A schema's patterns have no flags. */
+  /**
+   * Builds a regular expression that ignores letter case, as {@link Words#plain} does. JSON Schema
+   * has no flag for that.
+   */
   static String anyCase(List<String> words) {
     return words.stream()
         .map(word ->

@@ -34,7 +34,7 @@ final class VariableReferences {
   /** A doubled dollar stands for itself: {@code $${NAME}} is the text {@code ${NAME}}. */
   Resolved resolve(String text) {
     StringBuilder resolved = new StringBuilder();
-    // Each reference that is never closed would be searched to the end of the text.
+    // Stop at the last closing brace, or many unclosed references would take quadratic time.
     Matcher matcher = REFERENCE.matcher(text).region(0, text.lastIndexOf('}') + 1);
     int from = 0;
     while (matcher.find()) {

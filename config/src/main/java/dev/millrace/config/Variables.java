@@ -14,8 +14,8 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Environment variables, and what is wrong with them. One that is empty counts as unset. For one
- * thread.
+ * Reads environment variables and collects their errors. An empty variable counts as unset. Not
+ * thread-safe.
  */
 public final class Variables {
   public static final String POSITIONS = "MONGO_RESUME_TOKENS_COLLECTION";
@@ -81,17 +81,20 @@ public final class Variables {
     problems.add(key, found, expected);
   }
 
-  /** Warns in {@code check} and in the log. */
+  /** Warns in {@code check} and in the log that this variable has no effect. */
   public void ignored(String key, IgnoredSetting why) {
     problems.warn(why.at(key));
   }
 
-  /** The name of the collection with positions. */
+  /** Reads the name of the collection that stores resume positions. */
   public String positions() {
     return text(POSITIONS).orElse(DEFAULT_POSITIONS);
   }
 
-  /** HTTP on all interfaces, for whoever says all by variables runs in a container. */
+  /**
+   * Reads the HTTP settings. The server listens on all interfaces, because a process that is
+   * configured by variables usually runs in a container.
+   */
   public HttpConfig http() {
     int port = value("HTTP_PORT", Values::port, Values.PORT).orElse(HttpConfig.DEFAULT_PORT);
     return new HttpConfig(
@@ -111,17 +114,12 @@ public final class Variables {
     return token;
   }
 
-  /**
-   * Whether this process is one of several.
-   *
-   * @param usualSize the number of instances if it is not set
-   * @param usualName the cluster's name if it is not set
-   */
+  /** Reads the cluster settings; empty if this instance runs alone. */
   public Optional<ClusterConfig> cluster(int usualSize, String usualName, PipelineConfig pipeline) {
     return ClusterReader.read(this, usualSize, usualName, pipeline);
   }
 
-  /** Snapshots with the defaults of a configuration file. */
+  /** Returns a snapshot plan with the same defaults as in a configuration file. */
   public static CopyPlan copy(Snapshot snapshot, boolean commitPoints) {
     return CopyReader.usual(snapshot, commitPoints);
   }
@@ -131,13 +129,14 @@ public final class Variables {
     return problems.found();
   }
 
-  /** The configuration, unless there was an error. */
+  /** Returns this configuration, or the errors if there were any. */
   public ConfigResult reading(MillraceConfig config) {
     return problems.reading(config);
   }
 
   /**
-   * As {@link #reading(MillraceConfig)}, for one pipeline whose logins follow their files.
+   * As {@link #reading(MillraceConfig)}, for one pipeline whose logins are read again when their
+   * files change.
    *
    * @param reader reads the same configuration from other variables
    */
@@ -158,7 +157,10 @@ public final class Variables {
     return reading(config.with(List.of(config.pipelines().getFirst().with(logins))));
   }
 
-  /** A variable wins over its file. */
+  /**
+   * Returns the environment with these file contents as variables, which take precedence over
+   * KEY_FILE.
+   */
   private Map<String, String> environmentWith(Map<String, FileValues.Value> values) {
     Map<String, String> all = new HashMap<>(environment);
     values.forEach((key, value) -> all.put(key, value.text().reveal()));

@@ -5,14 +5,14 @@ import java.util.Map;
 
 /**
  * Configures Millrace by environment variables alone, with the names and defaults of a program that
- * it replaces. Found as a service; the first one whose variables are set is used, and the one that
- * needs none of them last.
+ * it replaces. Profiles are found by the service loader. Millrace uses the first one that matches
+ * the environment, or else the default one.
  */
 public interface VariablesProfile {
   /** Whether these variables are for this profile. */
   boolean isMeantBy(Map<String, String> environment);
 
-  /** Whether it is used if no other profile is meant; one of them is. */
+  /** Whether this profile applies if no other matches. Exactly one profile returns true. */
   default boolean isDefault() {
     return false;
   }

@@ -17,10 +17,10 @@ import tools.jackson.databind.node.ObjectNode;
 import tools.jackson.databind.node.StringNode;
 
 /**
- * Replaces aliases and merge keys in the tree of a file. Jackson takes the name of an alias for its
- * value, and its parser for anchors lets no key override a merged one. So this class walks the
- * events of the underlying parser beside Jackson's tree. The events also have what else the tree
- * lacks: {@link YamlTags} and each {@link WrittenNumber}.
+ * Resolves YAML aliases and merge keys in Jackson's tree. By default, Jackson returns an alias's
+ * name as its value; with its support for anchors, a key cannot override a merged one. So this
+ * class walks the low-level parser's events alongside the tree. From these events it also checks
+ * tags ({@link YamlTags}) and restores the spelling of numbers ({@link WrittenNumber}).
  */
 final class YamlAliases {
   private static final String MERGE = "<<";
@@ -30,12 +30,14 @@ final class YamlAliases {
   private final Iterator<Event> events;
   private final Map<String, Value> anchors = new HashMap<>();
 
-  /** The size of all that aliases have stood for so far. */
+  /** The total size of all expanded aliases so far, which is limited. */
   private long repeated;
 
   /**
-   * @param size about the number of characters if it were written out
-   * @param levels of mappings and lists; 0 for a single value
+   * A resolved YAML value.
+   *
+   * @param size its approximate length in characters, with aliases expanded
+   * @param levels its nesting depth; 0 for a scalar
    */
   private record Value(JsonNode node, long size, int levels) {}
 
@@ -78,7 +80,7 @@ final class YamlAliases {
       throw fault(start, YamlTags.FOUND, YamlTags.EXPECTED);
     }
     String anchor = ((NodeEvent) start).getAnchor().map(it -> it.getValue()).orElse(null);
-    // An alias within its own anchor must not find an earlier one of that name.
+    // Forget an earlier anchor of this name, so that an alias inside this value cannot refer to it.
     anchors.remove(anchor);
     Value value =
         switch (node) {
@@ -137,7 +139,7 @@ final class YamlAliases {
     int levels = 0;
     Map<String, JsonNode> written = new LinkedHashMap<>();
     for (Event at = events.next(); !(at instanceof CollectionEndEvent); at = events.next()) {
-      // Jackson has refused all other keys.
+      // The key is a scalar, because Jackson has rejected all other kinds.
       ScalarEvent key = (ScalarEvent) at;
       String name = key.getValue();
       size += value(key, StringNode.valueOf(name)).size();

@@ -16,7 +16,7 @@ final class YamlLimits {
   /** Enough for a bundle of certificates. */
   private static final int MOST_VALUE_CHARACTERS = 1 << 20;
 
-  /** The parser copies the current value whenever it refills its buffer. */
+  /** The parser's buffer is large, because each refill copies the value that is being read. */
   private static final int BUFFER_CHARACTERS = 64 << 10;
 
   private YamlLimits() {}

@@ -16,7 +16,7 @@ final class YamlTags {
   static final String EXPECTED =
       "\"${NAME}\" for an environment variable, or {file: PATH} for a value in a file; put a text that begins with ! in quotes";
 
-  /** These only name the type of what is written. */
+  /** The standard YAML tags, which are harmless because they only state a value's type. */
   private static final Pattern STANDARD =
       Pattern.compile("tag:yaml\\.org,2002:(str|int|float|bool|null|timestamp|map|seq|merge)");
 
@@ -25,7 +25,8 @@ final class YamlTags {
   static boolean hasUnsupported(Event event) {
     Optional<String> tag =
         switch (event) {
-          // A lone ! before quotes says "a text". Without quotes, it may be part of the text.
+          // A lone ! before a quoted value marks it as a string. Before an unquoted one, the user
+          // may have meant it as part of the value.
           case ScalarEvent scalar ->
               scalar.getTag().filter(it -> scalar.isPlain() || !it.equals("!"));
           case CollectionStartEvent collection -> collection.getTag();

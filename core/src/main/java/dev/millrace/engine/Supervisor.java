@@ -201,7 +201,7 @@ public final class Supervisor implements AutoCloseable {
     plan = next;
   }
 
-  /** As {@link #replan}, and ends the present run or pause. The term stays. */
+  /** As {@link #replan}, and restarts the pipeline at once, in the same leadership term. */
   @Internal
   public void reconnect(PipelinePlan next) {
     Pipeline outdated;
@@ -484,7 +484,7 @@ public final class Supervisor implements AutoCloseable {
       case PipelineState.Retrying r ->
           LOG.warn("pipeline {}: retrying: {}", plan.name(), r.detail());
       case PipelineState.Starting s ->
-          // The previous log line has the error.
+          // Do not repeat the error, which the previous log line has.
           LOG.info(
               "pipeline {}: starting{}",
               plan.name(),

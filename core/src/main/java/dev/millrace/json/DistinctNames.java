@@ -49,7 +49,8 @@ public final class DistinctNames {
     String words = SPECIAL.matcher(HUMP.matcher(name).replaceAll("$1_$2")).replaceAll("_");
     String plain = DROPPED.matcher(name).replaceAll("").strip();
     String kept = REPLACED.matcher(plain).replaceAll("_").toLowerCase(Locale.ROOT);
-    // If targets would drop all its letters and digits, the name cannot work there, so ignore them.
+    // If a target would remove all letters and digits of the name, no suffix can help, so ignore
+    // that target's rule.
     boolean isKept = kept.chars().anyMatch(Character::isLetterOrDigit);
     return isKept
         ? List.of("r" + replaced, "w" + words.toLowerCase(Locale.ROOT), "k" + kept)

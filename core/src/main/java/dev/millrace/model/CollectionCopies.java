@@ -25,7 +25,10 @@ import org.jspecify.annotations.Nullable;
  * caches their JSON and whether any snapshot is pending. Thread-safe.
  */
 final class CollectionCopies extends AbstractMap<Namespace, CollectionCopy> {
-  /** The collections that were last written as JSON. A store usually reads back just these. */
+  /**
+   * The instance that was last written as JSON. A store usually reads the same text back, which
+   * then needs no parsing.
+   */
   private static volatile WeakReference<CollectionCopies> recent = new WeakReference<>(null);
 
   private final Map<Namespace, CollectionCopy> copies;

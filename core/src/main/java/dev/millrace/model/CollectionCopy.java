@@ -82,7 +82,7 @@ public record CollectionCopy(
     return new CollectionCopy(uuid, generation, Status.DONE, false, "", List.of(), 0, 0);
   }
 
-  /** A collection that the pipeline no longer follows. */
+  /** Returns the state of a collection that the pipeline no longer follows. */
   public static CollectionCopy left(Generation generation) {
     return new CollectionCopy(null, generation, Status.LEFT, false, "", List.of(), 0, 0);
   }

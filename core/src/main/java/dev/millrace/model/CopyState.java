@@ -178,7 +178,8 @@ public record CopyState(
   }
 
   /**
-   * Whether a target with this state may have skipped changes that count as delivered.
+   * Whether a followed collection is suspended, so that the target lacks changes although the
+   * position has passed them.
    *
    * @param suspended the collections whose changes the target skips
    */

@@ -92,7 +92,10 @@ public final class ExactBson {
     return codePoint >= ESCAPE + 0x80 && codePoint <= ESCAPE + 0xff;
   }
 
-  /** Keeps the bytes of a nested document that no map can hold, as with a repeated name. */
+  /**
+   * Leaves a nested document as raw bytes if decoding would lose data, as with a repeated field
+   * name.
+   */
   private static final class FieldDecoder extends BsonDocumentCodec {
     private final Input input;
 
@@ -154,7 +157,7 @@ public final class ExactBson {
 
     @Override
     protected int writeCharacters(String text, boolean forbidsNul) {
-      // The driver reports a forbidden NUL.
+      // Leave text with a NUL to the driver, which rejects it.
       if (!hasEscapes(text) || (forbidsNul && text.indexOf(0) >= 0)) {
         return super.writeCharacters(text, forbidsNul);
       }

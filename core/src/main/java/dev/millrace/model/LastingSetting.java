@@ -8,7 +8,8 @@ import java.util.Locale;
  *
  * @param key as in the configuration, such as {@code sink.json}
  * @param value never a secret
- * @param remedy for {@link Effect#AT_FIRST_START}: why, and what to type
+ * @param remedy for {@link Effect#AT_FIRST_START}: the reason why a change has no effect, and how
+ *     to apply it
  */
 public record LastingSetting(String key, String value, Effect effect, String remedy) {
   /** When a change to this value takes full effect. */
@@ -18,12 +19,12 @@ public record LastingSetting(String key, String value, Effect effect, String rem
     AT_FIRST_START
   }
 
-  /** Applies to each document when it is written. */
+  /** Describes a setting whose change affects only documents that are written afterwards. */
   public static LastingSetting ofDocuments(String key, Object value) {
     return new LastingSetting(key, text(value), Effect.AFTER_SNAPSHOT, "");
   }
 
-  /** Applies when the pipeline or a table is created. */
+  /** Describes a setting that takes effect only when the pipeline or a table is created. */
   public static LastingSetting ofFirstStart(String key, Object value, String remedy) {
     return new LastingSetting(key, text(value), Effect.AT_FIRST_START, remedy);
   }

@@ -18,7 +18,10 @@ import org.jspecify.annotations.Nullable;
 public record Recovery(@Nullable UUID origin, boolean removalRequested, @Nullable Gap gap) {
   public static final Recovery NONE = new Recovery(null, false, null);
 
-  /** The target has all of the collection with this UUID, except the changes after a position. */
+  /**
+   * The changes that a suspended collection has missed: all after this position, for the collection
+   * with this UUID.
+   */
   public record Gap(UUID uuid, Position after) {}
 
   Recovery withGap(@Nullable Gap next) {

@@ -86,7 +86,7 @@ public final class AddressParts {
     try {
       return URLDecoder.decode(text.replace("+", "%2B"), UTF_8);
     } catch (IllegalArgumentException invalid) {
-      // The parser of the setting reports this.
+      // Invalid percent-encoding is reported when the setting itself is parsed.
       return text;
     }
   }

@@ -32,7 +32,10 @@ public final class Addresses {
         || OPTION_NAME.matcher(address).results().anyMatch(it -> isNameOfSecret(it.group(1)));
   }
 
-  /** Whether an option or a property of this name may contain a secret. */
+  /**
+   * Whether an option or a property of this name may contain a secret. It decides what to keep out
+   * of generated files, so it matches more names than {@link Passwords#isSecretName}.
+   */
   public static boolean isNameOfSecret(String name) {
     return SECRET_NAME.matcher(name).find();
   }

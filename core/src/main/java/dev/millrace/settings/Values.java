@@ -28,7 +28,10 @@ public final class Values {
               .collect(Collectors.joining(", "));
   public static final String TIME = "a time such as 2026-01-01T00:00:00Z, or Unix time in seconds";
 
-  /** Java encodes file names as the locale specifies, and the locale C allows only ASCII. */
+  /**
+   * Describes a valid path in error messages. It mentions the locale, because in the locale C, Java
+   * allows only ASCII in file names.
+   */
   public static final String PATH =
       "UTF-8".equals(System.getProperty("sun.jnu.encoding"))
           ? "a path"

@@ -123,8 +123,8 @@ public interface SinkDefaults {
   }
 
   /**
-   * Returns the bookmark of each suspended collection that can catch up without a snapshot, as of
-   * the last stored batch. Thread-safe. Only Millrace's own targets can make bookmarks.
+   * Returns, for each suspended collection, the stored position from which it can catch up without
+   * a snapshot. Thread-safe. Only Millrace's own targets can create these bookmarks.
    */
   default Map<Namespace, String> bookmarks() {
     return Map.of();

@@ -130,8 +130,8 @@ public final class CellReader {
         return;
       }
       if (isObject && node.isFlattened) {
-        // Skip an object without values: no cell records it, so a map column that is added later
-        // could not be filled for this row.
+        // Skip an object without values. It leaves no trace in the row, so a column that is added
+        // later could not restore it.
         if (hasOptionalCells && cells.size() > before) {
           cells.add(new Cell(node.path, ColumnType.JSON, new FlattenedObject(bson, value, end)));
         }

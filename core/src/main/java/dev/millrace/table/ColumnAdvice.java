@@ -4,10 +4,10 @@ import dev.millrace.model.Namespace;
 import java.util.regex.Pattern;
 
 /**
- * What every target advises about a column whose type is not that of its values.
+ * Builds the advice for a column whose type does not fit its values.
  *
- * <p>The advice names no type. A target sees only some values, and a type that suits those can lose
- * all others. The command chooses it after it has read every document.
+ * <p>The advice names a command, not a type. A target sees only some values, whereas the command
+ * reads every document before it chooses the type.
  */
 public final class ColumnAdvice {
   private static final Pattern PLAIN_WORD = Pattern.compile("\\w[-\\w.=]*");

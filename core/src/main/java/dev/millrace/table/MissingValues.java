@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
  * Thread-safe.
  */
 public final class MissingValues {
-  /** Stands for fields that are not named, and in a path for a key that looks like data. */
+  /** Replaces a field name that looks like data, and stands for all fields beyond the limit. */
   public static final String UNNAMED = "*";
 
   private static final int MOST_FIELDS_OF_COLLECTION = 20;
@@ -92,7 +92,10 @@ public final class MissingValues {
         .collect(Collectors.joining("."));
   }
 
-  /** As {@link #shown}, with quotes around a name that a reader would not see. */
+  /**
+   * As {@link #shown}, but quotes a name that would be invisible in a message, such as an empty
+   * one.
+   */
   public static String inSentence(String field) {
     String shown = shown(field);
     return shown.isBlank() ? '"' + shown + '"' : shown;

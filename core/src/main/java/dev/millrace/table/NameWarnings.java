@@ -19,7 +19,7 @@ public final class NameWarnings {
   public static final String KEPT = "MR-NAMES-KEPT";
   public static final String SHARED = "MR-NAME-SHARED";
 
-  /** The remedy in a target whose upgrade renames. */
+  /** The advice for targets in which {@code tables upgrade} applies the configured names. */
   public static final String UPGRADE =
       "To rename them, stop the pipeline, run `millrace tables upgrade`, and change your queries";
 
@@ -87,7 +87,10 @@ public final class NameWarnings {
     return findings;
   }
 
-  /** The text does not name the other databases, so that many tenants cause one warning. */
+  /**
+   * Builds the warning about a shared table name. It omits the other databases, so that many
+   * tenants cause one warning.
+   */
   public static Finding shared(String table, Namespace owner, String remedy) {
     return Finding.warning(
         SHARED,
@@ -96,8 +99,8 @@ public final class NameWarnings {
   }
 
   /**
-   * Returns both warnings about tables. A table whose configured name another one has is not
-   * reported as kept.
+   * Warns of tables that keep an old name, and of collections whose configured table names collide.
+   * A table gets only one of these warnings.
    *
    * @param configured the name that a collection's table gets if no other collection has it
    */

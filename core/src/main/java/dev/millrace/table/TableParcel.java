@@ -135,8 +135,8 @@ public final class TableParcel extends CountingParcel {
               new TableStep.Sweep(
                   swept.namespace(), copyVersion(swept.generation().since()), swept.keepsRows()));
       case Change.Committed committed -> {
-        // The current step of rows stays open: the commit point becomes visible together with the
-        // rows, whatever their order.
+        // Later rows may still join the step before this commit point, because the whole batch
+        // becomes visible at once.
         steps.add(new TableStep.Commit(committed.point()));
         yield TableStep.ROW_BYTES;
       }

@@ -36,8 +36,8 @@ public interface Cutover extends AutoCloseable {
       BiFunction<Namespace, RawValue, RawValue> hiding,
       Supplier<Patterns> patterns) {
     /**
-     * Without patterns, replication back to the source follows only the collections that have
-     * moved.
+     * Creates an instance without patterns. Replication back to the source then follows only the
+     * collections that have moved.
      */
     public Followed(
         Supplier<Set<Namespace>> names,
@@ -55,7 +55,8 @@ public interface Cutover extends AutoCloseable {
    *
    * @param last as in {@link Stage.Ended}
    * @param wayBackSince the source's cluster time from which the reverse pipeline writes to it
-   * @param grown the collections without a change stream that have got documents
+   * @param grown the collections without a change stream, such as time series, that have gained
+   *     documents
    * @param expires whether a collection has a TTL, whose deletes continue in the source
    */
   record Completion(
@@ -129,7 +130,7 @@ public interface Cutover extends AutoCloseable {
     return Map.of();
   }
 
-  /** Empty if writes cannot be blocked. */
+  /** Returns the means to block writes to the source; empty if there is none. */
   default Optional<WriteBlock> writeBlock() {
     return Optional.empty();
   }

@@ -7,9 +7,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Marks the batches of a sink, and links each to the one before. The sink makes its write of the
- * checkpoint conditional on that link, so {@link Continuity} costs no request. One thread at a time
- * writes; any thread may call {@link #isCheckDue}.
+ * Numbers the batches of a sink. Each checkpoint carries this number in its mark, and the sink
+ * writes it only if the target still has the previous batch's mark. So {@link Continuity} costs no
+ * extra request. One thread at a time writes; any thread may call {@link #isCheckDue}.
  */
 public final class BatchChain {
   private static final long LONGEST_IDLE_NANOS = TimeUnit.MINUTES.toNanos(1);

@@ -47,8 +47,8 @@ public final class Continuity {
   }
 
   /**
-   * Whether a store may replace a checkpoint that the sink writes too. An empty batch changes only
-   * the mark, so that must not move back either.
+   * Whether a checkpoint store may overwrite the stored checkpoint, which the sink writes too.
+   * Neither the position nor the batch number in the mark may move back.
    */
   public static boolean isNews(Checkpoint next, Checkpoint held) {
     return next.supersedes(held)
@@ -62,8 +62,8 @@ public final class Continuity {
   }
 
   /**
-   * Returns a checkpoint with the parts of the stored one, so that a store need not read them;
-   * empty if they are not known.
+   * Returns a known checkpoint that has the same scope and snapshot progress as the stored one, so
+   * that a store can write a delta without reading them; empty if there is none.
    *
    * @param head the head of the stored checkpoint
    * @param saved the checkpoint that this store wrote last

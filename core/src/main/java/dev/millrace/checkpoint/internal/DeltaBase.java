@@ -40,8 +40,8 @@ public final class DeltaBase {
     boolean endsSnapshot = wasInSnapshot && !next.copy().isAnyPending();
     wasInSnapshot = next.copy().isAnyPending();
     if (endsSnapshot && delta.parts().size() > CheckpointDelta.FEW_COLLECTIONS) {
-      // The snapshots are complete. Without a whole checkpoint, every delta would repeat their
-      // progress.
+      // The snapshots have just completed. Write a whole checkpoint, or every later delta would
+      // repeat their progress.
       bytesLeft = 0;
     }
     return bytesLeft > 0 ? Optional.of(delta) : Optional.empty();

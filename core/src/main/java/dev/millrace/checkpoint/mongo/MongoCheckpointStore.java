@@ -146,8 +146,8 @@ public final class MongoCheckpointStore implements CheckpointStore, AuditStore {
   public Begun begin(Owner owner) {
     try {
       if (inSource) {
-        // Check the server first: an unsuitable source would store the term, or fail with a less
-        // clear error.
+        // Check the server first. Otherwise Millrace would write to a server that it cannot
+        // replicate, or fail with a less clear error.
         answering(
             "reading the version and the replica set of the server",
             () -> ServerFacts.probe(client));
@@ -162,7 +162,7 @@ public final class MongoCheckpointStore implements CheckpointStore, AuditStore {
     BsonDocument before = newest();
     if (before != null
         && before.getNumber("format", new BsonInt32(0)).intValue() > Checkpoint.FORMAT) {
-      // Throws the error for a newer format.
+      // If a newer version of Millrace wrote the document, this read throws the right error.
       checkpointIn(new BsonDocument("checkpoint", before));
     }
     WritingSession.end(client, before);
@@ -300,7 +300,7 @@ public final class MongoCheckpointStore implements CheckpointStore, AuditStore {
     return true;
   }
 
-  /** As {@link #newest}, with only the head of the checkpoint. */
+  /** As {@link #newest}, but without the checkpoint's scope and the progress of its collections. */
   private @Nullable BsonDocument newestHead() {
     BsonDocument found =
         collection

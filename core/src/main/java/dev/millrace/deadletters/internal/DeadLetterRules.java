@@ -120,7 +120,10 @@ public abstract class DeadLetterRules<T, E extends Exception> {
     moved(transaction, from, to);
   }
 
-  /** The second half of {@link #renamed}, which a target without transactions may repeat. */
+  /**
+   * Moves the dead letters of a renamed collection, without deleting any. Unlike {@link #renamed},
+   * it is safe to repeat, which a target without transactions needs.
+   */
   public final void moved(T transaction, Namespace from, Namespace to) throws E {
     if (mayHaveAny(from)) {
       move(transaction, from, to);

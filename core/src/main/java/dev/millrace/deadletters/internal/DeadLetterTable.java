@@ -50,7 +50,7 @@ public abstract class DeadLetterTable implements DeadLetterStore {
   protected abstract <R> List<R> query(
       String sql, List<String> parameters, Function<List<String>, R> mapper);
 
-  /** Adds the condition that a row sorts after this one. */
+  /** Adds the paging condition: only rows that sort after this dead letter. */
   protected abstract void after(Condition condition, String database, String collection, String id);
 
   /** Returns a name as the table stores it. */

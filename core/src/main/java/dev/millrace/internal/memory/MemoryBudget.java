@@ -114,7 +114,10 @@ public final class MemoryBudget {
     notifyAll();
   }
 
-  /** Sets all shares to the guaranteed fraction. Busy pipelines borrow again at their next step. */
+  /**
+   * Sets each pipeline's share to the guaranteed fraction. Busy pipelines borrow more again at
+   * their next step.
+   */
   private void divide() {
     double flexible = 0;
     available =
@@ -142,7 +145,10 @@ public final class MemoryBudget {
     share.occupied = Math.max(isBusy ? share.fraction : 0, Math.min(share.occupied, filled));
   }
 
-  /** An equal part for each busy pipeline, as far as the others have left it free. */
+  /**
+   * The memory that one busy pipeline may borrow: an equal part, or less if the others still occupy
+   * it.
+   */
   private double borrowable(MemoryShare borrower) {
     double forBusy = available;
     double busyDemand = 0;

@@ -7,7 +7,10 @@ package dev.millrace.internal.memory;
  * @param prefetch snapshot rows that wait for delivery
  */
 public record MemoryDemand(Limit readAhead, Limit prefetch) {
-  /** Two replies of the stream and the looked-up documents, at 16 MiB each, and two batches. */
+  /**
+   * The size of the other buffers: two replies of the stream and the looked-up documents, at 16 MiB
+   * each, and two batches.
+   */
   private static final long OTHER_BUFFERS_BYTES = 64L << 20;
 
   /**
@@ -22,7 +25,9 @@ public record MemoryDemand(Limit readAhead, Limit prefetch) {
       return isFixed ? 0 : bytes;
     }
 
-    /** The fraction of its flexible size that so many bytes occupy. */
+    /**
+     * The fraction of the full buffer that these bytes occupy; 0 if the user has fixed the limit.
+     */
     double filledBy(long heldBytes) {
       return flexibleBytes() == 0 ? 0 : (double) heldBytes / bytes;
     }

@@ -81,7 +81,7 @@ public final class MemoryShare implements AutoCloseable {
     turns.await(this);
   }
 
-  /** Ends the turn, if the pipeline has one. */
+  /** Releases the permit that {@link #awaitTurn} has acquired, if there is one. */
   public void endTurn() {
     turns.end(this);
   }

@@ -9,7 +9,7 @@ import java.util.function.LongSupplier;
  * that endangers the heap, the other pipelines read nothing more until it is delivered: they may
  * follow the same documents. Thread-safe.
  *
- * <p>One pipeline alone never pauses the others, and an overdraft expires as a turn does.
+ * <p>One pipeline alone never pauses the others, and the pause has a time limit.
  */
 final class Overdrafts {
   private record Overdraft(long bytes, long sinceNanos) {}

@@ -18,7 +18,7 @@ import javax.net.ssl.SSLSession;
 import javax.net.ssl.SSLSocket;
 
 /** Passes every call to another socket. Java has no such class for {@link SSLSocket}. */
-@SuppressWarnings("UnsynchronizedOverridesSynchronized") // The other socket has the locks.
+@SuppressWarnings("UnsynchronizedOverridesSynchronized") // The delegate synchronizes.
 abstract class ForwardingSocket extends SSLSocket {
   private final SSLSocket socket;
 

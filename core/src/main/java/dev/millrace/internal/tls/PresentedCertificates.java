@@ -7,7 +7,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.WeakHashMap;
 
-/** The client certificate of each socket. A socket whose handshake failed has no session to ask. */
+/**
+ * Remembers which client certificate each socket has presented. After a failed handshake, there is
+ * no TLS session that could report it.
+ */
 final class PresentedCertificates {
   private static final Map<Socket, X509Certificate> BY_SOCKET =
       Collections.synchronizedMap(new WeakHashMap<>());

@@ -135,7 +135,8 @@ final class PrivateKeys {
   }
 
   private static byte[] traditional(PEMEncryptedKeyPair pair, String password) throws IOException {
-    // Bouncy Castle takes one byte of each character, and OpenSSL the bytes of the terminal.
+    // Pass the password as one character per byte. OpenSSL uses the encoded bytes, and Bouncy
+    // Castle only the low byte of each character.
     byte[] bytes = password.getBytes(UTF_8);
     char[] characters = new char[bytes.length];
     for (int i = 0; i < bytes.length; i++) {

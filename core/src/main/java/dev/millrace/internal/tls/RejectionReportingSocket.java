@@ -27,7 +27,10 @@ final class RejectionReportingSocket extends ForwardingSocket {
   /** Null until the handshake is complete. */
   private volatile @Nullable SSLSession session;
 
-  /** Whether an end of the connection has other reasons: the server responded, or we closed it. */
+  /**
+   * True once the server has responded or this side has closed the socket. An error is then no
+   * rejection of the certificate.
+   */
   private volatile boolean settled;
 
   RejectionReportingSocket(SSLSocket socket) {

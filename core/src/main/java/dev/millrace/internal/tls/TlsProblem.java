@@ -26,7 +26,7 @@ public enum TlsProblem {
   REVOKED("Certificate has been revoked"),
   REVOCATION_UNKNOWN("Could not determine revocation status"),
   WRONG_NAME("No subject alternative|No name matching|verified by hostnameverifier"),
-  // The signature is wrong if a new authority has the name of the old one.
+  // Java reports a wrong signature if the authority was replaced by one with the same name.
   UNKNOWN_AUTHORITY(
       "unable to find valid certification path|does not chain with any of the trust anchors|signature check failed"),
   OTHER_CERTIFICATE_PROBLEM(

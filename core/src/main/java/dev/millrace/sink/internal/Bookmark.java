@@ -14,7 +14,7 @@ import org.bson.json.JsonParseException;
 /**
  * The place from which a suspended collection can catch up. A target stores it as text.
  *
- * @param generation the id of the collection's generation; the bookmark holds for no other
+ * @param generation identifies the collection's last snapshot; a later one invalidates the bookmark
  * @param position the target has all documents and all changes of the collection up to here
  */
 public record Bookmark(String generation, Position position) {

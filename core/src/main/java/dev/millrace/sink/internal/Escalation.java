@@ -129,7 +129,8 @@ public final class Escalation {
 
   private synchronized Cure suspect(Namespace collection, long requestBeganNanos) {
     long now = nanoClock.getAsLong();
-    // Compare with the request's start: the time that it took to fail does not count as error-free.
+    // Measure the error-free time up to the start of this request, because a request may take long
+    // to fail.
     suspicions.values().removeIf(it -> requestBeganNanos - it.expiresNanos() > 0);
     Suspicion first = suspicions.getOrDefault(collection, new Suspicion(connection, now, now));
     // All collections share one waiting period, or each of a hundred broken tables would delay the

@@ -5,7 +5,10 @@ package dev.millrace.sink.internal;
  * closes it if it gets no answer for too long, and opens a new one.
  */
 public interface RecoveringSink {
-  /** Replaces the sink's own escalation by that of the pipeline. Called before the fence. */
+  /**
+   * Gives the sink the pipeline's {@link Escalation}, which remembers the errors of earlier
+   * connections. Called before {@code fence}.
+   */
   void escalateWith(Escalation escalation);
 
   /**

@@ -136,7 +136,8 @@ public class Suspensions {
   /** Suspends a collection whose table rejects writes but has lost nothing, so it can catch up. */
   public final void leaveOut(Namespace collection, String reason, Checkpoint checkpoint) {
     Checkpoint stored = lastStored;
-    // A collection that is suspended already lacks more than the changes of this batch.
+    // If the collection is already suspended, it has missed earlier batches too, so it cannot catch
+    // up from this one.
     String bookmark =
         stored == null || contains(collection) ? Bookmark.NONE : Bookmark.after(stored, collection);
     current.put(collection, new Suspension(reason, checkpoint.position().clusterTime(), bookmark));

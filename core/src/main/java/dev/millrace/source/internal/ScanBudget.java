@@ -11,7 +11,9 @@ import dev.millrace.source.ScanLimit;
  * is read, and the following reads wait for it.
  */
 public final class ScanBudget {
-  /** One read gets the budget of this time, and an idle reader saves no more than that. */
+  /**
+   * One read may use the budget of this many seconds. An idle reader accumulates no more than that.
+   */
   private static final double PORTION_SECONDS = 0.25;
 
   private static final double NANOS_PER_SECOND = 1e9;

@@ -21,7 +21,7 @@ public final class ScanLimiter {
   private final LongSupplier nanoClock;
   private final Pause pause;
 
-  /** Lets time pass. */
+  /** Sleeps; tests replace it. */
   @FunctionalInterface
   public interface Pause {
     void forNanos(long nanos) throws InterruptedException;
@@ -57,8 +57,8 @@ public final class ScanLimiter {
   }
 
   /**
-   * Limits only {@link CopySource#read}. A pipeline looks up single documents for a repair or a
-   * replay, which an operator waits for, on the thread that also advances commit points.
+   * Limits only {@link CopySource#read}. Lookups of single documents are not delayed: an operator
+   * waits for them, and their thread also advances commit points.
    */
   public SourceOpener ofSnapshots(SourceOpener opener) {
     return new Opener(opener, it -> new LimitedSource(it, budget, nanoClock, pause, false));

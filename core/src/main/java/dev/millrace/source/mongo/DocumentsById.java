@@ -17,7 +17,10 @@ import org.bson.RawBsonDocument;
 public final class DocumentsById {
   private DocumentsById() {}
 
-  /** Scans no other documents, even in a clustered collection. Throws the driver's exceptions. */
+  /**
+   * Finds the documents without a collection scan, even in a clustered collection. Throws the
+   * driver's exceptions.
+   */
   public static MongoIterable<RawBsonDocument> find(
       MongoClient client, Namespace name, List<BsonValue> ids) {
     MongoCollection<RawBsonDocument> collection =

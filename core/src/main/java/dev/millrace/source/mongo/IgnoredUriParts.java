@@ -13,7 +13,7 @@ public final class IgnoredUriParts {
   private static final List<String> CONCERNS =
       List.of("readConcernLevel", "w", "wtimeoutMS", "wtimeout", "journal", "j", "safe");
 
-  /** These values ask for what Millrace does anyway. */
+  /** Options that need no warning, because they request what Millrace does anyway. */
   private static final List<String> AGREEING = List.of("majority", "true");
 
   private IgnoredUriParts() {}

@@ -257,7 +257,10 @@ public final class SchemaTypes implements DeclaredTypes {
     return columns.size() == 1 ? columns.getFirst() : Optional.empty();
   }
 
-  /** Binary data is left out: only a value shows whether it is a UUID. */
+  /**
+   * Maps a BSON type name to a column type. Binary data gets none, because only a value shows
+   * whether it is a UUID.
+   */
   private static Optional<ColumnType> column(BsonValue type) {
     return type.isString()
         ? switch (type.asString().getValue()) {

@@ -20,7 +20,8 @@ final class SecondaryCheck {
     if (!secondaries.serveSnapshots()) {
       return SecondaryMembers.preferredBy(options.uri()).map(SecondaryCheck::withoutEffect);
     }
-    // Through mongos, only a change stream needs a member of every shard.
+    // Through mongos, open a change stream as the test: unlike a query, it needs a matching
+    // secondary in every shard.
     try (Source stream =
         new MongoSourceOpener(options.with(secondaries.withStream()))
             .open(Optional.empty(), new StartFrom.Now(), CopyState.Edits.NONE)) {

@@ -198,7 +198,7 @@ public final class DeliverStage implements Stage {
     if (written == null) {
       metrics.applied(acknowledged.position(), idleDelay);
     } else if (written.changes() == 0) {
-      // Only announcements wait for the commit, and they do not count as lag.
+      // Only markers, such as commit points, are uncommitted. They do not count as lag.
       metrics.applied(position, idleDelay);
     }
   }
@@ -235,7 +235,8 @@ public final class DeliverStage implements Stage {
     while (failure == null && (!isFull() || continuesTransaction())) {
       Change next;
       try {
-        // Under a steady load the next lookup is always under way, and must not delay this batch.
+        // Wait for looked-up documents only if necessary: under a steady load, some lookup is
+        // always running.
         next = sequencer.next(filling.changes() == 0 || sequencer.isInsideTransaction());
         if (next == null) {
           return;

@@ -110,7 +110,10 @@ final class EventQueue implements StreamInput {
     return closed && queue.isEmpty();
   }
 
-  /** The size of the last batch. It shows a backlog even if a fast target empties the queue. */
+  /**
+   * The size of the last queued batch. A large one shows that the stream is behind, even if a fast
+   * target keeps the queue empty.
+   */
   synchronized long lastBytes() {
     return lastBytes;
   }

@@ -82,7 +82,8 @@ final class Lag {
   /** Records the cluster time of the oldest change that the target lacks. */
   synchronized void waiting(long clusterTime) {
     if (resumedAt != null) {
-      // The target can have less than before this start, as after a restore.
+      // The lag may grow here: a target that was restored from a backup lacks changes that it once
+      // had.
       reached = null;
       resumedAt = null;
     }
@@ -101,8 +102,8 @@ final class Lag {
   }
 
   /**
-   * As {@link #reached(Position)}, when there is nothing to deliver. That alone proves little: the
-   * source may send a backlog slowly, or be a secondary that lags.
+   * As {@link #reached(Position)}, when there is nothing to deliver. The lag need not be 0 then:
+   * the source may send a backlog slowly, or be a secondary that lags.
    *
    * @param idleDelay as {@link dev.millrace.source.Source#idleDelay}
    */
@@ -115,7 +116,7 @@ final class Lag {
     }
     currentAt = at;
     resumedAt = null;
-    // Seconds would not do: a secondary can lack a write of the same second.
+    // Compare whole cluster times, because a secondary can lack a write of the same second.
     if (!ClusterTime.isAfter(sourceTime, position.clusterTime())) {
       // The time of an idle source stands still, but the target was complete at its last reply.
       reached(at + aheadMillis);
@@ -131,8 +132,8 @@ final class Lag {
     answeredAt = null;
     switch (next) {
       case PipelineState.Starting first when first.attempt() == 1 -> {
-        // A restart or a reload does not end an outage, but can lead to a source with another
-        // clock.
+        // Keep the lag across a restart or reload, but not the source's clock, because the source
+        // may be another one.
         since = Objects.requireNonNullElse(since, clock.millis());
         sourceTime = 0;
       }
@@ -167,7 +168,8 @@ final class Lag {
       return began == null || now - began < 1_000 ? -1 : seconds(now - began);
     }
     long seconds = seconds(now + aheadMillis - from);
-    // A target may store an idle position rarely. Only the stream shows whether its age is lag.
+    // An old stored position need not mean lag, because some targets save rarely while idle. Wait
+    // for the stream to show it.
     return seconds > RECENT_SECONDS && !hasFailed && isRecent(resumedAt) ? -1 : seconds;
   }
 

@@ -41,7 +41,10 @@ public final class LeadershipTerm {
     return resumes;
   }
 
-  /** Updates {@link #resumes()} if the sink could not be opened. Ignores errors of the store. */
+  /**
+   * Looks for a stored position after the sink could not be opened, to find out whether the
+   * pipeline ran before. Ignores errors of the store.
+   */
   void check(CheckpointStore store) {
     if (resumes) {
       return;

@@ -22,7 +22,10 @@ public final class MetricsRecorder {
   public final LongAdder restarts = new LongAdder();
   public final LongAdder saves = new LongAdder();
 
-  /** The {@link HistoryWatch} updates it for the {@link SaveStage} of each start. */
+  /**
+   * How far the oplog reaches back. {@link HistoryWatch} updates it, and {@link SaveStage} reads
+   * it.
+   */
   final OplogReach reach = new OplogReach();
 
   private final InstantSource clock;

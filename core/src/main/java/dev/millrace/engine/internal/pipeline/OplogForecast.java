@@ -27,7 +27,7 @@ final class OplogForecast {
 
   private final Deque<OplogState> recent = new ArrayDeque<>();
 
-  /** The first state after each recent cut. */
+  /** The oplog's state just after each recent removal of old entries. */
   private final Deque<OplogState> cuts = new ArrayDeque<>();
 
   private final OplogState first;
@@ -36,7 +36,10 @@ final class OplogForecast {
   /** The first state after the last cut, or {@link #first}. */
   private OplogState afterCut;
 
-  /** The newest state that has hardly any entries after the position, or {@link #first}. */
+  /**
+   * The last observed state before the oplog grew past the resume position, or {@link #first}. It
+   * shows the write rate up to that position.
+   */
   private OplogState atPosition;
 
   OplogForecast(OplogState first) {
@@ -139,7 +142,7 @@ final class OplogForecast {
     OplogState firstCut = cuts.isEmpty() ? now : cuts.getFirst();
     double removed = (double) now.oldestSeconds() - firstCut.oldestSeconds();
     double speed = Math.max(1, removed / Math.max(1, age(firstCut)));
-    // The next cut removes at once what has become due since the last one.
+    // Entries age between two cuts, and the next cut removes them all at once. Subtract that time.
     double due = Math.min(age(afterCut) * speed, afterCut.windowSeconds() * LARGEST_CUT);
     return (position - now.oldestSeconds() - due) / speed;
   }

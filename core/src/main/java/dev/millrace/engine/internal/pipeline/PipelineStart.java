@@ -64,7 +64,7 @@ public record PipelineStart(
       MetricsRecorder metrics,
       Beginning beginning,
       ResourceStack resources) {
-    // Connecting reads no change, so it need not wait for the term and the fence.
+    // Connect to the source early. This is safe before fencing, because it reads no change.
     try (Connecting connecting = plan.source().connect()) {
       CheckpointStore store = resources.keep(plan.store().get());
       Sink sink = resources.keep(openSink(plan, leadershipTerm, store));

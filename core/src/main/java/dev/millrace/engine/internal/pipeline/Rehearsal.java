@@ -33,7 +33,7 @@ public final class Rehearsal {
    */
   public static void of(PipelinePlan plan, BooleanSupplier waits) {
     for (int i = 0; i < TIMES && waits.getAsBoolean() && once(plan); i++) {
-      // The condition does the work.
+      // The loop's condition runs one trial start.
     }
   }
 

@@ -86,7 +86,7 @@ final class SaveStage implements Stage {
   /** Receives the checkpoint of a stored batch from the delivering thread. */
   void delivered(Checkpoint checkpoint) {
     synchronized (monitor) {
-      // If an earlier checkpoint waits, the saving thread has already set its timeout.
+      // If an earlier checkpoint is waiting, the saving thread will wake up by itself.
       if (delivered == null) {
         monitor.notifyAll();
       }

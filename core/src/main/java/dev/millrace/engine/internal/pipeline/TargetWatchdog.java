@@ -81,7 +81,10 @@ public final class TargetWatchdog {
           : waits.measuring(Sink.class, sink);
     }
 
-    /** The error to act on: closing a silent target causes errors that hide the silence. */
+    /**
+     * Returns the timeout if the watchdog has closed the target, and otherwise this error. Errors
+     * that result from the closing would hide the real cause.
+     */
     public MillraceException causeOf(MillraceException failure) {
       MillraceException silence = abandoned;
       return silence == null ? failure : silence;

@@ -18,7 +18,10 @@ final class Announcements {
     waiting.addLast(new Announcement(change, onEmitted));
   }
 
-  /** Applies an effect that has no marker, as soon as the waiting markers are in a batch. */
+  /**
+   * Runs a change of state that the target need not know of, as soon as all queued markers are in a
+   * batch.
+   */
   void afterAll(Runnable effect) {
     Announcement last = waiting.pollLast();
     if (last == null) {

@@ -175,8 +175,9 @@ final class CatchUp {
   }
 
   /**
-   * Whether the pipeline's stream must wait for the replay. Under load it would otherwise stay just
-   * ahead for ever. It runs every other second, so a slow replay cannot stop it.
+   * Whether the pipeline's stream must pause, so that the replay can reach it. Under load, the
+   * stream would otherwise stay just ahead for ever. It pauses only every other second, so a slow
+   * replay cannot block it.
    */
   boolean holdsStream() {
     Long since = nearSince;
@@ -186,7 +187,8 @@ final class CatchUp {
   }
 
   /**
-   * Whether the last page waits for the stream to advance. In an idle source, that takes a write.
+   * Whether the replay is about to end. It can end only if the oplog advances, which takes a write
+   * in an idle source.
    */
   boolean waitsForStream() {
     return nearSince != null;
@@ -238,7 +240,8 @@ final class CatchUp {
           if (context.suspended().hasAccepted(name, replayedRevision)) {
             takeSnapshot(name, "it was created, dropped or renamed meanwhile");
           } else {
-            // The table may reject the earlier events again, and no snapshot has their documents.
+            // Delay the snapshot until the table has accepted the replayed events. A snapshot could
+            // not bring back their documents.
             state = new Idle(context.nanoClock().getAsLong() + RETRY_AFTER);
           }
         }

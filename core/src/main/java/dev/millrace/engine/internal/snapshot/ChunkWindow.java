@@ -16,7 +16,7 @@ final class ChunkWindow {
   final UUID uuid;
   final Generation generation;
 
-  /** L in {@link SnapshotRules}: the chunk is read at this cluster time or later. */
+  /** The chunk is read at this cluster time or later. {@link SnapshotRules} calls it L. */
   final long openedAt;
 
   /** Whether the chunk is read exactly at {@link #openedAt}, not later. */
@@ -31,7 +31,10 @@ final class ChunkWindow {
   /** Null until the chunk was read. */
   @Nullable Rows rows;
 
-  /** The time of the newest event when the rows arrived. Only a test's faulty rule reads it. */
+  /**
+   * The time of the newest event when the rows arrived. Only tests use it, to simulate a wrong
+   * merge rule.
+   */
   long arrivedAt;
 
   ChunkWindow(

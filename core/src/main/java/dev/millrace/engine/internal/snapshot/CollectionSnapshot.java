@@ -61,8 +61,8 @@ final class CollectionSnapshot {
     record Present(Entry.Copyable facts) implements Presence {}
 
     /**
-     * At this time, the name was free or had another UUID. If the stream passes this time without
-     * an event that explains it, the collections are listed again.
+     * At this cluster time, the collection did not exist or had another UUID. If the stream passes
+     * this time without a drop or rename, the collections are listed again.
      */
     record Missing(long at) implements Presence {}
   }
@@ -81,7 +81,10 @@ final class CollectionSnapshot {
     return ranges;
   }
 
-  /** Begins or ends a generation. Chunks that are still being read become obsolete. */
+  /**
+   * Replaces the progress when a snapshot begins or ends. Chunks that are still being read become
+   * obsolete.
+   */
   void become(CollectionCopy next) {
     changedKeys.clear();
     copy = next;
@@ -181,7 +184,7 @@ final class CollectionSnapshot {
     if (isSmall(facts())) {
       return smallChunkBytes();
     }
-    // A read returns the last row of the chunk before it too.
+    // Leave room for the previous chunk's last row, which each read returns again.
     return (int) Math.min(Math.max(memory.of(CHUNK_BYTES), 2 * rowBytes()), CHUNK_BYTES);
   }
 

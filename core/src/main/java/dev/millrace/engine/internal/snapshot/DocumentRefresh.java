@@ -52,7 +52,10 @@ final class DocumentRefresh {
     return answer;
   }
 
-  /** Opens a window. The documents must be read at this cluster time or later. */
+  /**
+   * Starts recording events that supersede the documents. They must be read at this cluster time or
+   * later.
+   */
   void open(long at) {
     openedAt = at;
     changed.clear();
@@ -87,8 +90,8 @@ final class DocumentRefresh {
    * Returns the changes to emit, without the documents that an event has superseded. Ids that the
    * reply did not reach remain wanted.
    *
-   * <p>The changes get the time just before the frontier. With the window's older time, a snapshot
-   * that began meanwhile would sweep them.
+   * <p>The changes are stamped with the stream's current time, not the older time of the read.
+   * Otherwise a snapshot that began meanwhile would remove their rows as stale.
    */
   List<Change.Renewed> takeChanges(SnapshotRules rules, long frontier) {
     Outcome.Rows read = Objects.requireNonNull(rows);

@@ -78,7 +78,8 @@ final class DocumentRefreshes {
     }
     DocumentRefresh it = open;
     if (it != null && progress.gap(it.namespace()) != null) {
-      // The collection's missed changes would arrive after the newer refreshed documents.
+      // Do not refresh a collection that is catching up: its replayed changes would overwrite the
+      // newer documents.
       end(
           it,
           Failure.transientFailure(

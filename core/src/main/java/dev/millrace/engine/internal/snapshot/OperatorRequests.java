@@ -66,7 +66,10 @@ public final class OperatorRequests {
     return refreshes;
   }
 
-  /** Raises the revision, to recognize the checkpoint that covers the refreshed documents. */
+  /**
+   * Completes a refresh request once its documents are stored. It raises the revision of the
+   * snapshot progress, which identifies the checkpoint to wait for.
+   */
   private void emitted(CompletableFuture<Void> answer) {
     progress.changed();
     unstored.addLast(new Pending(progress.revision(), answer));
@@ -78,7 +81,10 @@ public final class OperatorRequests {
     return answer;
   }
 
-  /** See {@code Supervisor.catchUp}. */
+  /**
+   * Returns a future that completes when the target has all changes up to this start of the
+   * pipeline.
+   */
   public CompletableFuture<Void> catchUp() {
     CompletableFuture<Void> answer = new CompletableFuture<>();
     catchingUp.add(answer);

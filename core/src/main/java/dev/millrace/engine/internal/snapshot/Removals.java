@@ -91,8 +91,8 @@ final class Removals {
   /** Announces the start of a snapshot that replaces rows. */
   void reset(Namespace name, CollectionCopy copy, Runnable onEmitted) {
     boolean keeps = keepsRows(copy);
-    // Only a reset ends a suspension. It is safe to send, because it removes no rows that have
-    // versions.
+    // A suspended collection needs the reset marker to resume. That deletes nothing, as long as the
+    // table's rows have versions.
     if (!keeps
         || sink.handlesKeptRows()
         || (sink.suspended().containsKey(name) && sink.copiesBeside(name))) {

@@ -54,7 +54,8 @@ public final class ReplayStream implements AutoCloseable {
     long bytes = 0;
     while (bytes <= mostBytes && reply.changes().hasNext()) {
       last = reply.changes().next();
-      // Skipped events count too, because the documents of a lookup share their memory.
+      // Count skipped events too: looked-up documents share one array, which any kept event
+      // retains.
       bytes += last instanceof Change.Upsert upsert ? upsert.document().length() : 0;
       if (!(last instanceof Change.OnDocument) || collections.contains(last.namespace())) {
         events.add(last);

@@ -45,7 +45,7 @@ public final class Sequencer {
   /** All events up to this position were emitted. */
   private Position takenThrough;
 
-  /** {@link #takenThrough} covers all events up to this time. */
+  /** The cluster time up to which all events were emitted. */
   private long covered;
 
   /** The newest emitted event that {@link #takenThrough} does not include yet. */
@@ -210,7 +210,7 @@ public final class Sequencer {
       return null;
     }
     snapshotter.beforeEvent(event);
-    // Its announcements come first, even if the target does not get the event itself.
+    // Queued markers must precede this event, even if the target does not get the event itself.
     deferred = event;
     return null;
   }
@@ -219,7 +219,8 @@ public final class Sequencer {
     boolean getsNoTable =
         event instanceof Change.Created created
             && created.contents() == Change.Created.Contents.NOT_REPLICATED;
-    // The snapshot that follows the gap stands for this event.
+    // Skip the create event of a collection that is still catching up. It gets a new snapshot
+    // afterwards.
     boolean overtakesGap =
         event instanceof Change.Created && progress.gap(event.namespace()) != null;
     if (getsNoTable || overtakesGap || !operations.contains(event.event().operation())) {
@@ -404,7 +405,10 @@ public final class Sequencer {
     return covered;
   }
 
-  /** Copies the target's mark from an acknowledged checkpoint into the following ones. */
+  /**
+   * Copies the mark, with which a target identifies its last batch, from an acknowledged checkpoint
+   * into the following ones.
+   */
   public void durable(Checkpoint checkpoint) {
     base = base.marked(checkpoint.mark());
   }

@@ -150,8 +150,8 @@ final class SnapshotCatalog {
   private void notCopyable(Namespace name, String reason) {
     CollectionSnapshot it = progress.find(name);
     if (it != null && (it.copy().isPending() || it.copy().status() == Status.LEFT)) {
-      // The target may have rows of an earlier collection with this name, which is handled as
-      // missing.
+      // The name is a view or does not exist. The target may still have rows of a former collection
+      // with this name.
       return;
     }
     if (it == null || it.copy().uuid() == null) {
@@ -176,7 +176,7 @@ final class SnapshotCatalog {
     if (copy.status() == Status.NOT_COPYABLE || copy.status() == Status.LEFT) {
       begin(name, entry, true);
     } else if (context.suspended().isWaiting(name)) {
-      // Its table rejects writes for now.
+      // The collection is suspended, so its snapshot must wait.
       return;
     } else if (copy.isPending() && copy.uuid() == null) {
       begin(name, entry, copy.replaces());
@@ -187,7 +187,8 @@ final class SnapshotCatalog {
         progress.changed();
       }
     } else if (copy.isPending()) {
-      // Another collection has the name. Wait for the event, unless the stream has passed it.
+      // Another collection has taken the name. Wait for the drop or rename event, unless the stream
+      // has already passed that time.
       if (isMissingWithoutEvent(it, time)) {
         begin(name, entry, true);
       } else {
@@ -244,7 +245,8 @@ final class SnapshotCatalog {
       return;
     }
     if (known == null) {
-      // The reset may enter a later batch. Checkpoints before it must already list the name.
+      // Record the collection at once, because checkpoints may be stored before its reset marker
+      // enters a batch.
       progress.become(name, copy.again());
     } else {
       removals.warnIfRowsStay(name, copy);
@@ -308,7 +310,8 @@ final class SnapshotCatalog {
 
   private Generation newGeneration() {
     long since = context.rules().readFrom(watermarks);
-    // Rows may be read at exactly this time, and the sweep must not remove them.
+    // Begin one tick earlier: rows that are read exactly at the start must not be removed as stale
+    // when the snapshot ends.
     return new Generation(
         "%016X.%d.%d".formatted(since, progress.revision(), begun++), ClusterTime.before(since));
   }
@@ -446,8 +449,9 @@ final class SnapshotCatalog {
   }
 
   /**
-   * A table that does not get this event keeps its rows, so it still needs the changes of its gap.
-   * {@link CatchUp} meets the event after them, and requests a snapshot.
+   * Whether to leave this event to {@link CatchUp}. If the target does not receive the event, the
+   * table keeps its rows, and still needs the changes that it missed while suspended. The replay
+   * delivers those, and requests a snapshot when it reaches this event.
    */
   private boolean isLeftToCatchUp(Namespace name, Event event) {
     return progress.gap(name) != null

@@ -24,8 +24,8 @@ public final class SnapshotCoordinator {
   private static final long UPDATE_VIEW_EVERY = TimeUnit.MILLISECONDS.toNanos(200);
 
   /**
-   * How long work waits before it forces the stream to advance with a write. A short poll ends
-   * sooner, and usually makes that unnecessary.
+   * How long a snapshot or commit point waits for an idle stream before Millrace causes an oplog
+   * entry. A short poll ends sooner, and usually makes that unnecessary.
    */
   private static final long FORCE_ADVANCE_AFTER = TimeUnit.MILLISECONDS.toNanos(75);
 
@@ -152,7 +152,8 @@ public final class SnapshotCoordinator {
     } else if (now - since >= FORCE_ADVANCE_AFTER) {
       snapshotter.forceStreamAdvance(now);
     }
-    // Work will wait for the stream after the listing, so no long poll may be running then.
+    // Use short polls during a listing too, or a long poll would delay the snapshots that follow
+    // it.
     queue.hurry(waits || !snapshotter.isSettled());
     if (now - viewUpdatedAt >= UPDATE_VIEW_EVERY
         || progress.isConsistent() != view.commit().consistent()) {

@@ -84,7 +84,10 @@ final class SnapshotProgress {
     return state;
   }
 
-  /** Reuses the map if no collection has changed, because it caches its JSON. */
+  /**
+   * Returns the progress of all collections. If none has changed, it returns the same map as
+   * before, whose JSON is cached.
+   */
   private Map<Namespace, CollectionCopy> copies() {
     if (!collectionChanged) {
       return state.collections();
@@ -130,7 +133,8 @@ final class SnapshotProgress {
   }
 
   /**
-   * The pending collections that the stream may have to wait for. The caller removes the others.
+   * The pending collections whose snapshots may have to precede the stream's events. The caller
+   * removes those for which that is not the case.
    */
   Collection<CollectionSnapshot> mayHoldStream() {
     return mayHoldStream.values();
@@ -152,7 +156,10 @@ final class SnapshotProgress {
     return copied;
   }
 
-  /** The collections that lack only changes. The pipeline's stream withholds their events. */
+  /**
+   * The collections that must catch up on changes that they missed while suspended. Their new
+   * events are withheld meanwhile.
+   */
   Set<Namespace> withGap() {
     return withGap;
   }

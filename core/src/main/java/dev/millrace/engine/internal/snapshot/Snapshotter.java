@@ -58,7 +58,10 @@ final class Snapshotter {
     KNOWN
   }
 
-  /** The shards are read first, so the listing has the collections of all of them. */
+  /**
+   * The result of a listing. The shards are read before the collections, so that a shard that is
+   * added in between causes another listing.
+   */
   private record Listed(Set<String> shards, CopySource.Listing collections) {}
 
   Snapshotter(
@@ -206,7 +209,8 @@ final class Snapshotter {
   }
 
   /**
-   * All ranges may be complete while the sweep is missing: after a restart, or if it had to wait.
+   * Finishes the snapshots that have read all their rows, but have not removed stale rows yet:
+   * after a restart, or because the removal had to wait.
    */
   private void finishCompleteSnapshots() {
     for (CollectionSnapshot each : List.copyOf(progress.pending())) {

@@ -43,7 +43,7 @@ final class SuspendedCollections {
 
   private Map<Namespace, String> bookmarks;
 
-  /** The last revision that opened or widened a gap. */
+  /** The revision of the snapshot progress that last recorded missed changes of a collection. */
   private long gapRevision;
 
   /** The revision of the snapshot progress in the last acknowledged batch. */
@@ -173,7 +173,8 @@ final class SuspendedCollections {
   private State after(Namespace name, State state, long now, DurableState durable) {
     boolean isLeftOut = reported.containsKey(name) || !isReportCurrent(name);
     return switch (state) {
-      // The target forgets its bookmark when it resumes, so a restart must find the gap by then.
+      // The checkpoint must have stored where to catch up from, because the target deletes its own
+      // record when the suspension ends.
       case Waiting waiting when progress.gap(name) != null ->
           isOver(waiting, now) && durable.copy().revision() >= gapRevision
               ? resume(waiting)
@@ -190,7 +191,7 @@ final class SuspendedCollections {
   }
 
   private State resume(Waiting waiting) {
-    // A new revision causes a batch, even without changes.
+    // Raising the revision makes the engine send a batch, even an empty one.
     progress.changed();
     return new Resuming(waiting.pause(), progress.revision());
   }

@@ -31,7 +31,7 @@ public final class ConcurrentRequests {
 
   private static final long DISTANT_NANOS = 3_000_000;
 
-  /** The two cursors of a change stream must not wait for a connection. */
+  /** The connections to leave free in the pool, for the two cursors of a change stream. */
   private static final int SPARE_CONNECTIONS = 2;
 
   private static final Pattern POOL_SIZE =
@@ -42,7 +42,7 @@ public final class ConcurrentRequests {
   private final Semaphore connections;
 
   /**
-   * @param uri that of the client
+   * @param uri the client's connection string
    */
   public ConcurrentRequests(MongoClient client, String uri) {
     Matcher pool = POOL_SIZE.matcher(uri);

@@ -120,7 +120,10 @@ public final class HandshakeFailures {
     };
   }
 
-  /** MongoDB gives the same answer for a wrong password and for a user of another database. */
+  /**
+   * Returns a hint about {@code authSource}, because MongoDB reports the same error for a wrong
+   * password and for a user of another database.
+   */
   private static String userDatabase(MongoException e) {
     if (!(e instanceof MongoSecurityException login)) {
       return "";

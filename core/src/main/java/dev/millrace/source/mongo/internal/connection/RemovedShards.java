@@ -50,8 +50,8 @@ public final class RemovedShards {
   public static void requireNoneAfter(long time, MongoClient client) {
     MongoDatabase config = client.getDatabase("config");
     try {
-      // addShard gives its cluster time to the new shard, removeShard to one of those that stay.
-      // The log has no cluster times, but its last entries show which of the two it was.
+      // Both addShard and removeShard leave their cluster time on one of the listed shards. The
+      // last entries of the cluster's change log show which of the two commands ran.
       int changed =
           (int)
               config

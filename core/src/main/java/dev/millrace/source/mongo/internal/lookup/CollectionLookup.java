@@ -22,7 +22,7 @@ final class CollectionLookup {
 
   private final CollectionReader reader;
 
-  /** The time of the first event, which names the collection. */
+  /** The cluster time of the first event, at which the collection had this name and UUID. */
   private final long namedAt;
 
   /** The documents as they were at the time of a delete; empty if there was none. */
@@ -43,8 +43,8 @@ final class CollectionLookup {
   }
 
   /**
-   * Reads documents as of a time or later. An error of the server waits for {@link #throwRefusal},
-   * so that the events before this collection's are delivered.
+   * Reads documents as of a time or later. An error of the server is kept for {@link
+   * #throwRefusal}, so that the events before this collection's are delivered.
    *
    * @param mostBytes of a larger document only the size is read; or {@link IdQuery#ANY_SIZE}
    */
@@ -60,13 +60,14 @@ final class CollectionLookup {
       return;
     }
     List<String> doubtful = documents.read(ids, reply, mostBytes != IdQuery.ANY_SIZE);
-    // Halving soon separates deleted documents from the few that a collation has matched.
+    // Ask again in two halves. That soon separates the deleted ids from the few that a collation
+    // has matched in another spelling.
     int half = doubtful.size() / 2;
     read(doubtful.subList(0, half), time, mostBytes);
     read(doubtful.subList(half, doubtful.size()), time, mostBytes);
   }
 
-  /** Whether the document or an error is known. */
+  /** Whether the lookup of this document has a result or has failed. */
   boolean answers(String id) {
     return refusal != null || documents.isCertain(id);
   }

@@ -81,7 +81,8 @@ public final class CollectionReader {
     while (true) {
       if (privateFields != null
           && !privateFields.hidesAllOf(collection.namespace(), current.namespace())) {
-        // The new name has further private fields, so do not read it. It gets a snapshot.
+        // The collection was renamed to a name with more private fields, which this read would
+        // reveal. A snapshot delivers its documents instead.
         current = new CollectionId(collection.namespace(), null);
       }
       try {

@@ -33,7 +33,8 @@ final class LookupQueue implements AutoCloseable {
   private volatile Runnable awaitRoom = () -> {};
 
   /**
-   * The place at which the next window begins; {@link ReadAhead#NOWHERE} while the thread is idle.
+   * The stream location of the next event to look up; {@link ReadAhead#NOWHERE} while the thread is
+   * idle.
    */
   private long next = ReadAhead.NOWHERE;
 
@@ -118,7 +119,7 @@ final class LookupQueue implements AutoCloseable {
     wait();
   }
 
-  /** Releases the windows before a place. */
+  /** Releases the results for all events before this stream location. */
   private void reached(long place) {
     while (!windows.isEmpty() && windows.element().until() <= place) {
       windows.remove();

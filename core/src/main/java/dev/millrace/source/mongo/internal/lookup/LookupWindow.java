@@ -3,10 +3,10 @@ package dev.millrace.source.mongo.internal.lookup;
 import java.util.Map;
 
 /**
- * What was looked up for consecutive events.
+ * The looked-up documents for a run of consecutive events.
  *
- * @param from the {@linkplain ReadAhead place} of the first event
- * @param until the place after the last event
+ * @param from the location of the first event, as {@link ReadAhead} numbers it
+ * @param until the location after the last event
  * @param bytes the memory that the results hold
  * @param events the number of events that were examined
  */

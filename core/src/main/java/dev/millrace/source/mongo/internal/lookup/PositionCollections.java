@@ -174,8 +174,8 @@ public final class PositionCollections {
   }
 
   /**
-   * Finds the collections of positions that store no images. A stream that requires images must
-   * exclude them on the server, or their first change ends it.
+   * Finds the collections of resume positions that have no pre- and post-images. A stream that
+   * requires images must exclude them on the server, or their first change ends it.
    */
   public static Set<Namespace> withoutImages(MongoClient client, MongoSourceOptions options) {
     Scope scope = options.scope();
@@ -243,7 +243,8 @@ public final class PositionCollections {
           (collection, session) -> {
             FindIterable<BsonDocument> found =
                 collection.find(session).maxTime(MAX_MILLIS, TimeUnit.MILLISECONDS);
-            // The user's documents may be large, and many collections are inspected at once.
+            // Return only the result of the test: documents may be large, and many collections are
+            // inspected at once.
             BsonDocument first = found.projection(WHETHER_IT_MAY_BE).first();
             if (first != null && first.getBoolean("mayBe").getValue()) {
               first = found.projection(null).first();
@@ -282,7 +283,10 @@ public final class PositionCollections {
     return storesPositions;
   }
 
-  /** The forms that {@code MongoCheckpointStore} and {@code MongoRosterStore} write and read. */
+  /**
+   * Whether the document has a form that {@code MongoCheckpointStore} or {@code MongoRosterStore}
+   * reads.
+   */
   static boolean isPosition(BsonDocument document) {
     BsonValue id = document.get("_id");
     if (id == null) {

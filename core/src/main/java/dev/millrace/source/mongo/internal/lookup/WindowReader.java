@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>No event shows how large its document is, and each reply could have 16 MB. So each query gets
  * a share of the memory, and MongoDB returns only the size of a document that exceeds it. A second
- * round reads as many of those as fit. The window ends before the first event that is still open.
+ * round reads as many of those as fit. The window ends before the first event whose document is
+ * still unread.
  */
 final class WindowReader {
   /** The limit of ids in one query, so that the first event does not wait long. */
@@ -37,10 +38,12 @@ final class WindowReader {
   /** The memory allowed for a document, until some of its collection were read. */
   private static final int FIRST_SHARE_BYTES = 2 << 10;
 
-  /** About what the maps of a window hold for each {@code _id}. */
+  /** The estimated memory overhead for each looked-up {@code _id}. */
   private static final int KEY_BYTES = 200;
 
-  /** No reply is larger, so a single query that has this much memory needs no limit. */
+  /**
+   * The size of MongoDB's largest reply. A query that may use this much memory needs no size limit.
+   */
   private static final int REPLY_BYTES = 16 << 20;
 
   /** Limits the caches, because an application may create new collections endlessly. */
@@ -127,7 +130,7 @@ final class WindowReader {
     return new LookupWindow(from, until, plan.collections, bytes, plan.events);
   }
 
-  /** Leaves {@code events} at the first one that is not part of the window. */
+  /** Chooses the events of the next window, and advances {@code events} past them. */
   private Plan plan(ReadAhead.Events events, long budget) {
     Plan plan = new Plan();
     boolean isFull = false;
@@ -227,7 +230,7 @@ final class WindowReader {
           || chosen.getOrDefault(lookup, Map.of()).containsKey(each.id())) {
         continue;
       }
-      // Without a size, the reply was full before this document.
+      // An unknown size means that the reply was full before it reached this document.
       long size = lookup.documents.sizeOf(each.id()).orElse(Integer.MAX_VALUE);
       left -= size;
       if (left < 0 && each.place() != plan.wanted.getFirst().place()) {
@@ -243,7 +246,8 @@ final class WindowReader {
   }
 
   /**
-   * Asks ahead what the delivery of a delete needs to know if its {@code _id} still exists.
+   * Prepares deletes whose {@code _id} still exists, as after a move between shards: runs the
+   * queries that their delivery would otherwise wait for.
    *
    * @return the bytes of the documents that it read
    */

@@ -118,7 +118,10 @@ public record IdQuery(
     return stages;
   }
 
-  /** The document is nested, so that none of its own fields can be mistaken for the size. */
+  /**
+   * Replaces each oversized document by its size. Other documents are wrapped in a field, so that
+   * none of their own fields can be mistaken for a size.
+   */
   private BsonDocument limiting() {
     BsonString document = new BsonString("$$ROOT");
     BsonDocument size = new BsonDocument("$bsonSize", document);

@@ -41,7 +41,7 @@ public final class QueryExpression {
   private static final String SUPPORTED =
       "operators that Millrace can evaluate in a change stream: $and, $or, $nor, $expr; and for a field $eq, $ne, $gt, $gte, $lt, $lte, $in, $nin, $exists, $type, $regex, $size, $all, $elemMatch, $not";
 
-  /** An array as a document whose names are the indexes. */
+  /** An expression that converts an array to a document, with the indexes as field names. */
   private static final BsonValue BY_INDEX =
       BsonDocument.parse(
           """
@@ -120,7 +120,10 @@ public final class QueryExpression {
             .map(it -> operation(path, it.getKey(), it.getValue(), operators)));
   }
 
-  /** A DBRef is a value, although its names begin with a dollar sign. */
+  /**
+   * Whether a condition consists of query operators. A DBRef does not, although its field names
+   * begin with a dollar sign.
+   */
   private static boolean hasOperators(BsonValue value) {
     return value instanceof BsonDocument it
         && !it.isEmpty()

@@ -45,7 +45,10 @@ sealed interface QueryPath {
   record Field(BsonString document, List<String> names) implements QueryPath {
     private static final Pattern INDEX = Pattern.compile("0|[1-9]\\d{0,8}");
 
-    /** The expression nests deeper with each name, and doubles with each index. */
+    /**
+     * Limits a path, because its expression nests deeper with each name, and doubles in size with
+     * each array index.
+     */
     private static final int MOST_NAMES = 10;
 
     static Field of(BsonString document, String path) {

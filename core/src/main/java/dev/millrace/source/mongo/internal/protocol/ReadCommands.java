@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Builds the MongoDB commands that list, measure and read collections. */
 public final class ReadCommands {
-  /** This collection need not exist: only the read concern matters. */
+  /** A dummy collection for reads in which only the read concern matters. It need not exist. */
   private static final String NOTHING = "millrace_now";
 
   private static final BsonString ID = new BsonString("$_id");

@@ -67,7 +67,10 @@ final class SecondaryReads implements DocumentReads {
    */
   private final AtomicLong floor = new AtomicLong(ClusterTime.NONE);
 
-  /** A secondary has applied this time. It only saves requests: each read waits by itself. */
+  /**
+   * The newest time that a secondary is known to have applied. Reads up to it skip the separate
+   * wait; their read concern still protects them.
+   */
   private final AtomicLong applied = new AtomicLong(ClusterTime.NONE);
 
   private final AtomicLong warnedAt = new AtomicLong(System.nanoTime() - WARN_EVERY_NANOS);
@@ -99,14 +102,15 @@ final class SecondaryReads implements DocumentReads {
     }
     boolean throughMongos = isThroughMongos();
     if (floor.get() == ClusterTime.NONE || (throughMongos && !level.equals("snapshot"))) {
-      // For a snapshot, mongos chooses its newest time by itself.
+      // With the read concern "snapshot", mongos chooses its newest time by itself.
       notBefore(ServerFacts.newest(client).getValue());
     }
     long after = ClusterTime.later(floor.get(), time(concern, AFTER));
     await(namespace, session, ofStream ? floor.get() : after);
     if (throughMongos && !ofStream) {
       try {
-        // A shard's secondary deletes a moved chunk without waiting for the reads of it.
+        // Prefer a snapshot read, because a shard's secondary deletes a moved chunk even while
+        // other reads are using it.
         return read(namespace, session, with(command, ReadCommands.after("snapshot", after)));
       } catch (MongoCommandException e) {
         if (!MongoFailures.isNotAtThatTime(e)) {
@@ -148,7 +152,8 @@ final class SecondaryReads implements DocumentReads {
       if (command.containsKey("maxTimeMS")) {
         throw members.behind(e);
       }
-      // If the member is not behind, the read is slow. Only the client's timeout adapts to that.
+      // If the member is not behind, the read itself is slow. Retry it with only the client's
+      // timeout, which adapts to slow reads.
       BsonDocument concern = command.getDocument("readConcern");
       awaitMember(namespace, session, ClusterTime.later(time(concern, AT), time(concern, AFTER)));
       reply = send(namespace.database(), session, command);
@@ -213,7 +218,8 @@ final class SecondaryReads implements DocumentReads {
         }
         warn(namespace);
       } catch (MongoCommandException e) {
-        // The read gets the same error, and its caller knows what that means.
+        // Ignore the error here. The actual read fails in the same way, and its caller handles
+        // that.
         MongoFailures.throwIfWorthRetrying(e);
         return;
       }

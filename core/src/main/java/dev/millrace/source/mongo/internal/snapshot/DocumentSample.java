@@ -74,7 +74,7 @@ public final class DocumentSample {
   }
 
   private void add(List<BsonDocument> stages) {
-    // With room for one more, the first reply also closes the cursor.
+    // Ask for one extra document, so that the server closes the cursor with the first reply.
     try (MongoCursor<RawBsonDocument> cursor =
         inTime().aggregate(stages).batchSize(FEWEST_DOCUMENTS + 1).cursor()) {
       while (bytes < MOST_BYTES && cursor.hasNext()) {
@@ -85,7 +85,10 @@ public final class DocumentSample {
     }
   }
 
-  /** The filter comes second: before {@code $sample}, it would test every document. */
+  /**
+   * Builds the stages that sample first and filter afterwards. In the other order, the filter would
+   * test every document.
+   */
   private static List<BsonDocument> stages(Subset subset, int size) {
     List<BsonDocument> stages = new ArrayList<>();
     stages.add(new BsonDocument("$sample", new BsonDocument("size", new BsonInt32(size))));

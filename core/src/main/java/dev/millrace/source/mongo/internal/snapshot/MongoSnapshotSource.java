@@ -173,8 +173,8 @@ public final class MongoSnapshotSource implements CopySource {
         session -> {
           BsonValue primary = primary(session);
           Listing listing = listing(session, after, copied);
-          // Wait until a majority has what the primary listed, or it could be rolled back. That
-          // includes the documents of cloneCollectionAsCapped, whose end dataSize has waited for.
+          // Wait until the listed state is majority-committed, or it could be rolled back. This
+          // also covers the documents of a cloneCollectionAsCapped that ended during the listing.
           BsonTimestamp shown = ServerFacts.newest(client);
           readingNothing(
               session,

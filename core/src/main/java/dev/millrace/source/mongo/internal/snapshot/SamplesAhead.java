@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 public final class SamplesAhead {
   private static final Logger LOG = LoggerFactory.getLogger(SamplesAhead.class);
 
-  /** So many requests in a period show that more will follow. */
+  /** After this many requests in one period, further collections are sampled in advance. */
   private static final int SINGLE_REQUESTS = 3;
 
   private static final int TOGETHER = 64;

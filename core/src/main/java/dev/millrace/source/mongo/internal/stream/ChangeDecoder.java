@@ -172,8 +172,8 @@ public final class ChangeDecoder {
     if (operation == Operation.CREATE || operation == Operation.RENAME) {
       checkNew.accept(Objects.requireNonNullElse(described.renamedTo(), described.namespace()));
     }
-    // The pipeline must be able to warn of documents that it misses, whichever operations it
-    // delivers.
+    // Deliver an event that brings unreported documents even if its operation is filtered out, so
+    // that the pipeline can warn of them.
     if (operation == null
         || !(operations.contains(operation)
             || (collections != null && collections.hidesDocuments(described)))) {

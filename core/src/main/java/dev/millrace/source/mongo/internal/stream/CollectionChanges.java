@@ -106,7 +106,8 @@ public final class CollectionChanges {
     if (lookahead == null || drop.uuid() == null) {
       return false;
     }
-    // Another UUID was created with this name: the new shard's copy, or on 8.3 the old shard's.
+    // A collection with this name and another UUID was created before the drop. It is the copy that
+    // movePrimary makes on the new shard, or on 8.3 on the old one.
     UUID other = created.get(name);
     if (other != null
         && (new CollectionId(name, other).isListed(client)
@@ -116,8 +117,8 @@ public final class CollectionChanges {
       return true;
     }
     // The stream may have been opened after the create. If the name exists, and no later event has
-    // given it to a collection, it was never free. The second look is for a drop that was under
-    // way.
+    // given it to a collection, it was never free. Test the name again afterwards, in case a drop
+    // was in progress.
     return exists(name)
         && lookahead.first(name.database(), drop.time(), event -> event.gives(name)).isEmpty()
         && exists(name);

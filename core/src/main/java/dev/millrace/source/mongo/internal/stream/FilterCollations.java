@@ -79,7 +79,10 @@ public final class FilterCollations {
     }
   }
 
-  /** Without the privilege to list collections, the pipeline cannot take snapshots either. */
+  /**
+   * Lists the collections that have a collation. A missing privilege is ignored, because the
+   * pipeline then takes no snapshots that could differ from the stream.
+   */
   private List<Namespace> withCollation(@Nullable String only, Bson names) {
     List<Namespace> found = new ArrayList<>();
     try {

@@ -9,8 +9,8 @@ import dev.millrace.source.mongo.internal.stream.Backlog.Share;
  */
 final class HandoverSteps {
   /**
-   * Abandon the second cursor if the first overshoots the estimated distance by this many times
-   * that distance.
+   * The second cursor is abandoned if its start is further away than estimated, by this multiple of
+   * the estimate.
    */
   private static final int MOST_SHARES_LATE = 2;
 

@@ -77,7 +77,7 @@ public final class MongoSource implements Source {
   private final ChangeDecoder decoder;
   private final DocumentLookup lookup;
 
-  /** This field and the next are null unless the source is a sharded cluster. */
+  /** Null unless the source is a sharded cluster, as is the next field. */
   private final @Nullable CollectionLookahead lookahead;
 
   private final @Nullable ShardTransactions transactions;

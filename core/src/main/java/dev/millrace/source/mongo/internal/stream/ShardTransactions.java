@@ -43,7 +43,9 @@ final class ShardTransactions {
   private record Part(String transaction, long time) {}
 
   /**
-   * @param begins no event of the batch is earlier
+   * A batch that is held back until its transactions are complete.
+   *
+   * @param begins a cluster time at or before its first event
    */
   private record Held(Batch batch, long begins, SequencedSet<Part> parts) {}
 
@@ -101,7 +103,9 @@ final class ShardTransactions {
   }
 
   /**
-   * @param nextBegins no later batch has an earlier event
+   * A batch with the end times of its transactions.
+   *
+   * @param nextBegins a cluster time at or before the first event of the next batch
    */
   private record WithEnds(Batch batch, Map<Long, Long> endsByTime, long nextBegins)
       implements Batch {
@@ -111,8 +115,8 @@ final class ShardTransactions {
     }
 
     /**
-     * Lies after the batch's last event if possible, to show that a transaction which ends here is
-     * complete.
+     * Returns a time after the batch's last event if possible. That shows the engine that a
+     * transaction at the end of the batch is complete.
      */
     @Override
     public long frontier() {
