@@ -15,7 +15,7 @@ final class AuditReader {
    * The highest {@code max_deletes}. It is limited because the audit stores the {@code _id} of each
    * row to delete.
    */
-  private static final int MOST_DELETES = 10_000;
+  private static final int MAX_DELETES = 10_000;
 
   private final Section pipeline;
 
@@ -33,12 +33,12 @@ final class AuditReader {
     if (!pipeline.has(KEY)) {
       return Optional.empty();
     }
-    AuditConfig usual = AuditConfig.DEFAULT;
+    AuditConfig defaults = AuditConfig.DEFAULT;
     if (!pipeline.isMapping(KEY) && !pipeline.isBlank(KEY)) {
       return pipeline
           .value(KEY, Values::truth, "true, false or a mapping such as {repair: true}")
           .filter(isOn -> isOn)
-          .map(isOn -> usual);
+          .map(isOn -> defaults);
     }
     Section at = pipeline.section(KEY);
     AuditConfig read =
@@ -47,15 +47,15 @@ final class AuditReader {
                     "rate",
                     text -> Values.integer(text, 1, HIGHEST_RATE),
                     "a number of documents a second, 1 to " + HIGHEST_RATE)
-                .orElse(usual.rate()),
-            at.value("interval", Values::duration, Values.DURATION).orElse(usual.interval()),
-            at.value("max_lag", Values::duration, Values.DURATION).orElse(usual.maxLag()),
-            at.value("repair", Values::truth, Values.TRUTH).orElse(usual.repair()),
+                .orElse(defaults.rate()),
+            at.value("interval", Values::duration, Values.DURATION).orElse(defaults.interval()),
+            at.value("max_lag", Values::duration, Values.DURATION).orElse(defaults.maxLag()),
+            at.value("repair", Values::truth, Values.TRUTH).orElse(defaults.repair()),
             at.value(
                     "max_deletes",
-                    text -> Values.integer(text, 0, MOST_DELETES),
-                    "a number of rows, 0 to " + MOST_DELETES)
-                .orElse(usual.maxDeletes()));
+                    text -> Values.integer(text, 0, MAX_DELETES),
+                    "a number of rows, 0 to " + MAX_DELETES)
+                .orElse(defaults.maxDeletes()));
     at.finish();
     return Optional.of(read);
   }

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 /** Reads the cluster settings from the configuration file or from environment variables. */
 final class ClusterReader {
   /** The default cluster size of mongodb-nats-connector, whose variables Millrace accepts. */
-  static final int USUAL_SIZE = 3;
+  static final int CONNECTOR_DEFAULT_SIZE = 3;
 
   private static final String SIZE =
       "the number of instances: 1, or from 3 to 9 (with 2, both stop if one fails)";
@@ -53,32 +53,32 @@ final class ClusterReader {
   }
 
   /** Reports an error that results from a combination of settings. */
-  private interface Faults {
+  private interface Errors {
     void add(String key, String found, String expected);
   }
 
   private final Settings settings;
-  private final Faults faults;
-  private final Function<Key, String> words;
+  private final Errors errors;
+  private final Function<Key, String> keyName;
   private final Function<String, Optional<String>> environment;
 
   private ClusterReader(
       Settings settings,
-      Faults faults,
-      Function<Key, String> words,
+      Errors errors,
+      Function<Key, String> keyName,
       Function<String, Optional<String>> environment) {
     this.settings = settings;
-    this.faults = faults;
-    this.words = words;
+    this.errors = errors;
+    this.keyName = keyName;
     this.environment = environment;
   }
 
   /** Reads the {@code RAFT_…} variables; empty if this instance runs alone. */
   static Optional<ClusterConfig> read(
-      Variables variables, int usualSize, String usualName, PipelineConfig pipeline) {
+      Variables variables, int defaultSize, String defaultName, PipelineConfig pipeline) {
     Optional<ClusterConfig> cluster =
         new ClusterReader(variables::value, variables::fault, key -> key.variable, variables::text)
-            .read(usualSize, usualName, List.of(pipeline));
+            .read(defaultSize, defaultName, List.of(pipeline));
     if (cluster.isEmpty()) {
       IgnoredSetting alone =
           IgnoredSetting.because(
@@ -131,9 +131,9 @@ final class ClusterReader {
   }
 
   private Optional<ClusterConfig> read(
-      int usualSize, String usualName, List<PipelineConfig> pipelines) {
-    int size = value(Key.SIZE, ClusterReader::size, SIZE).orElse(usualSize);
-    String name = value(Key.NAME, Values::simpleName, NAME).orElse(usualName);
+      int defaultSize, String defaultName, List<PipelineConfig> pipelines) {
+    int size = value(Key.SIZE, ClusterReader::size, SIZE).orElse(defaultSize);
+    String name = value(Key.NAME, Values::simpleName, NAME).orElse(defaultName);
     Optional<Path> log = value(Key.LOG, Values::path, "a directory");
     Optional<String> address = value(Key.ADDRESS, ClusterReader::address, ADDRESS);
     int port = value(Key.PORT, Values::port, Values.PORT).orElse(0);
@@ -143,12 +143,12 @@ final class ClusterReader {
     if (size == 1 || pipelines.isEmpty()) {
       return Optional.empty();
     }
-    pipelines.forEach(this::demandShared);
+    pipelines.forEach(this::requireSharedStorage);
     return Optional.of(
         new ClusterConfig(
             size,
             name,
-            log.orElseGet(this::usualLog),
+            log.orElseGet(this::defaultLogFolder),
             address,
             port,
             replaceAfter,
@@ -156,7 +156,7 @@ final class ClusterReader {
             registry(pipelines)));
   }
 
-  private void demandShared(PipelineConfig pipeline) {
+  private void requireSharedStorage(PipelineConfig pipeline) {
     Optional<Obstacle> local =
         pipeline.checkpoint() instanceof CheckpointConfig.File
             ? Optional.of(Obstacle.LOCAL_FILE)
@@ -164,15 +164,15 @@ final class ClusterReader {
     local
         .or(() -> pipeline.target().againstSeveralInstances())
         .ifPresent(obstacle ->
-            faults.add(
-                words.apply(Key.SIZE),
+            errors.add(
+                keyName.apply(Key.SIZE),
                 "several instances, but pipeline %s %s"
                     .formatted(pipeline.name(), obstacle.reason()),
                 "1, or " + obstacle.instead()));
   }
 
   private <T> Optional<T> value(Key key, Function<String, Optional<T>> parser, String expected) {
-    return settings.value(words.apply(key), parser, expected);
+    return settings.value(keyName.apply(key), parser, expected);
   }
 
   private static Optional<Integer> size(String text) {
@@ -201,7 +201,7 @@ final class ClusterReader {
    * The Raft log is in the user's cache folder by default: its loss affects elections, but no
    * replicated data.
    */
-  private Path usualLog() {
+  private Path defaultLogFolder() {
     return environment
         .apply("XDG_CACHE_HOME")
         .map(Path::of)

@@ -18,7 +18,7 @@ public final class CollectionNames {
    *
    * @param deployment whether it must have the form {@code database.collection}
    */
-  public static boolean isSound(String name, boolean deployment) {
+  public static boolean isValid(String name, boolean deployment) {
     int dot = name.indexOf('.');
     return !name.isBlank()
         && !name.contains("$")

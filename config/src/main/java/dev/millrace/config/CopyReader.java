@@ -10,10 +10,10 @@ import java.util.Optional;
 /** Reads the snapshot settings of one pipeline. */
 final class CopyReader {
   private static final int PARALLELISM = 4;
-  private static final int MOST_PARALLELISM = 64;
+  private static final int MAX_PARALLELISM = 64;
   private static final long PREFETCH_BYTES = 32L << 20;
   private static final String READERS =
-      "the number of parallel readers for all collections together, 1 to " + MOST_PARALLELISM;
+      "the number of parallel readers for all collections together, 1 to " + MAX_PARALLELISM;
 
   private final Section pipeline;
 
@@ -22,7 +22,7 @@ final class CopyReader {
   }
 
   /** Returns the plan with defaults for all settings that have no environment variable. */
-  static CopyPlan usual(Snapshot snapshot, boolean commitPoints) {
+  static CopyPlan withDefaults(Snapshot snapshot, boolean commitPoints) {
     return new CopyPlan(
         snapshot, PARALLELISM, PREFETCH_BYTES, commitPoints, snapshot.usuallyOnHistoryLost());
   }
@@ -40,7 +40,7 @@ final class CopyReader {
     CopyPlan read =
         new CopyPlan(
             snapshot,
-            copy.value("parallelism", t -> Values.integer(t, 1, MOST_PARALLELISM), READERS)
+            copy.value("parallelism", t -> Values.integer(t, 1, MAX_PARALLELISM), READERS)
                 .orElse(PARALLELISM),
             copy.value("prefetch", Values::bytes, Values.BYTES).orElse(PREFETCH_BYTES),
             pipeline.value("commit_points", Values::truth, Values.TRUTH).orElse(true),

@@ -33,12 +33,12 @@ final class FileReader {
    * The HTTP token from the environment. It applies even with a configuration file, so that the
    * file need not contain the secret.
    */
-  private final Optional<Secret> tokenOutside;
+  private final Optional<Secret> tokenFromEnvironment;
 
   FileReader(Map<String, String> environment) {
     this.references = new VariableReferences(environment);
     this.variables = new Variables(environment, problems);
-    this.tokenOutside = variables.token();
+    this.tokenFromEnvironment = variables.token();
   }
 
   ConfigResult read(Path file) {
@@ -49,11 +49,11 @@ final class FileReader {
     Section root =
         new Section("", text.map(it -> tree(file, it)).orElse(null), problems, references);
     if (!root.isPresent()) {
-      text.ifPresent(it -> explain(file, it));
+      text.ifPresent(it -> reportLookAlikes(file, it));
       return problems.reading(none());
     }
     MillraceConfig config = read(root);
-    text.ifPresent(it -> explain(file, it));
+    text.ifPresent(it -> reportLookAlikes(file, it));
     return problems.reading(config);
   }
 
@@ -67,7 +67,7 @@ final class FileReader {
     if (!root.has("pipelines") || root.sections("pipelines").isEmpty()) {
       root.fault("pipelines", "nothing", "a list with at least one pipeline");
     }
-    unique(pipelines);
+    reportDuplicates(pipelines);
     Optional<ClusterConfig> cluster =
         ClusterReader.read(root.section("cluster"), variables, pipelines);
     root.finish();
@@ -77,11 +77,11 @@ final class FileReader {
   private Optional<String> text(Path file) {
     byte[] bytes;
     try {
-      bytes = SavedText.bytesOf(file, SavedText.MOST_CONFIG_MIB);
+      bytes = SavedText.bytesOf(file, SavedText.MAX_CONFIG_MIB);
     } catch (SavedText.TooLargeException e) {
       problems.add(
           file.toString(),
-          "a file larger than " + SavedText.MOST_CONFIG_MIB + " MiB",
+          "a file larger than " + SavedText.MAX_CONFIG_MIB + " MiB",
           "a configuration file of at most this size");
       return Optional.empty();
     } catch (IOException e) {
@@ -131,7 +131,7 @@ final class FileReader {
    * If the file has errors, also reports characters that only look like YAML syntax, because they
    * may be the cause.
    */
-  private void explain(Path file, String text) {
+  private void reportLookAlikes(Path file, String text) {
     if (!problems.found().isEmpty()) {
       SavedText.lookAlikes(text)
           .forEach(it -> problems.add(file + ", line " + it.line(), it.found(), it.expected()));
@@ -184,7 +184,7 @@ final class FileReader {
                 .text("host", "an address of this machine, such as 127.0.0.1 or 0.0.0.0")
                 .orElse(HttpConfig.LOOPBACK),
             section.value("port", Values::port, Values.PORT).orElse(HttpConfig.DEFAULT_PORT),
-            section.secret("token", Values::token, Values.TOKEN).or(() -> tokenOutside),
+            section.secret("token", Values::token, Values.TOKEN).or(() -> tokenFromEnvironment),
             HttpsConfig.read(section),
             section.has("token")
                 ? section.fileOf("token")
@@ -205,7 +205,7 @@ final class FileReader {
   /**
    * Reports pipelines that have the same name, or the same exclusive destination, such as a stream.
    */
-  private void unique(List<PipelineConfig> pipelines) {
+  private void reportDuplicates(List<PipelineConfig> pipelines) {
     Set<String> names = new HashSet<>();
     Set<String> targets = new HashSet<>();
     for (int i = 0; i < pipelines.size(); i++) {

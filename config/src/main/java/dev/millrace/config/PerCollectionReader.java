@@ -84,7 +84,7 @@ final class PerCollectionReader {
             settings,
             new SubsetReader(settings).read());
     settings.finish();
-    if (!CollectionNames.isSound(key, database.isEmpty())) {
+    if (!CollectionNames.isValid(key, database.isEmpty())) {
       section.fault(key, "an invalid name", CollectionNames.expected(database.isEmpty()));
     } else if (section.isBlank(key)) {
       section.fault(key, "nothing", "a mapping with filter, projection or both");

@@ -104,13 +104,13 @@ final class PipelineReader {
         source.list(
             "collections",
             false,
-            name -> Optional.of(name).filter(n -> CollectionNames.isSound(n, deployment)),
+            name -> Optional.of(name).filter(n -> CollectionNames.isValid(n, deployment)),
             deployment ? CollectionNames.IN_DEPLOYMENT : CollectionNames.IN_DATABASE);
     List<String> exclude =
         source.list(
             "exclude",
             false,
-            name -> Optional.of(name).filter(n -> CollectionNames.isSound(n, deployment)),
+            name -> Optional.of(name).filter(n -> CollectionNames.isValid(n, deployment)),
             CollectionNames.expected(deployment));
     SourceConfig read =
         new SourceConfig(
@@ -301,13 +301,15 @@ final class PipelineReader {
   }
 
   private LimitsConfig limits(Section at) {
-    LimitsConfig usual = LimitsConfig.DEFAULT;
+    LimitsConfig defaults = LimitsConfig.DEFAULT;
     LimitsConfig limits =
         new LimitsConfig(
-            at.value("read_ahead", Values::bytes, Values.BYTES).orElse(usual.readAheadBytes()),
-            at.value("transaction", Values::bytes, Values.BYTES).orElse(usual.transactionBytes()),
-            at.value("save_every", Values::duration, Values.DURATION).orElse(usual.saveEvery()),
-            at.value("stop_within", Values::duration, Values.DURATION).orElse(usual.stopWithin()),
+            at.value("read_ahead", Values::bytes, Values.BYTES).orElse(defaults.readAheadBytes()),
+            at.value("transaction", Values::bytes, Values.BYTES)
+                .orElse(defaults.transactionBytes()),
+            at.value("save_every", Values::duration, Values.DURATION).orElse(defaults.saveEvery()),
+            at.value("stop_within", Values::duration, Values.DURATION)
+                .orElse(defaults.stopWithin()),
             at.has("read_ahead"),
             section.isMapping("copy") && section.section("copy").has("prefetch"));
     at.finish();

@@ -42,7 +42,7 @@ final class PrivateFieldsReader {
     for (String name : collections.keys()) {
       Section one = collections.section(name);
       String bare = CollectionNames.withoutDatabase(name, database);
-      if (!CollectionNames.isSound(name, deployment)) {
+      if (!CollectionNames.isValid(name, deployment)) {
         collections.fault(
             name,
             "an invalid name",

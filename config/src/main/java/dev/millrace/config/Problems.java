@@ -13,7 +13,7 @@ public final class Problems {
       "an invalid value (hidden, because it can contain a secret)";
 
   /** The limit of reported errors. A file with more is probably not a configuration at all. */
-  private static final int MOST = 100;
+  private static final int MAX_ERRORS = 100;
 
   private final List<ConfigProblem> found = new ArrayList<>();
   private final Set<Finding> warnings = new LinkedHashSet<>();
@@ -27,16 +27,18 @@ public final class Problems {
     // Skip duplicates, because some settings are read twice.
     if (!isFull() && !found.contains(problem)) {
       found.add(
-          found.size() < MOST
+          found.size() < MAX_ERRORS
               ? problem
               : new ConfigProblem(
-                  key, "further errors from here on", "the first " + MOST + " to be fixed first"));
+                  key,
+                  "further errors from here on",
+                  "the first " + MAX_ERRORS + " to be fixed first"));
     }
   }
 
   /** Whether further errors are left out. */
   boolean isFull() {
-    return found.size() > MOST;
+    return found.size() > MAX_ERRORS;
   }
 
   List<ConfigProblem> found() {

@@ -23,12 +23,12 @@ import java.util.regex.Pattern;
  */
 public final class SavedText {
   /** The limit for a configuration file. */
-  public static final int MOST_CONFIG_MIB = 3;
+  public static final int MAX_CONFIG_MIB = 3;
 
   private static final char MARK = '\uFEFF';
 
   /** The limit of reported lines with look-alike characters. */
-  private static final int MOST_LINES = 5;
+  private static final int MAX_LINES = 5;
 
   /** Matches quoted strings and comments, in which look-alike characters do no harm. */
   private static final Pattern QUOTED_OR_COMMENT =
@@ -50,8 +50,8 @@ public final class SavedText {
   public static final class TooLargeException extends IOException {
     private static final long serialVersionUID = 1L;
 
-    TooLargeException(int mostMib) {
-      super("the file is larger than " + mostMib + " MiB");
+    TooLargeException(int maxMib) {
+      super("the file is larger than " + maxMib + " MiB");
     }
   }
 
@@ -60,17 +60,17 @@ public final class SavedText {
    *
    * @throws TooLargeException as soon as it exceeds the limit
    */
-  public static byte[] bytesOf(Path file, int mostMib) throws IOException {
-    int most = mostMib << 20;
-    if (Files.size(file) <= most) {
+  public static byte[] bytesOf(Path file, int maxMib) throws IOException {
+    int maxBytes = maxMib << 20;
+    if (Files.size(file) <= maxBytes) {
       try (InputStream in = Files.newInputStream(file)) {
-        byte[] bytes = in.readNBytes(most + 1);
-        if (bytes.length <= most) {
+        byte[] bytes = in.readNBytes(maxBytes + 1);
+        if (bytes.length <= maxBytes) {
           return bytes;
         }
       }
     }
-    throw new TooLargeException(mostMib);
+    throw new TooLargeException(maxMib);
   }
 
   /**
@@ -163,7 +163,7 @@ public final class SavedText {
                       at,
                       "the typographic quotation mark %c (U+%04X)".formatted(it, (int) it),
                       "\" or '")));
-      if (found.size() >= MOST_LINES) {
+      if (found.size() >= MAX_LINES) {
         break;
       }
     }

@@ -12,7 +12,7 @@ import java.util.function.BiConsumer;
  * read follows links again, because Kubernetes replaces a link to rotate a secret.
  */
 final class SecretFile {
-  private static final int MOST_MIB = 1;
+  private static final int MAX_MIB = 1;
 
   private SecretFile() {}
 
@@ -24,13 +24,13 @@ final class SecretFile {
   static Optional<String> read(Path file, BiConsumer<String, String> fault) {
     String found;
     try {
-      String text = withoutLineEnds(SavedText.of(SavedText.bytesOf(file, MOST_MIB)));
+      String text = withoutLineEnds(SavedText.of(SavedText.bytesOf(file, MAX_MIB)));
       if (!text.isEmpty()) {
         return Optional.of(text);
       }
       found = "the empty file " + file;
     } catch (SavedText.TooLargeException e) {
-      found = "the file %s, which is larger than %d MiB".formatted(file, MOST_MIB);
+      found = "the file %s, which is larger than %d MiB".formatted(file, MAX_MIB);
     } catch (CharacterCodingException e) {
       found = "the file %s, which is neither UTF-8 nor UTF-16".formatted(file);
     } catch (IOException e) {

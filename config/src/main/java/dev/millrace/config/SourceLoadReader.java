@@ -14,7 +14,7 @@ final class SourceLoadReader {
   private static final String READS = "secondary_reads";
   private static final String TAGS = "secondary_tags";
   private static final String LIMIT = "scan_limit";
-  private static final int MOST_DOCUMENTS = 999_999_999;
+  private static final int MAX_DOCUMENTS = 999_999_999;
 
   private SourceLoadReader() {}
 
@@ -57,7 +57,7 @@ final class SourceLoadReader {
         new ScanLimit(
             at.value(
                     "documents_per_second",
-                    text -> Values.integer(text, 1, MOST_DOCUMENTS),
+                    text -> Values.integer(text, 1, MAX_DOCUMENTS),
                     "a whole number above 0 (for no limit, remove the key)")
                 .orElse(0),
             at.value("bytes_per_second", Values::bytes, Values.BYTES).orElse(0L));

@@ -28,7 +28,7 @@ final class SubsetReader {
    * Variables and operators whose value changes although the document does not. Each has its
    * opening quote, for a search in the filter's JSON.
    */
-  private static final List<String> RESTLESS =
+  private static final List<String> NONDETERMINISTIC =
       List.of("\"$$NOW", "\"$$CLUSTER_TIME", "\"$rand", "\"$sampleRate");
 
   private static final Pattern ONLY_IN_TEXT =
@@ -61,11 +61,11 @@ final class SubsetReader {
           "$$ROOT",
           "$$CURRENT (in a change stream, $$ROOT is the change event and not the document)");
     }
-    for (String restless : RESTLESS) {
-      if (json.contains(restless)) {
+    for (String expression : NONDETERMINISTIC) {
+      if (json.contains(expression)) {
         section.fault(
             "filter",
-            restless.substring(1),
+            expression.substring(1),
             "an expression whose result changes only when the document changes");
       }
     }
@@ -115,11 +115,11 @@ final class SubsetReader {
     if (id != null && !Subset.isTrue(id)) {
       section.fault("projection", "_id: 0", PROJECTION);
     }
-    long taken = projection.values().stream().filter(Subset::isTrue).count();
-    boolean sound =
+    long included = projection.values().stream().filter(Subset::isTrue).count();
+    boolean isValid =
         projection.entrySet().stream()
             .allMatch(entry -> isPath(entry.getKey()) && isFlag(entry.getValue()));
-    if (!sound || (taken != 0 && taken != projection.size())) {
+    if (!isValid || (included != 0 && included != projection.size())) {
       section.fault("projection", projection.toJson(), PROJECTION);
       return new BsonDocument();
     }

@@ -115,13 +115,14 @@ public final class Variables {
   }
 
   /** Reads the cluster settings; empty if this instance runs alone. */
-  public Optional<ClusterConfig> cluster(int usualSize, String usualName, PipelineConfig pipeline) {
-    return ClusterReader.read(this, usualSize, usualName, pipeline);
+  public Optional<ClusterConfig> cluster(
+      int defaultSize, String defaultName, PipelineConfig pipeline) {
+    return ClusterReader.read(this, defaultSize, defaultName, pipeline);
   }
 
   /** Returns a snapshot plan with the same defaults as in a configuration file. */
   public static CopyPlan copy(Snapshot snapshot, boolean commitPoints) {
-    return CopyReader.usual(snapshot, commitPoints);
+    return CopyReader.withDefaults(snapshot, commitPoints);
   }
 
   /** All errors so far. */

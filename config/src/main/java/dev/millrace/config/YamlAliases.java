@@ -24,7 +24,7 @@ import tools.jackson.databind.node.StringNode;
  */
 final class YamlAliases {
   private static final String MERGE = "<<";
-  private static final long MOST_REPEATED = (long) SavedText.MOST_CONFIG_MIB << 20;
+  private static final long MAX_REPEATED = (long) SavedText.MAX_CONFIG_MIB << 20;
 
   private final String file;
   private final Iterator<Event> events;
@@ -88,8 +88,8 @@ final class YamlAliases {
           case ArrayNode list -> list(list);
           default -> scalar(node, ((ScalarEvent) start).getValue());
         };
-    if (value.levels() > YamlLimits.MOST_LEVELS) {
-      throw fault(start, "too deep a nesting", "at most " + YamlLimits.MOST_LEVELS + " levels");
+    if (value.levels() > YamlLimits.MAX_LEVELS) {
+      throw fault(start, "too deep a nesting", "at most " + YamlLimits.MAX_LEVELS + " levels");
     }
     if (anchor != null) {
       anchors.put(anchor, value);
@@ -112,10 +112,10 @@ final class YamlAliases {
           "&name before *name; put a text that begins with * in quotes");
     }
     repeated += value.size();
-    if (repeated > MOST_REPEATED) {
+    if (repeated > MAX_REPEATED) {
       throw fault(
           alias,
-          "YAML aliases that stand for more than " + SavedText.MOST_CONFIG_MIB + " MiB",
+          "YAML aliases that stand for more than " + SavedText.MAX_CONFIG_MIB + " MiB",
           "fewer or smaller ones");
     }
     return value;

@@ -10,11 +10,11 @@ import tools.jackson.dataformat.yaml.YAMLMapper;
 
 /** What a configuration file may contain. The limits are tested before a tree is built. */
 final class YamlLimits {
-  static final int MOST_LEVELS = 200;
-  private static final int MOST_KEY_CHARACTERS = 1_024;
+  static final int MAX_LEVELS = 200;
+  private static final int MAX_KEY_CHARACTERS = 1_024;
 
   /** Enough for a bundle of certificates. */
-  private static final int MOST_VALUE_CHARACTERS = 1 << 20;
+  private static final int MAX_VALUE_CHARACTERS = 1 << 20;
 
   /** The parser's buffer is large, because each refill copies the value that is being read. */
   private static final int BUFFER_CHARACTERS = 64 << 10;
@@ -41,17 +41,18 @@ final class YamlLimits {
       int levels = 0;
       for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
         levels += token.isStructStart() ? 1 : token.isStructEnd() ? -1 : 0;
-        if (levels > MOST_LEVELS) {
-          return problem(file, parser, "too deep a nesting", "at most " + MOST_LEVELS + " levels");
+        if (levels > MAX_LEVELS) {
+          return problem(file, parser, "too deep a nesting", "at most " + MAX_LEVELS + " levels");
         }
         boolean isKey = token == JsonToken.PROPERTY_NAME;
-        int most = isKey ? MOST_KEY_CHARACTERS : MOST_VALUE_CHARACTERS;
-        if ((isKey || token == JsonToken.VALUE_STRING) && parser.getStringLength() > most) {
+        int maxCharacters = isKey ? MAX_KEY_CHARACTERS : MAX_VALUE_CHARACTERS;
+        if ((isKey || token == JsonToken.VALUE_STRING)
+            && parser.getStringLength() > maxCharacters) {
           return problem(
               file,
               parser,
               "a %s of %,d characters".formatted(isKey ? "key" : "value", parser.getStringLength()),
-              "at most %,d".formatted(most));
+              "at most %,d".formatted(maxCharacters));
         }
       }
       return Optional.empty();

@@ -7,10 +7,10 @@ import org.junit.jupiter.api.Test;
 class CollectionNamesTest {
   @Test
   void namesInADeploymentIncludeTheDatabase() {
-    assertThat(CollectionNames.isSound("users", false)).isTrue();
-    assertThat(CollectionNames.isSound("users", true)).isFalse();
-    assertThat(CollectionNames.isSound("shop.users", true)).isTrue();
-    assertThat(CollectionNames.isSound("a$b", false)).isFalse();
-    assertThat(CollectionNames.isSound(" ", false)).isFalse();
+    assertThat(CollectionNames.isValid("users", false)).isTrue();
+    assertThat(CollectionNames.isValid("users", true)).isFalse();
+    assertThat(CollectionNames.isValid("shop.users", true)).isTrue();
+    assertThat(CollectionNames.isValid("a$b", false)).isFalse();
+    assertThat(CollectionNames.isValid(" ", false)).isFalse();
   }
 }

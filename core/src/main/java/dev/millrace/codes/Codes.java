@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 
 /** The catalogue of all error and warning codes of Millrace and its plugins. */
 public final class Codes {
-  private static final int MOST_SUGGESTIONS = 3;
+  private static final int MAX_SUGGESTIONS = 3;
 
   private final List<CodeSection> sections;
   private final Map<String, Code> byName = new TreeMap<>();
@@ -70,7 +70,7 @@ public final class Codes {
         byName.keySet().stream().filter(known -> part.length() > 2 && known.contains(part));
     return Stream.concat(Nearest.to(name, byName.keySet()).stream(), containing)
         .distinct()
-        .limit(MOST_SUGGESTIONS)
+        .limit(MAX_SUGGESTIONS)
         .map(byName::get)
         .toList();
   }

@@ -18,22 +18,22 @@ import org.bson.BsonValue;
  * never overwrites a newer change.
  */
 public final class DeadLetterReplay {
-  private final Supplier<DeadLetterStore> boxes;
-  private final BiFunction<Namespace, List<BsonValue>, CompletableFuture<Void>> renewing;
-  private final Executor reading;
+  private final Supplier<DeadLetterStore> stores;
+  private final BiFunction<Namespace, List<BsonValue>, CompletableFuture<Void>> refresher;
+  private final Executor readExecutor;
 
   /**
-   * @param boxes opens the store of dead letters, which this class closes after each use
-   * @param renewing refreshes documents; its result completes when the target has stored them
-   * @param reading runs the reads of the store
+   * @param stores opens the store of dead letters, which this class closes after each use
+   * @param refresher refreshes documents; its result completes when the target has stored them
+   * @param readExecutor runs the reads of the store
    */
   public DeadLetterReplay(
-      Supplier<DeadLetterStore> boxes,
-      BiFunction<Namespace, List<BsonValue>, CompletableFuture<Void>> renewing,
-      Executor reading) {
-    this.boxes = boxes;
-    this.renewing = renewing;
-    this.reading = reading;
+      Supplier<DeadLetterStore> stores,
+      BiFunction<Namespace, List<BsonValue>, CompletableFuture<Void>> refresher,
+      Executor readExecutor) {
+    this.stores = stores;
+    this.refresher = refresher;
+    this.readExecutor = readExecutor;
   }
 
   /**
@@ -49,7 +49,7 @@ public final class DeadLetterReplay {
       int asked, int ended, List<DeadLetter> remaining, int unknown, Optional<DeadLetterId> next) {}
 
   /** One page of dead letters, with those of their {@code _id}s that are known. */
-  private record Portion(List<DeadLetter> letters, Map<Namespace, List<BsonValue>> ids) {
+  private record Page(List<DeadLetter> letters, Map<Namespace, List<BsonValue>> ids) {
     int unknown() {
       return letters.size() - ids.values().stream().mapToInt(List::size).sum();
     }
@@ -63,49 +63,49 @@ public final class DeadLetterReplay {
    */
   public CompletableFuture<Outcome> portion(
       DeadLetterFilter which, Optional<DeadLetterId> after, int limit) {
-    return CompletableFuture.supplyAsync(() -> read(which, after, limit), reading)
-        .thenCompose(
-            portion -> renewed(portion).thenApplyAsync(done -> judged(portion, limit), reading));
+    return CompletableFuture.supplyAsync(() -> read(which, after, limit), readExecutor)
+        .thenCompose(portion ->
+            refreshAll(portion).thenApplyAsync(done -> outcomeOf(portion, limit), readExecutor));
   }
 
-  private Portion read(DeadLetterFilter which, Optional<DeadLetterId> after, int limit) {
-    try (DeadLetterStore box = boxes.get()) {
-      List<DeadLetter> letters = box.page(which, after, limit);
+  private Page read(DeadLetterFilter which, Optional<DeadLetterId> after, int limit) {
+    try (DeadLetterStore store = stores.get()) {
+      List<DeadLetter> letters = store.page(which, after, limit);
       Map<Namespace, List<BsonValue>> ids = new LinkedHashMap<>();
       for (DeadLetter letter : letters) {
         letter
             .key()
-            .or(() -> box.find(letter.address()).flatMap(DeadLetter::key))
+            .or(() -> store.find(letter.address()).flatMap(DeadLetter::key))
             .ifPresent(
                 id -> ids.computeIfAbsent(letter.namespace(), any -> new ArrayList<>()).add(id));
       }
-      return new Portion(letters, ids);
+      return new Page(letters, ids);
     }
   }
 
   /** Refreshes the documents one collection at a time, and stops at the first error. */
-  private CompletableFuture<Void> renewed(Portion portion) {
+  private CompletableFuture<Void> refreshAll(Page portion) {
     CompletableFuture<Void> all = CompletableFuture.completedFuture(null);
     for (Map.Entry<Namespace, List<BsonValue>> each : portion.ids().entrySet()) {
-      all = all.thenCompose(done -> begun(each.getKey(), each.getValue()));
+      all = all.thenCompose(done -> startRefresh(each.getKey(), each.getValue()));
     }
     return all;
   }
 
-  private CompletableFuture<Void> begun(Namespace namespace, List<BsonValue> ids) {
+  private CompletableFuture<Void> startRefresh(Namespace namespace, List<BsonValue> ids) {
     try {
-      return renewing.apply(namespace, ids);
+      return refresher.apply(namespace, ids);
     } catch (RuntimeException e) {
       return CompletableFuture.failedFuture(e);
     }
   }
 
-  private Outcome judged(Portion portion, int limit) {
+  private Outcome outcomeOf(Page portion, int limit) {
     List<DeadLetter> letters = portion.letters();
     List<DeadLetter> remaining = new ArrayList<>();
-    try (DeadLetterStore box = boxes.get()) {
+    try (DeadLetterStore store = stores.get()) {
       for (DeadLetter letter : letters) {
-        box.find(letter.address()).map(DeadLetter::withoutDocument).ifPresent(remaining::add);
+        store.find(letter.address()).map(DeadLetter::withoutDocument).ifPresent(remaining::add);
       }
     }
     return new Outcome(

@@ -36,7 +36,7 @@ public final class HandlerSink implements Sink {
    * One lock per pipeline for the handlers of targets: a handler may still run after its sink was
    * closed.
    */
-  private static final Map<String, Lock> TURNS = new ConcurrentHashMap<>();
+  private static final Map<String, Lock> LOCKS_BY_PIPELINE = new ConcurrentHashMap<>();
 
   private static final int FULL_CHANGES = 1_000;
   private static final long FULL_BYTES = 4L << 20;
@@ -44,7 +44,7 @@ public final class HandlerSink implements Sink {
   private final HandlerThread handler;
   private final Predicate<Namespace> follows;
   private final AutoCloseable resources;
-  private volatile Future<?> underWay = CompletableFuture.completedFuture(null);
+  private volatile Future<?> inFlight = CompletableFuture.completedFuture(null);
   private volatile boolean closed;
   private Supplier<Set<Namespace>> collections = Set::of;
 
@@ -88,16 +88,16 @@ public final class HandlerSink implements Sink {
    * @param connection closed when the sink is closed
    */
   public static Sink of(String pipeline, BatchHandler handler, AutoCloseable connection) {
-    Lock turn = TURNS.computeIfAbsent(pipeline, any -> new ReentrantLock());
+    Lock lock = LOCKS_BY_PIPELINE.computeIfAbsent(pipeline, any -> new ReentrantLock());
     HandlerThread thread =
         new HandlerThread(
             pipeline,
             batch -> {
-              turn.lockInterruptibly();
+              lock.lockInterruptibly();
               try {
                 handler.handle(batch);
               } finally {
-                turn.unlock();
+                lock.unlock();
               }
             },
             null);
@@ -141,7 +141,7 @@ public final class HandlerSink implements Sink {
 
   @Override
   public Parcel newParcel() {
-    return new Filling();
+    return new HandlerBatch();
   }
 
   /**
@@ -151,7 +151,7 @@ public final class HandlerSink implements Sink {
   @Override
   public void close() {
     closed = true;
-    underWay.cancel(false);
+    inFlight.cancel(false);
     try {
       resources.close();
     } catch (Exception e) {
@@ -159,10 +159,10 @@ public final class HandlerSink implements Sink {
     }
   }
 
-  private final class Filling extends CountingParcel {
+  private final class HandlerBatch extends CountingParcel {
     private final List<ChangeEvent> events = new ArrayList<>();
 
-    Filling() {
+    HandlerBatch() {
       super(FULL_CHANGES, FULL_BYTES);
     }
 
@@ -182,7 +182,7 @@ public final class HandlerSink implements Sink {
         throw HandlerThread.closed(null);
       }
       Future<Checkpoint> result = handler.handle(Collections.unmodifiableList(events), through);
-      underWay = result;
+      inFlight = result;
       if (closed) {
         result.cancel(false);
       }

@@ -154,8 +154,8 @@ final class RawChangeEvent implements ChangeEvent {
 
   /** The approximate memory that this event holds, in bytes. */
   long bytes() {
-    RawValue most = event != null ? event : document;
-    return most == null ? 0 : most.length();
+    RawValue largest = event != null ? event : document;
+    return largest == null ? 0 : largest.length();
   }
 
   @Override

@@ -17,15 +17,15 @@ public final class Relief implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Relief.class);
 
   /** The first wait before giving up leadership. It outlasts a server's election or restart. */
-  private static final long FIRST_PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(20);
+  private static final long FIRST_WAIT_NANOS = TimeUnit.SECONDS.toNanos(20);
 
-  private static final long LONGEST_PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(10);
+  private static final long LONGEST_WAIT_NANOS = TimeUnit.MINUTES.toNanos(10);
 
   private final ScheduledExecutorService clock =
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().daemon().name("millrace-relief").factory());
 
-  private long patienceNanos = FIRST_PATIENCE_NANOS;
+  private long waitNanos = FIRST_WAIT_NANOS;
   private @Nullable Long sinceNanos;
 
   Relief() {}
@@ -66,18 +66,18 @@ public final class Relief implements AutoCloseable {
     boolean runs = isAny(PipelineState.Running.class, states);
     boolean starts = isAny(PipelineState.Starting.class, states);
     boolean fails = isAny(PipelineState.Retrying.class, states);
-    patienceNanos = runs ? FIRST_PATIENCE_NANOS : patienceNanos;
+    waitNanos = runs ? FIRST_WAIT_NANOS : waitNanos;
     if (runs || !(starts || fails)) {
       sinceNanos = null;
       return false;
     }
     long since = sinceNanos == null ? now : sinceNanos;
     sinceNanos = since;
-    if (starts || now - since < patienceNanos) {
+    if (starts || now - since < waitNanos) {
       return false;
     }
     sinceNanos = null;
-    patienceNanos = Math.min(2 * patienceNanos, LONGEST_PATIENCE_NANOS);
+    waitNanos = Math.min(2 * waitNanos, LONGEST_WAIT_NANOS);
     return true;
   }
 

@@ -36,7 +36,7 @@ public final class SettingChanges {
 
   private static final Pattern ENTRY = Pattern.compile("([^ =]+)=([^ @]*)(?:@(-?\\d+)\\.(\\d+))?");
   private static final String CHECKSUM = "#";
-  private static final int MOST_NAMES = 10;
+  private static final int MAX_NAMES = 10;
 
   private record Entry(String value, Optional<Moment> changed) {}
 
@@ -130,11 +130,11 @@ public final class SettingChanges {
                 setting.key(),
                 setting.value(),
                 older.stream()
-                    .limit(MOST_NAMES)
+                    .limit(MAX_NAMES)
                     .map(SettingChanges::shellWord)
                     .collect(Collectors.joining(" ")),
-                older.size() > MOST_NAMES
-                    ? ", and the same for %d more collections".formatted(older.size() - MOST_NAMES)
+                older.size() > MAX_NAMES
+                    ? ", and the same for %d more collections".formatted(older.size() - MAX_NAMES)
                     : ""));
     return new Entry(now.value(), changed);
   }

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
  * made with Meltano's SDK.
  */
 public final class DistinctNames {
-  private static final Pattern HUMP = Pattern.compile("([a-z\\d])([A-Z])");
+  private static final Pattern CAMEL_CASE_BOUNDARY = Pattern.compile("([a-z\\d])([A-Z])");
   private static final Pattern SPECIAL = Pattern.compile("[^0-9a-zA-Z_]+");
   private static final Pattern DROPPED = Pattern.compile("[^a-zA-Z0-9_\\-. ]");
   private static final Pattern REPLACED = Pattern.compile("[-. ]");
@@ -34,19 +34,20 @@ public final class DistinctNames {
 
   /** Reserves a name that the target already uses. */
   public void keep(String name) {
-    taken.addAll(forms(name));
+    taken.addAll(normalizedForms(name));
   }
 
   private boolean isTaken(String name) {
-    return forms(name).stream().anyMatch(taken::contains);
+    return normalizedForms(name).stream().anyMatch(taken::contains);
   }
 
   /**
    * Returns the name as each kind of target normalizes it, with a prefix that identifies the kind.
    */
-  private static List<String> forms(String name) {
+  private static List<String> normalizedForms(String name) {
     String replaced = REPLACED.matcher(name).replaceAll("_").toLowerCase(Locale.ROOT);
-    String words = SPECIAL.matcher(HUMP.matcher(name).replaceAll("$1_$2")).replaceAll("_");
+    String words =
+        SPECIAL.matcher(CAMEL_CASE_BOUNDARY.matcher(name).replaceAll("$1_$2")).replaceAll("_");
     String plain = DROPPED.matcher(name).replaceAll("").strip();
     String kept = REPLACED.matcher(plain).replaceAll("_").toLowerCase(Locale.ROOT);
     // If a target would remove all letters and digits of the name, no suffix can help, so ignore

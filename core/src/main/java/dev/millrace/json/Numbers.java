@@ -6,7 +6,7 @@ import java.math.BigInteger;
 /** Formats doubles and decimals as the driver does, with fast paths that give the same text. */
 final class Numbers {
   /** The largest number of 15 digits. A double preserves any number with that many digits. */
-  private static final long MOST_EXACT = 999_999_999_999_999L;
+  private static final long MAX_EXACT = 999_999_999_999_999L;
 
   private static final int DECIMAL_EXPONENT_BIAS = 6176;
   private static final long DECIMAL_SPECIAL = 0x6000_0000_0000_0000L;
@@ -20,7 +20,7 @@ final class Numbers {
    * A decimal with a smaller exponent is written in scientific notation, as in {@link
    * java.math.BigDecimal#toString}.
    */
-  private static final int LEAST_PLAIN_EXPONENT = -6;
+  private static final int MIN_PLAIN_EXPONENT = -6;
 
   private Numbers() {}
 
@@ -82,7 +82,7 @@ final class Numbers {
     }
     int exponent = (int) ((high & Long.MAX_VALUE) >>> 49) - DECIMAL_EXPONENT_BIAS;
     int digits = JsonBuffer.digits(low);
-    if (exponent > 0 || exponent + digits - 1 < LEAST_PLAIN_EXPONENT) {
+    if (exponent > 0 || exponent + digits - 1 < MIN_PLAIN_EXPONENT) {
       return false;
     }
     if (high < 0) {
@@ -112,10 +112,10 @@ final class Numbers {
             && low >= 0;
     int exponent = (int) ((high & Long.MAX_VALUE) >>> 49) - DECIMAL_EXPONENT_BIAS;
     long digits = low;
-    while (digits > MOST_EXACT && digits % 10 == 0) {
+    while (digits > MAX_EXACT && digits % 10 == 0) {
       digits /= 10;
     }
-    return isSmall && digits <= MOST_EXACT && Math.abs(exponent) < 290;
+    return isSmall && digits <= MAX_EXACT && Math.abs(exponent) < 290;
   }
 
   static boolean isDecimalNaN(long high) {

@@ -24,7 +24,7 @@ public final class PlainJson {
   private static final byte[] NULL = Ascii.of("null");
 
   /** Whole doubles below this limit are written as integers. */
-  private static final double MOST_INTEGRAL = 1e15;
+  private static final double MAX_INTEGRAL = 1e15;
 
   private static final byte UUID = 0x04;
   private static final int UUID_BYTES = 16;
@@ -147,7 +147,7 @@ public final class PlainJson {
   }
 
   private static void float64(double value, JsonBuffer out) {
-    if (value == (long) value && Math.abs(value) < MOST_INTEGRAL && !isNegativeZero(value)) {
+    if (value == (long) value && Math.abs(value) < MAX_INTEGRAL && !isNegativeZero(value)) {
       out.number((long) value);
     } else if (Double.isFinite(value)) {
       Numbers.append(value, out);

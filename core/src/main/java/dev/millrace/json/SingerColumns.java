@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SingerColumns {
   /** The limit of columns. PostgreSQL allows 1,600, and targets add some of their own. */
-  static final int MOST = 1_500;
+  static final int MAX_COLUMNS = 1_500;
 
   private static final String KEY = "_id";
   private static final int SEARCHED = 16;
@@ -33,18 +33,18 @@ public final class SingerColumns {
   private final Map<String, Column> byField = new HashMap<>();
   private final DistinctNames names = new DistinctNames();
   private final Set<String> retyped = new LinkedHashSet<>();
-  private boolean older;
+  private boolean hasLegacyColumns;
   private boolean grew;
   private int next;
 
   /**
    * Creates an empty set of columns.
    *
-   * @param older whether the target already has columns from Millrace 0.1.0. These keep their names
-   *     and that version's types: no integer columns, and text for the key.
+   * @param hasLegacyColumns whether the target already has columns from Millrace 0.1.0. These keep
+   *     their names and that version's types: no integer columns, and text for the key.
    */
-  public SingerColumns(boolean older) {
-    this.older = older;
+  public SingerColumns(boolean hasLegacyColumns) {
+    this.hasLegacyColumns = hasLegacyColumns;
   }
 
   /** The type of a column. */
@@ -112,7 +112,7 @@ public final class SingerColumns {
     private final String name;
     private final byte[] quotedName;
     private Type type;
-    private boolean isKnown;
+    private boolean isSent;
 
     private Column(String field, String name, Type type) {
       this.field = field;
@@ -152,7 +152,7 @@ public final class SingerColumns {
   /** Adds a column that an earlier run has already sent to the target. */
   public void restore(String field, String name, Type type) {
     names.keep(name);
-    add(new Column(field, name, type)).isKnown = true;
+    add(new Column(field, name, type)).isSent = true;
   }
 
   /** Adds a column that the target does not have yet. Later values may widen its type. */
@@ -199,7 +199,7 @@ public final class SingerColumns {
       }
     }
     if (needed != null || column.isKey()) {
-      hold(column, orText(needed));
+      widen(column, orText(needed));
     }
     return column;
   }
@@ -211,7 +211,7 @@ public final class SingerColumns {
     if (column == null) {
       return create(KEY, needed);
     }
-    hold(column, needed);
+    widen(column, needed);
     return column;
   }
 
@@ -243,10 +243,10 @@ public final class SingerColumns {
       return null;
     }
     grew = true;
-    if (older) {
+    if (hasLegacyColumns) {
       names.keep(field);
     }
-    String name = older ? field : names.of(field);
+    String name = hasLegacyColumns ? field : names.of(field);
     return add(new Column(field, name, first(field, needed)));
   }
 
@@ -258,30 +258,30 @@ public final class SingerColumns {
 
   private Type first(String field, Type needed) {
     if (field.equals(KEY)) {
-      return needed == Type.INTEGER && !older ? needed : Type.TEXT;
+      return needed == Type.INTEGER && !hasLegacyColumns ? needed : Type.TEXT;
     }
-    if (older && needed == Type.INTEGER) {
+    if (hasLegacyColumns && needed == Type.INTEGER) {
       return Type.NUMBER;
     }
-    return older && needed == Type.ARRAY ? Type.ITEMS : needed;
+    return hasLegacyColumns && needed == Type.ARRAY ? Type.ITEMS : needed;
   }
 
-  private void hold(Column column, Type needed) {
+  private void widen(Column column, Type needed) {
     if (column.type.holds(needed)) {
       return;
     }
-    column.type = column.isKey() ? Type.TEXT : both(column, needed);
+    column.type = column.isKey() ? Type.TEXT : commonType(column, needed);
     grew = true;
-    if (column.isKnown) {
+    if (column.isSent) {
       retyped.add(column.field);
     }
   }
 
   /** Returns a type that can hold both the column's earlier values and those of the needed type. */
-  private static Type both(Column column, Type needed) {
+  private static Type commonType(Column column, Type needed) {
     boolean isNumber = needed == Type.NUMBER || needed == Type.DECIMAL;
     return switch (column.type) {
-      case INTEGER -> isNumber && !column.isKnown ? needed : Type.TEXT;
+      case INTEGER -> isNumber && !column.isSent ? needed : Type.TEXT;
       case NUMBER -> isNumber ? needed : Type.TEXT;
       default -> Type.TEXT;
     };
@@ -315,7 +315,7 @@ public final class SingerColumns {
   }
 
   boolean isFull() {
-    return columns.size() >= MOST;
+    return columns.size() >= MAX_COLUMNS;
   }
 
   boolean grew() {
@@ -346,11 +346,11 @@ public final class SingerColumns {
         out.comma();
       }
       Column column = columns.get(i);
-      column.isKnown = true;
+      column.isSent = true;
       out.raw(column.quotedName).ascii(column.type.schema);
     }
     out.ascii("}}");
-    older = false;
+    hasLegacyColumns = false;
     grew = false;
   }
 }

@@ -21,11 +21,11 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  *
  * <p>If field names are data, the schema would grow for ever. So it describes at most {@value
- * #MOST_PROPERTIES} fields.
+ * #MAX_PROPERTIES} fields.
  */
 public final class SingerSchema {
   /** Limits the schema, because it is sent again in full each time it grows. */
-  static final int MOST_PROPERTIES = 2_000;
+  static final int MAX_PROPERTIES = 2_000;
 
   private static final int SEARCHED = 16;
 
@@ -64,7 +64,7 @@ public final class SingerSchema {
 
   /** Whether the schema has reached its limit of fields. */
   public boolean isFull() {
-    return columns != null ? columns.isFull() : properties >= MOST_PROPERTIES;
+    return columns != null ? columns.isFull() : properties >= MAX_PROPERTIES;
   }
 
   /** Adds a top-level time field that is not part of the documents. */
@@ -131,12 +131,12 @@ public final class SingerSchema {
       if (known != null || isFull()) {
         return known;
       }
-      AnyOf made = new AnyOf(owner, false);
+      AnyOf created = new AnyOf(owner, false);
       names.add(name.getBytes(StandardCharsets.UTF_8));
-      values.add(made);
-      byName.put(name, made);
+      values.add(created);
+      byName.put(name, created);
       properties++;
-      return made;
+      return created;
     }
 
     private void write(JsonBuffer out) {

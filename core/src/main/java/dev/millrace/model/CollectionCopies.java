@@ -180,11 +180,11 @@ final class CollectionCopies extends AbstractMap<Namespace, CollectionCopy> {
   }
 
   private static @Nullable BsonValue key(BsonDocument range, String name) {
-    BsonValue held = range.get(name);
-    if (held == null) {
+    BsonValue encoded = range.get(name);
+    if (encoded == null) {
       return null;
     }
-    byte[] bytes = held.asBinary().getData();
+    byte[] bytes = encoded.asBinary().getData();
     return ExactBson.document(RawValue.document(bytes, 0, bytes.length)).get("k");
   }
 }

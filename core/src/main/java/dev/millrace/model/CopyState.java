@@ -116,19 +116,19 @@ public record CopyState(
 
   /** Returns the state after changes were lost: all collections need a new snapshot. */
   public CopyState lost() {
-    Map<Namespace, CollectionCopy> anew = new TreeMap<>();
+    Map<Namespace, CollectionCopy> restarted = new TreeMap<>();
     collections.forEach((name, copy) -> {
       if (copy.isFound()) {
         // Keep the entry: nothing else records that the target has rows of this collection.
-        anew.put(name, copy);
+        restarted.put(name, copy);
       } else if (copy.status() != CollectionCopy.Status.NOT_COPYABLE
           && copy.status() != CollectionCopy.Status.LEFT) {
-        anew.put(name, copy.again());
+        restarted.put(name, copy.again());
       }
     });
     long marked = ClusterTime.later(barrier, EARLIEST);
     return new CopyState(
-        true, revision + 1, false, anew, marked, committed, consistent, edits, keptBy);
+        true, revision + 1, false, restarted, marked, committed, consistent, edits, keptBy);
   }
 
   /**

@@ -26,7 +26,7 @@ public record RawValue(byte type, byte[] bytes, int offset, int length) {
    * The offset of the value in a document whose only field has an empty name. It follows the
    * length, the type byte and the name's NUL.
    */
-  private static final int VALUE_ALONE = 4 + 1 + 1;
+  private static final int WRAPPED_VALUE_OFFSET = 4 + 1 + 1;
 
   public static RawValue document(byte[] bytes, int offset, int length) {
     return new RawValue((byte) BsonType.DOCUMENT.getValue(), bytes, offset, length);
@@ -35,7 +35,8 @@ public record RawValue(byte type, byte[] bytes, int offset, int length) {
   /** Encodes a value into a new array. {@link #toValue} reverses this. */
   public static RawValue of(BsonValue value) {
     byte[] alone = of(new BsonDocument("", value)).bytes;
-    return new RawValue(alone[4], alone, VALUE_ALONE, alone.length - VALUE_ALONE - 1);
+    return new RawValue(
+        alone[4], alone, WRAPPED_VALUE_OFFSET, alone.length - WRAPPED_VALUE_OFFSET - 1);
   }
 
   public static RawValue of(BsonDocument document) {
@@ -64,9 +65,9 @@ public record RawValue(byte type, byte[] bytes, int offset, int length) {
 
   /** A document with this value in its only field, whose name is empty. */
   RawValue inDocument() {
-    byte[] alone = new byte[VALUE_ALONE + length + 1];
+    byte[] alone = new byte[WRAPPED_VALUE_OFFSET + length + 1];
     ByteBuffer.wrap(alone).order(ByteOrder.LITTLE_ENDIAN).putInt(alone.length).put(type);
-    System.arraycopy(bytes, offset, alone, VALUE_ALONE, length);
+    System.arraycopy(bytes, offset, alone, WRAPPED_VALUE_OFFSET, length);
     return document(alone, 0, alone.length);
   }
 

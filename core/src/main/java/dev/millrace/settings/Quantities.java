@@ -20,7 +20,7 @@ final class Quantities {
    */
   private static final Duration LONGEST = Duration.ofDays(36_500);
 
-  private static final BigDecimal MOST_BYTES = BigDecimal.valueOf(1L << 40);
+  private static final BigDecimal MAX_BYTES = BigDecimal.valueOf(1L << 40);
 
   private Quantities() {}
 
@@ -59,7 +59,7 @@ final class Quantities {
     long unit = sizeUnit(amount.group(2));
     boolean lacksUnit = unit == 1 && amount.group(1).contains(".");
     return Optional.of(times(amount, unit))
-        .filter(bytes -> !lacksUnit && bytes.compareTo(MOST_BYTES) <= 0)
+        .filter(bytes -> !lacksUnit && bytes.compareTo(MAX_BYTES) <= 0)
         .map(BigDecimal::longValue)
         .filter(bytes -> bytes > 0);
   }

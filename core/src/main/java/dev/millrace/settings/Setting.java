@@ -24,8 +24,8 @@ public final class Setting<T> {
   private final String description;
   private final String expected;
   private final Reader<T> reader;
-  private final @Nullable T usual;
-  private final String usualText;
+  private final @Nullable T defaultValue;
+  private final String defaultText;
   private final boolean required;
 
   private Setting(
@@ -33,15 +33,15 @@ public final class Setting<T> {
       String description,
       String expected,
       Reader<T> reader,
-      @Nullable T usual,
-      String usualText,
+      @Nullable T defaultValue,
+      String defaultText,
       boolean required) {
     this.key = key;
     this.description = description;
     this.expected = expected;
     this.reader = reader;
-    this.usual = usual;
-    this.usualText = usualText;
+    this.defaultValue = defaultValue;
+    this.defaultText = defaultText;
     this.required = required;
   }
 
@@ -188,7 +188,7 @@ public final class Setting<T> {
 
   /** The default, for the manual; empty if there is none. */
   public String defaultText() {
-    return usualText;
+    return defaultText;
   }
 
   public boolean isRequired() {
@@ -208,9 +208,9 @@ public final class Setting<T> {
     if (value.isPresent()) {
       return value.get();
     }
-    if (usual == null) {
+    if (defaultValue == null) {
       throw new InvalidSettingException(key);
     }
-    return usual;
+    return defaultValue;
   }
 }

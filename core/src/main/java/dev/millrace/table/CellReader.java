@@ -198,13 +198,13 @@ public final class CellReader {
       hash = 31 * hash + bson[i];
     }
     int slot = (hash ^ hash >>> 15) & NODES - 1;
-    FieldNode held = nodes[slot];
-    if (held == null || !held.is(parent, bson, from, end)) {
+    FieldNode cached = nodes[slot];
+    if (cached == null || !cached.is(parent, bson, from, end)) {
       String name = new String(bson, from, end - from, StandardCharsets.UTF_8);
-      held = new FieldNode(parent, Arrays.copyOfRange(bson, from, end), name);
-      nodes[slot] = held;
+      cached = new FieldNode(parent, Arrays.copyOfRange(bson, from, end), name);
+      nodes[slot] = cached;
     }
-    return held;
+    return cached;
   }
 
   private Cell cell(String name, byte type, byte[] bson, int at, int end) {

@@ -27,7 +27,7 @@ public record ColumnRules(
   /** The defaults. */
   public static final ColumnRules USUAL = new ColumnRules(FieldRules.USUAL, Map.of());
 
-  private static final int MOST_LEVELS = 20;
+  private static final int MAX_LEVELS = 20;
 
   /**
    * The highest {@code max_columns}. PostgreSQL allows 1,600 columns and SQLite 2,000, which
@@ -40,7 +40,7 @@ public record ColumnRules(
               "flatten",
               "levels of nested objects whose fields get columns of their own, such as `address__city`. With 0, an object has one column.",
               0,
-              MOST_LEVELS)
+              MAX_LEVELS)
           .orElse(0);
 
   private static final Setting<Boolean> SNAKE_CASE =

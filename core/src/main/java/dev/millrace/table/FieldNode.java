@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 final class FieldNode {
   private final FieldRules rules;
   private final @Nullable FieldNode parent;
-  private final byte[] spelled;
+  private final byte[] nameUtf8;
 
   /** The path from the root of the document. */
   private final String fullPath;
@@ -43,7 +43,7 @@ final class FieldNode {
   FieldNode(FieldRules rules) {
     this.rules = rules;
     this.parent = null;
-    this.spelled = new byte[0];
+    this.nameUtf8 = new byte[0];
     this.fullPath = "";
     this.path = "";
     this.depth = 0;
@@ -56,12 +56,12 @@ final class FieldNode {
   }
 
   /**
-   * @param spelled the name in UTF-8
+   * @param nameUtf8 the name in UTF-8
    */
-  FieldNode(FieldNode parent, byte[] spelled, String name) {
+  FieldNode(FieldNode parent, byte[] nameUtf8, String name) {
     this.rules = parent.rules;
     this.parent = parent;
-    this.spelled = spelled;
+    this.nameUtf8 = nameUtf8;
     String step = FieldRules.escaped(name);
     this.fullPath = parent.parent == null ? step : parent.fullPath + "." + step;
     boolean isTop = parent.parent == null || parent.isChildTable;
@@ -92,7 +92,7 @@ final class FieldNode {
   }
 
   boolean is(FieldNode parent, byte[] bson, int from, int end) {
-    return this.parent == parent && Arrays.equals(spelled, 0, spelled.length, bson, from, end);
+    return this.parent == parent && Arrays.equals(nameUtf8, 0, nameUtf8.length, bson, from, end);
   }
 
   /** Whether this is the document's top-level field with this name. */

@@ -16,8 +16,8 @@ public final class MissingValues {
   /** Replaces a field name that looks like data, and stands for all fields beyond the limit. */
   public static final String UNNAMED = "*";
 
-  private static final int MOST_FIELDS_OF_COLLECTION = 20;
-  private static final int MOST_FIELDS = 500;
+  private static final int MAX_FIELDS_OF_COLLECTION = 20;
+  private static final int MAX_FIELDS = 500;
   private static final int LONGEST_NAME = 100;
 
   /**
@@ -41,7 +41,7 @@ public final class MissingValues {
     Map<String, Long> its = counts.computeIfAbsent(namespace, any -> new TreeMap<>());
     String name = its.containsKey(field) ? field : shown(field);
     if (!its.containsKey(name)
-        && (its.size() >= MOST_FIELDS_OF_COLLECTION || fields >= MOST_FIELDS)) {
+        && (its.size() >= MAX_FIELDS_OF_COLLECTION || fields >= MAX_FIELDS)) {
       name = UNNAMED;
     }
     boolean isFirst = its.merge(name, count, Long::sum) == count;

@@ -19,21 +19,21 @@ public final class RowKey {
   private RowKey() {}
 
   /**
-   * @param mostBytes a key with more UTF-8 bytes than this is hashed
+   * @param maxBytes a key with more UTF-8 bytes than this is hashed
    */
-  public static Function<RawValue, String> within(int mostBytes) {
-    return within(mostBytes, key -> true);
+  public static Function<RawValue, String> within(int maxBytes) {
+    return within(maxBytes, key -> true);
   }
 
   /**
-   * @param mostBytes a key with more UTF-8 bytes than this is hashed
+   * @param maxBytes a key with more UTF-8 bytes than this is hashed
    * @param storable whether the database can store all characters of a key
    */
-  public static Function<RawValue, String> within(int mostBytes, Predicate<String> storable) {
+  public static Function<RawValue, String> within(int maxBytes, Predicate<String> storable) {
     return id -> {
       String key = CanonicalKey.of(id);
       // A Java char takes one to three bytes in UTF-8.
-      boolean fits = key.length() <= mostBytes / 3 || utf8(key).length <= mostBytes;
+      boolean fits = key.length() <= maxBytes / 3 || utf8(key).length <= maxBytes;
       return fits && storable.test(key) ? key : hashed(key);
     };
   }

@@ -194,13 +194,13 @@ public final class TableParcel extends CountingParcel {
 
   private Row row(Change change, String version, RawValue document) {
     try {
-      byte[] spelled = json(document);
+      byte[] documentJson = json(document);
       CellReader cells = form.cells();
       return cells == null
-          ? new Row.Put(version, spelled)
+          ? new Row.Put(version, documentJson)
           : new Row.Put(
               version,
-              spelled,
+              documentJson,
               cells.read(change.namespace(), document.bytes(), document.offset()));
     } catch (MalformedBsonException e) {
       if (!form.keepsMisfits()) {

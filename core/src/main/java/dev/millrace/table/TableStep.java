@@ -46,15 +46,15 @@ public sealed interface TableStep {
     long renew(Namespace namespace, String key, Row row, boolean isRetry) {
       renewed.computeIfAbsent(namespace, any -> new HashSet<>()).add(key);
       Map<String, Row> rows = byNamespace.computeIfAbsent(namespace, any -> new LinkedHashMap<>());
-      Row held = rows.get(key);
-      Row next = softDeletes && held != null ? marked(held, row) : row;
+      Row existing = rows.get(key);
+      Row next = softDeletes && existing != null ? marked(existing, row) : row;
       rows.put(key, next);
-      if (held != null) {
+      if (existing != null) {
         changedAgain(namespace, key);
       } else if (isRetry) {
         retried.computeIfAbsent(namespace, any -> new HashSet<>()).add(key);
       }
-      return ROW_BYTES + key.length() + bytes(next) - (held == null ? 0 : bytes(held));
+      return ROW_BYTES + key.length() + bytes(next) - (existing == null ? 0 : bytes(existing));
     }
 
     /**
@@ -64,18 +64,18 @@ public sealed interface TableStep {
      */
     long put(Namespace namespace, String key, Row row) {
       Map<String, Row> rows = byNamespace.computeIfAbsent(namespace, any -> new LinkedHashMap<>());
-      Row held = rows.get(key);
-      if (held == null) {
+      Row existing = rows.get(key);
+      if (existing == null) {
         rows.put(key, row);
         return ROW_BYTES + key.length() + bytes(row);
       }
       changedAgain(namespace, key);
-      if (held.version().compareTo(row.version()) > 0) {
+      if (existing.version().compareTo(row.version()) > 0) {
         return 0;
       }
-      Row next = softDeletes ? marked(held, row) : row;
+      Row next = softDeletes ? marked(existing, row) : row;
       rows.put(key, next);
-      return bytes(next) - bytes(held);
+      return bytes(next) - bytes(existing);
     }
 
     /**
@@ -95,11 +95,11 @@ public sealed interface TableStep {
       return rows != null && rows.containsKey(key);
     }
 
-    private static Row marked(Row held, Row next) {
+    private static Row marked(Row existing, Row next) {
       if (!(next instanceof Row.Gone)) {
         return next;
       }
-      return switch (held) {
+      return switch (existing) {
         case Row.Put put -> new Row.Marked(next.version(), put.json(), put.fields());
         case Row.Marked marked -> new Row.Marked(next.version(), marked.json(), marked.fields());
         case Row.Gone gone -> next;

@@ -24,10 +24,10 @@ import java.util.function.Consumer;
  */
 public record Trial(String pipeline, Optional<Stored> stored, List<Change.Read> documents) {
   /** An arbitrary position: no stream is opened at it. */
-  private static final Position SOMEWHERE = Position.of("8200000001000000012B0229296E04");
+  private static final Position ANY_POSITION = Position.of("8200000001000000012B0229296E04");
 
   /** The trial ends after this many errors, because each requires a new sink. */
-  private static final int MOST_FAULTS = 5;
+  private static final int MAX_ERRORS = 5;
 
   public Trial {
     documents = List.copyOf(documents);
@@ -43,7 +43,7 @@ public record Trial(String pipeline, Optional<Stored> stored, List<Change.Read> 
     List<Finding> faults = new ArrayList<>();
     Deque<Change.Read> left = new ArrayDeque<>(documents);
     boolean again = true;
-    while (again && faults.size() < MOST_FAULTS) {
+    while (again && faults.size() < MAX_ERRORS) {
       int before = left.size();
       try {
         within.accept(sink -> write(sink, left, faults));
@@ -62,11 +62,11 @@ public record Trial(String pipeline, Optional<Stored> stored, List<Change.Read> 
     Checkpoint checkpoint =
         sink.fence(term, stored.flatMap(Stored::checkpoint))
             .map(it -> it.in(term))
-            .orElseGet(() -> new Checkpoint(SOMEWHERE, term, "", "", ""));
+            .orElseGet(() -> new Checkpoint(ANY_POSITION, term, "", "", ""));
     while (!left.isEmpty()) {
-      Parcel parcel = sink.newParcel();
-      parcel.add(left.removeFirst());
-      checkpoint = parcel.send(checkpoint).await();
+      Parcel batch = sink.newParcel();
+      batch.add(left.removeFirst());
+      checkpoint = batch.send(checkpoint).await();
     }
     sink.suspended()
         .forEach((name, reason) ->

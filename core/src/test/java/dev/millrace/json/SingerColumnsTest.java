@@ -196,11 +196,11 @@ class SingerColumnsTest {
   @Test
   void fieldNamesThatAreDataDoNotFillTheMemory() {
     BsonDocument document = new BsonDocument();
-    for (int i = 0; i < SingerColumns.MOST; i++) {
+    for (int i = 0; i < SingerColumns.MAX_COLUMNS; i++) {
       document.append("f" + i, new BsonInt32(i));
     }
     record(document);
     assertThat(record("{more: 1.5, f7: 7}")).isEqualTo("{\"more\": 1.5, \"f7\": 7}");
-    assertThat(columns.all()).hasSize(SingerColumns.MOST);
+    assertThat(columns.all()).hasSize(SingerColumns.MAX_COLUMNS);
   }
 }

@@ -234,7 +234,7 @@ class SingerJsonTest {
 
   @Test
   void fieldNamesThatAreDataDoNotFillTheMemory() {
-    for (int i = 0; i < SingerSchema.MOST_PROPERTIES; i++) {
+    for (int i = 0; i < SingerSchema.MAX_PROPERTIES; i++) {
       assertThat(schema.isFull()).isFalse();
       record(new BsonDocument("f" + i, new BsonDouble(1.5)));
     }

@@ -173,7 +173,7 @@ final class TapCommand implements Callable<Integer> {
   private Input input(Path configFile) {
     List<String> errors = new ArrayList<>();
     TapConfigReader reader =
-        new TapConfigReader(json(configFile, SavedText.MOST_CONFIG_MIB, errors));
+        new TapConfigReader(json(configFile, SavedText.MAX_CONFIG_MIB, errors));
     add(configFile, errors.isEmpty() ? reader.problems() : List.of(), errors);
     TapConfig read = reader.read();
     List<TapStream> streams = List.of();

@@ -81,7 +81,7 @@ final class RequestBody {
     List<String> names = new ArrayList<>();
     for (JsonNode element : list.values()) {
       String name = element.isString() ? element.asString().strip() : "";
-      if (!CollectionNames.isSound(name, deployment)) {
+      if (!CollectionNames.isValid(name, deployment)) {
         throw fault(
             "%s: found %s; expected %s"
                 .formatted(
@@ -128,7 +128,7 @@ final class RequestBody {
   /** Returns the collection under a key, which must have the form {@code database.collection}. */
   Namespace namespace(String key) {
     JsonNode name = body.path(key);
-    if (!name.isString() || !CollectionNames.isSound(name.asString(), true)) {
+    if (!name.isString() || !CollectionNames.isValid(name.asString(), true)) {
       throw fault(
           "%s: found %s; expected one collection name as database.collection".formatted(key, name));
     }

@@ -19,19 +19,19 @@ public final class Continuity {
    * Checks that the target has the batch with this mark, or a later one. Any target passes if the
    * mark names no batch, as at the first start and after {@code position set}.
    *
-   * @param held the checkpoint that the target has, or its head
+   * @param stored the checkpoint that the target has, or its head
    * @throws MillraceException as {@link #broken}
    */
-  public static void require(Optional<Checkpoint> held, String mark, String target) {
-    if (!covers(held.map(Checkpoint::mark).orElse(""), mark)) {
+  public static void require(Optional<Checkpoint> stored, String mark, String target) {
+    if (!covers(stored.map(Checkpoint::mark).orElse(""), mark)) {
       throw broken(target);
     }
   }
 
-  private static boolean covers(String held, String mark) {
+  private static boolean covers(String stored, String mark) {
     Optional<DataMark> needed = DataMark.parse(mark);
     return needed.isEmpty()
-        || DataMark.parse(held)
+        || DataMark.parse(stored)
             .filter(it ->
                 it.place().equals(needed.get().place()) && it.written() >= needed.get().written())
             .isPresent();
@@ -50,9 +50,9 @@ public final class Continuity {
    * Whether a checkpoint store may overwrite the stored checkpoint, which the sink writes too.
    * Neither the position nor the batch number in the mark may move back.
    */
-  public static boolean isNews(Checkpoint next, Checkpoint held) {
-    return next.supersedes(held)
-        || (!held.supersedes(next) && !held.equals(next) && covers(next.mark(), held.mark()));
+  public static boolean mayReplace(Checkpoint next, Checkpoint stored) {
+    return next.supersedes(stored)
+        || (!stored.supersedes(next) && !stored.equals(next) && covers(next.mark(), stored.mark()));
   }
 
   /** Whether both are checkpoints of one batch, and so differ at most in their positions. */

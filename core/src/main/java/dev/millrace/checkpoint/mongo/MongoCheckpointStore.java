@@ -78,7 +78,7 @@ public final class MongoCheckpointStore implements CheckpointStore, AuditStore {
   private final BiFunction<MongoException, String, MillraceException> failures;
 
   /** The last known state of the document. A save uses it to restore a deleted document. */
-  private volatile @Nullable Held held;
+  private volatile @Nullable KnownState knownState;
 
   private volatile boolean closed;
 
@@ -87,15 +87,15 @@ public final class MongoCheckpointStore implements CheckpointStore, AuditStore {
    * @param base a checkpoint whose scope and snapshot progress the document has after that write;
    *     empty if they are not known
    */
-  private record Held(
+  private record KnownState(
       Term term, BsonValue write, @Nullable BsonValue owner, Optional<Checkpoint> base) {
-    static Held in(BsonDocument found, Optional<Checkpoint> base) {
-      return new Held(
+    static KnownState in(BsonDocument found, Optional<Checkpoint> base) {
+      return new KnownState(
           termIn(found), found.getOrDefault("write", BsonNull.VALUE), found.get("owner"), base);
     }
 
-    Held after(Checkpoint saved) {
-      return new Held(term, new BsonObjectId(), owner, Optional.of(saved));
+    KnownState after(Checkpoint saved) {
+      return new KnownState(term, new BsonObjectId(), owner, Optional.of(saved));
     }
   }
 
@@ -148,11 +148,11 @@ public final class MongoCheckpointStore implements CheckpointStore, AuditStore {
       if (inSource) {
         // Check the server first. Otherwise Millrace would write to a server that it cannot
         // replicate, or fail with a less clear error.
-        answering(
+        translatingErrors(
             "reading the version and the replica set of the server",
             () -> ServerFacts.probe(client));
       }
-      return answering("taking over the pipeline", () -> beginOnce(owner));
+      return translatingErrors("taking over the pipeline", () -> beginOnce(owner));
     } catch (MillraceException e) {
       throw closed ? e : Members.withWhatToType(uri, e);
     }
@@ -198,8 +198,8 @@ public final class MongoCheckpointStore implements CheckpointStore, AuditStore {
           null);
     }
     Optional<Checkpoint> checkpoint = checkpointIn(found);
-    held = Held.in(found, checkpoint);
-    return new Begun(termIn(found), checkpoint.isPresent() ? checkpoint : leftByTheConnector());
+    knownState = KnownState.in(found, checkpoint);
+    return new Begun(termIn(found), checkpoint.isPresent() ? checkpoint : connectorCheckpoint());
   }
 
   /** Reads the document without waiting for a majority. Use the result only for comparisons. */
@@ -209,7 +209,7 @@ public final class MongoCheckpointStore implements CheckpointStore, AuditStore {
 
   @Override
   public Begun resume(Term term) {
-    return answering(
+    return translatingErrors(
         "resuming the pipeline",
         () -> {
           if (!inSource) {
@@ -225,20 +225,20 @@ public final class MongoCheckpointStore implements CheckpointStore, AuditStore {
             throw newestHead() == null ? deleted() : lost(term);
           }
           Optional<Checkpoint> checkpoint = checkpointIn(found);
-          held = Held.in(found, checkpoint);
+          knownState = KnownState.in(found, checkpoint);
           return new Begun(term, checkpoint);
         });
   }
 
   @Override
   public Optional<BsonTimestamp> save(Checkpoint checkpoint) {
-    return answering(
+    return translatingErrors(
         "saving the resume position",
         () -> {
           try (ClientSession session =
               client.startSession(
                   ClientSessionOptions.builder().causallyConsistent(false).build())) {
-            while (!isSaved(session, checkpoint)) {
+            while (!trySave(session, checkpoint)) {
               // Another write, such as a delayed save, came first. The next attempt uses its id.
             }
             return inSource ? Optional.ofNullable(session.getOperationTime()) : Optional.empty();
@@ -253,10 +253,10 @@ public final class MongoCheckpointStore implements CheckpointStore, AuditStore {
    *
    * @return false if another write came first, and the caller must try again
    */
-  private boolean isSaved(ClientSession session, Checkpoint checkpoint) {
+  private boolean trySave(ClientSession session, Checkpoint checkpoint) {
     Term term = checkpoint.term();
-    Held last = held;
-    Held mine = last != null && last.term().equals(term) ? last : null;
+    KnownState last = knownState;
+    KnownState mine = last != null && last.term().equals(term) ? last : null;
     // In a target the write id proves nothing: a failover can bring back an earlier one.
     if (inSource && mine != null && isReplaced(session, mine, checkpoint)) {
       return true;
@@ -267,23 +267,24 @@ public final class MongoCheckpointStore implements CheckpointStore, AuditStore {
       Continuity.require(head, checkpoint.mark(), "the target MongoDB");
     }
     if (found == null && mine != null) {
-      return isMadeAgain(session, checkpoint, mine.after(checkpoint));
+      return restoreDeleted(session, checkpoint, mine.after(checkpoint));
     }
     if (found == null || !termIn(found).equals(term)) {
       throw lost(term);
     }
-    Held now =
-        Held.in(
+    KnownState now =
+        KnownState.in(
             found,
             head.flatMap(it ->
                 Continuity.baseOf(it, checkpoint, mine == null ? Optional.empty() : mine.base())));
-    held = now;
-    return head.filter(it -> !Continuity.isNews(CheckpointDelta.headOf(checkpoint), it)).isPresent()
+    knownState = now;
+    return head.filter(it -> !Continuity.mayReplace(CheckpointDelta.headOf(checkpoint), it))
+            .isPresent()
         || isReplaced(session, now, checkpoint);
   }
 
-  private boolean isReplaced(ClientSession session, Held before, Checkpoint checkpoint) {
-    Held after = before.after(checkpoint);
+  private boolean isReplaced(ClientSession session, KnownState before, Checkpoint checkpoint) {
+    KnownState after = before.after(checkpoint);
     BsonDocument set =
         new BsonDocument("checkpoint", CheckpointUpdate.expression(before.base(), checkpoint))
             .append("write", after.write())
@@ -296,7 +297,7 @@ public final class MongoCheckpointStore implements CheckpointStore, AuditStore {
     if (result.getMatchedCount() == 0) {
       return false;
     }
-    held = after;
+    knownState = after;
     return true;
   }
 
@@ -321,7 +322,7 @@ public final class MongoCheckpointStore implements CheckpointStore, AuditStore {
    * a newer leader would have created the document again. If that one was deleted too, only the
    * target's fence can reject this writer.
    */
-  private boolean isMadeAgain(ClientSession session, Checkpoint checkpoint, Held next) {
+  private boolean restoreDeleted(ClientSession session, Checkpoint checkpoint, KnownState next) {
     BsonDocument again =
         new BsonDocument("_id", id)
             .append("format", new BsonInt32(Checkpoint.FORMAT))
@@ -339,7 +340,7 @@ public final class MongoCheckpointStore implements CheckpointStore, AuditStore {
       }
       throw e;
     }
-    held = next;
+    knownState = next;
     LOG.warn(
         "MR-STATE-GONE: the resume position of pipeline {} was deleted from MongoDB while the pipeline was running; Millrace stored it again",
         id.getValue());
@@ -348,12 +349,12 @@ public final class MongoCheckpointStore implements CheckpointStore, AuditStore {
 
   @Override
   public Optional<Stored> read() {
-    return answering(
+    return translatingErrors(
         "reading the resume position",
         () -> {
           BsonDocument found = collection.find(new BsonDocument("_id", id)).first();
           if (found == null) {
-            return leftByTheConnector()
+            return connectorCheckpoint()
                 .map(
                     checkpoint -> new Stored(Term.NONE, Optional.of(checkpoint), Optional.empty()));
           }
@@ -363,12 +364,12 @@ public final class MongoCheckpointStore implements CheckpointStore, AuditStore {
 
   @Override
   public Map<Namespace, String> readAudit() {
-    return answering("reading the progress of the audit", audit::read);
+    return translatingErrors("reading the progress of the audit", audit::read);
   }
 
   @Override
   public void saveAudit(Term term, Namespace audited, @Nullable String text) {
-    answering(
+    translatingErrors(
         "saving the progress of the audit",
         () -> {
           if (collection.countDocuments(mine(term)) == 0) {
@@ -382,7 +383,7 @@ public final class MongoCheckpointStore implements CheckpointStore, AuditStore {
   /** Tests write access: writes another document in a transaction, and aborts the transaction. */
   @Override
   public void rehearse() {
-    answering(
+    translatingErrors(
         "testing whether the resume position can be stored",
         () -> {
           BsonDocument other =
@@ -402,7 +403,7 @@ public final class MongoCheckpointStore implements CheckpointStore, AuditStore {
 
   @Override
   public void release(Term term) {
-    answering(
+    translatingErrors(
         "storing that the pipeline stopped",
         () ->
             collection.updateOne(
@@ -461,7 +462,7 @@ public final class MongoCheckpointStore implements CheckpointStore, AuditStore {
    * Returns the token of mongodb-nats-connector that is latest in the stream. The connector itself
    * chooses the highest ObjectId, which can be older if two of its processes wrote within a second.
    */
-  private Optional<Checkpoint> leftByTheConnector() {
+  private Optional<Checkpoint> connectorCheckpoint() {
     BsonDocument newest = newestOfTheConnector("^(82([0-9A-Fa-f]{2}){11,})$");
     if (newest == null) {
       if (newestOfTheConnector("") != null) {
@@ -486,7 +487,7 @@ public final class MongoCheckpointStore implements CheckpointStore, AuditStore {
         .first();
   }
 
-  private <T> T answering(String doing, Supplier<T> action) {
+  private <T> T translatingErrors(String doing, Supplier<T> action) {
     try {
       return action.get();
     } catch (MongoException e) {

@@ -66,7 +66,7 @@ public final class MongoRosterStore implements RosterStore {
   @Override
   public Optional<Roster> read() {
     BsonDocument found =
-        answering(
+        translatingErrors(
             "reading the instances of the cluster",
             () ->
                 collection
@@ -135,7 +135,7 @@ public final class MongoRosterStore implements RosterStore {
                     .append(at + "http", new BsonString(http))
                     .append("format", new BsonInt32(FORMAT)))
             .append("$currentDate", now);
-    answering(
+    translatingErrors(
         "registering this instance",
         () -> {
           try {
@@ -173,14 +173,15 @@ public final class MongoRosterStore implements RosterStore {
     if (!forgotten.isEmpty()) {
       update.append("$unset", forgotten);
     }
-    answering("storing the members of the cluster", () -> collection.updateOne(before, update));
+    translatingErrors(
+        "storing the members of the cluster", () -> collection.updateOne(before, update));
   }
 
   @Override
   public void forget(String instance) {
     String at = "instances." + instance;
     BsonDocument update = new BsonDocument("$unset", new BsonDocument(at, BsonBoolean.TRUE));
-    answering("removing an instance", () -> collection.updateOne(id, update));
+    translatingErrors("removing an instance", () -> collection.updateOne(id, update));
   }
 
   @Override
@@ -189,7 +190,8 @@ public final class MongoRosterStore implements RosterStore {
   }
 
   @SuppressWarnings("TypeParameterUnusedInFormals")
-  private static <T extends @Nullable Object> T answering(String doing, Supplier<T> action) {
+  private static <T extends @Nullable Object> T translatingErrors(
+      String doing, Supplier<T> action) {
     try {
       return action.get();
     } catch (MongoException e) {

@@ -34,7 +34,7 @@ public final class MemoryBudget {
   private static final double BUFFERS_OF_HEAP = 2.0 / 3;
 
   /** The smallest share, at which a batch has 128 KiB. With less, round trips would dominate. */
-  private static final double LEAST_FRACTION = 1.0 / 64;
+  private static final double MIN_FRACTION = 1.0 / 64;
 
   /**
    * The memory for one oversized batch: the largest document, or a transaction at the default
@@ -72,7 +72,7 @@ public final class MemoryBudget {
   public static long leastHeapBytes(Collection<MemoryDemand> demands) {
     double buffers = 0;
     for (MemoryDemand demand : demands) {
-      buffers += demand.fixedBytes() + 2 * LEAST_FRACTION * demand.flexibleBytes();
+      buffers += demand.fixedBytes() + 2 * MIN_FRACTION * demand.flexibleBytes();
     }
     return PROCESS_BYTES + demands.size() * PIPELINE_BYTES + (long) (buffers / BUFFERS_OF_HEAP);
   }
@@ -127,7 +127,7 @@ public final class MemoryBudget {
       available -= share.demand.fixedBytes();
       flexible += share.demand.flexibleBytes();
     }
-    guaranteed = available >= flexible ? 1 : Math.max(LEAST_FRACTION, available / flexible / 2);
+    guaranteed = available >= flexible ? 1 : Math.max(MIN_FRACTION, available / flexible / 2);
     for (MemoryShare share : shares) {
       share.fraction = guaranteed;
     }

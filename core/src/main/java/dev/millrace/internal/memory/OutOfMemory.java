@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class OutOfMemory {
   /** Limits the search, because the causes of an exception can form a cycle. */
-  private static final int MOST_CAUSES = 32;
+  private static final int MAX_CAUSES = 32;
 
   private static volatile Consumer<OutOfMemoryError> handler = error -> {};
 
@@ -23,7 +23,7 @@ public final class OutOfMemory {
   /** Calls the handler if this error or one of its causes is a lack of memory. */
   public static void reportIfCauseOf(@Nullable Throwable error) {
     Throwable cause = error;
-    for (int i = 0; cause != null && i < MOST_CAUSES; i++) {
+    for (int i = 0; cause != null && i < MAX_CAUSES; i++) {
       if (cause instanceof OutOfMemoryError found) {
         handler.accept(found);
         return;

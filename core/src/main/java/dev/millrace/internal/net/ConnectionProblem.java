@@ -26,7 +26,7 @@ public enum ConnectionProblem {
    */
   public record Server(String name, int usualPort, String tlsSetting) {}
 
-  private static final int MOST_CAUSES = 20;
+  private static final int MAX_CAUSES = 20;
 
   private final Pattern text;
 
@@ -38,7 +38,7 @@ public enum ConnectionProblem {
   public static Optional<ConnectionProblem> of(@Nullable Throwable failure) {
     return in(
         Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
-            .limit(MOST_CAUSES)
+            .limit(MAX_CAUSES)
             .map(Throwable::toString)
             .collect(Collectors.joining("\n")));
   }

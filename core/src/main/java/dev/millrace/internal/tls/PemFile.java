@@ -23,7 +23,7 @@ record PemFile(Path path, String content) {
    * The size limit of a file. The bundle of all public authorities has 0.2 MB; revocation lists can
    * be larger.
    */
-  private static final int MOST_BYTES = 64 << 20;
+  private static final int MAX_BYTES = 64 << 20;
 
   static PemFile read(Path path) throws TlsFileException {
     if (Files.isDirectory(path)) {
@@ -31,7 +31,7 @@ record PemFile(Path path, String content) {
     }
     byte[] bytes;
     try (InputStream in = Files.newInputStream(path)) {
-      bytes = in.readNBytes(MOST_BYTES + 1);
+      bytes = in.readNBytes(MAX_BYTES + 1);
     } catch (NoSuchFileException e) {
       throw new TlsFileException("the file %s does not exist".formatted(path.toAbsolutePath()), e);
     } catch (AccessDeniedException e) {
@@ -40,7 +40,7 @@ record PemFile(Path path, String content) {
     } catch (IOException e) {
       throw new TlsFileException("cannot read %s (%s)".formatted(path, e.getMessage()), e);
     }
-    if (bytes.length > MOST_BYTES) {
+    if (bytes.length > MAX_BYTES) {
       throw new TlsFileException(path + " is larger than 64 MiB, and so no PEM file");
     }
     return new PemFile(path, new String(bytes, ISO_8859_1));

@@ -125,7 +125,7 @@ final class RejectionReportingSocket extends ForwardingSocket {
     SSLSession established = session;
     Certificate[] sent = established == null ? null : established.getLocalCertificates();
     if (sent == null) {
-      return new SSLException(TlsProblem.CLOSED_WITHOUT_CERTIFICATE.sign(), cause);
+      return new SSLException(TlsProblem.CLOSED_WITHOUT_CERTIFICATE.identifyingMessage(), cause);
     }
     return rejectionOf((X509Certificate) sent[0], cause);
   }
@@ -133,9 +133,9 @@ final class RejectionReportingSocket extends ForwardingSocket {
   private static SSLException rejectionOf(X509Certificate sent, @Nullable IOException cause) {
     try {
       sent.checkValidity();
-      return new SSLException(TlsProblem.CLOSED_AFTER_CERTIFICATE.sign(), cause);
+      return new SSLException(TlsProblem.CLOSED_AFTER_CERTIFICATE.identifyingMessage(), cause);
     } catch (CertificateException e) {
-      return new SSLException(TlsProblem.CLIENT_CERTIFICATE_EXPIRED.sign(), cause);
+      return new SSLException(TlsProblem.CLIENT_CERTIFICATE_EXPIRED.identifyingMessage(), cause);
     }
   }
 }

@@ -42,7 +42,7 @@ public enum TlsProblem {
    */
   public record Names(String authority, String certificate) {}
 
-  private static final int MOST_CAUSES = 20;
+  private static final int MAX_CAUSES = 20;
 
   private final Pattern text;
 
@@ -54,7 +54,7 @@ public enum TlsProblem {
   public static Optional<TlsProblem> of(@Nullable Throwable failure) {
     return in(
         Stream.iterate(failure, each -> each != null, Throwable::getCause)
-            .limit(MOST_CAUSES)
+            .limit(MAX_CAUSES)
             .map(Throwable::toString)
             .collect(Collectors.joining("\n")));
   }
@@ -68,7 +68,7 @@ public enum TlsProblem {
    * The exception message that identifies this problem. Valid only if its pattern is one plain
    * text.
    */
-  String sign() {
+  String identifyingMessage() {
     return text.pattern();
   }
 

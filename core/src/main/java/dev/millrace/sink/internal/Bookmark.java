@@ -25,7 +25,7 @@ public record Bookmark(String generation, Position position) {
    * The length limit of a bookmark. A resume token contains a document's key, which can be too long
    * for an indexed column.
    */
-  private static final int MOST_CHARACTERS = 8_000;
+  private static final int MAX_CHARACTERS = 8_000;
 
   /**
    * Returns the bookmark for a collection whose changes after this stored checkpoint are skipped.
@@ -42,7 +42,7 @@ public record Bookmark(String generation, Position position) {
     Position position = gap == null ? stored.position() : gap.after();
     String text =
         position.token().append("generation", new BsonString(copy.generation().id())).toJson();
-    return text.length() > MOST_CHARACTERS ? NONE : text;
+    return text.length() > MAX_CHARACTERS ? NONE : text;
   }
 
   /**

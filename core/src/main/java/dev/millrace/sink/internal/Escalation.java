@@ -28,13 +28,13 @@ public final class Escalation {
    * An error is forgotten if it does not recur for this long. That exceeds the pause before a
    * restart.
    */
-  private static final Duration PASSED = Duration.ofMinutes(1);
+  private static final Duration FORGET_AFTER = Duration.ofMinutes(1);
 
   /**
    * The time after which an error is forgotten if a document or table was blamed for it. It exceeds
    * the pauses before retries of tables and dead letters.
    */
-  private static final Duration HEALED = Duration.ofMinutes(10);
+  private static final Duration FORGET_BLAMED_AFTER = Duration.ofMinutes(10);
 
   private final LongSupplier nanoClock;
   private final Consumer<Duration> pause;
@@ -139,7 +139,7 @@ public final class Escalation {
         first.firstConnection() != connection
             && suspicions.values().stream()
                 .anyMatch(it -> now - it.sinceNanos() >= PATIENCE.toNanos());
-    long expires = now + (persists ? HEALED : PASSED).toNanos();
+    long expires = now + (persists ? FORGET_BLAMED_AFTER : FORGET_AFTER).toNanos();
     suspicions.put(collection, new Suspicion(first.firstConnection(), first.sinceNanos(), expires));
     return persists ? Cure.BLAME : Cure.RECONNECT;
   }

@@ -27,7 +27,7 @@ final class LimitedSource implements CopySource {
   private static final long ASSUMED_BYTES = 16 << 10;
 
   /** A lookup in several parts returns no more than one reply of the server could hold. */
-  private static final long MOST_FOUND_BYTES = 16 << 20;
+  private static final long MAX_FOUND_BYTES = 16 << 20;
 
   private final CopySource source;
   private final ScanBudget budget;
@@ -99,7 +99,7 @@ final class LimitedSource implements CopySource {
     long readAt = ClusterTime.NONE;
     long bytes = 0;
     boolean complete = true;
-    while (complete && !left.isEmpty() && bytes < MOST_FOUND_BYTES) {
+    while (complete && !left.isEmpty() && bytes < MAX_FOUND_BYTES) {
       int asked = wanted.ids().size() - left.size();
       Granted granted = await(left.size(), asked == 0 ? ASSUMED_BYTES : bytes / asked);
       List<BsonValue> part = left.subList(0, granted.documents());

@@ -60,8 +60,8 @@ public final class ScanBudget {
     if (waitNanos > 0) {
       return new Wait(waitNanos);
     }
-    long most = Math.min(documents.portion(), bytes.portion() / Math.max(1, documentBytes));
-    int granted = Math.clamp(most, 1, Math.max(1, wanted));
+    long maxDocuments = Math.min(documents.portion(), bytes.portion() / Math.max(1, documentBytes));
+    int granted = Math.clamp(maxDocuments, 1, Math.max(1, wanted));
     documents.add(-granted);
     bytes.add(-granted * (double) documentBytes);
     return new Granted(granted, granted * documentBytes);

@@ -95,7 +95,7 @@ public final class MongoTables implements Tables {
 
   @Override
   public List<String> databases(Optional<String> login) {
-    return asking(
+    return translatingErrors(
         "listing the databases",
         () -> {
           ListDatabasesIterable<BsonDocument> all =
@@ -120,14 +120,14 @@ public final class MongoTables implements Tables {
         .map(found -> found.getString("name").getValue())
         .into(new ArrayList<>())
         .stream()
-        .filter(name -> !Scope.isOfTheSystem(name))
+        .filter(name -> !Scope.isSystemDatabase(name))
         .sorted()
         .toList();
   }
 
   @Override
   public List<Tables.Found> collections(String database) {
-    return asking(
+    return translatingErrors(
         "listing the collections of " + database,
         () -> {
           List<Tables.Found> found = new ArrayList<>();
@@ -162,7 +162,7 @@ public final class MongoTables implements Tables {
 
   @Override
   public List<String> fields(Namespace namespace) {
-    return asking(
+    return translatingErrors(
         "reading the field names of " + namespace,
         () ->
             reads
@@ -178,7 +178,7 @@ public final class MongoTables implements Tables {
 
   @Override
   public Optional<BsonValue> greatestId(Namespace namespace) {
-    return asking(
+    return translatingErrors(
         "reading the greatest _id of " + namespace,
         () -> {
           RawBsonDocument last =
@@ -203,7 +203,7 @@ public final class MongoTables implements Tables {
       @Nullable BsonValue from,
       boolean allTypes,
       Subset subset) {
-    return asking(
+    return translatingErrors(
         "reading " + namespace,
         () -> {
           ServerFacts facts = facts();
@@ -222,7 +222,7 @@ public final class MongoTables implements Tables {
         });
   }
 
-  private static <T> T asking(String doing, Supplier<T> question) {
+  private static <T> T translatingErrors(String doing, Supplier<T> question) {
     try {
       return question.get();
     } catch (MongoException e) {

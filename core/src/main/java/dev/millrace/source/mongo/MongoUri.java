@@ -113,11 +113,12 @@ public final class MongoUri {
 
   /** The hosts of a valid URI, for display. */
   public static String hosts(String uri) {
-    String behind = uri.substring(uri.indexOf("://") + "://".length());
-    int login = behind.indexOf('@') + 1;
-    Matcher hosts = HOSTS.matcher(behind).region(login, behind.length());
+    String afterScheme = uri.substring(uri.indexOf("://") + "://".length());
+    int login = afterScheme.indexOf('@') + 1;
+    Matcher hosts = HOSTS.matcher(afterScheme).region(login, afterScheme.length());
     // A second @, or one among the options, may be part of a password.
-    boolean isClear = behind.indexOf('@', login) < 0 && !behind.substring(0, login).contains("?");
+    boolean isClear =
+        afterScheme.indexOf('@', login) < 0 && !afterScheme.substring(0, login).contains("?");
     return hosts.lookingAt() && isClear ? hosts.group() : "a hidden address";
   }
 

@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  * and its remedy.
  */
 public final class Preflight {
-  private static final int MOST_NAMES = 10;
+  private static final int MAX_NAMES = 10;
 
   /**
    * The limits are from https://www.mongodb.com/docs/atlas/reference/free-shared-limitations/,
@@ -166,17 +166,17 @@ public final class Preflight {
       return;
     }
     List<String> others;
-    boolean isThere;
+    boolean exists;
     try {
       others = client.listDatabaseNames().into(new ArrayList<>());
-      isThere = others.remove(wanted) && hasCollections(client, wanted);
+      exists = others.remove(wanted) && hasCollections(client, wanted);
     } catch (MongoCommandException notAllowed) {
       return;
     }
-    if (isThere) {
+    if (exists) {
       return;
     }
-    others.removeIf(Scope::isOfTheSystem);
+    others.removeIf(Scope::isSystemDatabase);
     Optional<String> near = Nearest.to(wanted, others);
     String absent = "database %s %s".formatted(wanted, "does not exist, or has no collections");
     if (near.isPresent() || (!others.isEmpty() && options.scope().named().isEmpty())) {
@@ -196,8 +196,8 @@ public final class Preflight {
   }
 
   private static String listed(List<String> names) {
-    return String.join(", ", names.subList(0, Math.min(names.size(), MOST_NAMES)))
-        + (names.size() > MOST_NAMES ? " and others." : ".");
+    return String.join(", ", names.subList(0, Math.min(names.size(), MAX_NAMES)))
+        + (names.size() > MAX_NAMES ? " and others." : ".");
   }
 
   /** Whether the database has collections other than those that store resume positions. */

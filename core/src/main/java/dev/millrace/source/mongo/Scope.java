@@ -95,7 +95,7 @@ public record Scope(
   }
 
   /** Whether this is one of MongoDB's own databases. */
-  static boolean isOfTheSystem(String database) {
+  static boolean isSystemDatabase(String database) {
     return SYSTEM_DATABASES.contains(database);
   }
 
@@ -114,7 +114,7 @@ public record Scope(
         || (database != null && !database.equals(namespace.database()))) {
       return false;
     }
-    String name = spelled(namespace);
+    String name = nameForPatterns(namespace);
     return (patterns.isEmpty() || NamePattern.matchesAny(patterns, name))
         && !NamePattern.matchesAny(removed, name)
         && !excludes(namespace);
@@ -123,7 +123,7 @@ public record Scope(
   /** Whether this name must not appear in the target. */
   @Internal
   public boolean excludes(Namespace namespace) {
-    return NamePattern.matchesAny(excluded, spelled(namespace))
+    return NamePattern.matchesAny(excluded, nameForPatterns(namespace))
         || (excludesTemporary && PrivateFields.isTemporary(namespace));
   }
 
@@ -139,7 +139,7 @@ public record Scope(
    * Returns a collection's name as patterns match it: with its database only in a scope of a whole
    * deployment.
    */
-  String spelled(Namespace namespace) {
+  String nameForPatterns(Namespace namespace) {
     return database != null ? namespace.collection() : namespace.toString();
   }
 

@@ -36,7 +36,7 @@ final class UnusedRules {
   private static final int SAMPLED_DOCUMENTS = 1_000;
 
   /** The search for a private field is skipped if it applies to more collections than this. */
-  private static final int MOST_COLLECTIONS = 200;
+  private static final int MAX_COLLECTIONS = 200;
 
   private final MongoClient client;
   private final DocumentReads reads;
@@ -80,7 +80,7 @@ final class UnusedRules {
     return ofNames(
         "source.per_collection",
         subset.rules().stream()
-            .map(it -> scope.spelled(Namespace.parse(it.collections())))
+            .map(it -> scope.nameForPatterns(Namespace.parse(it.collections())))
             .toList());
   }
 
@@ -98,7 +98,7 @@ final class UnusedRules {
             .filter(name -> scope.includes(name) && subset.of(name).isFiltering())
             .sorted()
             .flatMap(name -> ifAllowed(() -> ofFilter(name, positions)).stream())
-            .limit(MOST_COLLECTIONS));
+            .limit(MAX_COLLECTIONS));
   }
 
   private Stream<Finding> ofFilter(Namespace name, PositionCollections positions) {
@@ -124,7 +124,7 @@ final class UnusedRules {
       return List.of();
     }
     return ifAllowed(() -> {
-      List<Namespace> all = list(database -> !Scope.isOfTheSystem(database), Filters.empty());
+      List<Namespace> all = list(database -> !Scope.isSystemDatabase(database), Filters.empty());
       List<String> unused =
           patterns.stream()
               .filter(pattern -> !scope.isSecondSpelling(pattern, patterns))
@@ -209,23 +209,23 @@ final class UnusedRules {
     Optional<String> meant =
         pattern.startsWith(prefix + "*")
             ? Optional.of(pattern.substring(prefix.length()))
-            : Nearest.to(pattern, existing().stream().map(scope::spelled).toList());
+            : Nearest.to(pattern, existing().stream().map(scope::nameForPatterns).toList());
     return meant
         .map("did you mean %s?"::formatted)
         .orElse("correct it, unless the collection is created later");
   }
 
   private boolean matches(String pattern, Namespace name) {
-    return NamePattern.matches(pattern, scope.spelled(name));
+    return NamePattern.matches(pattern, scope.nameForPatterns(name));
   }
 
   private boolean isInNoDocument(Field field) {
     List<Namespace> places =
         existing().stream()
-            .filter(name -> scope.includes(name) && field.isIn(scope.spelled(name)))
+            .filter(name -> scope.includes(name) && field.isIn(scope.nameForPatterns(name)))
             .toList();
     Bson hasField = Filters.exists(field.path().replaceFirst("\\.\\*$", ""));
-    return places.size() <= MOST_COLLECTIONS
+    return places.size() <= MAX_COLLECTIONS
         && places.stream().noneMatch(name -> sampleHas(name, hasField))
         && places.stream().anyMatch(name -> sampleHas(name, Filters.empty()));
   }

@@ -20,7 +20,7 @@ class MajorityWatchTest {
   private final MajorityWatch watch = new MajorityWatch(() -> 0);
 
   private void look(int primary, int majority, int second) {
-    watch.look(
+    watch.failIfStalled(
         new Writes(new BsonTimestamp(primary, 1), new BsonTimestamp(majority, 1)),
         TimeUnit.SECONDS.toNanos(second));
   }

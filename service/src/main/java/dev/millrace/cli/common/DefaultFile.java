@@ -46,7 +46,7 @@ public final class DefaultFile {
   private static boolean isPreferred(Path file) {
     try {
       return Files.isRegularFile(file)
-          && SavedText.of(SavedText.bytesOf(file, SavedText.MOST_CONFIG_MIB)).contains(PREFERRED);
+          && SavedText.of(SavedText.bytesOf(file, SavedText.MAX_CONFIG_MIB)).contains(PREFERRED);
     } catch (IOException unreadable) {
       // An unreadable file must not stop a pipeline that environment variables configure.
       return false;

@@ -173,7 +173,7 @@ public final class SqlCheckpointStore implements CheckpointStore, AuditStore {
       throw state.lost(term);
     }
     return row.checkpoint()
-        .map(head -> Continuity.isNews(CheckpointDelta.headOf(checkpoint), head))
+        .map(head -> Continuity.mayReplace(CheckpointDelta.headOf(checkpoint), head))
         .orElse(true);
   }
 

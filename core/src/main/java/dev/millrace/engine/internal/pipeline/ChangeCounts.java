@@ -16,7 +16,7 @@ import java.util.Set;
  */
 final class ChangeCounts {
   /** Limits the counts. If a pipeline does not deliver drops, old names are never removed. */
-  static final int MOST_COLLECTIONS = 100_000;
+  static final int MAX_COLLECTIONS = 100_000;
 
   /** The counts, ordered by the time of each collection's last change. */
   private final LinkedHashMap<Namespace, CollectionActivity> counts = new LinkedHashMap<>();
@@ -57,7 +57,7 @@ final class ChangeCounts {
       long sum = changes[0] + (before == null ? 0 : before.changes());
       counts.putLast(collection, new CollectionActivity(sum, now));
     });
-    while (counts.size() > MOST_COLLECTIONS) {
+    while (counts.size() > MAX_COLLECTIONS) {
       counts.pollFirstEntry();
     }
   }

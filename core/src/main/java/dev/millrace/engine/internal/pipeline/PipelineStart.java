@@ -46,7 +46,7 @@ public record PipelineStart(
     @Nullable CopySource copySource,
     Checkpoint start) {
   private static final Logger LOG = LoggerFactory.getLogger(PipelineStart.class);
-  private static final int MOST_NAMES = 20;
+  private static final int MAX_NAMES = 20;
 
   public enum Beginning {
     /** Resume from the stored position or, without one, as the plan specifies. */
@@ -162,7 +162,7 @@ public record PipelineStart(
       warnOfChange(
           plan,
           snapshotOf(
-              changed.size() > MOST_NAMES
+              changed.size() > MAX_NAMES
                   ? changed.size() + " collections"
                   : changed.stream().map(Namespace::toString).collect(Collectors.joining(", "))));
     }

@@ -14,7 +14,7 @@ final class ReadStage implements Stage {
   private final EventQueue queue;
   private final MetricsRecorder metrics;
   private final MemoryShare memory;
-  private @Nullable Batch held;
+  private @Nullable Batch unqueued;
   private volatile boolean stopping;
 
   ReadStage(Source source, EventQueue queue, MetricsRecorder metrics, MemoryShare memory) {
@@ -29,7 +29,7 @@ final class ReadStage implements Stage {
     if (stopping) {
       return Progress.DONE;
     }
-    Batch batch = held;
+    Batch batch = unqueued;
     if (batch == null) {
       if (memory.pausesReading()) {
         source.keepAlive();
@@ -39,10 +39,10 @@ final class ReadStage implements Stage {
       metrics.read(batch.bytes(), batch.sourceTime());
     }
     if (queue.offer(batch)) {
-      held = null;
+      unqueued = null;
       return Progress.WORKED;
     }
-    held = batch;
+    unqueued = batch;
     source.keepAlive();
     return Progress.IDLE;
   }

@@ -25,8 +25,8 @@ public final class RestartPolicy {
    */
   private static final Duration LONGEST_WITHOUT_ACCESS = Duration.ofSeconds(30);
 
-  private static final int MOST_LOSSES = 3;
-  private static final int MOST_CONTESTS = 3;
+  private static final int MAX_LOSSES = 3;
+  private static final int MAX_CONTESTS = 3;
 
   private final Lead lead;
   private Duration pause = FIRST_PAUSE;
@@ -123,7 +123,7 @@ public final class RestartPolicy {
    */
   private Next takeBack(Failure.Fenced fenced) {
     contests++;
-    return contests <= MOST_CONTESTS
+    return contests <= MAX_CONTESTS
         ? new Next.TakeBack(FIRST_PAUSE)
         : new Next.Stop(
             new Failure.Fenced(
@@ -140,7 +140,7 @@ public final class RestartPolicy {
     losses = advanced ? 1 : losses + 1;
     began = to;
     beginning = Beginning.AFTER_LOST_HISTORY;
-    return losses >= MOST_LOSSES
+    return losses >= MAX_LOSSES
         ? new Next.Stop(
             new Failure.PositionLost(
                 "MR-HISTORY-LOST-AGAIN",

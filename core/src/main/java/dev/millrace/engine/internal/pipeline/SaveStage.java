@@ -56,7 +56,7 @@ final class SaveStage implements Stage {
   private enum Draining {
     NO,
     /** Gives up if the store fails. */
-    IF_IT_CAN_BE,
+    BEST_EFFORT,
     UNTIL_SAVED
   }
 
@@ -141,7 +141,7 @@ final class SaveStage implements Stage {
       return move.to();
     }
     boolean mayMove = now - savedAt >= (move.awaited() ? everyNanos : IDLE_EVERY);
-    return mayMove && isNews(move) && isWorthItsCost(move) ? move.to() : null;
+    return mayMove && isWorthSaving(move) && isWorthItsCost(move) ? move.to() : null;
   }
 
   private boolean isWorthItsCost(Move move) {
@@ -157,7 +157,7 @@ final class SaveStage implements Stage {
    * store's own write is not worth a save. An awaited one is saved anyway, because no other write
    * may ever follow.
    */
-  private boolean isNews(Move move) {
+  private boolean isWorthSaving(Move move) {
     return move.awaited() || ClusterTime.isAfter(move.to().position().clusterTime(), ownWrite + 1);
   }
 
@@ -225,7 +225,7 @@ final class SaveStage implements Stage {
   private boolean drained() {
     return switch (draining) {
       case NO -> false;
-      case IF_IT_CAN_BE -> true;
+      case BEST_EFFORT -> true;
       case UNTIL_SAVED -> !refusing;
     };
   }
@@ -237,7 +237,7 @@ final class SaveStage implements Stage {
    */
   void drain(boolean untilSaved) {
     synchronized (monitor) {
-      draining = untilSaved ? Draining.UNTIL_SAVED : Draining.IF_IT_CAN_BE;
+      draining = untilSaved ? Draining.UNTIL_SAVED : Draining.BEST_EFFORT;
       monitor.notifyAll();
     }
   }

@@ -119,8 +119,8 @@ final class CatchUp {
     long behind =
         ClusterTime.seconds(streamAt.clusterTime()) - ClusterTime.seconds(after.clusterTime());
     nearSince = behind > NEAR_SECONDS ? null : Objects.requireNonNullElse(nearSince, now);
-    long mostBytes = context.memory().of(CollectionSnapshot.CHUNK_BYTES);
-    submit(() -> read(resumed.keySet(), after, mostBytes));
+    long maxBytes = context.memory().of(CollectionSnapshot.CHUNK_BYTES);
+    submit(() -> read(resumed.keySet(), after, maxBytes));
   }
 
   private void submit(Supplier<State> work) {
@@ -133,9 +133,9 @@ final class CatchUp {
    * Reads a page of the replay. Runs on the reader's thread. No error of this stream may stop the
    * other collections.
    */
-  private State read(Set<Namespace> names, Position after, long mostBytes) {
+  private State read(Set<Namespace> names, Position after, long maxBytes) {
     try {
-      return new Ready(stream.read(names, after, mostBytes));
+      return new Ready(stream.read(names, after, maxBytes));
     } catch (MillraceException e) {
       stream.release();
       return new Failed(after, e.failure());

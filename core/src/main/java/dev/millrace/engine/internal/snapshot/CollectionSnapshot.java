@@ -25,11 +25,11 @@ final class CollectionSnapshot {
   private static final int SMALL_BYTES = 256 << 10;
 
   /** The least estimate for a chunk, because a collection may have grown since the listing. */
-  private static final int LEAST_CHUNK_BYTES = 64 << 10;
+  private static final int MIN_CHUNK_BYTES = 64 << 10;
 
   private static final int FIRST_ROWS = 1_000;
-  private static final int FEWEST_ROWS = 20;
-  private static final int MOST_ROWS = 20_000;
+  private static final int MIN_ROWS = 20;
+  private static final int MAX_ROWS = 20_000;
 
   final Namespace namespace;
   final ChangedKeys changedKeys = new ChangedKeys();
@@ -176,7 +176,7 @@ final class CollectionSnapshot {
   }
 
   private int smallChunkBytes() {
-    return (int) Math.max(LEAST_CHUNK_BYTES, 2 * Objects.requireNonNull(facts()).bytes());
+    return (int) Math.max(MIN_CHUNK_BYTES, 2 * Objects.requireNonNull(facts()).bytes());
   }
 
   /** The estimated size of the next chunk. */
@@ -209,12 +209,11 @@ final class CollectionSnapshot {
     Entry.Copyable known = facts();
     if (known != null && isSmall(known)) {
       // If the collection has grown further, the next chunk reads the rest.
-      return (int) known.rows() + FEWEST_ROWS;
+      return (int) known.rows() + MIN_ROWS;
     }
     if (rows == FIRST_ROWS && known != null && known.rows() > 0 && known.bytes() > 0) {
       rows =
-          Math.clamp(
-              CHUNK_BYTES / Math.max(1, known.bytes() / known.rows()), FEWEST_ROWS, MOST_ROWS);
+          Math.clamp(CHUNK_BYTES / Math.max(1, known.bytes() / known.rows()), MIN_ROWS, MAX_ROWS);
     }
     return rows;
   }
@@ -222,13 +221,13 @@ final class CollectionSnapshot {
   void arrived(int count, long bytes) {
     if (count > 0) {
       lastRowBytes = Math.max(1, bytes / count);
-      rows = Math.clamp((long) CHUNK_BYTES * count / Math.max(1, bytes), FEWEST_ROWS, MOST_ROWS);
+      rows = Math.clamp((long) CHUNK_BYTES * count / Math.max(1, bytes), MIN_ROWS, MAX_ROWS);
     }
   }
 
   void readFailed() {
     hasFailed = true;
-    rows = Math.max(FEWEST_ROWS, rows / 2);
+    rows = Math.max(MIN_ROWS, rows / 2);
   }
 
   /** Records the progress of a window whose rows were emitted up to this {@code _id}. */

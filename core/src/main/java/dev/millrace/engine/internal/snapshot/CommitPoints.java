@@ -84,9 +84,9 @@ final class CommitPoints {
    * @param covered the next checkpoint covers all events up to this time
    */
   void advance(long covered, long now) {
-    boolean news = hasNewData || !progress.isConsistent();
+    boolean needsPoint = hasNewData || !progress.isConsistent();
     boolean early = publishedAt != null && now - publishedAt < everyNanos;
-    if (!announcements.isEmpty() || !news || early) {
+    if (!announcements.isEmpty() || !needsPoint || early) {
       return;
     }
     long time = nextPoint(covered);

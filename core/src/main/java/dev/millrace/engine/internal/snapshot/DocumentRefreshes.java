@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * delivered as deleted.
  */
 final class DocumentRefreshes {
-  static final int MOST_IDS = 1_000;
+  static final int MAX_IDS = 1_000;
 
   private final SnapshotRules rules;
   private final Watermarks watermarks;
@@ -53,12 +53,12 @@ final class DocumentRefreshes {
   }
 
   void ask(CopyRequest.Renew request, CompletableFuture<Void> answer) {
-    if (request.ids().size() > MOST_IDS) {
+    if (request.ids().size() > MAX_IDS) {
       answer.completeExceptionally(
           Failure.fatal(
               "MR-RENEW-MANY",
               "cannot refresh %d documents at once: the maximum is %d"
-                  .formatted(request.ids().size(), MOST_IDS)));
+                  .formatted(request.ids().size(), MAX_IDS)));
     } else if (!followed.test(request.namespace())) {
       answer.completeExceptionally(
           Failure.fatal(

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * target keeps checkpoints, and otherwise the last one that the checkpoint store saved.
  */
 public final class DurableState {
-  private static final int MOST_UNSAVED = 64;
+  private static final int MAX_UNSAVED = 64;
 
   private final Supplier<@Nullable Checkpoint> saved;
   private final SinkTraits sink;
@@ -45,7 +45,7 @@ public final class DurableState {
       newest = point;
       return;
     }
-    if (unsaved.size() >= MOST_UNSAVED) {
+    if (unsaved.size() >= MAX_UNSAVED) {
       unsaved.removeLast();
     }
     unsaved.addLast(point);

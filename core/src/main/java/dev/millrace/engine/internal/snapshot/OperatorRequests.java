@@ -221,7 +221,7 @@ public final class OperatorRequests {
                 if (unknown.isEmpty()) {
                   then.run();
                 } else {
-                  it.answer().completeExceptionally(notThere(unknown, followed));
+                  it.answer().completeExceptionally(unknownCollections(unknown, followed));
                 }
               }
             },
@@ -249,7 +249,7 @@ public final class OperatorRequests {
     return name.equals(namespace.collection()) || name.equals(namespace.toString());
   }
 
-  private static MillraceException notThere(List<String> unknown, Set<Namespace> known) {
+  private static MillraceException unknownCollections(List<String> unknown, Set<Namespace> known) {
     Set<String> names = new TreeSet<>();
     for (Namespace each : known) {
       names.add(each.collection());

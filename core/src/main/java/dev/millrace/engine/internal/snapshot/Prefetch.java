@@ -28,14 +28,14 @@ import org.jspecify.annotations.Nullable;
 final class Prefetch {
   private static final long TRY_UNREADABLE_EVERY = TimeUnit.SECONDS.toNanos(30);
   private static final long SHORT_DELAY = TimeUnit.MILLISECONDS.toNanos(100);
-  private static final int MOST_FAILURES = 3;
+  private static final int MAX_FAILURES = 3;
   private static final int CHUNKS_BEFORE_CUT = 8;
 
   /** A smaller range is not worth a split. */
   private static final long BYTES_PER_RANGE = 16L << 20;
 
   /** This many chunks of small collections count as one full chunk. */
-  private static final int SMALL_IN_ONE = 32;
+  private static final int SMALL_CHUNKS_PER_FULL = 32;
 
   private final SnapshotContext context;
   private final CopyPlan plan;
@@ -73,7 +73,7 @@ final class Prefetch {
 
   /** Submits the next reads. */
   void advance() {
-    cutWhatLags();
+    splitSlowRanges();
     open(context.nanoClock().getAsLong());
   }
 
@@ -164,7 +164,7 @@ final class Prefetch {
         delay(window.collection, SHORT_DELAY);
       }
     }
-    if (++failures >= MOST_FAILURES) {
+    if (++failures >= MAX_FAILURES) {
       throw failure;
     }
   }
@@ -182,9 +182,9 @@ final class Prefetch {
     if (context.memory().pausesReading()) {
       return;
     }
-    int most = 2 * plan.parallelism();
-    while (reading < SMALL_IN_ONE * most
-        && readingBytes < (long) most * CollectionSnapshot.CHUNK_BYTES
+    int maxChunks = 2 * plan.parallelism();
+    while (reading < SMALL_CHUNKS_PER_FULL * maxChunks
+        && readingBytes < (long) maxChunks * CollectionSnapshot.CHUNK_BYTES
         && openNext(now)) {}
     submitSmall();
   }
@@ -255,7 +255,7 @@ final class Prefetch {
   }
 
   /** Splits a remaining range again if readers are idle. */
-  private void cutWhatLags() {
+  private void splitSlowRanges() {
     if (reading >= plan.parallelism() || context.sink().needsOrderedSnapshots()) {
       return;
     }
@@ -315,7 +315,8 @@ final class Prefetch {
       return true;
     }
     int together = small.stream().mapToInt(it -> it.window().expectedBytes).sum();
-    if (small.size() == SMALL_IN_ONE || together + bytes > CollectionSnapshot.CHUNK_BYTES) {
+    if (small.size() == SMALL_CHUNKS_PER_FULL
+        || together + bytes > CollectionSnapshot.CHUNK_BYTES) {
       submitSmall();
     }
     small.add(read);

@@ -47,12 +47,12 @@ public final class ReplayStream implements AutoCloseable {
   }
 
   /** Reads the next events. Opens a new stream unless the last page ended at this position. */
-  Page read(Set<Namespace> collections, Position after, long mostBytes) {
+  Page read(Set<Namespace> collections, Position after, long maxBytes) {
     Reply reply = nextReply(after);
     List<Change.Streamed> events = new ArrayList<>();
     Change.Streamed last = null;
     long bytes = 0;
-    while (bytes <= mostBytes && reply.changes().hasNext()) {
+    while (bytes <= maxBytes && reply.changes().hasNext()) {
       last = reply.changes().next();
       // Count skipped events too: looked-up documents share one array, which any kept event
       // retains.
@@ -62,7 +62,7 @@ public final class ReplayStream implements AutoCloseable {
       }
     }
     Position through = last == null ? after : last.event().position();
-    unfinished = bytes > mostBytes ? reply : null;
+    unfinished = bytes > maxBytes ? reply : null;
     Position end = unfinished == null ? reply.batch().through() : null;
     if (end != null && end.compareTo(through) > 0) {
       through = end;

@@ -27,7 +27,7 @@ public final class Sequencer {
    * Transactions over several shards can overlap endlessly. The batch ends after this time anyway,
    * or snapshots and requests would starve.
    */
-  private static final int MOST_OVERLAP_SECONDS = 4;
+  private static final int MAX_OVERLAP_SECONDS = 4;
 
   private final StreamInput queue;
   private final SnapshotCoordinator coordinator;
@@ -242,7 +242,7 @@ public final class Sequencer {
     }
     if (isInsideTransaction()) {
       if (ClusterTime.seconds(watermarks.emitted()) - ClusterTime.seconds(transactionBegan)
-          < MOST_OVERLAP_SECONDS) {
+          < MAX_OVERLAP_SECONDS) {
         return beginBatch();
       }
       transaction = ClusterTime.NONE;

@@ -20,7 +20,7 @@ final class ShardPoll {
   /** The shards at the last listing; empty if there is nothing to poll. */
   private Set<String> listed = Set.of();
 
-  private boolean asking;
+  private boolean isPolling;
   private long answeredAt;
 
   ShardPoll(ReadRequests reads, LongSupplier nanoClock, Runnable whenChanged) {
@@ -36,15 +36,15 @@ final class ShardPoll {
   }
 
   void advance() {
-    if (!listed.isEmpty() && !asking && nanoClock.getAsLong() - answeredAt >= EVERY) {
-      asking = true;
+    if (!listed.isEmpty() && !isPolling && nanoClock.getAsLong() - answeredAt >= EVERY) {
+      isPolling = true;
       // The stream reports an outage itself, so a failed request only waits for the next one.
       reads.submit(new Request<>(CopySource::shards, this::answered, failure -> answered(listed)));
     }
   }
 
   private void answered(Set<String> shards) {
-    asking = false;
+    isPolling = false;
     answeredAt = nanoClock.getAsLong();
     if (!shards.equals(listed)) {
       whenChanged.run();

@@ -80,7 +80,7 @@ final class SnapshotCatalog {
   boolean takeListingWanted() {
     boolean wanted =
         listingWanted
-            || progress.pending().stream().anyMatch(this::isToBeLookedUp)
+            || progress.pending().stream().anyMatch(this::awaitsListing)
             || unreported.needsListing();
     listingWanted = false;
     return wanted;
@@ -91,13 +91,13 @@ final class SnapshotCatalog {
   }
 
   /** Whether a listing could now decide if this collection exists. */
-  private boolean isToBeLookedUp(CollectionSnapshot it) {
+  private boolean awaitsListing(CollectionSnapshot it) {
     if (context.suspended().isWaiting(it.namespace)) {
       return false;
     }
     return switch (it.presence()) {
       case Presence.Unknown no -> true;
-      case Presence.Present there -> false;
+      case Presence.Present present -> false;
       case Presence.Missing(long at) -> ClusterTime.isAfter(watermarks.frontier(), at);
     };
   }
@@ -208,7 +208,7 @@ final class SnapshotCatalog {
       return;
     }
     if (it.copy().status() == Status.LEFT) {
-      sweepAway(it.namespace);
+      removeRowsOfMissing(it.namespace);
       return;
     }
     if (!it.copy().isPending() || context.suspended().isWaiting(it.namespace)) {
@@ -216,7 +216,7 @@ final class SnapshotCatalog {
     }
     // The collection may have been renamed, so wait for the event before removing rows.
     if (isMissingWithoutEvent(it, time)) {
-      sweepAway(it.namespace);
+      removeRowsOfMissing(it.namespace);
     } else {
       it.missed(time);
     }
@@ -255,7 +255,7 @@ final class SnapshotCatalog {
   }
 
   /** Removes the rows of a collection that no longer exists, if no drop event will do so. */
-  private void sweepAway(Namespace name) {
+  private void removeRowsOfMissing(Namespace name) {
     commits.withdraw("collection " + name + " no longer exists");
     CollectionCopy gone = CollectionCopy.empty(null, newGeneration());
     removals.warnIfRowsStay(name, gone);
@@ -412,7 +412,7 @@ final class SnapshotCatalog {
     if (uuid == null || !followed.test(name)) {
       return;
     }
-    if (it != null && (it.copy().status() == Status.LEFT || isLookedFor(it))) {
+    if (it != null && (it.copy().status() == Status.LEFT || isMissingUnexplained(it))) {
       progress.become(name, CollectionCopy.pending(null, generationOf(event), true));
       listingWanted = true;
     } else if (it == null || !it.copy().isPending()) {
@@ -426,7 +426,7 @@ final class SnapshotCatalog {
    * Whether the collection was missing for an unknown reason, as after lost history. A running
    * listing may not show yet that it exists again.
    */
-  private static boolean isLookedFor(CollectionSnapshot it) {
+  private static boolean isMissingUnexplained(CollectionSnapshot it) {
     return it.copy().isPending() && it.copy().uuid() == null && it.isMissing();
   }
 

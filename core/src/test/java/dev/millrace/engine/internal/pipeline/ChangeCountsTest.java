@@ -59,11 +59,11 @@ class ChangeCountsTest {
     store(1, any);
     store(2, source.delete(USERS, ID));
     store(3, any);
-    for (int i = 0; i < ChangeCounts.MOST_COLLECTIONS - 1; i++) {
+    for (int i = 0; i < ChangeCounts.MAX_COLLECTIONS - 1; i++) {
       store(4, source.delete(new Namespace("shop", "tenant_" + i), ID));
     }
     Map<Namespace, CollectionActivity> all = counts.all();
-    assertThat(all.size()).isEqualTo(ChangeCounts.MOST_COLLECTIONS);
+    assertThat(all.size()).isEqualTo(ChangeCounts.MAX_COLLECTIONS);
     assertThat(all.get(ORDERS)).isEqualTo(activity(2, 3));
     assertThat(all.get(USERS)).isNull();
   }

@@ -141,7 +141,7 @@ final class CdcRelayReader {
 
   private void demandFollowable(Namespace collection, Namespace positions) {
     String name = collection.collection();
-    if (!CollectionNames.isSound(name, false) || NamePattern.isPattern(name)) {
+    if (!CollectionNames.isValid(name, false) || NamePattern.isPattern(name)) {
       variables.fault(
           CollectionAddress.COLLECTION,
           Variables.quoted(name),

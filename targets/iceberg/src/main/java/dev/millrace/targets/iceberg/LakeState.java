@@ -66,7 +66,7 @@ record LakeState(
 
   /** Sink and checkpoint store both write the checkpoint, and neither may move it back. */
   LakeState advancedTo(Checkpoint next) {
-    return parsedCheckpoint().filter(it -> !Continuity.isNews(next, it)).isPresent()
+    return parsedCheckpoint().filter(it -> !Continuity.mayReplace(next, it)).isPresent()
         ? this
         : new LakeState(term, owner, writer, next.toJson(), contents, pending);
   }

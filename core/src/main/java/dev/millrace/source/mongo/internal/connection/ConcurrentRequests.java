@@ -23,8 +23,8 @@ import java.util.stream.IntStream;
  * Thread-safe; a request must not use the same instance again.
  */
 public final class ConcurrentRequests {
-  private static final int FEWEST = 4;
-  private static final int MOST = 64;
+  private static final int MIN_CONCURRENCY = 4;
+  private static final int MAX_CONCURRENCY = 64;
 
   /** The estimated server time of a short request. */
   private static final long REQUEST_NANOS = 250_000;
@@ -38,7 +38,7 @@ public final class ConcurrentRequests {
       Pattern.compile("(?i)[?&;]maxPoolSize=0*([1-9]\\d{0,8})");
 
   private final MongoClient client;
-  private final int most;
+  private final int maxConcurrency;
   private final Semaphore connections;
 
   /**
@@ -47,9 +47,11 @@ public final class ConcurrentRequests {
   public ConcurrentRequests(MongoClient client, String uri) {
     Matcher pool = POOL_SIZE.matcher(uri);
     this.client = client;
-    this.most =
-        pool.find() ? Math.clamp(Long.parseLong(pool.group(1)) - SPARE_CONNECTIONS, 1, MOST) : MOST;
-    this.connections = new Semaphore(most);
+    this.maxConcurrency =
+        pool.find()
+            ? Math.clamp(Long.parseLong(pool.group(1)) - SPARE_CONNECTIONS, 1, MAX_CONCURRENCY)
+            : MAX_CONCURRENCY;
+    this.connections = new Semaphore(maxConcurrency);
   }
 
   /** As {@link #forEach}, with the results in the order of the items. */
@@ -115,7 +117,10 @@ public final class ConcurrentRequests {
   }
 
   private int width() {
-    return Math.clamp(roundTripNanos(client) / REQUEST_NANOS, Math.min(FEWEST, most), most);
+    return Math.clamp(
+        roundTripNanos(client) / REQUEST_NANOS,
+        Math.min(MIN_CONCURRENCY, maxConcurrency),
+        maxConcurrency);
   }
 
   /** Whether a round trip costs so much that it pays to ask for more than is needed yet. */
@@ -127,7 +132,7 @@ public final class ConcurrentRequests {
     ClusterDescription cluster = client.getClusterDescription();
     if (cluster.getType() == ClusterType.LOAD_BALANCED) {
       // The driver does not measure the distance of a load balancer.
-      return MOST * REQUEST_NANOS;
+      return MAX_CONCURRENCY * REQUEST_NANOS;
     }
     return cluster.getServerDescriptions().stream()
         .mapToLong(ServerDescription::getRoundTripTimeNanos)

@@ -42,7 +42,7 @@ public final class KeepAlive {
   /** The interval between refreshes: a fifth of the session timeout, but at most ten minutes. */
   public static Duration refreshEvery(Duration sessionTimeout) {
     Duration fifth = Duration.ofMillis(sessionTimeout.toMillis() / 5);
-    Duration most = Duration.ofMinutes(10);
-    return fifth.compareTo(most) < 0 ? fifth : most;
+    Duration longest = Duration.ofMinutes(10);
+    return fifth.compareTo(longest) < 0 ? fifth : longest;
   }
 }

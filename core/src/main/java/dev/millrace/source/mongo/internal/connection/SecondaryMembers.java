@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /** The secondaries that a setting selects: their read preference, and the errors about them. */
 public final class SecondaryMembers {
   /** A secondary that lags more does not match. MongoDB accepts no lower value. */
-  public static final long MOST_SECONDS_BEHIND = 90;
+  public static final long MAX_SECONDS_BEHIND = 90;
 
   /** FailedToSatisfyReadPreference: mongos found no matching member of a shard. */
   private static final int NO_MATCHING_MEMBER = 133;
@@ -55,7 +55,7 @@ public final class SecondaryMembers {
     this.preference =
         ReadPreference.secondary(
             wanted.tagSets().stream().map(SecondaryMembers::tagSet).toList(),
-            MOST_SECONDS_BEHIND,
+            MAX_SECONDS_BEHIND,
             TimeUnit.SECONDS);
   }
 
@@ -168,7 +168,7 @@ public final class SecondaryMembers {
     return Failure.transientFailure(
         "MR-SOURCE-NO-SECONDARY",
         "no %s is available that is at most %d s behind its primary, and Millrace does not read from the primary instead: check the members with rs.status() and their tags with rs.conf(), in a sharded cluster on each shard"
-            .formatted(describe(), MOST_SECONDS_BEHIND),
+            .formatted(describe(), MAX_SECONDS_BEHIND),
         cause);
   }
 

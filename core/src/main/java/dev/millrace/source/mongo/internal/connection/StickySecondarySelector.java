@@ -20,7 +20,7 @@ final class StickySecondarySelector implements ServerSelector {
    * A member that lags the others by more than this is replaced. An idle primary writes every 10 s,
    * and the driver learns of it with the next heartbeat.
    */
-  private static final long MOST_MILLIS_BEHIND = 15_000;
+  private static final long MAX_MILLIS_BEHIND = 15_000;
 
   /** The driver's default for members that count as equally near. */
   private static final long EQUALLY_NEAR_NANOS = TimeUnit.MILLISECONDS.toNanos(15);
@@ -49,7 +49,7 @@ final class StickySecondarySelector implements ServerSelector {
         secondaries.stream().mapToLong(StickySecondarySelector::lastWriteMillis).max().orElse(0);
     List<ServerDescription> current =
         secondaries.stream()
-            .filter(each -> newest - lastWriteMillis(each) <= MOST_MILLIS_BEHIND)
+            .filter(each -> newest - lastWriteMillis(each) <= MAX_MILLIS_BEHIND)
             .toList();
     for (ServerDescription each : current) {
       if (each.getAddress().equals(chosen)) {

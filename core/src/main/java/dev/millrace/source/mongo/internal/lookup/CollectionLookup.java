@@ -46,25 +46,25 @@ final class CollectionLookup {
    * Reads documents as of a time or later. An error of the server is kept for {@link
    * #throwRefusal}, so that the events before this collection's are delivered.
    *
-   * @param mostBytes of a larger document only the size is read; or {@link IdQuery#ANY_SIZE}
+   * @param maxBytes of a larger document only the size is read; or {@link IdQuery#ANY_SIZE}
    */
-  void read(List<String> ids, long time, int mostBytes) {
+  void read(List<String> ids, long time, int maxBytes) {
     if (ids.isEmpty() || refusal != null) {
       return;
     }
     RawReply reply;
     try {
-      reply = reader.find(collection, namedAt, documents.values(ids), time, mostBytes);
+      reply = reader.find(collection, namedAt, documents.values(ids), time, maxBytes);
     } catch (MongoCommandException e) {
       refusal = e;
       return;
     }
-    List<String> doubtful = documents.read(ids, reply, mostBytes != IdQuery.ANY_SIZE);
+    List<String> doubtful = documents.read(ids, reply, maxBytes != IdQuery.ANY_SIZE);
     // Ask again in two halves. That soon separates the deleted ids from the few that a collation
     // has matched in another spelling.
     int half = doubtful.size() / 2;
-    read(doubtful.subList(0, half), time, mostBytes);
-    read(doubtful.subList(half, doubtful.size()), time, mostBytes);
+    read(doubtful.subList(0, half), time, maxBytes);
+    read(doubtful.subList(half, doubtful.size()), time, maxBytes);
   }
 
   /** Whether the lookup of this document has a result or has failed. */
@@ -95,18 +95,18 @@ final class CollectionLookup {
    *
    * @return the bytes that the result holds
    */
-  long readAsOf(EventFields delete, String id, RawValue current, int mostBytes) {
+  long readAsOf(EventFields delete, String id, RawValue current, int maxBytes) {
     DocumentGroup then = new DocumentGroup();
     then.add(id, delete.id());
     List<String> ids = List.of(id);
     RawReply reply =
-        reader.findAsOf(collection, ExactBson.value(delete.id()), delete.clusterTime(), mostBytes);
+        reader.findAsOf(collection, ExactBson.value(delete.id()), delete.clusterTime(), maxBytes);
     AsOf key = new AsOf(id, delete.clusterTime());
     if (reply == null) {
       earlier.put(key, Optional.of(current));
       return 0;
     }
-    then.read(ids, reply, mostBytes != IdQuery.ANY_SIZE);
+    then.read(ids, reply, maxBytes != IdQuery.ANY_SIZE);
     if (then.isCertain(id)) {
       earlier.put(
           key, Optional.ofNullable(LookupRules.withIdOf(delete, then.document(id, delete.key()))));

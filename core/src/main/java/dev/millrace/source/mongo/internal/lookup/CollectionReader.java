@@ -39,7 +39,7 @@ public final class CollectionReader {
   private static final int IS_A_VIEW = 166;
 
   /** Limits the cache, because an application may create new collections endlessly. */
-  private static final int MOST_REMEMBERED = 20_000;
+  private static final int MAX_REMEMBERED = 20_000;
 
   private final MongoClient client;
   private final DocumentReads reads;
@@ -69,10 +69,10 @@ public final class CollectionReader {
    *
    * @param namedAt the time of the event that names the collection
    * @param time the documents are read at this time or later
-   * @param mostBytes as {@link IdQuery#mostBytes}
+   * @param maxBytes as {@link IdQuery#maxBytes}
    */
   RawReply find(
-      CollectionId collection, long namedAt, List<BsonValue> ids, long time, int mostBytes) {
+      CollectionId collection, long namedAt, List<BsonValue> ids, long time, int maxBytes) {
     // The documents are delivered under the name in the event, even after a rename.
     Subset subset = options.subset().of(collection.namespace());
     CollectionId current = collection;
@@ -86,7 +86,7 @@ public final class CollectionReader {
         current = new CollectionId(collection.namespace(), null);
       }
       try {
-        return newest(current, subset, ids, time, mostBytes);
+        return newest(current, subset, ids, time, maxBytes);
       } catch (MongoCommandException e) {
         if (current.uuid() == null || !isElsewhere(e)) {
           throw options.redacted(e);
@@ -108,14 +108,14 @@ public final class CollectionReader {
   }
 
   /** The document as it was at a time; null if the server can no longer read that. */
-  @Nullable RawReply findAsOf(CollectionId collection, BsonValue id, long time, int mostBytes) {
+  @Nullable RawReply findAsOf(CollectionId collection, BsonValue id, long time, int maxBytes) {
     try {
       return read(
           collection,
           options.subset().of(collection.namespace()),
           List.of(id),
           ReadCommands.concern(time, true),
-          mostBytes);
+          maxBytes);
     } catch (MongoCommandException e) {
       if (isElsewhere(e) || MongoFailures.isNotAtThatTime(e)) {
         return null;
@@ -149,17 +149,17 @@ public final class CollectionReader {
 
   /** Reads all shards at one time; otherwise each could miss a document that is moving. */
   private RawReply newest(
-      CollectionId collection, Subset subset, List<BsonValue> ids, long time, int mostBytes) {
+      CollectionId collection, Subset subset, List<BsonValue> ids, long time, int maxBytes) {
     if (isSharded()) {
       try {
-        return read(collection, subset, ids, ReadCommands.after("snapshot", time), mostBytes);
+        return read(collection, subset, ids, ReadCommands.after("snapshot", time), maxBytes);
       } catch (MongoCommandException e) {
         if (!MongoFailures.isNotAtThatTime(e)) {
           throw e;
         }
       }
     }
-    return read(collection, subset, ids, ReadCommands.after("majority", time), mostBytes);
+    return read(collection, subset, ids, ReadCommands.after("majority", time), maxBytes);
   }
 
   private RawReply read(
@@ -167,11 +167,11 @@ public final class CollectionReader {
       Subset subset,
       List<BsonValue> ids,
       BsonDocument concern,
-      int mostBytes) {
+      int maxBytes) {
     Namespace namespace = collection.namespace();
     boolean oneByOne = ids.size() > 1 && shouldReadOneByOne(collection);
     BsonDocument command =
-        new IdQuery(namespace, ids, subset.filter(), SubsetStages.fields(subset), mostBytes)
+        new IdQuery(namespace, ids, subset.filter(), SubsetStages.fields(subset), maxBytes)
             .command(oneByOne)
             .append("readConcern", concern);
     UUID uuid = collection.uuid();
@@ -190,7 +190,7 @@ public final class CollectionReader {
   }
 
   private boolean shouldReadOneByOne(CollectionId collection) {
-    if (readsOneByOne.size() >= MOST_REMEMBERED) {
+    if (readsOneByOne.size() >= MAX_REMEMBERED) {
       readsOneByOne.clear();
     }
     // Not computeIfAbsent, which would make other collections wait for this request.

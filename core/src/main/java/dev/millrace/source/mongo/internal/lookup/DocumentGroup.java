@@ -58,7 +58,7 @@ final class DocumentGroup {
   /**
    * Stores the documents of a reply.
    *
-   * @param limited whether the query had a {@linkplain IdQuery#mostBytes limit}
+   * @param limited whether the query had a {@linkplain IdQuery#maxBytes limit}
    * @return the ids to ask for again in smaller groups, because a collation may have matched them
    */
   List<String> read(List<String> asked, RawReply reply, boolean limited) {

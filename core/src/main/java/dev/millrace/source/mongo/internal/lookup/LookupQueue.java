@@ -16,13 +16,13 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 final class LookupQueue implements AutoCloseable {
-  private static final long MOST_BYTES = 16 << 20;
+  private static final long MAX_BYTES = 16 << 20;
 
   /**
    * The limit of queued windows. With a slow target, later windows grow instead, and need fewer
    * queries.
    */
-  private static final int MOST_WINDOWS = 8;
+  private static final int MAX_WINDOWS = 8;
 
   private static final int UNNEEDED_EVENTS_BEFORE_REST = 10_000;
 
@@ -159,11 +159,11 @@ final class LookupQueue implements AutoCloseable {
 
   private synchronized Task awaitTask() throws InterruptedException {
     while (true) {
-      long limit = (long) (MOST_BYTES * memoryFraction.getAsDouble());
+      long limit = (long) (MAX_BYTES * memoryFraction.getAsDouble());
       long held = windows.stream().mapToLong(LookupWindow::bytes).sum();
       if (next != ReadAhead.NOWHERE
           && next < replies.end()
-          && windows.size() < MOST_WINDOWS
+          && windows.size() < MAX_WINDOWS
           && held <= limit / 2) {
         return new Task(replies.from(next), limit - held, limit, generation);
       }

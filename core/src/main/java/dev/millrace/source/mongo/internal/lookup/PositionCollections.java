@@ -47,19 +47,19 @@ public final class PositionCollections {
   private static final Logger LOG = LoggerFactory.getLogger(PositionCollections.class);
 
   /** The default collection name in both Millrace and mongodb-nats-connector. */
-  private static final String USUAL_NAME = "cs_resume_tokens";
+  private static final String DEFAULT_NAME = "cs_resume_tokens";
 
-  private static final int LOOKED_AT = 20;
+  private static final int INSPECTED_DOCUMENTS = 20;
   private static final long MAX_MILLIS = 5_000;
-  private static final int FEWEST_ASKED_TOGETHER = 10;
-  private static final int MOST_ASKED_TOGETHER = 100;
+  private static final int MIN_ASKED_TOGETHER = 10;
+  private static final int MAX_ASKED_TOGETHER = 100;
 
   /** Finds each document that {@link #isPosition} is true for, and some others. */
   private static final BsonDocument MAY_BE_POSITION =
       BsonDocument.parse("{$or: [{format: {$type: 'number'}}, {value: {$type: 'string'}}]}");
 
   /** The same test, as a projection. */
-  private static final BsonDocument WHETHER_IT_MAY_BE =
+  private static final BsonDocument MAY_BE_POSITION_PROJECTION =
       BsonDocument.parse(
           "{mayBe: {$or: [{$isNumber: '$format'}, {$eq: [{$type: '$value'}, 'string']}]}}");
 
@@ -87,8 +87,8 @@ public final class PositionCollections {
     List<List<Namespace>> groups = new ArrayList<>();
     for (List<Namespace> all :
         names.stream().collect(Collectors.groupingBy(Namespace::database)).values()) {
-      for (int from = 0; from < all.size(); from += MOST_ASKED_TOGETHER) {
-        groups.add(all.subList(from, Math.min(from + MOST_ASKED_TOGETHER, all.size())));
+      for (int from = 0; from < all.size(); from += MAX_ASKED_TOGETHER) {
+        groups.add(all.subList(from, Math.min(from + MAX_ASKED_TOGETHER, all.size())));
       }
     }
     List<Namespace> candidates =
@@ -106,7 +106,7 @@ public final class PositionCollections {
    */
   public Set<Namespace> candidates(List<Namespace> names) {
     List<Namespace> open = names.stream().filter(name -> !named.contains(name)).toList();
-    if (open.size() < FEWEST_ASKED_TOGETHER) {
+    if (open.size() < MIN_ASKED_TOGETHER) {
       return Set.copyOf(open);
     }
     try {
@@ -147,7 +147,7 @@ public final class PositionCollections {
 
   /** As {@link #storesPositions}, for a new collection. If it is still empty, its name decides. */
   public boolean willStorePositions(Namespace name) {
-    return inspect(name).orElse(name.collection().equals(USUAL_NAME));
+    return inspect(name).orElse(name.collection().equals(DEFAULT_NAME));
   }
 
   /**
@@ -245,13 +245,14 @@ public final class PositionCollections {
                 collection.find(session).maxTime(MAX_MILLIS, TimeUnit.MILLISECONDS);
             // Return only the result of the test: documents may be large, and many collections are
             // inspected at once.
-            BsonDocument first = found.projection(WHETHER_IT_MAY_BE).first();
+            BsonDocument first = found.projection(MAY_BE_POSITION_PROJECTION).first();
             if (first != null && first.getBoolean("mayBe").getValue()) {
               first = found.projection(null).first();
             }
             return first == null
                 ? Optional.empty()
-                : Optional.of(note(name, isPosition(first) && areAll(found.limit(LOOKED_AT))));
+                : Optional.of(
+                    note(name, isPosition(first) && areAll(found.limit(INSPECTED_DOCUMENTS))));
           });
     } catch (MongoCommandException | MongoExecutionTimeoutException e) {
       MongoFailures.throwIfWorthRetrying(e);

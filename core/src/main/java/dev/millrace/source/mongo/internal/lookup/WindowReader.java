@@ -31,9 +31,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class WindowReader {
   /** The limit of ids in one query, so that the first event does not wait long. */
-  private static final int MOST_OF_COLLECTION = 4_000;
+  private static final int MAX_OF_COLLECTION = 4_000;
 
-  private static final int MOST_EVENTS = 20_000;
+  private static final int MAX_EVENTS = 20_000;
 
   /** The memory allowed for a document, until some of its collection were read. */
   private static final int FIRST_SHARE_BYTES = 2 << 10;
@@ -47,7 +47,7 @@ final class WindowReader {
   private static final int REPLY_BYTES = 16 << 20;
 
   /** Limits the caches, because an application may create new collections endlessly. */
-  private static final int MOST_REMEMBERED = 20_000;
+  private static final int MAX_REMEMBERED = 20_000;
 
   private final CollectionReader reader;
   private final ConcurrentRequests requests;
@@ -105,11 +105,11 @@ final class WindowReader {
     requests.forEach(
         List.copyOf(plan.collections.values()),
         each -> {
-          long mostBytes = (long) (shareOf(each) * Math.max(1, factor));
+          long maxBytes = (long) (shareOf(each) * Math.max(1, factor));
           each.read(
               each.documents.ids(),
               plan.through,
-              needsNoLimit ? IdQuery.ANY_SIZE : Math.clamp(mostBytes, 1, REPLY_BYTES / 2));
+              needsNoLimit ? IdQuery.ANY_SIZE : Math.clamp(maxBytes, 1, REPLY_BYTES / 2));
           inspect(each);
         });
     if (!plan.wanted.isEmpty() && isLargerThan(limit, plan.wanted.getFirst())) {
@@ -137,9 +137,9 @@ final class WindowReader {
     for (EventFields event = events.next(); event != null && !isFull; event = events.next()) {
       CollectionLookup lookup = add(plan, event, events.place());
       isFull =
-          ++plan.events == MOST_EVENTS
+          ++plan.events == MAX_EVENTS
               || plan.shareBytes + plan.keyBytes >= budget
-              || (lookup != null && lookup.documents.size() == MOST_OF_COLLECTION);
+              || (lookup != null && lookup.documents.size() == MAX_OF_COLLECTION);
     }
     return plan;
   }
@@ -181,7 +181,7 @@ final class WindowReader {
   }
 
   private boolean isFollowed(Namespace namespace) {
-    if (included.size() == MOST_REMEMBERED) {
+    if (included.size() == MAX_REMEMBERED) {
       included.clear();
     }
     return included.computeIfAbsent(namespace, options.scope()::includes)
@@ -193,7 +193,7 @@ final class WindowReader {
   }
 
   private void noteSizes(CollectionLookup lookup) {
-    if (shares.size() == MOST_REMEMBERED) {
+    if (shares.size() == MAX_REMEMBERED) {
       shares.clear();
     }
     long average = lookup.documents.averageBytes();
@@ -268,16 +268,16 @@ final class WindowReader {
     if (!rules.needsEarlierSurvivor() || survivors.isEmpty() || room <= 0) {
       return 0;
     }
-    int mostBytes = Math.clamp(room / survivors.size(), 1, REPLY_BYTES / 2);
+    int maxBytes = Math.clamp(room / survivors.size(), 1, REPLY_BYTES / 2);
     AtomicLong bytes = new AtomicLong();
-    requests.forEach(survivors, each -> bytes.addAndGet(each.readAsOf(mostBytes)));
+    requests.forEach(survivors, each -> bytes.addAndGet(each.readAsOf(maxBytes)));
     return bytes.get();
   }
 
   private record Survivor(Wanted delete, RawValue current) {
-    long readAsOf(int mostBytes) {
+    long readAsOf(int maxBytes) {
       try {
-        return delete.lookup().readAsOf(delete.event(), delete.id(), current, mostBytes);
+        return delete.lookup().readAsOf(delete.event(), delete.id(), current, maxBytes);
       } catch (MongoCommandException e) {
         MongoFailures.throwIfWorthRetrying(e);
         // The delivery of this event asks again, and reports the error.

@@ -20,7 +20,7 @@ import org.bson.BsonValue;
  *
  * @param filter a further condition; empty for none
  * @param projection empty for whole documents
- * @param mostBytes with a limit, the reply has only the size of each larger document, and {@link
+ * @param maxBytes with a limit, the reply has only the size of each larger document, and {@link
  *     #documentOrSize} reads its rows
  */
 public record IdQuery(
@@ -28,7 +28,7 @@ public record IdQuery(
     List<BsonValue> ids,
     BsonDocument filter,
     BsonDocument projection,
-    int mostBytes) {
+    int maxBytes) {
   public static final int ANY_SIZE = 0;
 
   private static final int WIRE_VERSION_OF_7_0 = 21;
@@ -95,9 +95,9 @@ public record IdQuery(
     BsonDocument these =
         SubsetStages.among(
             filter, new BsonDocument("_id", new BsonDocument("$in", new BsonArray(ids))));
-    if (oneByOne || mostBytes != ANY_SIZE) {
+    if (oneByOne || maxBytes != ANY_SIZE) {
       BsonArray pipeline = oneByOne ? oneByOne(collection) : matching(these);
-      if (mostBytes != ANY_SIZE) {
+      if (maxBytes != ANY_SIZE) {
         pipeline.add(limiting());
       }
       return new BsonDocument("aggregate", collection)
@@ -125,7 +125,7 @@ public record IdQuery(
   private BsonDocument limiting() {
     BsonString document = new BsonString("$$ROOT");
     BsonDocument size = new BsonDocument("$bsonSize", document);
-    BsonDocument fits = SubsetStages.operator("$lte", size, new BsonInt32(mostBytes));
+    BsonDocument fits = SubsetStages.operator("$lte", size, new BsonInt32(maxBytes));
     return new BsonDocument(
         "$project", new BsonDocument(FOUND, SubsetStages.operator("$cond", fits, document, size)));
   }

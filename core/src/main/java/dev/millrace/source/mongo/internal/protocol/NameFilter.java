@@ -30,7 +30,7 @@ public final class NameFilter {
    * With more names, the filter costs the server more than it saves (measured: 1.3 times as much
    * with 200).
    */
-  private static final int MOST_NAMES = 100;
+  private static final int MAX_NAMES = 100;
 
   /**
    * Events that must pass whatever their name: renames into the scope, and {@code dropDatabase} and
@@ -64,7 +64,7 @@ public final class NameFilter {
   private BsonDocument names() {
     BsonDocument names = new BsonDocument();
     if (isWorthIt(scope.patterns())) {
-      names.append("$or", alternatives(scope.patterns().stream().flatMap(this::readings).toList()));
+      names.append("$or", alternatives(scope.patterns().stream().flatMap(this::variants).toList()));
     }
     if (isWorthIt(scope.leftOut())) {
       names.append("$nor", alternatives(scope.leftOut()));
@@ -76,7 +76,7 @@ public final class NameFilter {
    * Returns the pattern and, if its database part has a star, a variant in which the star extends
    * into the collection name. For example, {@code *.files} must match {@code app.fs.files}.
    */
-  private Stream<String> readings(String pattern) {
+  private Stream<String> variants(String pattern) {
     Namespace name = scope.namespace(pattern);
     int star = scope.isDeployment() ? name.database().indexOf('*') : -1;
     return star < 0
@@ -85,7 +85,7 @@ public final class NameFilter {
   }
 
   private static boolean isWorthIt(Collection<String> patterns) {
-    return !patterns.isEmpty() && patterns.size() <= MOST_NAMES;
+    return !patterns.isEmpty() && patterns.size() <= MAX_NAMES;
   }
 
   private BsonArray alternatives(Collection<String> patterns) {

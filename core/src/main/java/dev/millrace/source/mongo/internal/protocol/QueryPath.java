@@ -49,15 +49,15 @@ sealed interface QueryPath {
      * Limits a path, because its expression nests deeper with each name, and doubles in size with
      * each array index.
      */
-    private static final int MOST_NAMES = 10;
+    private static final int MAX_NAMES = 10;
 
     static Field of(BsonString document, String path) {
       List<String> names = List.of(path.split("\\.", -1));
-      if (names.size() > MOST_NAMES
+      if (names.size() > MAX_NAMES
           || names.stream().anyMatch(it -> it.isEmpty() || it.startsWith("$"))) {
         throw new UnsupportedQueryException(
             "the path " + path,
-            "at most %d names, none of which is empty or begins with $".formatted(MOST_NAMES));
+            "at most %d names, none of which is empty or begins with $".formatted(MAX_NAMES));
       }
       for (int i = 2; i < names.size(); i++) {
         if (isIndex(names.get(i - 1)) && isIndex(names.get(i))) {

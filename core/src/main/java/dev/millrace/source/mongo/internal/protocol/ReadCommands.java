@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /** Builds the MongoDB commands that list, measure and read collections. */
 public final class ReadCommands {
   /** A dummy collection for reads in which only the read concern matters. It need not exist. */
-  private static final String NOTHING = "millrace_now";
+  private static final String DUMMY_COLLECTION = "millrace_now";
 
   private static final BsonString ID = new BsonString("$_id");
   private static final BsonDocument BY_ID = new BsonDocument("_id", new BsonInt32(1));
@@ -30,12 +30,12 @@ public final class ReadCommands {
   private ReadCommands() {}
 
   /** A read that the server answers once a majority confirmed that it is still the primary. */
-  public static BsonDocument confirmed(long maxMillis) {
+  public static BsonDocument linearizableNoop(long maxMillis) {
     return nothing(new BsonDocument("level", new BsonString("linearizable")), maxMillis);
   }
 
   /** A read that the server answers once a majority has all writes up to this time. */
-  public static BsonDocument kept(long time, long maxMillis) {
+  public static BsonDocument awaitMajority(long time, long maxMillis) {
     return nothing(after("majority", time), maxMillis);
   }
 
@@ -44,14 +44,14 @@ public final class ReadCommands {
    * batch is empty: for a filter that matches nothing, MongoDB 7.0 scans a clustered collection.
    */
   static BsonDocument none(Namespace namespace, long time, long maxMillis) {
-    return kept(time, maxMillis)
+    return awaitMajority(time, maxMillis)
         .append("find", new BsonString(namespace.collection()))
         .append("batchSize", new BsonInt32(0))
         .append("singleBatch", BsonBoolean.TRUE);
   }
 
   private static BsonDocument nothing(BsonDocument concern, long maxMillis) {
-    return new BsonDocument("find", new BsonString(NOTHING))
+    return new BsonDocument("find", new BsonString(DUMMY_COLLECTION))
         .append("filter", new BsonDocument("_id", new BsonInt32(0)))
         .append("limit", new BsonInt32(1))
         .append("readConcern", concern)
@@ -198,7 +198,7 @@ public final class ReadCommands {
     BsonDocument sorted = new BsonDocument("$sort", BY_ID);
     BsonDocument ids = new BsonDocument("$project", BY_ID);
     BsonDocument some = new BsonDocument("$sample", new BsonDocument("size", new BsonInt32(size)));
-    BsonDocument inSpan = new BsonDocument("$match", behind(span));
+    BsonDocument inSpan = new BsonDocument("$match", insideSpan(span));
     return ofIndex
         ? List.of(sorted, ids, some, inSpan, sorted)
         : List.of(some, ids, inSpan, sorted);
@@ -240,7 +240,7 @@ public final class ReadCommands {
         .append("cursors", new BsonArray(List.of(new BsonInt64(cursor))));
   }
 
-  private static BsonDocument behind(Span span) {
+  private static BsonDocument insideSpan(Span span) {
     BsonArray bounds = new BsonArray();
     BsonValue low = low(span);
     if (low != null) {

@@ -31,15 +31,18 @@ public final class ReplyRows implements Iterable<Row> {
   private int end;
 
   /**
-   * @param most the maximum number of documents in the reply
+   * @param maxRows the maximum number of documents in the reply
    * @param after leading rows with this {@code _id} are skipped; null skips none
    * @param withoutPrivate hides the private fields of a document
    */
   public ReplyRows(
-      RawReply reply, int most, @Nullable BsonValue after, UnaryOperator<RawValue> withoutPrivate) {
+      RawReply reply,
+      int maxRows,
+      @Nullable BsonValue after,
+      UnaryOperator<RawValue> withoutPrivate) {
     this.withoutPrivate = withoutPrivate;
     this.bytes = reply.bytes;
-    this.documents = new int[most];
+    this.documents = new int[maxRows];
     int found = 0;
     for (ReplyOffsets at = new ReplyOffsets(reply); at.hasNext(); ) {
       documents[found++] = at.next();

@@ -49,7 +49,7 @@ final class SecondaryReads implements DocumentReads {
    * matches.
    */
   private static final long ALL_WAITS_MILLIS =
-      TimeUnit.SECONDS.toMillis(SecondaryMembers.MOST_SECONDS_BEHIND + 10);
+      TimeUnit.SECONDS.toMillis(SecondaryMembers.MAX_SECONDS_BEHIND + 10);
 
   private static final long WARN_EVERY_NANOS = TimeUnit.MINUTES.toNanos(1);
   private static final String AFTER = "afterClusterTime";

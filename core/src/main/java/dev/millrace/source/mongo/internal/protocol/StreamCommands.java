@@ -30,7 +30,7 @@ public final class StreamCommands {
    * The size limit for an event's images. It leaves room for an event's other fields below the
    * server's limit of 16 MiB and 16 KiB.
    */
-  private static final int MOST_IMAGE_BYTES = 16_000_000;
+  private static final int MAX_IMAGE_BYTES = 16_000_000;
 
   /** The engine needs these events even if the target does not receive them. */
   private static final Set<Operation> ALWAYS =
@@ -202,7 +202,7 @@ public final class StreamCommands {
   }
 
   private static BsonDocument tooLarge(BsonDocument size) {
-    return operator("$gt", size, new BsonInt32(MOST_IMAGE_BYTES));
+    return operator("$gt", size, new BsonInt32(MAX_IMAGE_BYTES));
   }
 
   private static BsonDocument unless(BsonDocument condition, String field) {

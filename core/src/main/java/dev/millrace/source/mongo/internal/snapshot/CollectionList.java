@@ -64,14 +64,14 @@ final class CollectionList {
     this.requests = requests;
   }
 
-  Listing look() {
-    return look(Map.of());
+  Listing readListing() {
+    return readListing(Map.of());
   }
 
   /**
    * @param copied collections whose size is not needed while they keep their UUID
    */
-  Listing look(Map<Namespace, UUID> copied) {
+  Listing readListing(Map<Namespace, UUID> copied) {
     List<Listed> unknown = new ArrayList<>();
     for (Listed each : all()) {
       Namespace name = each.name();

@@ -19,9 +19,9 @@ import org.bson.RawBsonDocument;
 
 /** Reads random documents of a collection, as the pipeline would deliver them. */
 public final class DocumentSample {
-  private static final int FEWEST_DOCUMENTS = 200;
-  private static final int MOST_DOCUMENTS = 1_000;
-  private static final long MOST_BYTES = 2L << 20;
+  private static final int MIN_DOCUMENTS = 200;
+  private static final int MAX_DOCUMENTS = 1_000;
+  private static final long MAX_BYTES = 2L << 20;
 
   /** {@code $sample} scans the whole collection if it selects one document in 20, or more. */
   private static final int ONE_IN = 21;
@@ -50,14 +50,14 @@ public final class DocumentSample {
                 .database(namespace.database())
                 .getCollection(namespace.collection(), RawBsonDocument.class));
     Subset subset = source.subset().of(namespace);
-    sample.add(stages(subset, FEWEST_DOCUMENTS));
-    if (sample.bytes < MOST_BYTES
-        && (subset.isFiltering() || sample.documents.size() == FEWEST_DOCUMENTS)) {
+    sample.add(stages(subset, MIN_DOCUMENTS));
+    if (sample.bytes < MAX_BYTES
+        && (subset.isFiltering() || sample.documents.size() == MIN_DOCUMENTS)) {
       int size =
           Math.clamp(
-              sample.inTime().estimatedDocumentCount() / ONE_IN, FEWEST_DOCUMENTS, MOST_DOCUMENTS);
-      if (size > FEWEST_DOCUMENTS) {
-        sample.add(stages(subset, size - FEWEST_DOCUMENTS));
+              sample.inTime().estimatedDocumentCount() / ONE_IN, MIN_DOCUMENTS, MAX_DOCUMENTS);
+      if (size > MIN_DOCUMENTS) {
+        sample.add(stages(subset, size - MIN_DOCUMENTS));
       }
     }
     PrivateFieldRewriter privateFields = source.newRewriter();
@@ -76,8 +76,8 @@ public final class DocumentSample {
   private void add(List<BsonDocument> stages) {
     // Ask for one extra document, so that the server closes the cursor with the first reply.
     try (MongoCursor<RawBsonDocument> cursor =
-        inTime().aggregate(stages).batchSize(FEWEST_DOCUMENTS + 1).cursor()) {
-      while (bytes < MOST_BYTES && cursor.hasNext()) {
+        inTime().aggregate(stages).batchSize(MIN_DOCUMENTS + 1).cursor()) {
+      while (bytes < MAX_BYTES && cursor.hasNext()) {
         RawValue document = RawValue.of(cursor.next());
         bytes += document.length();
         documents.add(document);

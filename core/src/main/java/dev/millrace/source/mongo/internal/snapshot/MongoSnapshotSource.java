@@ -128,7 +128,8 @@ public final class MongoSnapshotSource implements CopySource {
     return call(
         "reading the current cluster time",
         session -> {
-          RawReply reply = readingNothing(session, ReadCommands.confirmed(limitMillis(CONFIRM)));
+          RawReply reply =
+              readingNothing(session, ReadCommands.linearizableNoop(limitMillis(CONFIRM)));
           return ClusterTime.before(reply.operationTime().getValue());
         });
   }
@@ -178,7 +179,7 @@ public final class MongoSnapshotSource implements CopySource {
           BsonTimestamp shown = ServerFacts.newest(client);
           readingNothing(
               session,
-              ReadCommands.kept(
+              ReadCommands.awaitMajority(
                   ClusterTime.later(listing.time(), shown.getValue()), limitMillis(CONFIRM)));
           reads.notBefore(shown.getValue());
           if (!primary.equals(primary(session))) {
@@ -231,7 +232,7 @@ public final class MongoSnapshotSource implements CopySource {
       PositionCollections found = new PositionCollections(reads, scope, true);
       Listing listing =
           new CollectionList(client, requests, session, scope, found, after, limitMillis(LIST))
-              .look(copied);
+              .readListing(copied);
       positions = found.all();
       if (isSharded()) {
         noteComplete(listing);
@@ -439,11 +440,12 @@ public final class MongoSnapshotSource implements CopySource {
         shared);
   }
 
-  private ReplyRows rows(Namespace namespace, RawReply reply, int most, @Nullable BsonValue after) {
+  private ReplyRows rows(
+      Namespace namespace, RawReply reply, int maxRows, @Nullable BsonValue after) {
     PrivateFieldRewriter privateFields = options.newRewriter();
     return new ReplyRows(
         reply,
-        most,
+        maxRows,
         after,
         privateFields == null
             ? UnaryOperator.identity()

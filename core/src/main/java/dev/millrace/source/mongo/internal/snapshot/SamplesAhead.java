@@ -34,7 +34,7 @@ public final class SamplesAhead {
 
   private static final int TOGETHER = 64;
   private static final long SMALL_BYTES = 512 << 10;
-  private static final long MOST_BYTES = 4 << 20;
+  private static final long MAX_BYTES = 4 << 20;
   private static final long PERIOD_SECONDS = 20;
 
   /** The time limit is short, because the target waits with an open transaction. */
@@ -121,7 +121,7 @@ public final class SamplesAhead {
     long bytes =
         now.samples.values().stream().flatMap(List::stream).mapToLong(RawValue::length).sum();
     for (Namespace each : next) {
-      if (mayBeSmall(now, each) && bytes < MOST_BYTES) {
+      if (mayBeSmall(now, each) && bytes < MAX_BYTES) {
         bytes += now.bytes.getOrDefault(each, 0L);
         small.add(each);
         now.bytes.put(each, -1L);

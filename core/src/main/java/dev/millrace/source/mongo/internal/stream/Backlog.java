@@ -21,7 +21,7 @@ public final class Backlog implements StreamCursors.Planner {
   private static final int SHARE_BYTES = 12 << 20;
 
   /** The smallest reply that gives a usable estimate. */
-  private static final int FEWEST_BYTES = 512 << 10;
+  private static final int MIN_BYTES = 512 << 10;
 
   /**
    * With larger events a second cursor gains nothing: MongoDB produces them faster than it sends
@@ -75,7 +75,7 @@ public final class Backlog implements StreamCursors.Planner {
    * @param newest the cluster time of the server
    */
   @Nullable Share share(long first, int events, long bytes, long newest) {
-    if (bytes < FEWEST_BYTES || bytes > (long) events * LARGEST_EVENT_BYTES) {
+    if (bytes < MIN_BYTES || bytes > (long) events * LARGEST_EVENT_BYTES) {
       return null;
     }
     if (ClusterTime.seconds(newest) == ClusterTime.seconds(last)) {

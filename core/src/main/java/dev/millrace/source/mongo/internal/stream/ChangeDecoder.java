@@ -40,7 +40,7 @@ public final class ChangeDecoder {
   private static final Logger LOG = LoggerFactory.getLogger(ChangeDecoder.class);
 
   /** Limits the cache, because an application may create new collections endlessly. */
-  private static final int MOST_REMEMBERED = 20_000;
+  private static final int MAX_REMEMBERED = 20_000;
 
   private final Scope scope;
   private final Set<Operation> operations;
@@ -319,7 +319,7 @@ public final class ChangeDecoder {
   }
 
   private boolean isIncluded(Namespace namespace) {
-    if (included.size() == MOST_REMEMBERED) {
+    if (included.size() == MAX_REMEMBERED) {
       included.clear();
     }
     return included.computeIfAbsent(namespace, scope::includes);

@@ -12,7 +12,7 @@ final class HandoverSteps {
    * The second cursor is abandoned if its start is further away than estimated, by this multiple of
    * the estimate.
    */
-  private static final int MOST_SHARES_LATE = 2;
+  private static final int MAX_SHARES_LATE = 2;
 
   private final Share share;
   private final int smallestStep;
@@ -62,6 +62,6 @@ final class HandoverSteps {
   }
 
   boolean isMuchTooLate() {
-    return eventsToGo < -MOST_SHARES_LATE * share.events();
+    return eventsToGo < -MAX_SHARES_LATE * share.events();
   }
 }

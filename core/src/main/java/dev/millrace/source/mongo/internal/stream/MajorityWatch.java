@@ -90,12 +90,12 @@ public final class MajorityWatch implements StreamWatch {
       behindAt = null;
     } else if (now - quietSince >= QUIET_NANOS && now - askedAt >= ASK_EVERY_NANOS) {
       askedAt = now;
-      look(Writes.ask(client), now);
+      failIfStalled(Writes.ask(client), now);
     }
   }
 
   /** Fails if the majority has not advanced for too long while the primary is ahead. */
-  public void look(@Nullable Writes writes, long now) {
+  public void failIfStalled(@Nullable Writes writes, long now) {
     BsonTimestamp before = behindAt;
     if (writes == null || writes.primary().equals(writes.majority())) {
       behindAt = null;

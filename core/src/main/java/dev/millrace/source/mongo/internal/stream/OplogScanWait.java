@@ -66,13 +66,13 @@ final class OplogScanWait implements CursorSession.Request {
 
   private RawReply await(Future<RawReply> reply, BooleanSupplier isRunning)
       throws InterruptedException, ExecutionException {
-    Duration most = limit.get();
-    long deadline = System.nanoTime() + most.toNanos();
+    Duration longest = limit.get();
+    long deadline = System.nanoTime() + longest.toNanos();
     boolean reported = false;
     while (true) {
       try {
         return reply.get(
-            Math.min(most.toNanos() / 2, deadline - System.nanoTime()), TimeUnit.NANOSECONDS);
+            Math.min(longest.toNanos() / 2, deadline - System.nanoTime()), TimeUnit.NANOSECONDS);
       } catch (TimeoutException e) {
         if (System.nanoTime() - deadline >= 0) {
           throw Failure.transientFailure(
@@ -82,7 +82,7 @@ final class OplogScanWait implements CursorSession.Request {
         }
       }
       if (isRunning.getAsBoolean()) {
-        deadline = System.nanoTime() + most.toNanos();
+        deadline = System.nanoTime() + longest.toNanos();
         if (!reported) {
           reported = true;
           LOG.warn(

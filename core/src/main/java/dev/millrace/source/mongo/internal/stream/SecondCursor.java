@@ -30,17 +30,17 @@ final class SecondCursor {
    * The longest wait for the reply. This cursor reads less than the first one, so it is rarely
    * late.
    */
-  private static final long MOST_SECONDS_LATE = 5;
+  private static final long MAX_SECONDS_LATE = 5;
 
   private final Share share;
-  private final HandoverSteps approach;
+  private final HandoverSteps handoverSteps;
   private final CursorSession session;
   private final CompletableFuture<Optional<RawReply>> reply;
 
   /** Starts reading in the background. */
   SecondCursor(CursorSession session, StreamCommands commands, Share share) {
     this.share = share;
-    this.approach = new HandoverSteps(share);
+    this.handoverSteps = new HandoverSteps(share);
     this.session = session;
     this.reply =
         CompletableFuture.supplyAsync(() -> Optional.of(read(commands)), OWN_THREAD)
@@ -54,13 +54,13 @@ final class SecondCursor {
     From from = new From.Time(new BsonTimestamp(share.from()));
     long cursor = session.open(commands.open(from, false)).cursorId;
     // Read less than the first cursor, which is already open, so that both finish together.
-    int most = Math.ceilDiv(share.events() * 3, 4);
-    return session.more(cursor, most, 1);
+    int maxEvents = Math.ceilDiv(share.events() * 3, 4);
+    return session.more(cursor, maxEvents, 1);
   }
 
   /** Sizes the first cursor's requests up to the start of this one. */
-  HandoverSteps approach() {
-    return approach;
+  HandoverSteps handoverSteps() {
+    return handoverSteps;
   }
 
   /** Closes the first cursor in the background, and returns the session of this one. */
@@ -80,7 +80,7 @@ final class SecondCursor {
   Optional<RawReply> replyFrom(Position event) {
     return reply
         .copy()
-        .completeOnTimeout(Optional.empty(), MOST_SECONDS_LATE, TimeUnit.SECONDS)
+        .completeOnTimeout(Optional.empty(), MAX_SECONDS_LATE, TimeUnit.SECONDS)
         .join()
         .filter(it -> it.cursorId != 0 && it.hasDocuments())
         .filter(it -> ChangeDecoder.position(it.bytes, new ReplyOffsets(it).next()).equals(event));

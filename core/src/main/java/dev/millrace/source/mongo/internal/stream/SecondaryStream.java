@@ -31,7 +31,7 @@ final class SecondaryStream {
 
   /** Even the stream of an idle deployment advances every 10 s. */
   private static final long STANDSTILL_NANOS =
-      TimeUnit.SECONDS.toNanos(SecondaryMembers.MOST_SECONDS_BEHIND);
+      TimeUnit.SECONDS.toNanos(SecondaryMembers.MAX_SECONDS_BEHIND);
 
   private final MongoClient client;
   private final MongoClient cursorClient;

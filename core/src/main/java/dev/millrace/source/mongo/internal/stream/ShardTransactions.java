@@ -29,7 +29,7 @@ final class ShardTransactions {
   private static final int WAIT_SECONDS = 2;
 
   /** A batch is released early once this many bytes were read after it. */
-  private static final long MOST_BYTES = 16 << 20;
+  private static final long MAX_BYTES = 16 << 20;
 
   private final Deque<Held> held = new ArrayDeque<>();
 
@@ -82,7 +82,7 @@ final class ShardTransactions {
         && (first.parts().isEmpty()
             || ClusterTime.seconds(reached) - ClusterTime.seconds(first.parts().getLast().time())
                 >= WAIT_SECONDS
-            || heldBytes - first.batch().bytes() >= MOST_BYTES);
+            || heldBytes - first.batch().bytes() >= MAX_BYTES);
   }
 
   /** The oldest batch, ready or not. */

@@ -93,8 +93,8 @@ public final class StreamCursors implements AutoCloseable {
   }
 
   private RawReply stepTowards(SecondCursor ahead, long cursor, long waitMillis) {
-    HandoverSteps approach = ahead.approach();
-    RawReply reply = session.more(cursor, approach.step(), waitMillis);
+    HandoverSteps handoverSteps = ahead.handoverSteps();
+    RawReply reply = session.more(cursor, handoverSteps.step(), waitMillis);
     if (!reply.hasDocuments() || reply.cursorId == 0) {
       discardSecond();
       return reply;
@@ -103,12 +103,12 @@ public final class StreamCursors implements AutoCloseable {
     for (ReplyOffsets events = new ReplyOffsets(reply); events.hasNext(); ) {
       int at = events.next();
       EventFields event = new EventFields(reply.bytes, at);
-      if (approach.arrivesWith(event.clusterTime())) {
+      if (handoverSteps.arrivesWith(event.clusterTime())) {
         return handOver(ahead, event.token(), reply, before);
       }
       before = at;
     }
-    if (approach.isMuchTooLate()) {
+    if (handoverSteps.isMuchTooLate()) {
       discardSecond();
     }
     return reply;
