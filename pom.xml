@@ -46,7 +46,7 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- Reproducible builds: every archive entry carries this time. -->
     <project.build.outputTimestamp>2026-11-21T00:00:00Z</project.build.outputTimestamp>
-    <mongodb.version>5.14.0</mongodb.version>
+    <mongodb.version>5.17.0</mongodb.version>
     <slf4j.version>2.0.20</slf4j.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <aws.version>2.59.7</aws.version>

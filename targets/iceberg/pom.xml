@@ -132,7 +132,7 @@
     <dependency>
       <groupId>com.fasterxml.woodstox</groupId>
       <artifactId>woodstox-core</artifactId>
-      <version>5.4.0</version>
+      <version>7.3.0</version>
       <scope>runtime</scope>
       <exclusions>
         <exclusion>
@@ -144,7 +144,7 @@
     <dependency>
       <groupId>org.codehaus.woodstox</groupId>
       <artifactId>stax2-api</artifactId>
-      <version>4.2.1</version>
+      <version>4.3.1</version>
       <scope>runtime</scope>
       <exclusions>
         <exclusion>

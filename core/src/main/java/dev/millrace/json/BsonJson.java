@@ -7,7 +7,7 @@ import org.bson.types.Decimal128;
 /**
  * Converts BSON bytes to Extended JSON v2 bytes, without intermediate objects.
  *
- * <p>The output is byte for byte what the MongoDB Java driver 5.14.0 prints for the same document
+ * <p>The output is byte for byte what the MongoDB Java driver 5.17.0 prints for the same document
  * with {@code JsonWriterSettings} of output mode {@code RELAXED} or {@code EXTENDED}, so a consumer
  * may parse it with any Extended JSON reader. As in the driver, the Unicode tables of the running
  * JDK decide which characters above 127 are escaped. One type differs: the driver writes a
