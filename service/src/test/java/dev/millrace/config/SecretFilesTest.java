@@ -86,6 +86,25 @@ class SecretFilesTest extends ConfigFixture {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "type: postgres, url: 'postgresql://app@h/db'",
+        "type: postgres, url: 'postgresql://h/db?user=app'",
+        "type: mongodb, uri: 'mongodb://app@t'",
+        "type: crate, url: 'http://app@h:4200'"
+      })
+  void aPasswordBelongsToTheUserInTheAddress(String address) throws IOException {
+    String source = "uri: '" + URI + "'";
+    String sink = address + ", password: {file: '" + file("pw", "pw") + "'}";
+
+    MillraceConfig config = valid(pipeline(source, sink), Map.of());
+
+    assertThat(config.warnings()).isEmpty();
+    assertThat(config.pipelines().getFirst().target())
+        .isEqualTo(one(pipeline(source, sink + ", user: app")).target());
+  }
+
   @Test
   void aReferenceToAVariableNamedFileKeepsItsMeaning() throws IOException {
     String yaml = pipeline("uri: '" + URI + "', user: u, password: '${file:/pw}'", "type: stdout");

@@ -88,9 +88,9 @@ public final class CrateType implements TargetType {
   @Override
   public Target configure(Settings settings, TargetContext pipeline) {
     List<CrateUrl> urls = urls(settings);
+    Optional<DatabaseLogin> ofUrl = urls.stream().flatMap(url -> url.login().stream()).findFirst();
     Optional<DatabaseLogin> login =
-        DatabaseLogin.in(settings)
-            .or(() -> urls.stream().flatMap(url -> url.login().stream()).findFirst());
+        DatabaseLogin.in(settings, ofUrl.map(DatabaseLogin::user)).or(() -> ofUrl);
     Optional<String> schema =
         settings
             .find(SCHEMA)

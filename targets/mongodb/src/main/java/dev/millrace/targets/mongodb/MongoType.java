@@ -11,7 +11,6 @@ import dev.millrace.settings.Settings;
 import dev.millrace.settings.Values;
 import dev.millrace.source.mongo.IgnoredUriParts;
 import dev.millrace.source.mongo.MongoUri;
-import dev.millrace.source.mongo.internal.connection.MongoLogins;
 import dev.millrace.targets.Target;
 import dev.millrace.targets.TargetAddress;
 import dev.millrace.targets.TargetContext;
@@ -122,13 +121,7 @@ public final class MongoType implements TargetType {
 
   @Override
   public Target configure(Settings settings, TargetContext pipeline) {
-    String uri = settings.get(URI);
-    if (!uri.isEmpty()) {
-      MongoUri.check(
-          uri, MongoUri.EXPECTED, (found, expected) -> settings.fault(URI, found, expected));
-    }
-    String withLogin =
-        DatabaseLogin.in(settings, URI.key(), uri).map(it -> MongoLogins.with(uri, it)).orElse(uri);
+    String withLogin = MongoUri.withLogin(settings, URI.key(), settings.get(URI));
     reportIgnored(settings, withLogin, pipeline);
     Optional<String> wayBackOf = Optional.of(settings.get(WAY_BACK_OF)).filter(it -> !it.isEmpty());
     if (wayBackOf.isPresent() && !settings.get(DEFINITIONS)) {
