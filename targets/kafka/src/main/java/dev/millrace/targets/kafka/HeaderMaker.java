@@ -5,6 +5,7 @@ import dev.millrace.table.RowVersion;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.header.internals.RecordHeader;
@@ -12,7 +13,9 @@ import org.apache.kafka.common.header.internals.RecordHeader;
 /** Makes the headers of records. */
 final class HeaderMaker {
   /** The header that orders the changes of a document, in the format of {@link RowVersion}. */
-  static final String VERSION = "version";
+  private static final String VERSION = "version";
+
+  private static final Pattern VERSION_FORMAT = Pattern.compile("[0-9A-F]{24}");
 
   private static final String NAMESPACE = "namespace";
   private static final String SUBJECT = "ce_subject";
@@ -65,6 +68,15 @@ final class HeaderMaker {
       names.add(subject.substring(0, at));
     }
     return names.stream().filter(name -> name.contains(".")).map(Namespace::parse).toList();
+  }
+
+  /**
+   * Returns a record's version, or an empty string if it has none in Millrace's format. Other
+   * producers may use the same header name, with any value.
+   */
+  static String version(Headers headers) {
+    String version = text(headers, VERSION);
+    return VERSION_FORMAT.matcher(version).matches() ? version : "";
   }
 
   private static String text(Headers headers, String name) {

@@ -4,7 +4,6 @@ import dev.millrace.model.Namespace;
 import dev.millrace.table.RowVersion;
 import dev.millrace.targets.kafka.Outgoing.CollectionChange;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
@@ -16,8 +15,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
 import java.util.function.BiConsumer;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.header.Header;
-import org.jspecify.annotations.Nullable;
+import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,7 +46,10 @@ final class StaleKeys {
 
   private record PlacedKey(int partition, ByteBuffer key) {}
 
-  /** Receives each record of a collection. */
+  /**
+   * Receives each record of a collection. Another producer's record has an empty version, and so
+   * counts as the oldest.
+   */
   private interface Seen {
     void record(int partition, byte[] key, boolean hasDocument, String version);
   }
@@ -185,18 +186,14 @@ final class StaleKeys {
                 record.partition(),
                 key,
                 record.value() != null,
-                version(record.headers().lastHeader(HeaderMaker.VERSION)));
+                HeaderMaker.version(record.headers()));
           }
         });
     TopicCatalog.Topic topic = topicOf(namespace);
     for (Outgoing record : records.subList(0, index)) {
       if (record instanceof Outgoing.OfDocument it && it.document().namespace().equals(namespace)) {
-        Header version =
-            it.headers().stream()
-                .filter(header -> header.key().equals(HeaderMaker.VERSION))
-                .findFirst()
-                .orElse(null);
-        seen.record(topic.partition(it.key()), it.key(), it.value() != null, version(version));
+        String version = HeaderMaker.version(new RecordHeaders(it.headers()));
+        seen.record(topic.partition(it.key()), it.key(), it.value() != null, version);
       }
     }
   }
@@ -204,10 +201,5 @@ final class StaleKeys {
   private static boolean startsWith(byte[] key, byte[] prefix) {
     return key.length >= prefix.length
         && Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length);
-  }
-
-  /** A record of another program has no version header, and counts as the oldest. */
-  private static String version(@Nullable Header header) {
-    return header == null ? "" : new String(header.value(), StandardCharsets.US_ASCII);
   }
 }

@@ -7,12 +7,16 @@ import dev.millrace.model.Change;
 import dev.millrace.model.Generation;
 import dev.millrace.model.Namespace;
 import dev.millrace.testing.SystemTest;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.bson.BsonInt32;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.NullSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** An administrator changes the topics of collections and of dead letters. */
 @SystemTest
@@ -186,5 +190,21 @@ class KafkaChangedTopicsTest extends PipelineFixture {
     assertThat(pendingAfterStart()).isEmpty();
     administrator.delete(topic);
     assertThat(pendingAfterStart()).containsExactly(users);
+  }
+
+  @ParameterizedTest
+  @NullSource
+  @ValueSource(strings = {"v2", "9", "FFFFFFFFFFFFFFFFFFFFFFFF-1"})
+  void sweepsTheRecordOfAnotherProducerWhateverItsVersionHeaderIs(String version) throws Exception {
+    administrator.create(topic, 1, Map.of());
+    ProducerRecord<byte[], byte[]> foreign =
+        new ProducerRecord<>(topic, RecordMaker.utf8("7"), new byte[1]);
+    foreign.headers().add("version", version == null ? null : RecordMaker.utf8(version));
+    new Clients(config, "other").write(List.of(foreign));
+    start();
+    Generation next = source.generation();
+    deliver(new Change.Reset(users, next), source.read(users, document(1, 1), next));
+    deliver(new Change.Swept(users, next));
+    assertThat(keys(topic)).containsExactly("1");
   }
 }
