@@ -153,8 +153,7 @@ public final class JetStreamSink implements DeadLetterSink, RecoveringSink {
 
   private Writing writing(StreamEnd end, StreamView stream) {
     MessageIds ids = new MessageIds();
-    StateWriter states =
-        new StateWriter(end, subjects, ids, session.where(), stream.deltaBaseNanos());
+    StateWriter states = new StateWriter(end, subjects, ids, session.where(), stream.deltaLimits());
     Publisher publisher = publisher(stream, end, states, ids);
     PartialBatches partial = new PartialBatches(admin, subjects, end);
     MessageMaker maker =

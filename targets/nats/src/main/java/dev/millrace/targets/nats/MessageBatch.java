@@ -72,7 +72,11 @@ record MessageBatch(List<OutgoingMessage> messages, StateText state, Place place
 
   /** Returns an upper bound for the storage that the server needs for this batch. */
   long storageBytes() {
-    long bytes = state.json().length;
+    return state.json().length + storageBytes(messages);
+  }
+
+  static long storageBytes(List<OutgoingMessage> messages) {
+    long bytes = 0;
     for (OutgoingMessage message : messages) {
       bytes += message.bytes() + StateWriter.HEADERS_REST;
     }

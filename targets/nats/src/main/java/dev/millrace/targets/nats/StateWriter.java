@@ -15,13 +15,11 @@ final class StateWriter {
   private final Subjects subjects;
   private final MessageIds ids;
   private final String where;
-  private final long deltaBaseNanos;
+  private final DeltaLimits deltaLimits;
 
-  /**
-   * @param deltaBaseNanos see {@link StreamView#deltaBaseNanos}
-   */
-  StateWriter(StreamEnd end, Subjects subjects, MessageIds ids, String where, long deltaBaseNanos) {
-    this.deltaBaseNanos = deltaBaseNanos;
+  StateWriter(
+      StreamEnd end, Subjects subjects, MessageIds ids, String where, DeltaLimits deltaLimits) {
+    this.deltaLimits = deltaLimits;
     this.end = end;
     this.subjects = subjects;
     this.ids = ids;
@@ -39,7 +37,7 @@ final class StateWriter {
    * @param messages not empty
    */
   MessageBatch load(List<OutgoingMessage> messages, Checkpoint through) {
-    StateText state = delta(through).orElseGet(() -> withoutDelta(through));
+    StateText state = delta(messages, through).orElseGet(() -> withoutDelta(through));
     // A dead letter may be deleted later, so it must not carry the checkpoint.
     boolean carries = !subjects.isDead(messages.getLast().subject());
     if (carries && fitsBeside(messages, state)) {
@@ -57,12 +55,12 @@ final class StateWriter {
 
   /** Returns a batch that contains only a checkpoint message. */
   MessageBatch alone(Checkpoint through) {
-    StateText state = delta(through).orElseGet(() -> StateText.whole(through));
+    StateText state = delta(List.of(), through).orElseGet(() -> StateText.whole(through));
     return new MessageBatch(List.of(message(state)), state, MessageBatch.Place.BODY);
   }
 
-  private Optional<StateText> delta(Checkpoint through) {
-    return end.base(deltaBaseNanos)
+  private Optional<StateText> delta(List<OutgoingMessage> messages, Checkpoint through) {
+    return end.base(deltaLimits, messages)
         .flatMap(base ->
             base.deltaTo(through, 0).map(it -> StateText.ofDelta(base.offset(), through, it)));
   }

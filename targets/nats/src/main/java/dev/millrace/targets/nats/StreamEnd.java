@@ -24,6 +24,9 @@ final class StreamEnd {
 
   private long baseAtNanos;
 
+  /** The storage that the message with {@link #base} and all later messages take. */
+  private long bytesFromBase;
+
   /**
    * @param maxMessage the size limit of a message in bytes, including headers
    */
@@ -81,6 +84,7 @@ final class StreamEnd {
   /** Remembers the snapshot progress of a stored batch, if the batch's last message carries it. */
   void holds(MessageBatch load) {
     StateText state = load.state();
+    bytesFromBase += load.storageBytes();
     if (load.place() == MessageBatch.Place.NOWHERE) {
       return;
     }
@@ -88,6 +92,7 @@ final class StreamEnd {
     if (state.isWhole()) {
       int bytes = state.json().length;
       baseAtNanos = System.nanoTime();
+      bytesFromBase = load.from(load.size() - 1).storageBytes();
       base =
           CheckpointDelta.isLarge(checkpoint) ? new DeltaBase(checkpoint, sequence(), bytes) : null;
       held = new StoredCopyState(checkpoint.copy(), sequence(), bytes, baseAtNanos);
@@ -96,12 +101,17 @@ final class StreamEnd {
     }
   }
 
-  /** Returns the checkpoint that a delta may refer to; empty if the stream could remove it soon. */
-  Optional<DeltaBase> base(long mostAgeNanos) {
+  /**
+   * Returns the checkpoint that a delta after these messages may refer to; empty if the stream
+   * could remove it soon.
+   */
+  Optional<DeltaBase> base(DeltaLimits limits, List<OutgoingMessage> next) {
     return Optional.ofNullable(base)
         .filter(it ->
             sequence() - it.offset() < StoredCopyState.FAR_MESSAGES
-                && System.nanoTime() - baseAtNanos < mostAgeNanos);
+                && sequence() - it.offset() + next.size() < limits.messages()
+                && bytesFromBase + MessageBatch.storageBytes(next) < limits.bytes()
+                && System.nanoTime() - baseAtNanos < limits.ageNanos());
   }
 
   /** Returns the checkpoint of a stored batch, with the stream's current mark. */

@@ -103,11 +103,14 @@ record StreamView(StreamMark mark, long first, BsonDocument config) {
   }
 
   /**
-   * How long a checkpoint delta may refer to an earlier message; 0 if the stream can remove that
-   * message at any time.
+   * Allows deltas a tenth of each retention limit, which leaves room for a later batch that is
+   * stored only in part. With a limit per subject it allows none: the next message could already
+   * remove the base.
    */
-  long deltaBaseNanos() {
-    return keepsRecentMessages() && retention().equals("limits") ? limit("max_age") / 10 : 0;
+  DeltaLimits deltaLimits() {
+    return limit("max_msgs_per_subject") == Long.MAX_VALUE && retention().equals("limits")
+        ? new DeltaLimits(limit("max_msgs") / 10, limit("max_bytes") / 10, limit("max_age") / 10)
+        : DeltaLimits.NONE;
   }
 
   private long limit(String setting) {

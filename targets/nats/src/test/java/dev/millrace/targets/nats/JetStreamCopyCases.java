@@ -72,8 +72,12 @@ abstract class JetStreamCopyCases extends JetStreamFixture {
 
   /** Some 280 KB of it. */
   static CopyState manyCollections(int revision) {
+    return manyCollections(revision, 500);
+  }
+
+  static CopyState manyCollections(int revision, int count) {
     Map<Namespace, CollectionCopy> collections = new TreeMap<>();
-    for (int i = 0; i < 500; i++) {
+    for (int i = 0; i < count; i++) {
       BsonInt32 middle = new BsonInt32(i);
       List<KeyRange> ranges =
           List.of(

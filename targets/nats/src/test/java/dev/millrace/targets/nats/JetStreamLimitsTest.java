@@ -119,6 +119,41 @@ class JetStreamLimitsTest extends JetStreamFixture {
     deliversADeadLetterAmongOthers();
   }
 
+  @ParameterizedTest
+  @CsvSource({"100, -1, 2, 1", "-1, 2000000, 1, 30000"})
+  void writesDeltasToALimitedStreamAndRenewsTheirBaseInTime(
+      long maxMessages, long maxBytes, int batchSize, int textLength) throws Exception {
+    limited = kind().shared();
+    StreamReader reader = reader();
+    reader.make(
+        StreamConfiguration.builder()
+            .subjects(stream + ".>")
+            .maxMessages(maxMessages)
+            .maxBytes(maxBytes));
+    JetStreamSink sink = started();
+    int batches = 80;
+    int deltas = 0;
+    Checkpoint stored = Samples.start(FIRST);
+
+    for (int i = 1; i <= batches; i++) {
+      List<Change.Streamed> changes =
+          IntStream.range(i * batchSize, (i + 1) * batchSize)
+              .mapToObj(n -> Samples.insert(n, "x".repeat(textLength)))
+              .toList();
+      stored = send(sink, stored.with(JetStreamCopyCases.manyCollections(i, 20)), changes).await();
+      Optional<String> base = reader.header(reader.last(), "Millrace-Copy-At");
+      if (base.isPresent()) {
+        deltas++;
+        assertThat(Long.parseLong(base.get()))
+            .isGreaterThanOrEqualTo(reader.info().getStreamState().getFirstSequence());
+      }
+    }
+
+    assertThat(reader.info().getStreamState().getFirstSequence()).isGreaterThan(batchSize);
+    assertThat(deltas).isGreaterThan(batches / 2);
+    assertThat(sink().fence(FIRST, Optional.empty())).contains(stored);
+  }
+
   private void deliversADeadLetterAmongOthers() throws Exception {
     JetStreamSink sink = started();
     deliver(
