@@ -17,9 +17,9 @@ import org.bson.BsonDocument;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts changes to this target's records, for a program that sends them itself. There is no
- * state topic, so changes that belong to no collection get no record. A change of a whole
- * collection gets one record per topic, not one per partition. Not thread-safe.
+ * Converts changes to Kafka records for a program that sends them itself, such as the connector for
+ * Kafka Connect. Unlike in the sink, commit points and database drops get no record, and a change
+ * of a whole collection gets one record per topic instead of one per partition. Not thread-safe.
  */
 public final class ChangeRecords {
   private final RecordMaker maker;
@@ -84,7 +84,7 @@ public final class ChangeRecords {
             records.add(new One(topic, it.key(), it.value(), it.headers()));
           }
         }
-        // These tombstones need the keys in the topic, which this class does not read.
+        // Deleting a whole collection would need its keys, but this class reads no topic.
         case Outgoing.Tombstones it -> {}
         case Outgoing.Unwritten it -> {}
         case Outgoing.Rejected it -> {}
@@ -102,8 +102,8 @@ public final class ChangeRecords {
   }
 
   /**
-   * Returns the topics that get this record. A rename from a name that is not followed needs no
-   * record, because the collection gets a snapshot.
+   * Returns the topics that get this record. If a collection enters the pipeline by a rename, no
+   * topic gets the rename: a snapshot delivers its documents instead.
    */
   private List<String> topics(Outgoing.OfCollection record, Predicate<Namespace> follows) {
     if (!(record.collection() instanceof CollectionChange.Renamed renamed)

@@ -53,12 +53,12 @@ final class Clients {
    * The producer's size limit, which applies before compression. It is high so that the broker's
    * limit decides: a document of 16 MB can be several times as large in JSON.
    */
-  private static final int MOST_BYTES = 95 << 20;
+  private static final int MAX_REQUEST_BYTES = 95 << 20;
 
   private static final int BATCH_BYTES = 128 << 10;
 
   /** How long a closing producer may take to end its transaction. An open one blocks consumers. */
-  private static final Duration CLOSING = Duration.ofSeconds(1);
+  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
 
   /** Short, because each start waits this long while the producer connects to its coordinator. */
   private static final long BACKOFF_MILLIS = 20;
@@ -66,7 +66,7 @@ final class Clients {
   private final KafkaTarget config;
   private final String name;
   private final Set<Producer<byte[], byte[]>> producers = ConcurrentHashMap.newKeySet();
-  private volatile boolean ended;
+  private volatile boolean isShutDown;
 
   /**
    * @param name the {@code client.id}
@@ -77,7 +77,7 @@ final class Clients {
   }
 
   /** Returns the names of all producer, consumer and admin properties. */
-  static Set<String> known() {
+  static Set<String> propertyNames() {
     Set<String> names = new TreeSet<>(ProducerConfig.configNames());
     names.addAll(ConsumerConfig.configNames());
     names.addAll(AdminClientConfig.configNames());
@@ -96,7 +96,7 @@ final class Clients {
       return newAdmin();
     }
     if (problem.get() == ConnectionProblem.REFUSED) {
-      // Invalid properties are reported even while no broker runs.
+      // Create a client only to validate the properties: that error is more useful to the user.
       newAdmin().close(Duration.ZERO);
     }
     throw KafkaErrors.unreachable(config, problem.get());
@@ -128,33 +128,36 @@ final class Clients {
    */
   void close(Producer<byte[], byte[]> producer) {
     if (producers.remove(producer)) {
-      producer.close(CLOSING);
+      producer.close(CLOSE_TIMEOUT);
     }
   }
 
-  /** Closes all producers, later ones too, which fails their waiting calls. Thread-safe. */
-  void end() {
-    ended = true;
+  /**
+   * Closes all producers, so that their blocked calls fail. Producers created afterwards are closed
+   * at once. Thread-safe.
+   */
+  void shutDown() {
+    isShutDown = true;
     producers.forEach(this::close);
   }
 
   /**
-   * Checks the permission for a transactional id without taking the id. It requests a timeout above
-   * {@code transaction.max.timeout.ms}, which the broker rejects only after checking the
-   * permission.
+   * Checks the permission for a transactional id without fencing a producer that uses it. It
+   * requests a timeout above {@code transaction.max.timeout.ms}, which the broker rejects only
+   * after checking the permission.
    */
   void tryTransactionalId(String id) {
-    Map<String, Object> own =
+    Map<String, Object> defaults =
         Map.of(
             ProducerConfig.TRANSACTIONAL_ID_CONFIG,
             id,
             ProducerConfig.MAX_BLOCK_MS_CONFIG,
-            WriteLimits.CALL.toMillis());
+            WriteTimeouts.CALL.toMillis());
     ByteArraySerializer bytes = new ByteArraySerializer();
     Producer<byte[], byte[]> producer =
         open(
             ProducerConfig.configNames(),
-            own,
+            defaults,
             all -> {
               all.put(ProducerConfig.TRANSACTION_TIMEOUT_CONFIG, Integer.MAX_VALUE);
               return new KafkaProducer<>(all, bytes, bytes);
@@ -166,7 +169,7 @@ final class Clients {
         throw e;
       }
     } finally {
-      producer.close(CLOSING);
+      producer.close(CLOSE_TIMEOUT);
     }
   }
 
@@ -186,19 +189,19 @@ final class Clients {
     }
   }
 
-  private Producer<byte[], byte[]> producer(Map<String, Object> more) {
-    Map<String, Object> own = new HashMap<>(more);
-    own.put(ProducerConfig.BATCH_SIZE_CONFIG, BATCH_BYTES);
-    own.put(ProducerConfig.MAX_REQUEST_SIZE_CONFIG, MOST_BYTES);
-    own.put(ProducerConfig.BUFFER_MEMORY_CONFIG, (long) MOST_BYTES);
-    own.put(ProducerConfig.COMPRESSION_TYPE_CONFIG, config.compression().type());
-    own.putIfAbsent(ProducerConfig.MAX_BLOCK_MS_CONFIG, WriteLimits.CALL.toMillis());
-    own.put(ProducerConfig.RETRY_BACKOFF_MS_CONFIG, BACKOFF_MILLIS);
+  private Producer<byte[], byte[]> producer(Map<String, Object> extra) {
+    Map<String, Object> defaults = new HashMap<>(extra);
+    defaults.put(ProducerConfig.BATCH_SIZE_CONFIG, BATCH_BYTES);
+    defaults.put(ProducerConfig.MAX_REQUEST_SIZE_CONFIG, MAX_REQUEST_BYTES);
+    defaults.put(ProducerConfig.BUFFER_MEMORY_CONFIG, (long) MAX_REQUEST_BYTES);
+    defaults.put(ProducerConfig.COMPRESSION_TYPE_CONFIG, config.compression().type());
+    defaults.putIfAbsent(ProducerConfig.MAX_BLOCK_MS_CONFIG, WriteTimeouts.CALL.toMillis());
+    defaults.put(ProducerConfig.RETRY_BACKOFF_MS_CONFIG, BACKOFF_MILLIS);
     ByteArraySerializer bytes = new ByteArraySerializer();
     Producer<byte[], byte[]> producer =
-        open(ProducerConfig.configNames(), own, all -> new KafkaProducer<>(all, bytes, bytes));
+        open(ProducerConfig.configNames(), defaults, all -> new KafkaProducer<>(all, bytes, bytes));
     producers.add(producer);
-    if (ended) {
+    if (isShutDown) {
       close(producer);
     }
     return producer;
@@ -218,8 +221,7 @@ final class Clients {
             false,
             ConsumerConfig.AUTO_OFFSET_RESET_CONFIG,
             "earliest",
-            // A short wait is enough: the records exist, though a transaction can hide them
-            // briefly.
+            // Millrace reads only existing records, so long polling would only add delay.
             ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG,
             20),
         all -> new KafkaConsumer<>(all, bytes, bytes));
@@ -229,16 +231,16 @@ final class Clients {
    * Creates a client with the user's properties.
    *
    * @param known the property names of this kind of client; it would log any others as unused
-   * @param own defaults, which the user's properties override
+   * @param defaults defaults, which the user's properties override
    */
   private <T> T open(
-      Set<String> known, Map<String, Object> own, Function<Map<String, Object>, T> client) {
+      Set<String> known, Map<String, Object> defaults, Function<Map<String, Object>, T> client) {
     Map<String, Object> all = new HashMap<>();
     all.put(ProducerConfig.CLIENT_ID_CONFIG, name);
     // Most of these clients live for a moment. They push metrics only if the user asks for it.
     all.put(ProducerConfig.ENABLE_METRICS_PUSH_CONFIG, false);
     all.put(SslConfigs.SSL_ENGINE_FACTORY_CLASS_CONFIG, RenewingEngineFactory.class);
-    all.putAll(own);
+    all.putAll(defaults);
     config
         .properties()
         .forEach((key, value) -> {
@@ -259,7 +261,7 @@ final class Clients {
     String clean = text;
     for (Secret secret : config.properties().values()) {
       String value = secret.reveal();
-      if (value.length() > 3 && !PUBLIC.contains(value)) {
+      if (value.length() > 3 && !NON_SECRET_VALUES.contains(value)) {
         clean = clean.replace(value, "***");
       }
     }
@@ -267,11 +269,11 @@ final class Clients {
   }
 
   /** Property values that are not secret. */
-  private static final Set<String> PUBLIC =
+  private static final Set<String> NON_SECRET_VALUES =
       Set.of("true", "false", "PLAIN", "SSL", "SASL_SSL", "SASL_PLAINTEXT", "PLAINTEXT");
 
   /** Runs a call, and converts its exceptions to errors that name the cluster and the action. */
-  <T> T answering(String action, Callable<T> call) {
+  <T> T translatingErrors(String action, Callable<T> call) {
     try {
       return call.call();
     } catch (MillraceException e) {

@@ -23,7 +23,7 @@ import org.bson.BsonValue;
  */
 final class DeadLetterRecords {
   /** The longest {@code _id}, in characters, that a dead letter stores. */
-  private static final int MOST_KEY = 100_000;
+  private static final int MAX_KEY_LENGTH = 100_000;
 
   /** By collection, then by id. */
   static final Comparator<DeadLetterId> ORDER =
@@ -33,7 +33,7 @@ final class DeadLetterRecords {
 
   /** Returns the {@code _id} with this canonical key, unless it is too large for a dead letter. */
   static Optional<BsonValue> key(String canonical) {
-    return canonical.length() > MOST_KEY ? Optional.empty() : DocumentKey.of(canonical, null);
+    return canonical.length() > MAX_KEY_LENGTH ? Optional.empty() : DocumentKey.of(canonical, null);
   }
 
   static DeadLetter letter(

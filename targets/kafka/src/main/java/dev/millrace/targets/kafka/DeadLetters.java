@@ -29,8 +29,8 @@ final class DeadLetters extends DeadLetterRules<DeadLetters.Changes, RuntimeExce
     this.topic = topic;
   }
 
-  /** Reads the topic, from which the user may have discarded dead letters. */
-  void load(Readers readers) throws ExecutionException, InterruptedException {
+  /** Reloads the dead letters from their topic, because the user may have discarded some. */
+  void load(TopicReaders readers) throws ExecutionException, InterruptedException {
     stored = readers.with(reader -> DeadLetterRecords.read(reader, topic));
     restore(countStored(new Changes()));
   }

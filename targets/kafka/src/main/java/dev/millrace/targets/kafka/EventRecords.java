@@ -16,7 +16,7 @@ final class EventRecords extends RecordMaker {
     super(
         config,
         pipeline,
-        config.topics().isOne() ? config.topics().of(Namespace.NONE) : config.stateTopic());
+        config.topics().isSingleTopic() ? config.topics().of(Namespace.NONE) : config.stateTopic());
     this.tombstones = config.tombstones();
   }
 

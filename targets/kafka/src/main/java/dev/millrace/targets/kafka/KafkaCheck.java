@@ -38,13 +38,13 @@ final class KafkaCheck {
   }
 
   /**
-   * @param trial its documents determine which topics to check. The check does not write them,
-   *     because consumers would see them.
+   * Checks the connection, the permissions, and the topics of the trial's sample documents. The
+   * documents are not written, because consumers would see them.
    */
   static List<Finding> check(KafkaTarget config, Trial trial) {
     Clients clients = new Clients(config, "millrace-check");
     try (Admin admin = clients.admin()) {
-      return clients.answering(
+      return clients.translatingErrors(
           "asking", () -> new KafkaCheck(config, clients, admin).findings(trial));
     } catch (MillraceException e) {
       return List.of(Finding.fault(e.failure()));
@@ -58,7 +58,7 @@ final class KafkaCheck {
     Clients clients = new Clients(config, "millrace-check");
     try (Admin admin = clients.admin();
         TopicReader reader = new TopicReader(clients, admin)) {
-      return clients.answering(
+      return clients.translatingErrors(
           "asking",
           () -> new KafkaCheck(config, clients, admin).foreignTopics(collections, reader));
     }
@@ -72,7 +72,7 @@ final class KafkaCheck {
       String topic = config.topics().of(collection);
       if (!own.contains(topic)
           && topics.exists(topic)
-          && !reader.all(topic).stream().allMatch(Span::isEmpty)) {
+          && !reader.all(topic).stream().allMatch(OffsetRange::isEmpty)) {
         found.put(collection, "topic " + topic);
       }
     }
@@ -82,7 +82,7 @@ final class KafkaCheck {
   private List<Finding> findings(Trial trial) throws ExecutionException, InterruptedException {
     int brokers = admin.describeCluster().nodes().get().size();
     Set<String> names = new LinkedHashSet<>(List.of(config.stateTopic(), config.deadLetterTopic()));
-    if (config.topics().isOne()) {
+    if (config.topics().isSingleTopic()) {
       names.add(config.topics().of(Namespace.NONE));
     }
     for (Change.Read document : trial.documents()) {
@@ -96,9 +96,10 @@ final class KafkaCheck {
               "topic %s no longer contains the resume position. Millrace takes a new snapshot if `on_history_lost` allows it, and stops otherwise"
                   .formatted(config.stateTopic())));
     }
-    for (String configured : names) {
+    for (String configuredName : names) {
       try {
-        checkTopic(configured, Optional.ofNullable(state.catalog().topics().get(configured)));
+        checkTopic(
+            configuredName, Optional.ofNullable(state.catalog().topics().get(configuredName)));
       } catch (MillraceException e) {
         findings.add(Finding.fault(e.failure()));
       }
@@ -127,25 +128,26 @@ final class KafkaCheck {
 
   private StateTopic.State state() throws ExecutionException, InterruptedException {
     return topics.existing(Set.of(config.stateTopic())).stream().anyMatch(it -> it.isUsable(true))
-        ? new Readers(clients, admin).with(new StateTopic(config.stateTopic())::glance)
+        ? new TopicReaders(clients, admin)
+            .with(new StateTopic(config.stateTopic())::readWithoutWait)
         : StateTopic.State.NONE;
   }
 
-  private void checkTopic(String configured, Optional<TopicCatalog.Topic> before)
+  private void checkTopic(String configuredName, Optional<TopicCatalog.Topic> before)
       throws ExecutionException, InterruptedException {
     Optional<TopicFacts> found =
-        topics.find(before.map(TopicCatalog.Topic::name).orElse(configured));
+        topics.find(before.map(TopicCatalog.Topic::name).orElse(configuredName));
     if (found.isPresent()) {
-      checkExisting(configured, before, found.get());
-    } else if (configured.equals(config.deadLetterTopic())) {
+      checkExisting(configuredName, before, found.get());
+    } else if (configuredName.equals(config.deadLetterTopic())) {
       checkMissingDeadLetterTopic();
     } else {
-      checkMissing(configured);
+      checkMissing(configuredName);
     }
   }
 
   private void checkExisting(
-      String configured, Optional<TopicCatalog.Topic> before, TopicFacts now) {
+      String configuredName, Optional<TopicCatalog.Topic> before, TopicFacts now) {
     boolean isTable = config.isTable(now.name());
     if (!now.isUsable(isTable)) {
       throw KafkaErrors.forbidden(config, now.name(), null);
@@ -153,18 +155,18 @@ final class KafkaCheck {
     areSettingsHidden |= isTable && now.settings().isEmpty();
     TopicCatalog.Topic known =
         before.filter(it -> !now.replaces(it.id())).orElse(TopicCatalog.Topic.of(now));
-    findings.addAll(new TopicWarnings(config).of(configured, known, now));
+    findings.addAll(new TopicWarnings(config).of(configuredName, known, now));
   }
 
-  private void checkMissing(String configured) throws ExecutionException, InterruptedException {
-    String name = topics.tryToCreate(configured);
-    if (!name.equals(configured)) {
+  private void checkMissing(String configuredName) throws ExecutionException, InterruptedException {
+    String name = topics.validateCreation(configuredName);
+    if (!name.equals(configuredName)) {
       Optional<TopicFacts> other = topics.find(name);
       if (other.isPresent()) {
-        checkExisting(configured, Optional.empty(), other.get());
+        checkExisting(configuredName, Optional.empty(), other.get());
         return;
       }
-      findings.add(TopicWarnings.otherName(configured, name));
+      findings.add(TopicWarnings.otherName(configuredName, name));
     }
     missing.add(name);
   }
@@ -175,7 +177,7 @@ final class KafkaCheck {
   private void checkMissingDeadLetterTopic() throws ExecutionException, InterruptedException {
     try {
       if (config.misfits() == MisfitPolicy.DEAD_LETTER) {
-        topics.tryToCreate(config.deadLetterTopic());
+        topics.validateCreation(config.deadLetterTopic());
       }
     } catch (MillraceException e) {
       findings.add(
@@ -186,8 +188,8 @@ final class KafkaCheck {
   }
 
   /**
-   * Checks the permission for the transactional id without taking the id, which would abort a
-   * running pipeline's transaction.
+   * Checks the permission for the transactional id without initializing a producer with it, which
+   * would abort a running pipeline's transaction.
    */
   private void checkTransactions() throws InterruptedException {
     try {

@@ -38,33 +38,39 @@ final class KafkaCheckpointStore implements CheckpointStore {
   private final Clients clients;
   private final Admin admin;
   private final TopicAdmin topics;
-  private final Readers readers;
+  private final TopicReaders readers;
   private final StateTopic state;
   private volatile boolean closed;
 
-  /** Whether a term was begun or resumed here, so that a sink is writing. */
+  /**
+   * Whether {@link #begin} or {@link #resume} has succeeded, which means that this process runs the
+   * pipeline.
+   */
   private volatile boolean hasTerm;
 
-  /** The mark of the checkpoint that was saved last; null until the first save after a start. */
-  private volatile @Nullable String mark;
+  /**
+   * The {@link DataMark} of the last saved checkpoint, which identifies a transaction of the sink;
+   * null until the first save after a start.
+   */
+  private volatile @Nullable String lastSavedMark;
 
   KafkaCheckpointStore(KafkaTarget config, String pipeline) {
     this.config = config;
     this.clients = new Clients(config, "millrace-%s-position".formatted(pipeline));
     this.admin = clients.admin();
     this.topics = new TopicAdmin(config, admin);
-    this.readers = new Readers(clients, admin);
+    this.readers = new TopicReaders(clients, admin);
     this.state = new StateTopic(config.stateTopic());
   }
 
-  private <T> T answering(String action, Callable<T> call) {
+  private <T> T translatingErrors(String action, Callable<T> call) {
     if (closed) {
-      throw closedHere();
+      throw closedError();
     }
-    return clients.answering(action, call);
+    return clients.translatingErrors(action, call);
   }
 
-  private MillraceException closedHere() {
+  private MillraceException closedError() {
     return Failure.transientFailure(
         "MR-KAFKA-CLOSED", "the connection to %s was closed".formatted(config.where()), null);
   }
@@ -74,8 +80,8 @@ final class KafkaCheckpointStore implements CheckpointStore {
    */
   @Override
   public Begun begin(Owner owner) {
-    mark = null;
-    return answering(
+    lastSavedMark = null;
+    return translatingErrors(
         "taking over the pipeline in",
         () -> {
           topics.ensure(config.stateTopic());
@@ -146,46 +152,50 @@ final class KafkaCheckpointStore implements CheckpointStore {
 
   @Override
   public Begun resume(Term term) {
-    mark = null;
+    lastSavedMark = null;
     StateTopic.State found =
-        answering("reading the resume position from", () -> lookOrRestore(term));
+        translatingErrors("reading the resume position from", () -> readOrRestore(term));
     requireTerm(term, found);
     hasTerm = true;
     return new Begun(term, found.checkpoint());
   }
 
-  /** If the state is lost, stores the term again; the sink's fence then reports the loss. */
-  private StateTopic.State lookOrRestore(Term ours)
+  /**
+   * Reads the state. If the topic has lost it, writes a state with only this term and a flag for
+   * the loss, which the sink reports when it starts.
+   */
+  private StateTopic.State readOrRestore(Term ownTerm)
       throws ExecutionException, InterruptedException {
-    StateTopic.State found = look();
+    StateTopic.State found = readState();
     if (found.hasTerm() || (!found.isLost() && lastTransaction().isEmpty())) {
       return found;
     }
     topics.ensure(config.stateTopic());
-    return replaceState(now -> now.hasTerm() ? now : StateTopic.State.lost(ours));
+    return replaceState(now -> now.hasTerm() ? now : StateTopic.State.lost(ownTerm));
   }
 
-  private StateTopic.State newest(Term ours) {
-    StateTopic.State found = answering("reading the resume position from", this::look);
-    requireTerm(ours, found);
+  private StateTopic.State newest(Term ownTerm) {
+    StateTopic.State found = translatingErrors("reading the resume position from", this::readState);
+    requireTerm(ownTerm, found);
     return found;
   }
 
-  private void requireTerm(Term ours, StateTopic.State found) {
+  private void requireTerm(Term ownTerm, StateTopic.State found) {
     if (!found.hasTerm()) {
       throw noState();
     }
-    if (!found.term().equals(ours)) {
+    if (!found.term().equals(ownTerm)) {
       throw Failure.fenced(
           "another instance has taken over the pipeline: topic %s has term %s, and this instance has term %s"
-              .formatted(config.stateTopic(), found.term(), ours),
+              .formatted(config.stateTopic(), found.term(), ownTerm),
           found.term());
     }
   }
 
   /**
-   * Returns the error for a lost state. It is transient if this store has a term, because the sink
-   * then writes the state again. Otherwise nothing proves that this instance is the leader.
+   * Returns the error for a state topic that has lost its records. If this process runs the
+   * pipeline, the error is transient, because the sink writes the state again. Otherwise the
+   * process must stop: another one may be the leader.
    */
   private MillraceException noState() {
     String problem =
@@ -197,38 +207,41 @@ final class KafkaCheckpointStore implements CheckpointStore {
         null);
   }
 
-  private StateTopic.State look() throws ExecutionException, InterruptedException {
-    return topics.exists(config.stateTopic()) ? readers.with(state::look) : StateTopic.State.NONE;
+  private StateTopic.State readState() throws ExecutionException, InterruptedException {
+    return topics.exists(config.stateTopic())
+        ? readers.with(state::readAfterShortWait)
+        : StateTopic.State.NONE;
   }
 
   @Override
   public Optional<BsonTimestamp> save(Checkpoint checkpoint) {
     if (!isWrittenBySink(checkpoint)) {
-      Optional<Checkpoint> held = newest(checkpoint.term()).checkpoint();
-      Continuity.require(held, checkpoint.mark(), config.where());
-      if (held.isEmpty() || checkpoint.supersedes(held.get())) {
-        write("saving the resume position to", state.saved(checkpoint, held));
+      Optional<Checkpoint> stored = newest(checkpoint.term()).checkpoint();
+      Continuity.require(stored, checkpoint.mark(), config.where());
+      if (stored.isEmpty() || checkpoint.supersedes(stored.get())) {
+        write("saving the resume position to", state.saved(checkpoint, stored));
       }
     }
-    mark = checkpoint.mark();
+    lastSavedMark = checkpoint.mark();
     return Optional.empty();
   }
 
   /**
-   * Whether a transaction of the sink has already stored this checkpoint. It does not query Kafka,
-   * because it runs several times a second. Each transaction has a new mark, and its position is
-   * that of an event unless it has no changes.
+   * Whether a transaction of the sink has already stored this checkpoint. This runs several times a
+   * second, so it infers the answer without asking Kafka. A new {@link DataMark} shows that the
+   * sink has committed since the last save. A position at an event shows that the source has not
+   * advanced since that commit.
    */
   private boolean isWrittenBySink(Checkpoint checkpoint) {
     return !closed
-        && mark != null
-        && !checkpoint.mark().equals(mark)
+        && lastSavedMark != null
+        && !checkpoint.mark().equals(lastSavedMark)
         && !checkpoint.position().isHighWater()
         && DataMark.of(Optional.of(checkpoint)).text().equals(checkpoint.mark());
   }
 
   private void write(String action, ProducerRecord<byte[], byte[]> record) {
-    answering(
+    translatingErrors(
         action,
         () -> {
           clients.write(List.of(record));
@@ -238,7 +251,7 @@ final class KafkaCheckpointStore implements CheckpointStore {
 
   @Override
   public Optional<Stored> read() {
-    StateTopic.State found = answering("reading the resume position from", this::look);
+    StateTopic.State found = translatingErrors("reading the resume position from", this::readState);
     return found.term().equals(Term.NONE)
         ? Optional.empty()
         : Optional.of(new Stored(found.term(), found.checkpoint(), found.owner()));
@@ -252,8 +265,8 @@ final class KafkaCheckpointStore implements CheckpointStore {
   @Override
   public void close() {
     closed = true;
-    readers.end();
-    clients.end();
+    readers.shutDown();
+    clients.shutDown();
     admin.close(Duration.ZERO);
   }
 }

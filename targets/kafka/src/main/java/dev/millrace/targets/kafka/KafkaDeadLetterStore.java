@@ -21,17 +21,17 @@ final class KafkaDeadLetterStore implements DeadLetterStore {
   private final KafkaTarget config;
   private final Clients clients;
   private final Admin admin;
-  private final Readers readers;
+  private final TopicReaders readers;
 
   KafkaDeadLetterStore(KafkaTarget config) {
     this.config = config;
     this.clients = new Clients(config, "millrace-dead-letters");
     this.admin = clients.admin();
-    this.readers = new Readers(clients, admin);
+    this.readers = new TopicReaders(clients, admin);
   }
 
   private Map<DeadLetterId, DeadLetter> all() {
-    return clients.answering("reading dead letters from", this::read);
+    return clients.translatingErrors("reading dead letters from", this::read);
   }
 
   private Map<DeadLetterId, DeadLetter> read() throws ExecutionException, InterruptedException {
@@ -42,8 +42,8 @@ final class KafkaDeadLetterStore implements DeadLetterStore {
   }
 
   @Override
-  public long count(DeadLetterFilter which) {
-    return all().keySet().stream().filter(which::has).count();
+  public long count(DeadLetterFilter filter) {
+    return all().keySet().stream().filter(filter::has).count();
   }
 
   @Override
@@ -53,8 +53,8 @@ final class KafkaDeadLetterStore implements DeadLetterStore {
   }
 
   @Override
-  public List<DeadLetter> page(DeadLetterFilter which, Optional<DeadLetterId> after, int limit) {
-    return DeadLetterRecords.page(all().values(), which, after, limit);
+  public List<DeadLetter> page(DeadLetterFilter filter, Optional<DeadLetterId> after, int limit) {
+    return DeadLetterRecords.page(all().values(), filter, after, limit);
   }
 
   @Override
@@ -74,7 +74,7 @@ final class KafkaDeadLetterStore implements DeadLetterStore {
   public int discard(List<DeadLetter> letters) {
     return letters.isEmpty()
         ? 0
-        : clients.answering("removing dead letters from", () -> remove(letters));
+        : clients.translatingErrors("removing dead letters from", () -> remove(letters));
   }
 
   private int remove(List<DeadLetter> letters) throws ExecutionException, InterruptedException {
@@ -93,7 +93,7 @@ final class KafkaDeadLetterStore implements DeadLetterStore {
 
   @Override
   public void close() {
-    readers.end();
+    readers.shutDown();
     admin.close(Duration.ZERO);
   }
 }

@@ -99,7 +99,7 @@ final class KafkaErrors {
 
   /** Returns a transient error, so that the pipeline restarts and handles the changed topic. */
   static MillraceException changed(TopicChange change, String topic) {
-    return Failure.transientFailure("MR-KAFKA-TOPIC-CHANGED", change.sentence(topic), null);
+    return Failure.transientFailure("MR-KAFKA-TOPIC-CHANGED", change.describe(topic), null);
   }
 
   /**
@@ -217,7 +217,7 @@ final class KafkaErrors {
     while (last.getCause() != null) {
       last = last.getCause();
     }
-    if (isOfNetwork(last)) {
+    if (isNetworkError(last)) {
       return Failure.transientFailure(
           "MR-KAFKA-UNREACHABLE",
           "cannot connect to %s: %s".formatted(config.where(), reason(config, last)),
@@ -226,14 +226,14 @@ final class KafkaErrors {
     return Failure.fatal(
         "MR-KAFKA-PROPERTIES",
         "the Kafka client rejects its properties: %s. Correct them in `sink.kafka`"
-            .formatted(isOfLoginParser(last) ? INVALID_LOGIN : reason(config, last)),
-        isOfLoginParser(last) ? null : e);
+            .formatted(isJaasParseError(last) ? INVALID_LOGIN : reason(config, last)),
+        isJaasParseError(last) ? null : e);
   }
 
   /**
    * Creating a client can fail on the network: it resolves host names, and may fetch a login token.
    */
-  private static boolean isOfNetwork(Throwable e) {
+  private static boolean isNetworkError(Throwable e) {
     return e instanceof SocketException
         || e instanceof SocketTimeoutException
         || e instanceof UnknownHostException
@@ -244,7 +244,7 @@ final class KafkaErrors {
   /**
    * Whether the JAAS parser threw this exception. Its messages can quote a part of the password.
    */
-  private static boolean isOfLoginParser(Throwable e) {
+  private static boolean isJaasParseError(Throwable e) {
     return Arrays.stream(e.getStackTrace())
         .anyMatch(frame -> frame.getClassName().endsWith(".security.JaasConfig"));
   }

@@ -23,7 +23,7 @@ import java.util.Optional;
  */
 final class KafkaProbe implements Probe {
   private static final short API_VERSIONS = 18;
-  private static final int REQUEST_NUMBER = 1;
+  private static final int CORRELATION_ID = 1;
   private static final int TLS_ALERT = 0x1503;
 
   static final ConnectionProblem.Server BROKER =
@@ -48,7 +48,7 @@ final class KafkaProbe implements Probe {
     List<ConnectionProblem> problems = new ArrayList<>();
     for (String server : config.servers()) {
       try {
-        ask(server);
+        requestApiVersions(server);
         return Optional.empty();
       } catch (SocketTimeoutException e) {
         problems.addFirst(ConnectionProblem.SILENT);
@@ -59,12 +59,12 @@ final class KafkaProbe implements Probe {
     return problems.stream().findFirst();
   }
 
-  private void ask(String server) throws IOException {
+  private void requestApiVersions(String server) throws IOException {
     int colon = server.lastIndexOf(':');
     int port = Integer.parseInt(server.substring(colon + 1));
     try (Socket socket = new Socket()) {
       socket.connect(new InetSocketAddress(server.substring(0, colon), port), TIMEOUT_MILLIS);
-      if (speaksTls()) {
+      if (usesTls()) {
         return;
       }
       socket.setSoTimeout(TIMEOUT_MILLIS);
@@ -74,20 +74,20 @@ final class KafkaProbe implements Probe {
       out.writeInt(10);
       out.writeShort(API_VERSIONS);
       out.writeShort(0);
-      out.writeInt(REQUEST_NUMBER);
+      out.writeInt(CORRELATION_ID);
       out.writeShort(-1);
       out.flush();
       DataInputStream in = new DataInputStream(socket.getInputStream());
       if (in.readInt() >>> 16 == TLS_ALERT) {
         throw new EOFException("the server expects TLS");
       }
-      if (in.readInt() != REQUEST_NUMBER) {
+      if (in.readInt() != CORRELATION_ID) {
         throw new ProtocolException("not an answer of Kafka");
       }
     }
   }
 
-  private boolean speaksTls() {
+  private boolean usesTls() {
     Secret protocol = config.properties().get("security.protocol");
     return protocol != null && protocol.reveal().toUpperCase(Locale.ROOT).endsWith("SSL");
   }

@@ -52,49 +52,53 @@ final class KafkaSink implements DeadLetterSink, SuspendingSink, RecoveringSink 
 
   private final KafkaTarget config;
   private final Clients clients;
-  private final Misfits maker;
-  private final DeadLetters letters;
+  private final DeadLetteringConverter converter;
+  private final DeadLetters deadLetters;
   private final RetriedDocuments retries = new RetriedDocuments();
   private final ExecutorService writer;
   private final Admin admin;
-  private final Readers readers;
+  private final TopicReaders readers;
   private final TopicAdmin topics;
   private final TopicWarnings warnings;
-  private volatile Optional<Future<?>> underWay = Optional.empty();
+  private volatile Optional<Future<?>> inFlight = Optional.empty();
   private volatile boolean closed;
-  private volatile WriteLimits writeLimits = new WriteLimits(new Escalation());
+  private volatile WriteTimeouts timeouts = new WriteTimeouts(new Escalation());
   private volatile @Nullable Producer<byte[], byte[]> producer;
-  private volatile @Nullable Taken taken;
+  private volatile @Nullable WriterState writerState;
   private @Nullable TopicWatch watch;
   private Map<String, Long> retriedLimits = Map.of();
 
   /** The change of a topic that requires a restart of the pipeline; null if there is none. */
-  private volatile @Nullable MillraceException changed;
+  private volatile @Nullable MillraceException restartReason;
 
-  /** Whether {@link #fence} has reported a lost position. The next call then accepts the loss. */
+  /**
+   * Whether {@link #fence} has thrown because the resume position is lost. If it is called again,
+   * it starts without a position.
+   */
   private boolean isLossReported;
 
   /** The state that exists only after {@link #fence}. */
-  private static final class Taken {
+  private static final class WriterState {
     final TransactionWriter writer;
     final Term term;
     DataMark mark;
 
-    Taken(TransactionWriter writer, Term term, DataMark mark) {
+    WriterState(TransactionWriter writer, Term term, DataMark mark) {
       this.writer = writer;
       this.term = term;
       this.mark = mark;
     }
   }
 
-  /** Tries the address, then connects in the background: {@link #fence} waits for it. */
+  /** Fails at once if the brokers' address is wrong. The clients then connect in the background. */
   KafkaSink(KafkaTarget config, String pipeline) {
     this.config = config;
     this.clients = new Clients(config, "millrace-" + pipeline);
-    this.maker = new Misfits(RecordMaker.of(config, pipeline), config.misfits(), retries);
-    this.letters = new DeadLetters(config.deadLetterTopic());
+    this.converter =
+        new DeadLetteringConverter(RecordMaker.of(config, pipeline), config.misfits(), retries);
+    this.deadLetters = new DeadLetters(config.deadLetterTopic());
     this.admin = clients.admin();
-    this.readers = new Readers(clients, admin);
+    this.readers = new TopicReaders(clients, admin);
     this.topics = new TopicAdmin(config, admin);
     this.warnings = new TopicWarnings(config);
     this.writer = WrittenBeside.thread("millrace-" + pipeline + "-kafka");
@@ -103,7 +107,7 @@ final class KafkaSink implements DeadLetterSink, SuspendingSink, RecoveringSink 
   @Override
   public void escalateWith(Escalation escalation) {
     topics.escalateWith(escalation);
-    writeLimits = new WriteLimits(escalation);
+    timeouts = new WriteTimeouts(escalation);
   }
 
   @Override
@@ -113,40 +117,40 @@ final class KafkaSink implements DeadLetterSink, SuspendingSink, RecoveringSink 
 
   @Override
   public Optional<Checkpoint> fence(Term term, Optional<Checkpoint> stored) {
-    return clients.answering("taking over the pipeline in", () -> takeOver(term, stored));
+    return clients.translatingErrors("taking over the pipeline in", () -> takeOver(term, stored));
   }
 
   private Optional<Checkpoint> takeOver(Term term, Optional<Checkpoint> stored)
       throws ExecutionException, InterruptedException {
     StateTopic state = new StateTopic(config.stateTopic());
-    TopicFacts stateTopic = topics.ensureOwn(config.stateTopic());
+    TopicFacts stateTopic = topics.ensureInternal(config.stateTopic());
     warnings.log(stateTopic.name(), TopicCatalog.Topic.of(stateTopic), stateTopic);
     // Check the term first: taking the transactional id would interrupt a newer leader.
-    refuseOlder(term, readers.with(state::glance));
-    Producer<byte[], byte[]> next = open();
+    failIfFenced(term, readers.with(state::readWithoutWait));
+    Producer<byte[], byte[]> next = openProducer();
     // Earlier producers are now fenced, and their transactions are committed or aborted.
     StateTopic.State found = readers.with(state::read);
-    refuseOlder(term, found);
-    Optional<Checkpoint> holding = holding(found, stored);
+    failIfFenced(term, found);
+    Optional<Checkpoint> resumeCheckpoint = resumeCheckpoint(found, stored);
     if (topics.exists(config.deadLetterTopic())) {
-      letters.load(readers);
+      deadLetters.load(readers);
     }
-    CopyState copy = holding.map(Checkpoint::copy).orElse(CopyState.NONE);
+    CopyState copy = resumeCheckpoint.map(Checkpoint::copy).orElse(CopyState.NONE);
     TopicRecovery.Result recovered =
         new TopicRecovery(config, topics, found.catalog(), copy)
-            .run(letters.collections(), warnings);
-    StateTopic.State ours = found.in(term, found.owner()).with(recovered.catalog());
+            .run(deadLetters.collections(), warnings);
+    StateTopic.State own = found.in(term, found.owner()).with(recovered.catalog());
     DataMark mark = DataMark.of(found.checkpoint());
     if (!recovered.incomplete().isEmpty()) {
       mark = mark.next();
-      ours =
-          ours.at(
-              holding
+      own =
+          own.at(
+              resumeCheckpoint
                   .orElseThrow()
                   .in(term)
                   .with(copy.again(recovered.incomplete()))
                   .marked(mark.text()));
-      holding = ours.checkpoint();
+      resumeCheckpoint = own.checkpoint();
     }
     TransactionWriter transactions =
         new TransactionWriter(
@@ -155,23 +159,25 @@ final class KafkaSink implements DeadLetterSink, SuspendingSink, RecoveringSink 
             new OpenTopics(config, topics, warnings, recovered),
             new LargeRecords(config, topics),
             readers,
-            letters,
-            ours);
-    if (found.isLost() || !ours.equals(found)) {
+            deadLetters,
+            own);
+    if (found.isLost() || !own.equals(found)) {
       transactions.writeState();
     }
-    taken = new Taken(transactions, term, mark);
+    writerState = new WriterState(transactions, term, mark);
     start(new TopicWatch(config, topics, warnings, transactions, stateTopic.id(), this::fail));
     LOG.info("{}: transactional id {}, term {}", config.where(), config.stateTopic(), term);
     String markText = mark.text();
-    return holding.map(checkpoint -> checkpoint.marked(markText));
+    return resumeCheckpoint.map(checkpoint -> checkpoint.marked(markText));
   }
 
-  private Optional<Checkpoint> holding(StateTopic.State found, Optional<Checkpoint> stored) {
-    boolean isNews = found.isLost() && !isLossReported;
+  private Optional<Checkpoint> resumeCheckpoint(
+      StateTopic.State found, Optional<Checkpoint> stored) {
+    boolean isNewLoss = found.isLost() && !isLossReported;
     isLossReported = found.isLost();
-    Optional<Checkpoint> holding = DataMark.holding(found.checkpoint(), stored, config.where());
-    if (holding.isEmpty() && isNews) {
+    Optional<Checkpoint> resumeCheckpoint =
+        DataMark.holding(found.checkpoint(), stored, config.where());
+    if (resumeCheckpoint.isEmpty() && isNewLoss) {
       throw new MillraceException(
           new Failure.PositionLost(
               "MR-SINK-RESET",
@@ -179,7 +185,7 @@ final class KafkaSink implements DeadLetterSink, SuspendingSink, RecoveringSink 
                   .formatted(config.stateTopic())),
           null);
     }
-    return holding;
+    return resumeCheckpoint;
   }
 
   private synchronized void start(TopicWatch next) {
@@ -189,43 +195,49 @@ final class KafkaSink implements DeadLetterSink, SuspendingSink, RecoveringSink 
     }
   }
 
-  /** Returns the topic watch that {@link #fence} started, so that tests can step it. */
+  /**
+   * Returns the topic watch that {@link #fence} started, so that tests can run its checks without
+   * waiting.
+   */
   synchronized TopicWatch watch() {
     return Objects.requireNonNull(watch);
   }
 
-  /** Fails later batches and the one in flight, whose producer would wait for a deleted topic. */
+  /**
+   * Fails all later batches, and cancels the one in flight: its producer may be waiting for a topic
+   * that was deleted.
+   */
   private void fail(MillraceException reason) {
-    changed = reason;
-    underWay.ifPresent(it -> it.cancel(true));
+    restartReason = reason;
+    inFlight.ifPresent(it -> it.cancel(true));
   }
 
-  private Producer<byte[], byte[]> open() {
+  private Producer<byte[], byte[]> openProducer() {
     stopWriting();
     if (closed) {
-      throw closedHere(null);
+      throw closedError(null);
     }
-    Producer<byte[], byte[]> opened = writeLimits.initProducer(clients, config.stateTopic());
+    Producer<byte[], byte[]> opened = timeouts.initProducer(clients, config.stateTopic());
     producer = opened;
     return opened;
   }
 
-  private void refuseOlder(Term ours, StateTopic.State found) {
-    if (found.term().compareTo(ours) > 0) {
+  private void failIfFenced(Term own, StateTopic.State found) {
+    if (found.term().compareTo(own) > 0) {
       throw Failure.fenced(
           "another instance has taken over the pipeline: topic %s has term %s, and this instance has term %s"
-              .formatted(config.stateTopic(), found.term(), ours),
+              .formatted(config.stateTopic(), found.term(), own),
           found.term());
     }
   }
 
   @Override
   public void rehearse(Term term, Optional<Checkpoint> stored, Iterator<? extends Change> changes) {
-    clients.answering(
+    clients.translatingErrors(
         "reading",
         () ->
             topics.exists(config.stateTopic())
-                ? readers.with(new StateTopic(config.stateTopic())::glance)
+                ? readers.with(new StateTopic(config.stateTopic())::readWithoutWait)
                 : StateTopic.State.NONE);
     changes.forEachRemaining(newParcel()::add);
   }
@@ -245,53 +257,59 @@ final class KafkaSink implements DeadLetterSink, SuspendingSink, RecoveringSink 
       return Set.of();
     }
     List<String> names =
-        clients.answering("listing the topics of", topics::names).stream()
-            .filter(topic -> !config.isOwn(topic))
+        clients.translatingErrors("listing the topics of", topics::names).stream()
+            .filter(topic -> !config.isInternal(topic))
             .toList();
     return config.topics().collectionsOf(names);
   }
 
-  /** True only if all change events share one topic. Another topic needs its own snapshot. */
+  /**
+   * A renamed collection keeps its records only if all change events share one topic. Otherwise it
+   * needs a snapshot under its new name.
+   */
   @Override
   public boolean movesRenamed() {
-    return config.value() == ValueForm.EVENT && config.topics().isOne();
+    return config.value() == ValueForm.EVENT && config.topics().isSingleTopic();
   }
 
   @Override
   public long deadLetters() {
-    return letters.count();
+    return deadLetters.count();
   }
 
   @Override
   public Map<Namespace, List<BsonValue>> rejected() {
     try {
       return WrittenBeside.await(
-          writer.submit(() -> clients.answering("reading dead letters from", this::nextRetries)),
+          writer.submit(
+              () -> clients.translatingErrors("reading dead letters from", this::nextRetries)),
           config.where(),
-          this::closedHere);
+          this::closedError);
     } catch (RejectedExecutionException e) {
-      throw closedHere(e);
+      throw closedError(e);
     }
   }
 
   private Map<Namespace, List<BsonValue>> nextRetries()
       throws ExecutionException, InterruptedException {
     if (topics.exists(config.deadLetterTopic())) {
-      letters.load(readers);
+      deadLetters.load(readers);
     }
     // Retry only if a size limit has changed. Nothing else can help an unchanged document.
-    Map<String, Long> limits = knownLimits(letters.collections());
+    Map<String, Long> limits = knownLimits(deadLetters.collections());
     if (!retriedLimits.entrySet().containsAll(limits.entrySet())) {
       retries.beginPass();
     }
     retriedLimits = limits;
-    return retries.isPassComplete() ? Map.of() : retries.next(letters::page, suspended().keySet());
+    return retries.isPassComplete()
+        ? Map.of()
+        : retries.next(deadLetters::page, suspended().keySet());
   }
 
   /** Returns {@code max.message.bytes} by topic, if Millrace may read it. */
   private Map<String, Long> knownLimits(Set<Namespace> collections)
       throws ExecutionException, InterruptedException {
-    TopicCatalog catalog = Objects.requireNonNull(taken).writer.catalog();
+    TopicCatalog catalog = Objects.requireNonNull(writerState).writer.catalog();
     Set<String> names =
         collections.stream()
             .map(config.topics()::of)
@@ -300,26 +318,26 @@ final class KafkaSink implements DeadLetterSink, SuspendingSink, RecoveringSink 
             .collect(Collectors.toSet());
     Map<String, Long> limits = new TreeMap<>();
     for (TopicFacts topic : topics.existing(names)) {
-      topic.settings().ifPresent(it -> limits.put(topic.name(), it.mostBytes()));
+      topic.settings().ifPresent(it -> limits.put(topic.name(), it.maxMessageBytes()));
     }
     return limits;
   }
 
   @Override
   public Map<Namespace, String> bookmarks() {
-    Taken ready = taken;
+    WriterState ready = writerState;
     return ready == null ? Map.of() : Suspensions.bookmarksOf(ready.writer.catalog().suspended());
   }
 
   @Override
   public void continuesFrom(Checkpoint stored, Set<Namespace> resumed) {
-    Objects.requireNonNull(taken).writer.continuesFrom(stored, resumed);
+    Objects.requireNonNull(writerState).writer.continuesFrom(stored, resumed);
   }
 
   @Override
   public Map<Namespace, String> suspended() {
     Map<Namespace, String> reasons = new TreeMap<>();
-    Taken ready = taken;
+    WriterState ready = writerState;
     if (ready != null) {
       ready.writer.catalog().suspended().forEach((name, it) -> reasons.put(name, it.reason()));
     }
@@ -328,37 +346,37 @@ final class KafkaSink implements DeadLetterSink, SuspendingSink, RecoveringSink 
 
   @Override
   public boolean needsParcel() {
-    Taken ready = taken;
-    return changed != null || (ready != null && ready.writer.isStateDue());
+    WriterState ready = writerState;
+    return restartReason != null || (ready != null && ready.writer.isStateDue());
   }
 
   @Override
   public Parcel newParcel() {
-    return new KafkaParcel(maker, this::send);
+    return new KafkaBatch(converter, this::send);
   }
 
   private Delivery send(List<Outgoing> records, Checkpoint through) {
-    Taken ready = taken;
+    WriterState ready = writerState;
     if (ready == null) {
       throw new IllegalStateException("the pipeline was not taken over before the first write");
     }
     try {
       Future<Checkpoint> done = writer.submit(() -> write(ready, records, through));
-      underWay = Optional.of(done);
+      inFlight = Optional.of(done);
       return () ->
           WrittenBeside.await(
-              done, config.where(), e -> Objects.requireNonNullElse(changed, closedHere(e)));
+              done, config.where(), e -> Objects.requireNonNullElse(restartReason, closedError(e)));
     } catch (RejectedExecutionException e) {
-      throw closedHere(e);
+      throw closedError(e);
     }
   }
 
-  private Checkpoint write(Taken ready, List<Outgoing> records, Checkpoint through) {
-    MillraceException reason = changed;
+  private Checkpoint write(WriterState ready, List<Outgoing> records, Checkpoint through) {
+    MillraceException reason = restartReason;
     if (reason != null) {
       throw reason;
     }
-    return clients.answering(
+    return clients.translatingErrors(
         "writing to",
         () -> {
           DataMark next = ready.mark.next();
@@ -367,9 +385,9 @@ final class KafkaSink implements DeadLetterSink, SuspendingSink, RecoveringSink 
           try {
             ready.writer.write(records, marked);
           } catch (org.apache.kafka.common.KafkaException e) {
-            writeLimits.failed(e, Duration.ofNanos(System.nanoTime() - begunNanos));
+            timeouts.failed(e, Duration.ofNanos(System.nanoTime() - begunNanos));
             if (KafkaErrors.isFenced(e)) {
-              refuseOlder(ready.term, readers.with(new StateTopic(config.stateTopic())::read));
+              failIfFenced(ready.term, readers.with(new StateTopic(config.stateTopic())::read));
             }
             throw e;
           }
@@ -378,7 +396,7 @@ final class KafkaSink implements DeadLetterSink, SuspendingSink, RecoveringSink 
         });
   }
 
-  private MillraceException closedHere(@Nullable RuntimeException e) {
+  private MillraceException closedError(@Nullable RuntimeException e) {
     return Failure.transientFailure(
         "MR-KAFKA-CLOSED", "the connection to %s was closed".formatted(config.where()), e);
   }
@@ -387,10 +405,10 @@ final class KafkaSink implements DeadLetterSink, SuspendingSink, RecoveringSink 
   @Override
   public void close() {
     closed = true;
-    underWay.ifPresent(it -> it.cancel(true));
+    inFlight.ifPresent(it -> it.cancel(true));
     writer.shutdownNow().forEach(waiting -> ((Future<?>) waiting).cancel(false));
-    readers.end();
-    clients.end();
+    readers.shutDown();
+    clients.shutDown();
     stopWriting();
     admin.close(Duration.ZERO);
   }

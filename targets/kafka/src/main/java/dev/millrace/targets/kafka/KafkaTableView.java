@@ -80,14 +80,15 @@ final class KafkaTableView implements TableView {
 
   @Override
   public Set<Namespace> collections() {
-    return clients.answering(
+    return clients.translatingErrors(
         "reading documents from",
         () -> {
           readCatalog();
           Set<Namespace> all = new HashSet<>();
-          for (String configured : catalog.topics().keySet()) {
-            if (!config.isOwn(configured) || configured.equals(config.topics().template())) {
-              image(configured).ifPresent(it -> all.addAll(it.collections()));
+          for (String configuredName : catalog.topics().keySet()) {
+            if (!config.isInternal(configuredName)
+                || configuredName.equals(config.topics().template())) {
+              image(configuredName).ifPresent(it -> all.addAll(it.collections()));
             }
           }
           return all;
@@ -95,8 +96,8 @@ final class KafkaTableView implements TableView {
   }
 
   @Override
-  public List<String> keys(Namespace namespace, @Nullable String after, int most) {
-    return imageOf(namespace).map(it -> it.keys(namespace, after, most)).orElse(List.of());
+  public List<String> keys(Namespace namespace, @Nullable String after, int limit) {
+    return imageOf(namespace).map(it -> it.keys(namespace, after, limit)).orElse(List.of());
   }
 
   @Override
@@ -110,24 +111,25 @@ final class KafkaTableView implements TableView {
   }
 
   private Optional<TopicImage> imageOf(Namespace namespace) {
-    return clients.answering("reading documents from", () -> image(config.topics().of(namespace)));
+    return clients.translatingErrors(
+        "reading documents from", () -> image(config.topics().of(namespace)));
   }
 
   /** Returns the present documents of a topic; empty if it does not exist. */
-  private Optional<TopicImage> image(String configured)
+  private Optional<TopicImage> image(String configuredName)
       throws ExecutionException, InterruptedException {
-    if (!catalog.topics().containsKey(configured)) {
+    if (!catalog.topics().containsKey(configuredName)) {
       readCatalog();
     }
-    TopicCatalog.Topic known = catalog.topics().get(configured);
-    TopicFacts topic = topics.describe(known == null ? configured : known.name()).orElse(null);
+    TopicCatalog.Topic known = catalog.topics().get(configuredName);
+    TopicFacts topic = topics.describe(known == null ? configuredName : known.name()).orElse(null);
     if (topic == null) {
       return Optional.empty();
     }
-    TopicImage image = images.get(configured);
+    TopicImage image = images.get(configuredName);
     if (image == null || !image.isOf(topic)) {
-      image = new TopicImage(config.topics(), configured, topic, hashes);
-      images.put(configured, image);
+      image = new TopicImage(config.topics(), configuredName, topic, hashes);
+      images.put(configuredName, image);
     }
     image.catchUp(reader);
     return Optional.of(image);
@@ -135,14 +137,15 @@ final class KafkaTableView implements TableView {
 
   private void readCatalog() throws ExecutionException, InterruptedException {
     if (topics.exists(config.stateTopic())) {
-      catalog = new StateTopic(config.stateTopic()).look(reader).catalog();
+      catalog = new StateTopic(config.stateTopic()).readAfterShortWait(reader).catalog();
     }
   }
 
   @Override
   public Set<String> deadLetters(Namespace namespace, Collection<String> keys) {
     Set<String> rejected = new HashSet<>();
-    for (DeadLetter letter : clients.answering("reading dead letters from", this::allDeadLetters)) {
+    for (DeadLetter letter :
+        clients.translatingErrors("reading dead letters from", this::allDeadLetters)) {
       if (letter.namespace().equals(namespace)) {
         // For a long _id, letter.id() is only a hash, so prefer the key.
         rejected.add(letter.key().map(CanonicalKey::of).orElse(letter.id()));

@@ -21,10 +21,11 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Topics of a Kafka cluster.
+ * The configuration of a Kafka target.
  *
  * @param servers the bootstrap servers, as {@code host:port}
- * @param stateTopic has the resume position; its name is also the producer's transactional id
+ * @param stateTopic the topic that stores the resume position; its name is also the producer's
+ *     transactional id
  * @param tombstones whether a tombstone follows the event of a delete
  * @param partitions of a topic that Millrace creates; 0 for the broker's default
  * @param replicas of a topic that Millrace creates; 0 for the broker's default
@@ -51,7 +52,7 @@ record KafkaTarget(
     properties = Map.copyOf(properties);
   }
 
-  /** Names the cluster in messages. */
+  /** Describes the cluster for errors and logs. */
   String where() {
     return "Kafka at " + String.join(",", servers);
   }
@@ -60,14 +61,17 @@ record KafkaTarget(
     return stateTopic + ".dead-letters";
   }
 
-  /** Whether the topic has Millrace's own records, not those of collections. */
-  boolean isOwn(String topic) {
+  /** Whether this is the state topic or the dead letter topic. */
+  boolean isInternal(String topic) {
     return topic.equals(stateTopic) || topic.equals(deadLetterTopic());
   }
 
-  /** Whether the topic has to keep the last record of each key, and Millrace reads it. */
+  /**
+   * Whether Millrace reads the topic back as a table, so that it must keep the last record of each
+   * key.
+   */
   boolean isTable(String topic) {
-    return value == ValueForm.DOCUMENT || isOwn(topic);
+    return value == ValueForm.DOCUMENT || isInternal(topic);
   }
 
   /** Returns the shell command that changes a setting of a topic, for messages. */

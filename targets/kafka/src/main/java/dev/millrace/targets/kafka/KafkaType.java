@@ -169,11 +169,11 @@ public final class KafkaType implements TargetType {
     for (String key : section.keys()) {
       if (Clients.RESERVED.contains(key)) {
         section.fault(key, "a property that Millrace sets itself", "no such key");
-      } else if (!Clients.known().contains(key)) {
+      } else if (!Clients.propertyNames().contains(key)) {
         section.fault(
             key,
             "no property of Kafka's clients",
-            Nearest.to(key, Clients.known()).orElse("one that Kafka's documentation has"));
+            Nearest.to(key, Clients.propertyNames()).orElse("one that Kafka's documentation has"));
       } else {
         section
             .secret(key, text -> Optional.of(new Secret(text)), "a text")

@@ -10,10 +10,10 @@ import java.util.Arrays;
  * them. With ten million keys, about one lookup in 10^12 is a false positive.
  */
 final class KeyHashes {
-  private static final int FIRST_SIZE = 1_024;
+  private static final int INITIAL_CAPACITY = 1_024;
 
   private final MessageDigest digest;
-  private long[] hashes = new long[FIRST_SIZE];
+  private long[] hashes = new long[INITIAL_CAPACITY];
   private int size;
   private boolean isSorted;
 

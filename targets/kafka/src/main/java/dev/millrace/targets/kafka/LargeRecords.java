@@ -24,10 +24,10 @@ final class LargeRecords {
   }
 
   /**
-   * Replaces the rejected record by a dead letter. Each rejection costs a transaction, so this also
-   * replaces the records that Kafka would reject next: those over the topic's limit, and those at
-   * least as large as the rejected one. The latter must hold with and without compression, because
-   * a topic may store records uncompressed.
+   * Replaces the rejected record by a dead letter. Each rejection aborts a transaction, so this
+   * also replaces the records that Kafka would reject next: those over the topic's limit, and those
+   * at least as large as the rejected one. Sizes are compared both compressed and uncompressed,
+   * because a topic may store either form.
    *
    * @param topic the topic's name in Kafka
    */
@@ -50,7 +50,8 @@ final class LargeRecords {
   }
 
   /**
-   * Replaces the retries that still exceed their topic's limit, so that they abort no transaction.
+   * Turns retried documents back into dead letters if they still exceed their topic's limit.
+   * Sending them would abort the transaction.
    */
   void replaceRetries(List<Outgoing> records, OpenTopics topics)
       throws ExecutionException, InterruptedException {
@@ -78,7 +79,7 @@ final class LargeRecords {
         : admin
             .find(topic)
             .flatMap(TopicFacts::settings)
-            .map(TopicSettings::mostBytes)
+            .map(TopicSettings::maxMessageBytes)
             .orElse(Long.MAX_VALUE);
   }
 
@@ -121,8 +122,11 @@ final class LargeRecords {
         : key;
   }
 
-  /** Returns the error for an oversized record that has no document, and so no dead letter. */
-  MillraceException failure(String topic, StateTopic.Next state) {
+  /**
+   * Returns the error for an oversized record that cannot become a dead letter, such as the
+   * pipeline's state.
+   */
+  MillraceException failure(String topic, StateTopic.PendingRecord state) {
     return topic.equals(config.stateTopic())
         ? Failure.fatal(
             "MR-KAFKA-STATE-TOO-LARGE",

@@ -35,13 +35,14 @@ final class OpenTopics {
   }
 
   /**
-   * Adds a topic to {@link #all}.
+   * Prepares a topic for writing: creates it if necessary, checks the permissions, and adds it to
+   * {@link #all}.
    *
-   * @param reads whether Millrace is going to read it too
+   * @param reads whether Millrace needs to read the topic too
    * @throws MillraceException if it cannot be created, or a permission is missing
    */
-  void open(String configured, boolean reads) throws ExecutionException, InterruptedException {
-    TopicCatalog.Topic known = topics.get(configured);
+  void open(String configuredName, boolean reads) throws ExecutionException, InterruptedException {
+    TopicCatalog.Topic known = topics.get(configuredName);
     TopicFacts facts = known == null ? null : found.get(known.name());
     if (facts != null && facts.isUsable(reads)) {
       return;
@@ -52,7 +53,10 @@ final class OpenTopics {
               .find(known.name())
               .orElseThrow(() -> KafkaErrors.changed(TopicChange.DELETED, known.name()));
     } else {
-      facts = config.isOwn(configured) ? admin.ensureOwn(configured) : admin.ensure(configured);
+      facts =
+          config.isInternal(configuredName)
+              ? admin.ensureInternal(configuredName)
+              : admin.ensure(configuredName);
     }
     if (!facts.isUsable(reads)) {
       throw KafkaErrors.forbidden(config, facts.name(), null);
@@ -60,28 +64,29 @@ final class OpenTopics {
     found.put(facts.name(), facts);
     if (known == null) {
       TopicCatalog.Topic topic = TopicCatalog.Topic.of(facts);
-      topics.put(configured, topic);
-      warnings.log(configured, topic, facts);
+      topics.put(configuredName, topic);
+      warnings.log(configuredName, topic, facts);
     }
   }
 
   /**
    * Like {@link #open}, with retries.
    *
-   * @return the error, if this collection's topic causes it; other errors are thrown
+   * @return the error if only this topic is unusable, or empty on success. Other errors, such as a
+   *     lost connection, are thrown
    */
-  Optional<MillraceException> tryToOpen(Namespace collection, String configured, boolean reads)
+  Optional<MillraceException> tryToOpen(Namespace collection, String configuredName, boolean reads)
       throws InterruptedException {
     Attempts attempts = admin.attempts();
     while (true) {
       try {
-        open(configured, reads);
+        open(configuredName, reads);
         return Optional.empty();
       } catch (MillraceException | ExecutionException e) {
         MillraceException failure =
             e instanceof MillraceException known
                 ? known
-                : KafkaErrors.failure(config, "preparing topic " + configured + " in", e);
+                : KafkaErrors.failure(config, "preparing topic " + configuredName + " in", e);
         switch (attempts.after(KafkaErrors.diagnose(failure, collection))) {
           case REPEAT -> {}
           case RECONNECT -> throw failure;

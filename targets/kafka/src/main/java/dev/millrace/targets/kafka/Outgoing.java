@@ -65,7 +65,10 @@ sealed interface Outgoing {
     }
   }
 
-  /** Requests tombstones for the documents that a change removes. The topics supply their keys. */
+  /**
+   * Stands for the tombstones of all documents that a drop, a rename or a completed snapshot
+   * removes. The writer finds their keys by reading the topic.
+   */
   record Tombstones(CollectionChange collection) implements Outgoing {
     @Override
     public long bytes() {
@@ -90,10 +93,10 @@ sealed interface Outgoing {
   }
 
   /**
-   * Which document changed, and how.
+   * Describes the change behind a record, in case it becomes a dead letter.
    *
-   * @param id the id that its dead letter would have
-   * @param time the cluster time, as the server's 64 bits
+   * @param id the document's id, in the format of dead letters
+   * @param time the cluster time of the change
    * @param operation such as {@code insert}
    * @param isRetry whether this is the automatic retry of a dead letter
    */
@@ -107,7 +110,10 @@ sealed interface Outgoing {
       NONE,
       /** The pipeline reached a commit point. */
       COMMITTED,
-      /** The last commit point no longer holds. */
+      /**
+       * The pipeline withdrew its last commit point: the target is not consistent until the next
+       * one.
+       */
       WITHDRAWN;
 
       static None of(CommitPoint point) {
@@ -118,7 +124,7 @@ sealed interface Outgoing {
     /**
      * A new snapshot of the collection begins.
      *
-     * @param since as in {@link Swept}
+     * @param since the cluster time at which it begins
      */
     record Reset(Namespace namespace, long since) implements CollectionChange {}
 
@@ -129,9 +135,10 @@ sealed interface Outgoing {
     record Renamed(Namespace from, Namespace to) implements CollectionChange {}
 
     /**
-     * A snapshot is complete. Documents that were not written since it began no longer exist.
+     * A snapshot is complete. Documents that were not written since it began no longer exist in the
+     * source.
      *
-     * @param since the cluster time at which it began, as the server's 64 bits
+     * @param since the cluster time at which it began
      */
     record Swept(Namespace namespace, long since) implements CollectionChange {}
   }

@@ -47,7 +47,7 @@ final class RecordHashes implements AutoCloseable {
         file.toFile().deleteOnExit();
       }
     } catch (IOException | MVStoreException e) {
-      throw noRoom(e);
+      throw fileError(e);
     }
     // Nothing has to survive a crash, so the space of old pages can be used again at once.
     store.setRetentionTime(0);
@@ -83,11 +83,11 @@ final class RecordHashes implements AutoCloseable {
    * @param value null for a tombstone
    */
   void apply(String key, int partition, byte @Nullable [] value) {
-    String own = partition + "=";
+    String partitionPrefix = partition + "=";
     List<String> entries = new ArrayList<>(entries(key));
-    entries.removeIf(entry -> entry.startsWith(own));
+    entries.removeIf(entry -> entry.startsWith(partitionPrefix));
     if (value != null) {
-      entries.add(own + hash(value, value.length));
+      entries.add(partitionPrefix + hash(value, value.length));
     }
     try {
       if (entries.isEmpty()) {
@@ -96,7 +96,7 @@ final class RecordHashes implements AutoCloseable {
         hashes.put(key, String.join(" ", entries));
       }
     } catch (MVStoreException e) {
-      throw noRoom(e);
+      throw fileError(e);
     }
   }
 
@@ -105,11 +105,14 @@ final class RecordHashes implements AutoCloseable {
       String all = hashes.get(key);
       return all == null ? List.of() : List.of(all.split(" "));
     } catch (MVStoreException e) {
-      throw noRoom(e);
+      throw fileError(e);
     }
   }
 
-  /** Returns the hash of the key's value. If partitions differ, the result matches no document. */
+  /**
+   * Returns the hash of the key's value. If partitions have different values for the key, returns
+   * all their hashes joined, so that {@code verify} reports a difference.
+   */
   Optional<String> find(String key) {
     return Optional.of(
             entries(key).stream()
@@ -124,11 +127,11 @@ final class RecordHashes implements AutoCloseable {
    *
    * @param after null to begin with the first key
    */
-  List<String> keys(String prefix, @Nullable String after, int most) {
+  List<String> keys(String prefix, @Nullable String after, int limit) {
     List<String> keys = new ArrayList<>();
     try {
       Iterator<String> all = hashes.keyIterator(after == null ? prefix : prefix + after + '\0');
-      while (keys.size() < most && all.hasNext()) {
+      while (keys.size() < limit && all.hasNext()) {
         String key = all.next();
         if (!key.startsWith(prefix)) {
           break;
@@ -136,12 +139,12 @@ final class RecordHashes implements AutoCloseable {
         keys.add(key.substring(prefix.length()));
       }
     } catch (MVStoreException e) {
-      throw noRoom(e);
+      throw fileError(e);
     }
     return keys;
   }
 
-  private static MillraceException noRoom(Exception cause) {
+  private static MillraceException fileError(Exception cause) {
     return Failure.transientFailure(
         "MR-KAFKA-VERIFY-FILE",
         "Millrace cannot keep the keys of the topics in a temporary file in %s: %s. Free space there, or choose another folder: JAVA_OPTS=-Djava.io.tmpdir=FOLDER"

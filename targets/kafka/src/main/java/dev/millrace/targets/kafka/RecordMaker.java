@@ -19,11 +19,14 @@ import org.jspecify.annotations.Nullable;
 
 /** Converts changes to Kafka records. Not thread-safe. */
 abstract class RecordMaker {
-  /** A key with fewer characters is never hashed in the id of a dead letter. */
-  private static final int SHORT_KEY = 600;
+  /**
+   * Dead letters identify a document by its key, or by a hash if the key is long. Keys below this
+   * length are known to need no hash.
+   */
+  private static final int SHORT_KEY_LENGTH = 600;
 
   /** Limits the cache of topic names, because the source may keep creating collections. */
-  private static final int MOST_KNOWN = 10_000;
+  private static final int MAX_CACHED_TOPICS = 10_000;
 
   final JsonMode mode;
   final JsonBuffer json = new JsonBuffer();
@@ -32,12 +35,12 @@ abstract class RecordMaker {
   private final HeaderMaker headers;
 
   /** Caches the topic name of each collection. */
-  private final Map<Namespace, String> known = new HashMap<>();
+  private final Map<Namespace, String> topicCache = new HashMap<>();
 
   /** Caches the version of the last snapshot row. Rows that were read together share it. */
-  private String copyVersion = "";
+  private String snapshotVersion = "";
 
-  private long copiedAt = -1;
+  private long snapshotReadAt = -1;
 
   /**
    * @param pipelineTopic the topic for records that belong to no collection
@@ -83,11 +86,11 @@ abstract class RecordMaker {
   }
 
   private String afterAll(long time) {
-    if (time != copiedAt) {
-      copiedAt = time;
-      copyVersion = RowVersion.afterAll(time);
+    if (time != snapshotReadAt) {
+      snapshotReadAt = time;
+      snapshotVersion = RowVersion.afterAll(time);
     }
-    return copyVersion;
+    return snapshotVersion;
   }
 
   private Outgoing.OfDocument document(
@@ -100,7 +103,7 @@ abstract class RecordMaker {
     String canonical = CanonicalKey.of(change.id());
     String key = topics.isShared() ? prefix(namespace) + canonical : canonical;
     String id =
-        canonical.length() < SHORT_KEY ? canonical : LoggedDeadLetters.ID.apply(change.id());
+        canonical.length() < SHORT_KEY_LENGTH ? canonical : LoggedDeadLetters.ID.apply(change.id());
     return new Outgoing.OfDocument(
         topic(namespace),
         utf8(key),
@@ -110,13 +113,13 @@ abstract class RecordMaker {
   }
 
   private String topic(Namespace namespace) {
-    String topic = known.get(namespace);
+    String topic = topicCache.get(namespace);
     if (topic == null) {
-      if (known.size() == MOST_KNOWN) {
-        known.clear();
+      if (topicCache.size() == MAX_CACHED_TOPICS) {
+        topicCache.clear();
       }
       topic = topics.of(namespace);
-      known.put(namespace, topic);
+      topicCache.put(namespace, topic);
     }
     return topic;
   }
@@ -129,12 +132,12 @@ abstract class RecordMaker {
   /** Creates a record about a whole collection. Its value must already be in {@link #json}. */
   final Outgoing.OfCollection collection(
       String operation, Namespace namespace, long time, CollectionChange change) {
-    List<String> places =
+    List<String> topicNames =
         change instanceof CollectionChange.Renamed it
             ? List.of(topics.of(it.from()), topics.of(it.to()))
             : List.of(namespace.collection().isEmpty() ? pipelineTopic : topics.of(namespace));
     return new Outgoing.OfCollection(
-        places.stream().distinct().toList(),
+        topicNames.stream().distinct().toList(),
         key(operation, namespace),
         json.toByteArray(),
         headers.of(operation, namespace, "", RowVersion.afterAll(time)),
@@ -142,8 +145,9 @@ abstract class RecordMaker {
   }
 
   /**
-   * Returns a key that no document can have. In document keys, a single {@code $} begins the name
-   * of a type, and no type is named like an operation.
+   * Returns the key of a record about a whole collection, such as <code>{"$drop": "shop.users"}
+   * </code>. It cannot collide with a document's key, in which such a field can only be an Extended
+   * JSON type like {@code $date}.
    */
   private static byte[] key(String operation, Namespace namespace) {
     JsonBuffer key = new JsonBuffer(64);

@@ -28,7 +28,7 @@ final class StaleKeys {
   private static final Logger LOG = LoggerFactory.getLogger(StaleKeys.class);
 
   /** The number of key hashes that one pass keeps in memory: 32 MB. */
-  private static final long MOST_KEYS = 4L << 20;
+  private static final long MAX_KEYS_PER_PASS = 4L << 20;
 
   private final TopicNames topics;
   private final TopicCatalog catalog;
@@ -36,22 +36,22 @@ final class StaleKeys {
   private final List<Outgoing> records;
 
   /** The offset ranges of each topic before the transaction. */
-  private final Map<String, List<Span>> spans = new HashMap<>();
+  private final Map<String, List<OffsetRange>> ranges = new HashMap<>();
 
   /**
    * The stale keys of each completed snapshot, by index in {@code records}. Finding them is slow,
    * so it happens before the transaction.
    */
-  private final Map<Integer, Collection<PlacedKey>> swept = new HashMap<>();
+  private final Map<Integer, Collection<PartitionKey>> swept = new HashMap<>();
 
-  private record PlacedKey(int partition, ByteBuffer key) {}
+  private record PartitionKey(int partition, ByteBuffer key) {}
 
   /**
    * Receives each record of a collection. Another producer's record has an empty version, and so
    * counts as the oldest.
    */
-  private interface Seen {
-    void record(int partition, byte[] key, boolean hasDocument, String version);
+  private interface RecordVisitor {
+    void visit(int partition, byte[] key, boolean hasDocument, String version);
   }
 
   /**
@@ -69,8 +69,8 @@ final class StaleKeys {
       if (records.get(i) instanceof Outgoing.Tombstones it) {
         for (Namespace namespace : namespaces(it.collection())) {
           String topic = topics.of(namespace);
-          if (!spans.containsKey(topic)) {
-            spans.put(topic, reader.all(topicOf(namespace).name()));
+          if (!ranges.containsKey(topic)) {
+            ranges.put(topic, reader.all(topicOf(namespace).name()));
           }
         }
         if (it.collection() instanceof CollectionChange.Swept sweep) {
@@ -103,12 +103,12 @@ final class StaleKeys {
   void find(int index, CollectionChange change, BiConsumer<TopicPartition, byte[]> stale) {
     for (Namespace namespace : namespaces(change)) {
       String topic = topicOf(namespace).name();
-      Collection<PlacedKey> found = swept.get(index);
+      Collection<PartitionKey> found = swept.get(index);
       if (found != null) {
         found.forEach(
             it -> stale.accept(new TopicPartition(topic, it.partition()), it.key().array()));
       } else {
-        each(
+        forEachRecord(
             namespace,
             index,
             (partition, key, hasDocument, version) -> {
@@ -123,18 +123,18 @@ final class StaleKeys {
   /**
    * Finds the keys that were not written since the snapshot began. Many keys need several passes.
    */
-  private Collection<PlacedKey> notWrittenSince(CollectionChange.Swept sweep, int index) {
+  private Collection<PartitionKey> notWrittenSince(CollectionChange.Swept sweep, int index) {
     String since = RowVersion.afterAll(sweep.since());
     long offsets =
-        spansOf(sweep.namespace()).stream().mapToLong(span -> span.end() - span.from()).sum();
-    long passes = 1 + offsets / MOST_KEYS;
+        rangesOf(sweep.namespace()).stream().mapToLong(range -> range.end() - range.from()).sum();
+    long passes = 1 + offsets / MAX_KEYS_PER_PASS;
     TopicCatalog.Topic topic = topicOf(sweep.namespace());
-    Set<PlacedKey> stale = new HashSet<>();
+    Set<PartitionKey> stale = new HashSet<>();
     Set<Integer> withOldVersions = new TreeSet<>();
     for (long i = 0; i < passes; i++) {
       long pass = i;
       KeyHashes fresh = new KeyHashes();
-      each(
+      forEachRecord(
           sweep.namespace(),
           index,
           (partition, key, hasDocument, version) -> {
@@ -143,7 +143,7 @@ final class StaleKeys {
               fresh.add(hash);
             }
           });
-      each(
+      forEachRecord(
           sweep.namespace(),
           index,
           (partition, key, hasDocument, version) -> {
@@ -152,9 +152,10 @@ final class StaleKeys {
                 && version.compareTo(since) < 0
                 && Math.floorMod(hash, passes) == pass) {
               if (!fresh.has(hash)) {
-                stale.add(new PlacedKey(partition, ByteBuffer.wrap(key)));
+                stale.add(new PartitionKey(partition, ByteBuffer.wrap(key)));
               } else if (partition != topic.partition(key)) {
-                // A tombstone would make consumers delete a document that exists.
+                // The document exists in another partition. A tombstone here could arrive after it,
+                // and make consumers delete it.
                 withOldVersions.add(partition);
               }
             }
@@ -169,20 +170,20 @@ final class StaleKeys {
     return stale;
   }
 
-  private List<Span> spansOf(Namespace namespace) {
-    return spans.getOrDefault(topics.of(namespace), List.of());
+  private List<OffsetRange> rangesOf(Namespace namespace) {
+    return ranges.getOrDefault(topics.of(namespace), List.of());
   }
 
   /** Visits a collection's records in its topic, then those in the batch before {@code index}. */
-  private void each(Namespace namespace, int index, Seen seen) {
+  private void forEachRecord(Namespace namespace, int index, RecordVisitor visitor) {
     byte[] prefix =
         topics.isShared() ? RecordMaker.utf8(RecordMaker.prefix(namespace)) : new byte[0];
     reader.read(
-        spansOf(namespace),
+        rangesOf(namespace),
         record -> {
           byte[] key = record.key();
           if (key != null && startsWith(key, prefix)) {
-            seen.record(
+            visitor.visit(
                 record.partition(),
                 key,
                 record.value() != null,
@@ -193,7 +194,7 @@ final class StaleKeys {
     for (Outgoing record : records.subList(0, index)) {
       if (record instanceof Outgoing.OfDocument it && it.document().namespace().equals(namespace)) {
         String version = HeaderMaker.version(new RecordHeaders(it.headers()));
-        seen.record(topic.partition(it.key()), it.key(), it.value() != null, version);
+        visitor.visit(topic.partition(it.key()), it.key(), it.value() != null, version);
       }
     }
   }

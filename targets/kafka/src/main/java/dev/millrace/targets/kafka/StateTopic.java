@@ -40,13 +40,13 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@code position}: what has changed since the {@code state} record at the offset {@code
  *       copyAt}. With hundreds of collections, that record has hundreds of kilobytes.
  *   <li>{@code saved}: a later checkpoint of the same term, written outside a transaction.
- *   <li>{@code idle}: like {@code saved}, but only the head of a large checkpoint whose position
- *       has advanced without changes.
+ *   <li>{@code idle}: like {@code saved}, but without the snapshot progress. It is used if the
+ *       checkpoint is large and only its position has advanced.
  *   <li>{@code released}: the leader of this term has stopped.
  * </ul>
  */
 final class StateTopic {
-  private static final String WHOLE = "state";
+  private static final String FULL_STATE = "state";
   private static final String POSITION = "position";
   private static final String SAVED = "saved";
   private static final String IDLE = "idle";
@@ -56,7 +56,7 @@ final class StateTopic {
   private static final int SMALL_BYTES = 2_048;
 
   /** How long to wait for a transaction that was just committed to become visible. */
-  private static final Duration MOST_PATIENCE = Duration.ofSeconds(2);
+  private static final Duration VISIBILITY_TIMEOUT = Duration.ofSeconds(2);
 
   private static final JsonWriterSettings LOSSLESS =
       JsonWriterSettings.builder().outputMode(JsonMode.EXTENDED).build();
@@ -64,9 +64,9 @@ final class StateTopic {
   private final String topic;
 
   /** The last complete state and its offset; null if the next record must be complete. */
-  private @Nullable Held held;
+  private @Nullable FullState lastFullState;
 
-  private record Held(DeltaBase base, TopicCatalog catalog) {}
+  private record FullState(DeltaBase base, TopicCatalog catalog) {}
 
   StateTopic(String topic) {
     this.topic = topic;
@@ -101,8 +101,8 @@ final class StateTopic {
       return new State(term, Optional.of(next), owner, catalog, false);
     }
 
-    State in(Term next, Optional<Owner> itsOwner) {
-      return new State(next, checkpoint, itsOwner, catalog, isLost);
+    State in(Term next, Optional<Owner> nextOwner) {
+      return new State(next, checkpoint, nextOwner, catalog, isLost);
     }
 
     State with(TopicCatalog next) {
@@ -111,11 +111,12 @@ final class StateTopic {
   }
 
   /**
-   * A state record to send. If it is a complete state, call {@link #writtenWhole} after the commit.
+   * A state record to send. If it is a complete state, call {@link #fullStateCommitted} after the
+   * commit.
    */
-  record Next(
+  record PendingRecord(
       ProducerRecord<byte[], byte[]> record,
-      boolean isWhole,
+      boolean isFull,
       Optional<Checkpoint> checkpoint,
       TopicCatalog catalog) {}
 
@@ -128,26 +129,27 @@ final class StateTopic {
    * Reads the state, but waits only briefly for open transactions. One that a crashed instance left
    * open can hide newer records.
    */
-  State look(TopicReader reader) throws ExecutionException, InterruptedException {
-    reader.await(reader.all(topic), MOST_PATIENCE);
-    return glance(reader);
+  State readAfterShortWait(TopicReader reader) throws ExecutionException, InterruptedException {
+    reader.await(reader.all(topic), VISIBILITY_TIMEOUT);
+    return readWithoutWait(reader);
   }
 
   /** Reads the state without waiting for open transactions, so it may be slightly out of date. */
-  State glance(TopicReader reader) throws ExecutionException, InterruptedException {
+  State readWithoutWait(TopicReader reader) throws ExecutionException, InterruptedException {
     return read(reader, reader.visible(topic));
   }
 
-  private State read(TopicReader reader, List<Span> partitions) {
+  private State read(TopicReader reader, List<OffsetRange> partitions) {
     Map<String, ConsumerRecord<byte[], byte[]>> last =
-        reader.last(partitions.getFirst(), keys -> keys.contains(WHOLE) || keys.contains(POSITION));
+        reader.last(
+            partitions.getFirst(), keys -> keys.contains(FULL_STATE) || keys.contains(POSITION));
     Optional<ConsumerRecord<byte[], byte[]>> newest =
-        Stream.of(WHOLE, POSITION)
+        Stream.of(FULL_STATE, POSITION)
             .flatMap(key -> Stream.ofNullable(last.get(key)))
             .max(Comparator.comparingLong(ConsumerRecord::offset));
     if (newest.isEmpty()) {
-      // These keys are written only after a state record. Finding them alone means that it was
-      // lost.
+      // Other records without a state record prove that the state was lost: Millrace always writes
+      // the state first.
       return Stream.of(SAVED, IDLE, RELEASED)
           .flatMap(key -> Stream.ofNullable(last.get(key)))
           .map(record -> term(parse(record)))
@@ -157,13 +159,13 @@ final class StateTopic {
     }
     BsonDocument state = parse(newest.get());
     Term term = term(state);
-    boolean isWhole = !state.containsKey("copyAt");
-    BsonDocument whole =
-        isWhole ? state : referenced(state, partitions.getFirst(), reader).orElse(null);
-    if (whole == null) {
+    boolean isFull = !state.containsKey("copyAt");
+    BsonDocument full =
+        isFull ? state : referenced(state, partitions.getFirst(), reader).orElse(null);
+    if (full == null) {
       return State.lost(term);
     }
-    Optional<Checkpoint> checkpoint = isWhole ? checkpoint(state) : completed(state, whole);
+    Optional<Checkpoint> checkpoint = isFull ? checkpoint(state) : completed(state, full);
     Optional<Checkpoint> saved =
         Optional.ofNullable(last.get(SAVED))
             .map(this::parse)
@@ -175,27 +177,28 @@ final class StateTopic {
             .map(this::parse)
             .filter(it -> term(it).equals(term))
             .isPresent();
-    Optional<Checkpoint> holding =
+    Optional<Checkpoint> latest =
         saved.or(() -> checkpoint).map(it -> advanced(it, last.get(IDLE)));
     return new State(
         term,
-        holding,
+        latest,
         isReleased ? Optional.empty() : owner(state),
-        state.containsKey("catalog") ? catalog(state).addedTo(catalog(whole)) : catalog(whole),
-        holding.isEmpty() && state.containsKey("lost"));
+        state.containsKey("catalog") ? catalog(state).addedTo(catalog(full)) : catalog(full),
+        latest.isEmpty() && state.containsKey("lost"));
   }
 
   /**
    * Reads the complete state that a {@code position} record refers to. Empty if it has expired, or
    * the topic was created again.
    */
-  private Optional<BsonDocument> referenced(BsonDocument position, Span all, TopicReader reader) {
+  private Optional<BsonDocument> referenced(
+      BsonDocument position, OffsetRange all, TopicReader reader) {
     long at = position.getNumber("copyAt").longValue();
     return at < all.from() || at >= all.end()
         ? Optional.empty()
         : reader
             .at(topic, at)
-            .filter(it -> Arrays.equals(it.key(), RecordMaker.utf8(WHOLE)))
+            .filter(it -> Arrays.equals(it.key(), RecordMaker.utf8(FULL_STATE)))
             .map(this::parse);
   }
 
@@ -203,8 +206,8 @@ final class StateTopic {
    * Applies a {@code position} record to the complete state. Older versions of Millrace wrote a
    * checkpoint without snapshot progress instead of a delta.
    */
-  private static Optional<Checkpoint> completed(BsonDocument position, BsonDocument whole) {
-    Optional<Checkpoint> base = checkpoint(whole);
+  private static Optional<Checkpoint> completed(BsonDocument position, BsonDocument full) {
+    Optional<Checkpoint> base = checkpoint(full);
     return delta(position)
         .flatMap(it -> base.map(it::applyTo))
         .or(() ->
@@ -218,11 +221,11 @@ final class StateTopic {
         .map(this::parse)
         .flatMap(StateTopic::delta)
         .map(it -> it.applyTo(checkpoint))
-        .filter(it -> isOnlyLater(it, checkpoint))
+        .filter(it -> onlyAdvancesPosition(it, checkpoint))
         .orElse(checkpoint);
   }
 
-  private static boolean isOnlyLater(Checkpoint next, Checkpoint before) {
+  private static boolean onlyAdvancesPosition(Checkpoint next, Checkpoint before) {
     return next.supersedes(before) && before.at(next.position()).equals(next);
   }
 
@@ -272,8 +275,8 @@ final class StateTopic {
   }
 
   /** Creates the state record that ends a transaction. */
-  Next next(State state) {
-    BsonDocument value = started(state.term());
+  PendingRecord next(State state) {
+    BsonDocument value = documentWithTerm(state.term());
     state
         .owner()
         .ifPresent(owner ->
@@ -281,10 +284,10 @@ final class StateTopic {
                 .append("instance", new BsonString(owner.instance()))
                 .append("address", new BsonString(owner.address())));
     Optional<BsonDocument> changes =
-        Optional.ofNullable(held).flatMap(it -> changesSince(it, state));
+        Optional.ofNullable(lastFullState).flatMap(it -> changesSince(it, state));
     if (changes.isPresent()) {
       value.putAll(changes.get());
-      return new Next(record(POSITION, value), false, state.checkpoint(), state.catalog());
+      return new PendingRecord(record(POSITION, value), false, state.checkpoint(), state.catalog());
     }
     state.checkpoint().ifPresent(it -> value.append("checkpoint", it.toDocument()));
     if (!state.catalog().equals(TopicCatalog.EMPTY)) {
@@ -293,47 +296,47 @@ final class StateTopic {
     if (state.isLost()) {
       value.append("lost", BsonBoolean.TRUE);
     }
-    return new Next(record(WHOLE, value), true, state.checkpoint(), state.catalog());
+    return new PendingRecord(record(FULL_STATE, value), true, state.checkpoint(), state.catalog());
   }
 
   /** Returns the fields of a {@code position} record; empty if a complete state is needed. */
-  private static Optional<BsonDocument> changesSince(Held whole, State state) {
+  private static Optional<BsonDocument> changesSince(FullState full, State state) {
     BsonDocument fields = new BsonDocument();
-    if (!whole.catalog().equals(state.catalog())) {
-      fields.append("catalog", state.catalog().since(whole.catalog()).toDocument());
+    if (!full.catalog().equals(state.catalog())) {
+      fields.append("catalog", state.catalog().since(full.catalog()).toDocument());
     }
     int catalogBytes = fields.isEmpty() ? 0 : fields.toJson(LOSSLESS).length();
     return state
         .checkpoint()
-        .flatMap(it -> whole.base().deltaTo(it, catalogBytes))
+        .flatMap(it -> full.base().deltaTo(it, catalogBytes))
         .map(it ->
             fields
                 .append("checkpoint", it.toDocument())
-                .append("copyAt", new BsonInt64(whole.base().offset())));
+                .append("copyAt", new BsonInt64(full.base().offset())));
   }
 
   /**
    * Remembers that a complete state was committed at this offset, so that deltas can refer to it.
    */
-  void writtenWhole(Next next, long offset) {
+  void fullStateCommitted(PendingRecord next, long offset) {
     int bytes = next.record().value().length;
-    held =
+    lastFullState =
         next.checkpoint()
             .filter(it -> bytes > SMALL_BYTES)
-            .map(it -> new Held(new DeltaBase(it, offset, bytes), next.catalog()))
+            .map(it -> new FullState(new DeltaBase(it, offset, bytes), next.catalog()))
             .orElse(null);
   }
 
   /** Makes the next record contain the complete state. */
-  void forgetWhole() {
-    held = null;
+  void forgetFullState() {
+    lastFullState = null;
   }
 
   /** Creates the record that saves a later resume position outside a transaction. */
   ProducerRecord<byte[], byte[]> saved(Checkpoint checkpoint, Optional<Checkpoint> before) {
-    BsonDocument value = started(checkpoint.term());
+    BsonDocument value = documentWithTerm(checkpoint.term());
     return before
-        .filter(it -> CheckpointDelta.isLarge(it) && isOnlyLater(checkpoint, it))
+        .filter(it -> CheckpointDelta.isLarge(it) && onlyAdvancesPosition(checkpoint, it))
         .map(it ->
             record(
                 IDLE,
@@ -343,10 +346,10 @@ final class StateTopic {
 
   /** Creates the record that reports that the leader of this term has stopped. */
   ProducerRecord<byte[], byte[]> released(Term term) {
-    return record(RELEASED, started(term));
+    return record(RELEASED, documentWithTerm(term));
   }
 
-  private static BsonDocument started(Term term) {
+  private static BsonDocument documentWithTerm(Term term) {
     return new BsonDocument("term", new BsonInt64(term.number()));
   }
 

@@ -41,7 +41,7 @@ final class TopicAdmin {
   /**
    * The record size limit of Millrace's own topics. It fits the state of some 10,000 collections.
    */
-  private static final String MOST_STATE_BYTES = Integer.toString(16 << 20);
+  private static final String MAX_STATE_BYTES = Integer.toString(16 << 20);
 
   /** Kafka compacts only closed segments, so small segments leave less to read at startup. */
   private static final String SEGMENT_BYTES = Integer.toString(64 << 20);
@@ -51,7 +51,7 @@ final class TopicAdmin {
    */
   private static final Duration FIRST_PAUSE = Duration.ofMillis(2);
 
-  private static final Duration LONGEST_PAUSE = Duration.ofSeconds(20);
+  private static final Duration MAX_PAUSE = Duration.ofSeconds(20);
 
   private final KafkaTarget config;
   private final Admin admin;
@@ -62,8 +62,8 @@ final class TopicAdmin {
     this.admin = admin;
   }
 
-  void escalateWith(Escalation pipelines) {
-    escalation = pipelines;
+  void escalateWith(Escalation pipelineEscalation) {
+    escalation = pipelineEscalation;
   }
 
   Attempts attempts() {
@@ -71,13 +71,13 @@ final class TopicAdmin {
   }
 
   /** Returns the topic with this configured name, and creates it if it is missing. */
-  TopicFacts ensure(String configured) throws ExecutionException, InterruptedException {
-    Optional<TopicFacts> found = find(configured);
-    return found.isPresent() ? found.get() : awaitTopic(create(configured, false));
+  TopicFacts ensure(String configuredName) throws ExecutionException, InterruptedException {
+    Optional<TopicFacts> found = find(configuredName);
+    return found.isPresent() ? found.get() : awaitTopic(create(configuredName, false));
   }
 
   /** Creates Millrace's own topic if it is missing, and keeps its records from expiring. */
-  TopicFacts ensureOwn(String topic) throws ExecutionException, InterruptedException {
+  TopicFacts ensureInternal(String topic) throws ExecutionException, InterruptedException {
     TopicFacts found = ensure(topic);
     boolean hasOtherRecords = topic.equals(config.topics().template());
     return found.has(TopicSettings::expires) && !hasOtherRecords && compactUnlessChosen(found)
@@ -93,7 +93,7 @@ final class TopicAdmin {
    */
   boolean compactUnlessChosen(TopicFacts topic) throws ExecutionException, InterruptedException {
     if (!config.isTable(topic.name())
-        || !topic.has(it -> !it.hasOwnPolicy() && (it.expires() || !it.isCompacted()))
+        || !topic.has(it -> !it.hasExplicitPolicy() && (it.expires() || !it.isCompacted()))
         || !topic.allowed().contains(AclOperation.ALTER_CONFIGS)) {
       return false;
     }
@@ -167,7 +167,7 @@ final class TopicAdmin {
     Set<String> missing = new HashSet<>();
     List<String> unconfirmed = new ArrayList<>();
     for (String topic : survey.missing()) {
-      switch (refusal(newTopic(topic), true).orElse(null)) {
+      switch (requestCreation(newTopic(topic), true).orElse(null)) {
         case null -> missing.add(topic);
         case TopicExistsException exists -> {}
         default -> unconfirmed.add(topic);
@@ -183,7 +183,7 @@ final class TopicAdmin {
 
   private TopicFacts awaitTopic(String topic) throws ExecutionException, InterruptedException {
     for (Duration pause = FIRST_PAUSE;
-        pause.compareTo(LONGEST_PAUSE) < 0;
+        pause.compareTo(MAX_PAUSE) < 0;
         pause = pause.multipliedBy(2)) {
       Optional<TopicFacts> found = find(topic, any -> false);
       if (found.isPresent()) {
@@ -199,25 +199,26 @@ final class TopicAdmin {
    *
    * @return the name that it would have
    */
-  String tryToCreate(String configured) throws ExecutionException, InterruptedException {
-    return create(configured, true);
+  String validateCreation(String configuredName) throws ExecutionException, InterruptedException {
+    return create(configuredName, true);
   }
 
-  private String create(String name, boolean onlyTry)
+  private String create(String name, boolean validateOnly)
       throws ExecutionException, InterruptedException {
     NewTopic topic = newTopic(name);
-    Throwable refusal = refusal(topic, onlyTry).orElse(null);
-    if (refusal == null && !onlyTry) {
+    Throwable rejection = requestCreation(topic, validateOnly).orElse(null);
+    if (rejection == null && !validateOnly) {
       LOG.info("created topic {}", name);
     }
-    if (refusal == null || refusal instanceof TopicExistsException) {
+    if (rejection == null || rejection instanceof TopicExistsException) {
       return name;
     }
-    if (config.isOwn(name) || !collides(name, refusal)) {
-      throw cannotCreate(topic, refusal);
+    if (config.isInternal(name) || !collides(name, rejection)) {
+      throw cannotCreate(topic, rejection);
     }
     NewTopic other = newTopic(TopicNames.hashed(name));
-    Throwable second = exists(other.name()) ? null : refusal(other, onlyTry).orElse(null);
+    Throwable second =
+        exists(other.name()) ? null : requestCreation(other, validateOnly).orElse(null);
     if (second != null && !(second instanceof TopicExistsException)) {
       throw cannotCreate(other, second);
     }
@@ -228,18 +229,18 @@ final class TopicAdmin {
    * Whether the name collides with an existing topic. The name is legal, so "invalid topic" means a
    * collision. A permission error hides a collision, so this also compares the existing names.
    */
-  private boolean collides(String name, Throwable refusal)
+  private boolean collides(String name, Throwable rejection)
       throws ExecutionException, InterruptedException {
-    return refusal instanceof InvalidTopicException
+    return rejection instanceof InvalidTopicException
         || names().stream().anyMatch(it -> TopicNames.collide(it, name));
   }
 
   /** Creates the topic, or returns the error with which the controller rejects it. */
-  private Optional<Throwable> refusal(NewTopic topic, boolean onlyTry)
+  private Optional<Throwable> requestCreation(NewTopic topic, boolean validateOnly)
       throws ExecutionException, InterruptedException {
     try {
       admin
-          .createTopics(List.of(topic), new CreateTopicsOptions().validateOnly(onlyTry))
+          .createTopics(List.of(topic), new CreateTopicsOptions().validateOnly(validateOnly))
           .all()
           .get();
       return Optional.empty();
@@ -280,10 +281,10 @@ final class TopicAdmin {
   }
 
   private NewTopic newTopic(String name) {
-    return config.isOwn(name) ? own(name) : forRecords(name);
+    return config.isInternal(name) ? internalTopic(name) : collectionTopic(name);
   }
 
-  private NewTopic forRecords(String topic) {
+  private NewTopic collectionTopic(String topic) {
     return topic(
         topic,
         config.partitions(),
@@ -292,7 +293,7 @@ final class TopicAdmin {
             : Map.of());
   }
 
-  private NewTopic own(String topic) {
+  private NewTopic internalTopic(String topic) {
     return topic(
         topic,
         1,
@@ -300,7 +301,7 @@ final class TopicAdmin {
             TopicConfig.CLEANUP_POLICY_CONFIG,
             TopicConfig.CLEANUP_POLICY_COMPACT,
             TopicConfig.MAX_MESSAGE_BYTES_CONFIG,
-            MOST_STATE_BYTES,
+            MAX_STATE_BYTES,
             TopicConfig.SEGMENT_BYTES_CONFIG,
             SEGMENT_BYTES));
   }

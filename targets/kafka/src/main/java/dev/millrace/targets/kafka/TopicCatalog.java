@@ -18,10 +18,11 @@ import org.bson.BsonTimestamp;
 
 /**
  * Lists the topics that the pipeline has written to. It is stored with the resume position, so that
- * a start can detect topics that were changed or deleted meanwhile.
+ * Millrace detects at startup which topics were changed or deleted meanwhile.
  *
- * @param topics by the name that the configuration gives them
- * @param suspended as {@link dev.millrace.sink.Sink#suspended}
+ * @param topics by configured name, which differs from the name in Kafka only after a name
+ *     collision
+ * @param suspended the collections whose changes are skipped because their topic is unusable
  * @param withDeadLetters the collections that may have dead letters
  */
 record TopicCatalog(
@@ -37,11 +38,11 @@ record TopicCatalog(
   }
 
   /**
-   * A topic as Millrace found it.
+   * A topic's properties when Millrace last recorded them.
    *
-   * @param name in Kafka
-   * @param partitions the number that keys are spread over; the topic may have more
-   * @param removed as {@link TopicFacts#removed}
+   * @param name the topic's name in Kafka
+   * @param partitions the number of partitions that Millrace writes to; the topic may have more
+   * @param removed how many offsets Kafka had deleted from the start of the partitions
    */
   record Topic(String name, String id, int partitions, long removed) {
     static Topic of(TopicFacts facts) {
@@ -55,8 +56,8 @@ record TopicCatalog(
   }
 
   /** The topic with this configured name, which must be in the catalog. */
-  Topic topic(String configured) {
-    return Objects.requireNonNull(topics.get(configured), configured);
+  Topic topic(String configuredName) {
+    return Objects.requireNonNull(topics.get(configuredName), configuredName);
   }
 
   /** Returns this catalog without the topics that the earlier catalog already has. */
@@ -66,7 +67,7 @@ record TopicCatalog(
     return new TopicCatalog(added, suspended, withDeadLetters);
   }
 
-  /** The reverse of {@link #since}. */
+  /** Returns this catalog with the topics of the earlier one added, which undoes {@link #since}. */
   TopicCatalog addedTo(TopicCatalog earlier) {
     Map<String, Topic> all = new HashMap<>(earlier.topics);
     all.putAll(topics);
@@ -75,17 +76,17 @@ record TopicCatalog(
 
   BsonDocument toDocument() {
     BsonDocument allTopics = new BsonDocument();
-    topics.forEach((configured, it) -> {
+    topics.forEach((configuredName, it) -> {
       BsonDocument topic =
           new BsonDocument("id", new BsonString(it.id()))
               .append("partitions", new BsonInt32(it.partitions()));
-      if (!it.name().equals(configured)) {
+      if (!it.name().equals(configuredName)) {
         topic.append("name", new BsonString(it.name()));
       }
       if (it.removed() > 0) {
         topic.append("removed", new BsonInt64(it.removed()));
       }
-      allTopics.append(configured, topic);
+      allTopics.append(configuredName, topic);
     });
     BsonDocument allSuspended = new BsonDocument();
     suspended.forEach((name, it) ->
@@ -106,8 +107,8 @@ record TopicCatalog(
     Map<String, Topic> topics = new HashMap<>();
     document
         .getDocument("topics")
-        .forEach(
-            (configured, it) -> topics.put(configured, readTopic(configured, it.asDocument())));
+        .forEach((configuredName, it) ->
+            topics.put(configuredName, readTopic(configuredName, it.asDocument())));
     Map<Namespace, Suspension> suspended = new HashMap<>();
     document
         .getDocument("suspended")
@@ -121,9 +122,9 @@ record TopicCatalog(
             .collect(Collectors.toSet()));
   }
 
-  private static Topic readTopic(String configured, BsonDocument topic) {
+  private static Topic readTopic(String configuredName, BsonDocument topic) {
     return new Topic(
-        topic.getString("name", new BsonString(configured)).getValue(),
+        topic.getString("name", new BsonString(configuredName)).getValue(),
         topic.getString("id").getValue(),
         topic.getNumber("partitions").intValue(),
         topic.getNumber("removed", new BsonInt64(0)).longValue());

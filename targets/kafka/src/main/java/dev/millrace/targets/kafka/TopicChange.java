@@ -6,15 +6,21 @@ import java.util.Optional;
 enum TopicChange {
   DELETED("was deleted"),
   REPLACED("was deleted and created again"),
-  /** Records were deleted. Not reported while records expire: a new snapshot would expire too. */
+  /**
+   * Records were deleted. Ignored if the topic has a retention limit, because Kafka would delete
+   * the records of a new snapshot too.
+   */
   TRUNCATED("has lost records"),
-  /** Partitions were added. Not reported if the keys must stay in their partitions. */
+  /**
+   * Partitions were added. Ignored for compacted topics, in which Millrace keeps using the original
+   * partitions.
+   */
   GROWN("has more partitions");
 
-  private final String words;
+  private final String description;
 
-  TopicChange(String words) {
-    this.words = words;
+  TopicChange(String description) {
+    this.description = description;
   }
 
   static Optional<TopicChange> of(
@@ -29,7 +35,7 @@ enum TopicChange {
     if (now.removed() > before.removed() && now.has(it -> !it.expires())) {
       return Optional.of(TRUNCATED);
     }
-    return now.partitions() > before.partitions() && !keysStay(config, now)
+    return now.partitions() > before.partitions() && !mustKeepPartitions(config, now)
         ? Optional.of(GROWN)
         : Optional.empty();
   }
@@ -40,13 +46,13 @@ enum TopicChange {
    * not help: a consumer may read it after the key's new record. A topic with unknown settings may
    * be compacted.
    */
-  static boolean keysStay(KafkaTarget config, TopicFacts topic) {
+  static boolean mustKeepPartitions(KafkaTarget config, TopicFacts topic) {
     return config.isTable(topic.name())
         || topic.settings().isEmpty()
         || topic.has(TopicSettings::isCompacted);
   }
 
-  String sentence(String topic) {
-    return "topic " + topic + " " + words;
+  String describe(String topic) {
+    return "topic " + topic + " " + description;
   }
 }

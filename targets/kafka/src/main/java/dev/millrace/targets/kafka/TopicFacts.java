@@ -41,8 +41,8 @@ record TopicFacts(
         List.of());
   }
 
-  TopicFacts with(Optional<TopicSettings> itsSettings, List<Long> itsFirstOffsets) {
-    return new TopicFacts(name, id, partitions, replicas, allowed, itsSettings, itsFirstOffsets);
+  TopicFacts with(Optional<TopicSettings> newSettings, List<Long> newFirstOffsets) {
+    return new TopicFacts(name, id, partitions, replicas, allowed, newSettings, newFirstOffsets);
   }
 
   /** Whether the topic is known to have been created again since it had this id. */
@@ -61,7 +61,7 @@ record TopicFacts(
   }
 
   /** Whether the topic's settings are known and match the predicate. */
-  boolean has(Predicate<TopicSettings> which) {
-    return settings.filter(which).isPresent();
+  boolean has(Predicate<TopicSettings> filter) {
+    return settings.filter(filter).isPresent();
   }
 }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class TopicImage {
   private final TopicNames names;
-  private final String configured;
+  private final String configuredName;
   private final TopicFacts topic;
   private final RecordHashes hashes;
 
@@ -34,33 +34,35 @@ final class TopicImage {
   private final Set<Namespace> collections = new HashSet<>();
 
   /**
-   * @param configured the name that the configuration gives the topic
+   * @param configuredName the name that the configuration gives the topic
    */
-  TopicImage(TopicNames names, String configured, TopicFacts topic, RecordHashes hashes) {
+  TopicImage(TopicNames names, String configuredName, TopicFacts topic, RecordHashes hashes) {
     this.names = names;
-    this.configured = configured;
+    this.configuredName = configuredName;
     this.topic = topic;
     this.hashes = hashes;
     this.section = hashes.newSection();
   }
 
-  /** Whether this is the topic that was read, and not a new one. */
+  /**
+   * Whether this image still describes the topic; false if the topic was deleted and created again.
+   */
   boolean isOf(TopicFacts present) {
     return present.name().equals(topic.name()) && !present.replaces(topic.id());
   }
 
   /** Reads all records that were committed before this call. */
   void catchUp(TopicReader reader) throws ExecutionException, InterruptedException {
-    List<Span> unread =
+    List<OffsetRange> unread =
         reader.all(topic.name()).stream()
             .map(it ->
-                new Span(
-                    it.place(),
-                    Math.max(it.from(), positions.getOrDefault(it.place(), 0L)),
+                new OffsetRange(
+                    it.partition(),
+                    Math.max(it.from(), positions.getOrDefault(it.partition(), 0L)),
                     it.end()))
             .toList();
     reader.read(unread, this::apply);
-    unread.forEach(it -> positions.put(it.place(), it.end()));
+    unread.forEach(it -> positions.put(it.partition(), it.end()));
   }
 
   private void apply(ConsumerRecord<byte[], byte[]> record) {
@@ -71,7 +73,7 @@ final class TopicImage {
     hashes.apply(section + key, record.partition(), record.value());
     HeaderMaker.namespaces(record.headers()).stream()
         .filter(it -> !collections.contains(it))
-        .filter(it -> names.of(it).equals(configured) && key.startsWith(prefix(it)))
+        .filter(it -> names.of(it).equals(configuredName) && key.startsWith(prefix(it)))
         .forEach(collections::add);
   }
 
@@ -84,9 +86,9 @@ final class TopicImage {
     return collections;
   }
 
-  /** As {@link dev.millrace.table.TableView#keys}. */
-  List<String> keys(Namespace namespace, @Nullable String after, int most) {
-    return hashes.keys(section + prefix(namespace), after, most);
+  /** Returns a page of a collection's keys in order, from the first if {@code after} is null. */
+  List<String> keys(Namespace namespace, @Nullable String after, int limit) {
+    return hashes.keys(section + prefix(namespace), after, limit);
   }
 
   Optional<String> hash(Namespace namespace, String key) {

@@ -23,8 +23,8 @@ public record TopicNames(String template, boolean severalDatabases) {
   private static final Pattern LEGAL = Pattern.compile("[a-zA-Z0-9._-]+");
 
   private static final Pattern ILLEGAL = Pattern.compile("[^a-zA-Z0-9._-]");
-  private static final int MOST_CHARACTERS = 249;
-  private static final int MOST_DATABASE_CHARACTERS = 64;
+  private static final int MAX_LENGTH = 249;
+  private static final int MAX_DATABASE_LENGTH = 64;
   private static final int HASH_CHARACTERS = 8;
 
   /** Returns the template if it yields valid topic names, and empty otherwise. */
@@ -32,7 +32,7 @@ public record TopicNames(String template, boolean severalDatabases) {
     String example = template.replace(DATABASE, "a").replace(COLLECTION, "b");
     boolean isName =
         LEGAL.matcher(example).matches()
-            && example.length() <= MOST_CHARACTERS
+            && example.length() <= MAX_LENGTH
             && !example.equals(".")
             && !example.equals("..");
     return isName ? Optional.of(template) : Optional.empty();
@@ -44,7 +44,7 @@ public record TopicNames(String template, boolean severalDatabases) {
   }
 
   /** Whether one topic has all records of the pipeline. */
-  boolean isOne() {
+  boolean isSingleTopic() {
     return !template.contains(COLLECTION) && !template.contains(DATABASE);
   }
 
@@ -56,8 +56,8 @@ public record TopicNames(String template, boolean severalDatabases) {
   }
 
   /**
-   * The collections that {@link #of} would give these topics. Empty if the template lacks the
-   * database or the collection, because the name then does not show them.
+   * Derives the possible collections from topic names. Returns none unless the template contains
+   * both the database and the collection.
    */
   Set<Namespace> collectionsOf(Collection<String> topics) {
     Set<Namespace> found = new HashSet<>();
@@ -65,7 +65,7 @@ public record TopicNames(String template, boolean severalDatabases) {
       return found;
     }
     // Names may contain the separator, so try each length of the database's name.
-    for (int length = 1; length < MOST_DATABASE_CHARACTERS; length++) {
+    for (int length = 1; length < MAX_DATABASE_LENGTH; length++) {
       String pattern =
           template
               .replace(".", "\\.")
@@ -87,7 +87,7 @@ public record TopicNames(String template, boolean severalDatabases) {
    * appends a hash that keeps the name unique.
    */
   static String legal(String name) {
-    return LEGAL.matcher(name).matches() && name.length() <= MOST_CHARACTERS ? name : hashed(name);
+    return LEGAL.matcher(name).matches() && name.length() <= MAX_LENGTH ? name : hashed(name);
   }
 
   /**
@@ -101,8 +101,8 @@ public record TopicNames(String template, boolean severalDatabases) {
   /** Returns a legal, unique replacement for a name that Kafka rejects. */
   static String hashed(String name) {
     String changed = ILLEGAL.matcher(name).replaceAll("_");
-    int most = MOST_CHARACTERS - HASH_CHARACTERS - 1;
-    return changed.substring(0, Math.min(changed.length(), most))
+    int maxPrefixLength = MAX_LENGTH - HASH_CHARACTERS - 1;
+    return changed.substring(0, Math.min(changed.length(), maxPrefixLength))
         + "-"
         + RowKey.sha256(name).substring(0, HASH_CHARACTERS);
   }

@@ -30,12 +30,12 @@ final class TopicReader implements AutoCloseable {
   private static final Duration POLL = Duration.ofMillis(200);
 
   /** The timeout if no record arrives. Longer than another producer's transaction usually lasts. */
-  private static final Duration MOST_IDLE = Duration.ofSeconds(70);
+  private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(70);
 
   /**
    * How many of the last offsets to read first. Some are transaction markers or aborted records.
    */
-  private static final int LAST = 16;
+  private static final int INITIAL_TAIL_OFFSETS = 16;
 
   private final Admin admin;
   private final Consumer<byte[], byte[]> consumer;
@@ -50,8 +50,8 @@ final class TopicReader implements AutoCloseable {
    * Returns the offset range of each partition, including uncommitted records. So {@link #read}
    * waits for open transactions to end, and finds everything that was committed before this call.
    */
-  List<Span> all(String topic) throws ExecutionException, InterruptedException {
-    return spans(topic, IsolationLevel.READ_UNCOMMITTED);
+  List<OffsetRange> all(String topic) throws ExecutionException, InterruptedException {
+    return ranges(topic, IsolationLevel.READ_UNCOMMITTED);
   }
 
   /**
@@ -59,24 +59,24 @@ final class TopicReader implements AutoCloseable {
    * instance's transaction can stay open for a minute, and a committed one still looks open for a
    * moment.
    */
-  List<Span> visible(String topic) throws ExecutionException, InterruptedException {
-    return spans(topic, IsolationLevel.READ_COMMITTED);
+  List<OffsetRange> visible(String topic) throws ExecutionException, InterruptedException {
+    return ranges(topic, IsolationLevel.READ_COMMITTED);
   }
 
-  private List<Span> spans(String topic, IsolationLevel isolation)
+  private List<OffsetRange> ranges(String topic, IsolationLevel isolation)
       throws ExecutionException, InterruptedException {
-    List<TopicPartition> places = partitions(topic);
-    ListOffsetsResult first = offsets(places, OffsetSpec.earliest(), isolation);
-    ListOffsetsResult last = offsets(places, OffsetSpec.latest(), isolation);
-    List<Span> spans = new ArrayList<>();
-    for (TopicPartition place : places) {
-      spans.add(
-          new Span(
-              place,
-              first.partitionResult(place).get().offset(),
-              last.partitionResult(place).get().offset()));
+    List<TopicPartition> partitions = partitions(topic);
+    ListOffsetsResult first = offsets(partitions, OffsetSpec.earliest(), isolation);
+    ListOffsetsResult last = offsets(partitions, OffsetSpec.latest(), isolation);
+    List<OffsetRange> ranges = new ArrayList<>();
+    for (TopicPartition partition : partitions) {
+      ranges.add(
+          new OffsetRange(
+              partition,
+              first.partitionResult(partition).get().offset(),
+              last.partitionResult(partition).get().offset()));
     }
-    return spans;
+    return ranges;
   }
 
   /** Lists the partitions. The first request waits until the broker has learned of a new topic. */
@@ -89,9 +89,9 @@ final class TopicReader implements AutoCloseable {
   }
 
   private ListOffsetsResult offsets(
-      List<TopicPartition> places, OffsetSpec which, IsolationLevel isolation) {
+      List<TopicPartition> partitions, OffsetSpec spec, IsolationLevel isolation) {
     Map<TopicPartition, OffsetSpec> wanted =
-        places.stream().collect(Collectors.toMap(place -> place, place -> which));
+        partitions.stream().collect(Collectors.toMap(partition -> partition, partition -> spec));
     return admin.listOffsets(wanted, new ListOffsetsOptions(isolation));
   }
 
@@ -100,39 +100,44 @@ final class TopicReader implements AutoCloseable {
    *
    * @throws TimeoutException if a transaction stays open unusually long
    */
-  void read(List<Span> spans, java.util.function.Consumer<ConsumerRecord<byte[], byte[]>> each) {
-    if (!read(spans, MOST_IDLE, each)) {
-      throw new TimeoutException("no committed record came of " + spans);
+  void read(
+      List<OffsetRange> ranges, java.util.function.Consumer<ConsumerRecord<byte[], byte[]>> each) {
+    if (!read(ranges, IDLE_TIMEOUT, each)) {
+      throw new TimeoutException("no committed record came of " + ranges);
     }
   }
 
   /** Waits until the open transactions in these ranges have ended, or the timeout expires. */
-  void await(List<Span> spans, Duration most) {
-    read(spans.stream().map(span -> span.last(1)).toList(), most, record -> {});
+  void await(List<OffsetRange> ranges, Duration timeout) {
+    read(ranges.stream().map(range -> range.last(1)).toList(), timeout, record -> {});
   }
 
   private boolean read(
-      List<Span> spans,
-      Duration mostIdle,
+      List<OffsetRange> ranges,
+      Duration idleTimeout,
       java.util.function.Consumer<ConsumerRecord<byte[], byte[]>> each) {
-    List<Span> left = spans.stream().filter(span -> !span.isEmpty()).toList();
-    consumer.assign(left.stream().map(Span::place).toList());
-    left.forEach(span -> consumer.seek(span.place(), span.from()));
-    long heardNanos = System.nanoTime();
-    while (!left.isEmpty()) {
+    List<OffsetRange> remaining = ranges.stream().filter(range -> !range.isEmpty()).toList();
+    consumer.assign(remaining.stream().map(OffsetRange::partition).toList());
+    remaining.forEach(range -> consumer.seek(range.partition(), range.from()));
+    long lastRecordNanos = System.nanoTime();
+    while (!remaining.isEmpty()) {
       ConsumerRecords<byte[], byte[]> records = consumer.poll(POLL);
-      for (Span span : left) {
-        for (ConsumerRecord<byte[], byte[]> record : records.records(span.place())) {
-          if (record.offset() < span.end()) {
+      for (OffsetRange range : remaining) {
+        for (ConsumerRecord<byte[], byte[]> record : records.records(range.partition())) {
+          if (record.offset() < range.end()) {
             each.accept(record);
           }
         }
       }
-      left = left.stream().filter(span -> consumer.position(span.place()) < span.end()).toList();
+      remaining =
+          remaining.stream()
+              .filter(range -> consumer.position(range.partition()) < range.end())
+              .toList();
       if (!records.isEmpty()) {
         progressed.set(true);
-        heardNanos = System.nanoTime();
-      } else if (!left.isEmpty() && System.nanoTime() - heardNanos > mostIdle.toNanos()) {
+        lastRecordNanos = System.nanoTime();
+      } else if (!remaining.isEmpty()
+          && System.nanoTime() - lastRecordNanos > idleTimeout.toNanos()) {
         return false;
       }
     }
@@ -140,13 +145,15 @@ final class TopicReader implements AutoCloseable {
   }
 
   /**
-   * Reads more and more of the end of a partition, and returns the last record of each key in it.
+   * Returns the last record of each key near the end of a partition. Reads further back until it
+   * has enough keys, or has read the whole partition.
    *
    * @param enough whether the keys found so far are sufficient
    */
-  Map<String, ConsumerRecord<byte[], byte[]>> last(Span whole, Predicate<Set<String>> enough) {
-    for (long offsets = LAST; ; offsets *= 8) {
-      Span end = whole.last(offsets);
+  Map<String, ConsumerRecord<byte[], byte[]>> last(
+      OffsetRange whole, Predicate<Set<String>> enough) {
+    for (long offsets = INITIAL_TAIL_OFFSETS; ; offsets *= 8) {
+      OffsetRange end = whole.last(offsets);
       Map<String, ConsumerRecord<byte[], byte[]>> found = new HashMap<>();
       read(
           List.of(end),
@@ -164,7 +171,7 @@ final class TopicReader implements AutoCloseable {
   /** The record at this offset of a topic with one partition. */
   Optional<ConsumerRecord<byte[], byte[]>> at(String topic, long offset) {
     List<ConsumerRecord<byte[], byte[]>> found = new ArrayList<>();
-    read(List.of(new Span(new TopicPartition(topic, 0), offset, offset + 1)), found::add);
+    read(List.of(new OffsetRange(new TopicPartition(topic, 0), offset, offset + 1)), found::add);
     return found.stream().findFirst();
   }
 

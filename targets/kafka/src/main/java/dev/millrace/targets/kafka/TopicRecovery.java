@@ -72,8 +72,8 @@ final class TopicRecovery {
           .forEach(it -> topics.put(it.name(), TopicCatalog.Topic.of(it)));
     }
     Set<Namespace> rejected = new HashSet<>(withDeadLetters);
-    TopicFacts letters = survey.found().get(config.deadLetterTopic());
-    if (letters != null && letters.has(TopicSettings::expires)) {
+    TopicFacts deadLetterTopic = survey.found().get(config.deadLetterTopic());
+    if (deadLetterTopic != null && deadLetterTopic.has(TopicSettings::expires)) {
       rejected.addAll(before.withDeadLetters());
     }
     return new Result(
@@ -81,43 +81,49 @@ final class TopicRecovery {
   }
 
   private void compare(
-      String configured, TopicCatalog.Topic was, TopicSurvey survey, TopicWarnings warnings)
+      String configuredName,
+      TopicCatalog.Topic recorded,
+      TopicSurvey survey,
+      TopicWarnings warnings)
       throws ExecutionException, InterruptedException {
-    Optional<TopicChange> change = TopicChange.of(config, was, survey);
-    change.ifPresent(it -> react(configured, it, was.name()));
-    TopicFacts now = survey.found().get(was.name());
+    Optional<TopicChange> change = TopicChange.of(config, recorded, survey);
+    change.ifPresent(it -> react(configuredName, it, recorded.name()));
+    TopicFacts now = survey.found().get(recorded.name());
     if (now == null) {
-      change.ifPresent(deleted -> topics.remove(configured));
+      change.ifPresent(deleted -> topics.remove(configuredName));
     } else if (change.isPresent() && change.get() != TopicChange.TRUNCATED) {
       admin.compactUnlessChosen(now);
-      topics.put(configured, TopicCatalog.Topic.of(now));
+      topics.put(configuredName, TopicCatalog.Topic.of(now));
     } else {
-      warnings.log(configured, was, now);
-      // While the topic expires records, or its settings are unknown, keep the old count. The loss
-      // then causes a snapshot as soon as expiry is known to be off.
+      warnings.log(configuredName, recorded, now);
+      // A higher count of deleted records triggers a snapshot, but only if retention is off. Until
+      // then, keep the old count, so that the loss is still noticed later.
       long removed =
-          now.has(it -> !it.expires()) ? Math.max(was.removed(), now.removed()) : was.removed();
+          now.has(it -> !it.expires())
+              ? Math.max(recorded.removed(), now.removed())
+              : recorded.removed();
       topics.put(
-          configured, new TopicCatalog.Topic(was.name(), now.id(), was.partitions(), removed));
+          configuredName,
+          new TopicCatalog.Topic(recorded.name(), now.id(), recorded.partitions(), removed));
     }
   }
 
-  private void react(String configured, TopicChange change, String topic) {
-    Set<Namespace> affected = collections.getOrDefault(configured, Set.of());
+  private void react(String configuredName, TopicChange change, String topic) {
+    Set<Namespace> affected = collections.getOrDefault(configuredName, Set.of());
     if (change == TopicChange.GROWN) {
       LOG.warn(
           "MR-KAFKA-PARTITIONS: {}, so keys move to other partitions. A consumer that is behind can receive events of a document out of order: the header `version` has their order",
-          change.sentence(topic));
+          change.describe(topic));
     } else if (!affected.isEmpty()) {
       incomplete.addAll(affected);
       LOG.warn(
           "MR-KAFKA-TOPIC-LOST: {}. Millrace takes a new snapshot of {}",
-          change.sentence(topic),
+          change.describe(topic),
           affected);
     } else if (!takesSnapshots) {
       LOG.warn(
           "MR-KAFKA-TOPIC-LOST: {}. With `snapshot: never`, Millrace does not write these records again. To write the existing documents, set `snapshot: initial`",
-          change.sentence(topic));
+          change.describe(topic));
     }
   }
 }

@@ -9,10 +9,12 @@ import org.apache.kafka.common.config.TopicConfig;
  * The settings of a topic that decide which records it keeps.
  *
  * @param expires whether Kafka deletes records because of their age, or the size of the topic
- * @param hasOwnPolicy whether {@code cleanup.policy} was set for this topic, not for the broker
- * @param mostBytes {@code max.message.bytes}
+ * @param hasExplicitPolicy whether {@code cleanup.policy} was set for this topic, not for the
+ *     broker
+ * @param maxMessageBytes {@code max.message.bytes}
  */
-record TopicSettings(boolean isCompacted, boolean expires, boolean hasOwnPolicy, long mostBytes) {
+record TopicSettings(
+    boolean isCompacted, boolean expires, boolean hasExplicitPolicy, long maxMessageBytes) {
   static TopicSettings of(Config config) {
     Optional<ConfigEntry> entry =
         Optional.ofNullable(config.get(TopicConfig.CLEANUP_POLICY_CONFIG));

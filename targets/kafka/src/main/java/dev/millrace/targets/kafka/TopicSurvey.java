@@ -31,10 +31,10 @@ import org.jspecify.annotations.Nullable;
  */
 record TopicSurvey(Map<String, TopicFacts> found, Set<String> missing) {
   /** The maximum number of topics per request, because the reply has all settings of each topic. */
-  static final int MOST_TOPICS = 200;
+  static final int MAX_TOPICS_PER_REQUEST = 200;
 
   /** The client retries for this long if a partition loses its leader, or is deleted. */
-  private static final int OFFSETS_MILLIS = 10_000;
+  private static final int OFFSETS_TIMEOUT_MILLIS = 10_000;
 
   /**
    * @param withOffsets the topics whose first offsets are needed
@@ -42,8 +42,11 @@ record TopicSurvey(Map<String, TopicFacts> found, Set<String> missing) {
   static TopicSurvey of(Admin admin, List<String> topics, Predicate<String> withOffsets)
       throws ExecutionException, InterruptedException {
     TopicSurvey survey = new TopicSurvey(new HashMap<>(), new HashSet<>());
-    for (int i = 0; i < topics.size(); i += MOST_TOPICS) {
-      survey.add(admin, topics.subList(i, Math.min(topics.size(), i + MOST_TOPICS)), withOffsets);
+    for (int i = 0; i < topics.size(); i += MAX_TOPICS_PER_REQUEST) {
+      survey.add(
+          admin,
+          topics.subList(i, Math.min(topics.size(), i + MAX_TOPICS_PER_REQUEST)),
+          withOffsets);
     }
     return survey;
   }
@@ -62,7 +65,7 @@ record TopicSurvey(Map<String, TopicFacts> found, Set<String> missing) {
       throws ExecutionException, InterruptedException {
     List<TopicFacts> described = new ArrayList<>();
     List<ConfigResource> readable = new ArrayList<>();
-    Map<TopicPartition, OffsetSpec> places = new HashMap<>();
+    Map<TopicPartition, OffsetSpec> offsetRequests = new HashMap<>();
     for (TopicDescription topic : describe(admin, topics)) {
       TopicFacts facts = TopicFacts.of(topic);
       described.add(facts);
@@ -70,18 +73,20 @@ record TopicSurvey(Map<String, TopicFacts> found, Set<String> missing) {
         readable.add(resource(topic.name()));
       }
       if (withOffsets.test(topic.name()) && hasLeaders(topic)) {
-        partitions(facts).forEach(place -> places.put(place, OffsetSpec.earliest()));
+        partitions(facts)
+            .forEach(partition -> offsetRequests.put(partition, OffsetSpec.earliest()));
       }
     }
     Map<ConfigResource, KafkaFuture<Config>> settings = admin.describeConfigs(readable).values();
     ListOffsetsResult offsets =
-        admin.listOffsets(places, new ListOffsetsOptions().timeoutMs(OFFSETS_MILLIS));
+        admin.listOffsets(
+            offsetRequests, new ListOffsetsOptions().timeoutMs(OFFSETS_TIMEOUT_MILLIS));
     for (TopicFacts facts : described) {
-      boolean hasOffsets = places.containsKey(new TopicPartition(facts.name(), 0));
+      boolean hasOffsets = offsetRequests.containsKey(new TopicPartition(facts.name(), 0));
       found.put(
           facts.name(),
           facts.with(
-              answer(settings.get(resource(facts.name()))).map(TopicSettings::of),
+              resultOf(settings.get(resource(facts.name()))).map(TopicSettings::of),
               hasOffsets ? firstOffsets(facts, offsets) : List.of()));
     }
   }
@@ -119,8 +124,8 @@ record TopicSurvey(Map<String, TopicFacts> found, Set<String> missing) {
   private static List<Long> firstOffsets(TopicFacts topic, ListOffsetsResult offsets)
       throws InterruptedException {
     List<Long> first = new ArrayList<>();
-    for (TopicPartition place : partitions(topic)) {
-      answer(offsets.partitionResult(place)).ifPresent(it -> first.add(it.offset()));
+    for (TopicPartition partition : partitions(topic)) {
+      resultOf(offsets.partitionResult(partition)).ifPresent(it -> first.add(it.offset()));
     }
     return first.size() == topic.partitions() ? first : List.of();
   }
@@ -128,10 +133,10 @@ record TopicSurvey(Map<String, TopicFacts> found, Set<String> missing) {
   /**
    * Returns empty if the request failed. The details are optional, and the next survey asks again.
    */
-  private static <T> Optional<T> answer(@Nullable KafkaFuture<T> asked)
+  private static <T> Optional<T> resultOf(@Nullable KafkaFuture<T> request)
       throws InterruptedException {
     try {
-      return asked == null ? Optional.empty() : Optional.of(asked.get());
+      return request == null ? Optional.empty() : Optional.of(request.get());
     } catch (ExecutionException e) {
       return Optional.empty();
     }

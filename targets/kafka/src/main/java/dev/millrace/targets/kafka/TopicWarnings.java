@@ -21,8 +21,8 @@ final class TopicWarnings {
   }
 
   /** Logs each warning once. */
-  void log(String configured, TopicCatalog.Topic before, TopicFacts now) {
-    for (Finding warning : of(configured, before, now)) {
+  void log(String configuredName, TopicCatalog.Topic before, TopicFacts now) {
+    for (Finding warning : of(configuredName, before, now)) {
       if (logged.add(warning)) {
         LOG.warn("{}: {}", warning.code(), warning.message());
       }
@@ -30,13 +30,13 @@ final class TopicWarnings {
   }
 
   /**
-   * @param configured the name that the configuration gives the topic
+   * @param configuredName the name that the configuration gives the topic
    */
-  List<Finding> of(String configured, TopicCatalog.Topic before, TopicFacts now) {
+  List<Finding> of(String configuredName, TopicCatalog.Topic before, TopicFacts now) {
     List<Finding> warnings = new ArrayList<>();
     String topic = now.name();
-    if (!topic.equals(configured)) {
-      warnings.add(otherName(configured, topic));
+    if (!topic.equals(configuredName)) {
+      warnings.add(otherName(configuredName, topic));
     }
     if (config.isTable(topic) && now.has(TopicSettings::expires)) {
       warnings.add(
@@ -51,12 +51,12 @@ final class TopicWarnings {
               "Kafka has deleted %s from topic %s, and Millrace may not read its settings. Make it compacted: `%s`. Then run `millrace snapshot`"
                   .formatted(contents(topic), topic, compaction(topic))));
     }
-    if (!config.isOwn(topic)
+    if (!config.isInternal(topic)
         && now.partitions() > before.partitions()
-        && TopicChange.keysStay(config, now)) {
+        && TopicChange.mustKeepPartitions(config, now)) {
       warnings.add(Finding.warning("MR-KAFKA-PARTITIONS", unusedPartitions(before, now)));
     }
-    if (!config.isOwn(topic)) {
+    if (!config.isInternal(topic)) {
       warnings.addAll(ignoredSettings(before, now));
     }
     return warnings;
@@ -96,18 +96,18 @@ final class TopicWarnings {
         .formatted(before.partitions(), now.partitions(), now.name(), now.partitions());
   }
 
-  static Finding otherName(String configured, String topic) {
+  static Finding otherName(String configuredName, String topic) {
     return Finding.warning(
         "MR-KAFKA-TOPIC-NAME",
         "Millrace writes to topic %s instead of %s, because Kafka allows no two topics whose names differ only in `.` and `_`"
-            .formatted(topic, configured));
+            .formatted(topic, configuredName));
   }
 
   private String contents(String topic) {
     if (topic.equals(config.stateTopic())) {
       return "the resume position";
     }
-    return config.isOwn(topic) ? "dead letters" : "documents";
+    return config.isInternal(topic) ? "dead letters" : "documents";
   }
 
   private String compaction(String topic) {

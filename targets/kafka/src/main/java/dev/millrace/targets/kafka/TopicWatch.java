@@ -30,7 +30,7 @@ final class TopicWatch implements AutoCloseable {
   private final CountDownLatch closed = new CountDownLatch(1);
 
   /** The configured names of the topics that this round has not checked yet. */
-  private final Deque<String> waiting = new ArrayDeque<>();
+  private final Deque<String> unchecked = new ArrayDeque<>();
 
   private String stateTopicId;
   private boolean isStateLost;
@@ -83,47 +83,47 @@ final class TopicWatch implements AutoCloseable {
 
   private Optional<MillraceException> nextChange() throws ExecutionException, InterruptedException {
     TopicCatalog catalog = writer.catalog();
-    if (waiting.isEmpty()) {
-      waiting.addAll(catalog.topics().keySet());
+    if (unchecked.isEmpty()) {
+      unchecked.addAll(catalog.topics().keySet());
     }
     List<String> next = new ArrayList<>();
-    while (!waiting.isEmpty() && next.size() < TopicSurvey.MOST_TOPICS) {
-      next.add(waiting.remove());
+    while (!unchecked.isEmpty() && next.size() < TopicSurvey.MAX_TOPICS_PER_REQUEST) {
+      next.add(unchecked.remove());
     }
     TopicSurvey survey = admin.survey(next.stream().map(catalog::topic).toList());
-    for (String configured : next) {
-      TopicCatalog.Topic before = catalog.topic(configured);
+    for (String configuredName : next) {
+      TopicCatalog.Topic before = catalog.topic(configuredName);
       Optional<TopicChange> change = TopicChange.of(config, before, survey);
       if (change.isPresent()) {
         return Optional.of(KafkaErrors.changed(change.get(), before.name()));
       }
       TopicFacts now = survey.found().get(before.name());
       if (now != null) {
-        warnings.log(configured, before, now);
+        warnings.log(configuredName, before, now);
       }
     }
     return Optional.empty();
   }
 
   /**
-   * Returns whether the state topic contains the state, and requests a new write if it was lost.
-   * That cannot restore an old term, because the broker rejects the write if a newer leader has
-   * taken over.
+   * Returns whether the state topic still contains the state. If not, asks the writer to store it
+   * again. This is safe after a failover too, because the broker rejects the writes of an old
+   * leader.
    */
   private boolean isStateStored() throws ExecutionException, InterruptedException {
-    TopicFacts now = admin.ensureOwn(config.stateTopic());
+    TopicFacts now = admin.ensureInternal(config.stateTopic());
     warnings.log(now.name(), TopicCatalog.Topic.of(now), now);
     boolean isDue = writer.isStateDue();
-    boolean isCut =
+    boolean isTruncated =
         !isDue
             && !now.firstOffsets().isEmpty()
             && now.firstOffsets().getFirst() > writer.stateOffset();
-    if (isCut || now.replaces(stateTopicId)) {
+    if (isTruncated || now.replaces(stateTopicId)) {
       LOG.warn(
           "MR-KAFKA-TOPIC-LOST: {}. Millrace writes the resume position again. Keep this topic, with `cleanup.policy=compact`",
-          (isCut ? TopicChange.TRUNCATED : TopicChange.DELETED).sentence(now.name()));
+          (isTruncated ? TopicChange.TRUNCATED : TopicChange.DELETED).describe(now.name()));
       stateTopicId = now.id();
-      writer.repeatState();
+      writer.requestFullState();
       isStateLost = true;
     } else if (!isDue) {
       isStateLost = false;

@@ -37,11 +37,11 @@ final class TransactionWriter {
   private final Producer<byte[], byte[]> producer;
   private final OpenTopics topics;
   private final Suspensions suspensions = new Suspensions();
-  private final LargeRecords large;
-  private final Readers readers;
+  private final LargeRecords largeRecords;
+  private final TopicReaders readers;
   private final StateTopic state;
   private final StateOffsets offsets;
-  private final DeadLetters letters;
+  private final DeadLetters deadLetters;
 
   /** The state of the last committed transaction; initially the state found at startup. */
   private volatile StateTopic.State current;
@@ -49,7 +49,7 @@ final class TransactionWriter {
   /** Counts the requests to write the whole state. It begins at 1, because each start writes it. */
   private final AtomicLong stateRequests = new AtomicLong(1);
 
-  private volatile long answeredRequests;
+  private volatile long fulfilledRequests;
   private volatile long stateOffset;
 
   /**
@@ -67,18 +67,18 @@ final class TransactionWriter {
       KafkaTarget config,
       Producer<byte[], byte[]> producer,
       OpenTopics topics,
-      LargeRecords large,
-      Readers readers,
-      DeadLetters letters,
+      LargeRecords largeRecords,
+      TopicReaders readers,
+      DeadLetters deadLetters,
       StateTopic.State start) {
     this.config = config;
     this.producer = producer;
     this.topics = topics;
-    this.large = large;
+    this.largeRecords = largeRecords;
     this.readers = readers;
     this.state = new StateTopic(config.stateTopic());
     this.offsets = new StateOffsets(producer, config.where());
-    this.letters = letters;
+    this.deadLetters = deadLetters;
     this.current = start;
   }
 
@@ -92,12 +92,12 @@ final class TransactionWriter {
   }
 
   /** Makes the next transaction write the whole state. */
-  void repeatState() {
+  void requestFullState() {
     stateRequests.incrementAndGet();
   }
 
   boolean isStateDue() {
-    return stateRequests.get() > answeredRequests;
+    return stateRequests.get() > fulfilledRequests;
   }
 
   /** Commits the initial state, without other records. */
@@ -105,7 +105,10 @@ final class TransactionWriter {
     commit(new ArrayList<>(), current, catalog().suspended());
   }
 
-  /** As {@link dev.millrace.sink.Sink#continuesFrom}. */
+  /**
+   * Called before each batch, with the last stored checkpoint and the collections whose suspensions
+   * the batch ends.
+   */
   void continuesFrom(Checkpoint stored, Set<Namespace> resumed) {
     suspensions.continuesFrom(stored, resumed);
   }
@@ -113,8 +116,8 @@ final class TransactionWriter {
   /** Writes the records and the checkpoint, and waits for the commit. */
   void write(List<Outgoing> records, Checkpoint through)
       throws ExecutionException, InterruptedException {
-    if (letters.count() > 0 && records.stream().anyMatch(TransactionWriter::isCommitPoint)) {
-      letters.load(readers);
+    if (deadLetters.count() > 0 && records.stream().anyMatch(TransactionWriter::isCommitPoint)) {
+      deadLetters.load(readers);
     }
     Map<Namespace, Suspension> before = catalog().suspended();
     suspensions.restore(before);
@@ -123,7 +126,7 @@ final class TransactionWriter {
     for (Outgoing record : records) {
       writable.add(record);
     }
-    large.replaceRetries(writable.records(), topics);
+    largeRecords.replaceRetries(writable.records(), topics);
     commit(writable.records(), current.at(through), writable.suspended());
     writable
         .suspended()
@@ -146,28 +149,28 @@ final class TransactionWriter {
       List<Outgoing> records, StateTopic.State through, Map<Namespace, Suspension> suspended)
       throws ExecutionException, InterruptedException {
     long requests = stateRequests.get();
-    if (requests > answeredRequests) {
-      state.forgetWhole();
+    if (requests > fulfilledRequests) {
+      state.forgetFullState();
     }
     while (true) {
-      DeadLetters.Changes changes = letters.changes(records);
+      DeadLetters.Changes changes = deadLetters.changes(records);
       if (!changes.records().isEmpty()) {
         topics.open(config.deadLetterTopic(), true);
       }
       StateTopic.State after = through.with(catalogAfter(suspended, changes.collections()));
-      StateTopic.Next next = state.next(after);
+      StateTopic.PendingRecord next = state.next(after);
       Optional<TooLarge> rejected = attempt(records, changes, next);
       if (rejected.isEmpty()) {
         changes.apply();
         current = after;
-        answeredRequests = requests;
+        fulfilledRequests = requests;
         return;
       }
       Outgoing.OfDocument document = rejected.get().document();
       if (document == null) {
-        throw large.failure(rejected.get().topic(), next);
+        throw largeRecords.failure(rejected.get().topic(), next);
       }
-      large.replace(records, document, rejected.get().topic());
+      largeRecords.replace(records, document, rejected.get().topic());
     }
   }
 
@@ -176,21 +179,21 @@ final class TransactionWriter {
    * topics.
    */
   private TopicCatalog catalogAfter(
-      Map<Namespace, Suspension> suspended, Set<Namespace> withNewLetters) {
+      Map<Namespace, Suspension> suspended, Set<Namespace> withNewDeadLetters) {
     TopicCatalog before = catalog();
     if (topics.all().size() == before.topics().size()
         && suspended.equals(before.suspended())
-        && before.withDeadLetters().containsAll(withNewLetters)) {
+        && before.withDeadLetters().containsAll(withNewDeadLetters)) {
       return before;
     }
     Set<Namespace> withDeadLetters = new HashSet<>(before.withDeadLetters());
-    withDeadLetters.addAll(withNewLetters);
+    withDeadLetters.addAll(withNewDeadLetters);
     return new TopicCatalog(topics.all(), suspended, withDeadLetters);
   }
 
   /** Runs the transaction once. If a record is too large, aborts it and returns that record. */
   private Optional<TooLarge> attempt(
-      List<Outgoing> records, DeadLetters.Changes changes, StateTopic.Next next)
+      List<Outgoing> records, DeadLetters.Changes changes, StateTopic.PendingRecord next)
       throws ExecutionException, InterruptedException {
     boolean readsBack = records.stream().anyMatch(Outgoing.Tombstones.class::isInstance);
     return readsBack
@@ -207,7 +210,7 @@ final class TransactionWriter {
       List<Outgoing> records,
       Optional<StaleKeys> stale,
       DeadLetters.Changes changes,
-      StateTopic.Next next)
+      StateTopic.PendingRecord next)
       throws ExecutionException, InterruptedException {
     tooLarge.set(null);
     try {
@@ -218,9 +221,9 @@ final class TransactionWriter {
       changes.records().forEach(record -> send(record, null));
       Future<RecordMetadata> last = send(next.record(), null);
       offsets.commit();
-      if (next.isWhole()) {
+      if (next.isFull()) {
         stateOffset = last.get().offset();
-        state.writtenWhole(next, stateOffset);
+        state.fullStateCommitted(next, stateOffset);
       }
       return Optional.empty();
     } catch (KafkaException e) {
@@ -247,8 +250,11 @@ final class TransactionWriter {
             it);
       }
       case Outgoing.OfCollection it -> {
-        for (String configured : it.topics()) {
-          String topic = config.isOwn(configured) ? configured : catalog.topic(configured).name();
+        for (String configuredName : it.topics()) {
+          String topic =
+              config.isInternal(configuredName)
+                  ? configuredName
+                  : catalog.topic(configuredName).name();
           int partitions = producer.partitionsFor(topic).size();
           for (int i = 0; i < partitions; i++) {
             send(record(topic, i, it.key(), it.value(), it.headers()), null);
@@ -261,8 +267,10 @@ final class TransactionWriter {
               .find(
                   index,
                   it.collection(),
-                  (place, key) ->
-                      send(record(place.topic(), place.partition(), key, null, List.of()), null));
+                  (partition, key) ->
+                      send(
+                          record(partition.topic(), partition.partition(), key, null, List.of()),
+                          null));
       case Outgoing.Unwritten it -> {}
       case Outgoing.Rejected it -> {}
     }
@@ -273,9 +281,9 @@ final class TransactionWriter {
     String topic = record.topic();
     return producer.send(
         record,
-        (where, e) -> {
+        (metadata, e) -> {
           if (e == null && topic.equals(config.stateTopic())) {
-            offsets.acknowledged(where.offset());
+            offsets.acknowledged(metadata.offset());
           }
           if (e != null && KafkaErrors.isTooLarge(e)) {
             tooLarge.compareAndSet(null, new TooLarge(topic, document));

@@ -16,8 +16,9 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 
 /**
- * Opens the topics of one batch, and leaves out the collections whose topic cannot be used, by the
- * rules of {@link dev.millrace.sink.Sink#suspended}.
+ * Selects the records of a batch that can be written, and creates their topics. If a collection's
+ * topic is unusable, it suspends the collection if possible: its records are left out, and the
+ * other collections continue.
  */
 final class WritableRecords {
   private final KafkaTarget config;
@@ -88,28 +89,31 @@ final class WritableRecords {
       }
       case CollectionChange.Dropped it when it.namespace().collection().isEmpty() ->
           addAboutPipeline(record);
-      case CollectionChange.Dropped it -> addIf(empties(it.namespace()), record);
+      case CollectionChange.Dropped it -> addIf(acceptsDrop(it.namespace()), record);
       case CollectionChange.Reset it -> {
         suspended.snapshotBegins(it.namespace(), it.since());
         addIf(accepts(it.namespace()), record);
       }
       case CollectionChange.Swept it -> addIf(accepts(it.namespace()), record);
       case CollectionChange.Renamed it -> {
-        boolean from = empties(it.from());
-        boolean to = empties(it.to());
+        boolean from = acceptsDrop(it.from());
+        boolean to = acceptsDrop(it.to());
         addIf(from || to, from && to ? record : onlyFor(from ? it.from() : it.to(), record));
       }
     }
   }
 
   private void addAboutPipeline(Outgoing record) throws ExecutionException, InterruptedException {
-    if (config.topics().isOne() && config.value() == ValueForm.EVENT) {
+    if (config.topics().isSingleTopic() && config.value() == ValueForm.EVENT) {
       topics.open(config.topics().of(Namespace.NONE), false);
     }
     records.add(record);
   }
 
-  /** Restricts a rename to the topic of one of its two names, for which it acts as a drop. */
+  /**
+   * Handles a rename of which only the old or only the new name has a usable topic. For that topic,
+   * the rename has the effect of a drop.
+   */
   private Outgoing onlyFor(Namespace name, Outgoing rename) {
     CollectionChange dropped = new CollectionChange.Dropped(name);
     return rename instanceof Outgoing.OfCollection it
@@ -122,7 +126,7 @@ final class WritableRecords {
    * Whether a drop or rename can be written for this name. It ends an earlier suspension, because
    * the missed changes no longer matter.
    */
-  private boolean empties(Namespace name) throws ExecutionException, InterruptedException {
+  private boolean acceptsDrop(Namespace name) throws ExecutionException, InterruptedException {
     suspended.end(name);
     boolean isAccepted = accepts(name);
     if (!isWritten(config.topics().of(name))) {
@@ -140,29 +144,32 @@ final class WritableRecords {
     if (isLeftOut(name)) {
       return false;
     }
-    Optional<MillraceException> blamed = topics.tryToOpen(name, topic, reads);
-    blamed.ifPresent(e -> {
+    Optional<MillraceException> topicError = topics.tryToOpen(name, topic, reads);
+    topicError.ifPresent(e -> {
       if (!maySuspend()) {
         throw e;
       }
       String reason = e.failure().code() + ": " + e.failure().message();
       suspended.leaveOut(name, reason, through);
     });
-    return blamed.isEmpty();
+    return topicError.isEmpty();
   }
 
   /**
-   * Events are never left out, even if a suspension remains from an earlier {@code value:
-   * document}.
+   * Whether the collection's records are skipped. A suspension applies only with {@code value:
+   * document}, because skipped change events could not be recovered.
    */
   private boolean isLeftOut(Namespace name) {
     return config.value() == ValueForm.DOCUMENT && suspended.contains(name);
   }
 
-  /** A snapshot cannot fill a gap in a log of events, so the pipeline waits for such a topic. */
+  /**
+   * Whether a later snapshot could replace skipped records. It cannot replace change events, so
+   * with {@code value: event} the whole pipeline waits for an unusable topic.
+   */
   private boolean maySuspend() {
     return through.copy().active()
-        && !config.topics().isOne()
+        && !config.topics().isSingleTopic()
         && config.value() == ValueForm.DOCUMENT;
   }
 

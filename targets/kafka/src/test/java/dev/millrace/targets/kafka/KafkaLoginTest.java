@@ -339,7 +339,8 @@ class KafkaLoginTest {
     Clients clients =
         new Clients(config("admin", "of-admin", ValueForm.EVENT, authorities), "test");
     try (Admin admin = clients.admin()) {
-      Runnable ask = () -> clients.answering("asking", () -> admin.listTopics().names().get());
+      Runnable ask =
+          () -> clients.translatingErrors("asking", () -> admin.listTopics().names().get());
       assertThat(PipelineFixture.failure(ask::run).message()).contains("unknown authority");
 
       Authority.write(authorities, Files.readString(pem.certificate()));

@@ -86,7 +86,7 @@ class KafkaRecoveryTest extends PipelineFixture {
   @Test
   void allowsALongerTransactionAfterOneHasTimedOut() throws Exception {
     Escalation escalation = new Escalation();
-    new WriteLimits(escalation)
+    new WriteTimeouts(escalation)
         .failed(Errors.INVALID_PRODUCER_EPOCH.exception(), Duration.ofSeconds(70));
     String id = config.stateTopic();
     try (KafkaSink next = new KafkaSink(config, "test");

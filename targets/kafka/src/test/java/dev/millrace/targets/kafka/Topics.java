@@ -53,7 +53,7 @@ final class Topics {
     try (Admin admin = clients.admin()) {
       List<ConsumerRecord<byte[], byte[]>> records = new ArrayList<>();
       if (new TopicAdmin(config, admin).exists(topic)) {
-        new Readers(clients, admin)
+        new TopicReaders(clients, admin)
             .with(reader -> {
               reader.read(reader.all(topic), records::add);
               return true;

@@ -16,13 +16,14 @@ final class AccountStorage {
   private static final long UNLIMITED = Long.MAX_VALUE;
 
   /**
-   * Millrace asks the server again after using 1/SHARE of the free bytes: other streams grow too.
+   * Millrace asks the server again after it has used this fraction (1/n) of the free storage,
+   * because other streams of the account grow too.
    */
-  private static final int SHARE = 8;
+  private static final int BUDGET_DIVISOR = 8;
 
-  private static final Duration LIMITED_VALID = Duration.ofSeconds(1);
-  private static final Duration UNLIMITED_VALID = Duration.ofMinutes(1);
-  private static final BsonInt32 NONE = new BsonInt32(-1);
+  private static final Duration REFRESH_IF_LIMITED = Duration.ofSeconds(1);
+  private static final Duration REFRESH_IF_UNLIMITED = Duration.ofMinutes(1);
+  private static final BsonInt32 NO_LIMIT = new BsonInt32(-1);
   private static final Logger LOG = LoggerFactory.getLogger(AccountStorage.class);
 
   private final LongSupplier freeBytes;
@@ -31,12 +32,13 @@ final class AccountStorage {
 
   private AccountStorage(LongSupplier freeBytes) {
     this.freeBytes = freeBytes;
-    ask();
+    queryFreeBytes();
   }
 
   /**
-   * Creates the estimate for a stream. It always reports room if the stream's batches cannot get
-   * gaps, or if the NATS user may not read the account's limits.
+   * Creates the estimate for a stream. It is needed only if full storage can make the server store
+   * part of an atomic batch. For other streams, and if the NATS user may not read the account's
+   * limits, every batch counts as fitting.
    */
   static AccountStorage of(StreamAdmin admin, StreamView stream) {
     return stream.mayStorePartOfBatch() && admin.mayReadAccount()
@@ -49,7 +51,8 @@ final class AccountStorage {
    * only while no acknowledgement is outstanding.
    */
   boolean reserve(long bytes) {
-    boolean fits = (bytes <= budget && System.nanoTime() - validUntilNanos < 0) || bytes <= ask();
+    boolean fits =
+        (bytes <= budget && System.nanoTime() - validUntilNanos < 0) || bytes <= queryFreeBytes();
     use(bytes);
     return fits;
   }
@@ -60,15 +63,16 @@ final class AccountStorage {
   }
 
   /** Makes the next {@link #reserve} ask the server. */
-  void forget() {
+  void invalidate() {
     budget = 0;
   }
 
-  private long ask() {
+  private long queryFreeBytes() {
     long free = freeBytes.getAsLong();
-    budget = free / SHARE;
+    budget = free / BUDGET_DIVISOR;
     validUntilNanos =
-        System.nanoTime() + (free == UNLIMITED ? UNLIMITED_VALID : LIMITED_VALID).toNanos();
+        System.nanoTime()
+            + (free == UNLIMITED ? REFRESH_IF_UNLIMITED : REFRESH_IF_LIMITED).toNanos();
     return free;
   }
 
@@ -85,7 +89,7 @@ final class AccountStorage {
     long limit =
         account
             .getDocument("limits", new BsonDocument())
-            .getNumber("max_" + kind, NONE)
+            .getNumber("max_" + kind, NO_LIMIT)
             .longValue();
     return limit < 0 ? UNLIMITED : limit - account.getNumber(kind).longValue();
   }

@@ -32,15 +32,15 @@ final class AtomicPublisher implements Publisher {
   private static final Logger LOG = LoggerFactory.getLogger(AtomicPublisher.class);
 
   private final NatsSession session;
-  private final StreamEnd end;
+  private final WritePosition writePosition;
   private final ChainPublisher chain;
   private final StreamView stream;
   private final AccountStorage storage;
   private final MessageIds ids;
   private final HeaderWriter headers = new HeaderWriter();
   private final String batchPrefix = NUID.nextGlobal() + "-";
-  private long batches;
-  private @Nullable Staged ahead;
+  private long batchCount;
+  private @Nullable StagedBatch nextStaged;
   private int maxMessages = MAX_MESSAGES;
 
   /**
@@ -50,20 +50,20 @@ final class AtomicPublisher implements Publisher {
   private boolean wasChained;
 
   /** The first {@code count} messages of a batch, which the server holds until the commit. */
-  private record Staged(String id, long expectedEnd, int count) {}
+  private record StagedBatch(String id, long expectedEnd, int count) {}
 
   /**
-   * @param chain for single messages, and for batches with messages that are in the stream already
+   * @param chain sends single messages, and batches that cannot be sent atomically
    */
   AtomicPublisher(
       NatsSession session,
-      StreamEnd end,
+      WritePosition writePosition,
       ChainPublisher chain,
       StreamView stream,
       AccountStorage storage,
       MessageIds ids) {
     this.session = session;
-    this.end = end;
+    this.writePosition = writePosition;
     this.chain = chain;
     this.stream = stream;
     this.storage = storage;
@@ -77,7 +77,7 @@ final class AtomicPublisher implements Publisher {
    * large snapshot (nats-server 2.14.0).
    */
   @Override
-  public boolean identifiesRows() {
+  public boolean needsRowIds() {
     return false;
   }
 
@@ -89,41 +89,41 @@ final class AtomicPublisher implements Publisher {
   @Override
   public void sendAhead(List<OutgoingMessage> messages, boolean divisible) {
     if (!wasChained && messages.size() < maxMessages) {
-      ahead = stage(newBatch(end.afterLastSent()), messages);
+      nextStaged = stage(newBatch(writePosition.sequenceAfterLastSent()), messages);
     }
   }
 
   @Override
-  public Delivery send(MessageBatch load) {
-    Staged begun = ahead;
-    ahead = null;
-    end.willGrowBy(load.size());
-    return sendInParts(load, begun);
+  public Delivery send(MessageBatch batch) {
+    StagedBatch sentAhead = nextStaged;
+    nextStaged = null;
+    writePosition.willGrowBy(batch.size());
+    return sendInParts(batch, sentAhead);
   }
 
   /**
    * Sends the batch in parts, usually only one. Each part waits until the previous one is stored.
    */
-  private Delivery sendInParts(MessageBatch load, @Nullable Staged begun) {
-    MessageBatch first = firstPart(load);
-    Delivery delivery = sendPart(first, begun);
+  private Delivery sendInParts(MessageBatch batch, @Nullable StagedBatch sentAhead) {
+    MessageBatch first = firstPart(batch);
+    Delivery delivery = sendPart(first, sentAhead);
     return () -> {
       delivery.await();
       int stored = first.size();
-      while (stored < load.size()) {
-        MessageBatch part = firstPart(load.from(stored));
+      while (stored < batch.size()) {
+        MessageBatch part = firstPart(batch.from(stored));
         sendPart(part, null).await();
         stored += part.size();
       }
-      return end.marked(load);
+      return writePosition.marked(batch);
     };
   }
 
-  private MessageBatch firstPart(MessageBatch load) {
-    return (stream.mayStorePartOfBatch() ? load.untilBarrier() : load).atMost(maxMessages);
+  private MessageBatch firstPart(MessageBatch batch) {
+    return (stream.mayStorePartOfBatch() ? batch.untilBarrier() : batch).atMost(maxMessages);
   }
 
-  private Delivery sendPart(MessageBatch part, @Nullable Staged begun) {
+  private Delivery sendPart(MessageBatch part, @Nullable StagedBatch sentAhead) {
     if (part.size() == 1) {
       storage.use(part.storageBytes());
       return chain.send(part);
@@ -131,24 +131,29 @@ final class AtomicPublisher implements Publisher {
     if (!reserve(part)) {
       return sendChained(part);
     }
-    Staged batch =
-        begun != null && begun.expectedEnd() == end.sequence() && begun.count() < part.size()
-            ? begun
-            : newBatch(end.sequence());
-    long commit = commit(batch, part);
+    StagedBatch staged =
+        sentAhead != null
+                && sentAhead.expectedEnd() == writePosition.sequence()
+                && sentAhead.count() < part.size()
+            ? sentAhead
+            : newBatch(writePosition.sequence());
+    long commit = commit(staged, part);
     return () -> {
       Reply reply = session.reply(commit);
       Attempts attempts = session.attempts();
-      for (boolean isRepeat = false; !isSettled(part, reply, isRepeat, attempts); isRepeat = true) {
-        reply = session.reply(commit(newBatch(end.sequence()), part));
+      for (boolean isRepeat = false;
+          !handleCommitReply(part, reply, isRepeat, attempts);
+          isRepeat = true) {
+        reply = session.reply(commit(newBatch(writePosition.sequence()), part));
       }
-      return end.marked(part);
+      return writePosition.marked(part);
     };
   }
 
   /**
-   * Reserves storage, and returns whether to send the messages atomically. Throws if they contain a
-   * transaction, do not fit, and the stream cannot make room.
+   * Reserves storage for the messages. Returns true to send them atomically, and false to send them
+   * one by one because they may not fit. A transaction is never sent one by one: if it does not fit
+   * and the stream cannot discard old messages, this throws.
    */
   private boolean reserve(MessageBatch part) {
     long bytes = part.storageBytes();
@@ -157,7 +162,7 @@ final class AtomicPublisher implements Publisher {
     }
     if (part.hasTransaction() && !stream.makesRoom()) {
       throw NatsErrors.noStorage(
-          end.stream(),
+          writePosition.stream(),
           session.where(),
           "a batch with a transaction needs %d bytes in the account".formatted(bytes));
     }
@@ -166,62 +171,63 @@ final class AtomicPublisher implements Publisher {
 
   private Delivery sendChained(MessageBatch part) {
     wasChained = true;
-    return chain.send(part.identified(ids));
+    return chain.send(part.withIds(ids));
   }
 
-  private Staged newBatch(long expectedEnd) {
-    return new Staged(batchPrefix + ++batches, expectedEnd, 0);
+  private StagedBatch newBatch(long expectedEnd) {
+    return new StagedBatch(batchPrefix + ++batchCount, expectedEnd, 0);
   }
 
   /** Publishes the messages that were not sent ahead, without committing them. */
-  private Staged stage(Staged batch, List<OutgoingMessage> messages) {
-    for (int i = batch.count(); i < messages.size(); i++) {
+  private StagedBatch stage(StagedBatch staged, List<OutgoingMessage> messages) {
+    for (int i = staged.count(); i < messages.size(); i++) {
       OutgoingMessage message = messages.get(i);
-      begin(message, batch.id(), i + 1);
+      begin(message, staged.id(), i + 1);
       if (i == 0) {
-        headers.put(MessageHeader.EXPECTED_SEQUENCE, batch.expectedEnd());
+        headers.put(MessageHeader.EXPECTED_SEQUENCE, staged.expectedEnd());
       }
       session.publish(message.subject(), headers.end(), message.body());
     }
-    return new Staged(batch.id(), batch.expectedEnd(), messages.size());
+    return new StagedBatch(staged.id(), staged.expectedEnd(), messages.size());
   }
 
   /** Publishes the rest of a batch, and returns the request number of the commit. */
-  private long commit(Staged batch, MessageBatch load) {
-    int count = load.size();
-    stage(batch, load.messages().subList(0, count - 1));
-    OutgoingMessage last = load.get(count - 1);
-    begin(last, batch.id(), count);
+  private long commit(StagedBatch staged, MessageBatch batch) {
+    int count = batch.size();
+    stage(staged, batch.messages().subList(0, count - 1));
+    OutgoingMessage last = batch.get(count - 1);
+    begin(last, staged.id(), count);
     headers
         .put(MessageHeader.BATCH_COMMIT, "1")
-        .put(MessageHeader.BATCH_AFTER, batch.expectedEnd());
-    load.putState(headers, end.term());
+        .put(MessageHeader.BATCH_AFTER, staged.expectedEnd());
+    batch.putCheckpoint(headers, writePosition.term());
     return session.publishForReply(last.subject(), headers.end(), last.body());
   }
 
-  private void begin(OutgoingMessage message, String batch, int place) {
+  private void begin(OutgoingMessage message, String batchId, int batchSequence) {
     headers
         .begin()
         .putId(message)
-        .put(MessageHeader.BATCH_ID, batch)
-        .put(MessageHeader.BATCH_SEQUENCE, place);
+        .put(MessageHeader.BATCH_ID, batchId)
+        .put(MessageHeader.BATCH_SEQUENCE, batchSequence);
   }
 
   /**
    * Handles the reply to a commit. Returns true if the batch is now stored, and false if the caller
    * must publish it again.
    */
-  private boolean isSettled(MessageBatch load, Reply reply, boolean isRepeat, Attempts attempts) {
+  private boolean handleCommitReply(
+      MessageBatch batch, Reply reply, boolean isRepeat, Attempts attempts) {
     if (!reply.isError()) {
-      confirm(load, reply);
+      confirm(batch, reply);
       return true;
     }
     // The server reports the errors that are named here before it stores anything of the batch.
     switch (reply.errorCode()) {
-      case NatsErrors.DUPLICATE_IN_BATCH -> chain.oneByOne(load, 0, 0);
+      case NatsErrors.DUPLICATE_IN_BATCH -> chain.sendOneByOne(batch, 0, 0);
       case NatsErrors.BATCH_TOO_LARGE -> {
-        lowerLimit(load, reply);
-        sendInParts(load, null).await();
+        lowerLimit(batch, reply);
+        sendInParts(batch, null).await();
       }
       case NatsErrors.TOO_MANY_BATCHES -> {
         awaitRepeat(reply, attempts);
@@ -230,27 +236,27 @@ final class AtomicPublisher implements Publisher {
       case NatsErrors.BATCH_INCOMPLETE, NatsErrors.QUEUE_FULL -> {
         // The batch timed out, or the server rejected one of its messages. ChainPublisher gets a
         // reply for each message, which shows the cause.
-        storage.forget();
-        if (reserve(load) && !isRepeat) {
+        storage.invalidate();
+        if (reserve(batch) && !isRepeat) {
           return false;
         }
-        if (load.hasTransaction()) {
+        if (batch.hasTransaction()) {
           awaitRepeat(reply, attempts);
           return false;
         }
-        sendChained(load).await();
+        sendChained(batch).await();
       }
       default -> {
-        chain.passServerMessages(reply);
+        chain.skipServerMessages(reply);
         return false;
       }
     }
     return true;
   }
 
-  private void awaitRepeat(Reply refusal, Attempts attempts) {
-    if (attempts.after(NatsErrors.diagnose(refusal)) != Cure.REPEAT) {
-      throw NatsErrors.refused(refusal, end.stream(), session.where());
+  private void awaitRepeat(Reply rejection, Attempts attempts) {
+    if (attempts.after(NatsErrors.diagnose(rejection)) != Cure.REPEAT) {
+      throw NatsErrors.refused(rejection, writePosition.stream(), session.where());
     }
   }
 
@@ -258,18 +264,18 @@ final class AtomicPublisher implements Publisher {
    * Checks that the whole batch was stored. It uses the sequence, because the acknowledgement's
    * count includes messages that the server left out.
    */
-  private void confirm(MessageBatch load, Reply reply) {
-    long stored = reply.sequence() - end.sequence();
-    if (stored < load.size()) {
+  private void confirm(MessageBatch batch, Reply reply) {
+    long stored = reply.sequence() - writePosition.sequence();
+    if (stored < batch.size()) {
       throw Failure.transientFailure(
           "MR-NATS-GAP",
           "stream %s at %s stored only %d of %d messages of a batch, because NATS ran out of storage. Free or add storage; Millrace then delivers the missing messages"
-              .formatted(end.stream(), session.where(), stored, load.size()),
+              .formatted(writePosition.stream(), session.where(), stored, batch.size()),
           null);
     }
     wasChained = false;
-    end.moveTo(reply.sequence());
-    end.holds(load);
+    writePosition.moveTo(reply.sequence());
+    writePosition.recordStored(batch);
   }
 
   /** Reduces the batch size to the server's limit, which a client learns only from a rejection. */
@@ -278,7 +284,7 @@ final class AtomicPublisher implements Publisher {
     LOG.warn(
         "MR-NATS-NOT-ATOMIC: transactions of {} or more changes may arrive in parts in stream {}, because the server limits the size of atomic batches. To prevent this, set `jetstream.limits.batch.max_msgs` to {}",
         maxMessages,
-        end.stream(),
+        writePosition.stream(),
         MAX_MESSAGES);
   }
 }

@@ -8,27 +8,32 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Publishes a batch as single messages, all in flight at once. Each message expects the sequence
- * and the id of the previous one. So if the server rejects one, it rejects all later ones, and the
- * order is kept. The sequence alone is not enough: if another publisher wrote two messages, the
- * batch's third message would find the sequence that it expects.
+ * Publishes a batch as single messages, all in flight at once. Each message has headers that make
+ * the server store it only directly after the previous one, identified by sequence and id. So if
+ * the server rejects one, it rejects all later ones, and the order is kept. The sequence alone is
+ * not enough: another publisher's messages could bring the stream to the expected sequence.
  *
- * <p>A failure can interrupt the batch at any message, so each carries its writer's term.
+ * <p>A failure can interrupt the batch at any message, so each carries its writer's term for
+ * fencing.
  */
 final class ChainPublisher implements Publisher {
   private static final Logger LOG = LoggerFactory.getLogger(ChainPublisher.class);
 
   private final NatsSession session;
   private final StreamAdmin admin;
-  private final StreamEnd end;
-  private final StateWriter states;
+  private final WritePosition writePosition;
+  private final CheckpointWriter checkpoints;
   private final HeaderWriter headers = new HeaderWriter();
 
-  ChainPublisher(NatsSession session, StreamAdmin admin, StreamEnd end, StateWriter states) {
+  ChainPublisher(
+      NatsSession session,
+      StreamAdmin admin,
+      WritePosition writePosition,
+      CheckpointWriter checkpoints) {
     this.session = session;
     this.admin = admin;
-    this.end = end;
-    this.states = states;
+    this.writePosition = writePosition;
+    this.checkpoints = checkpoints;
   }
 
   /**
@@ -36,60 +41,60 @@ final class ChainPublisher implements Publisher {
    * drop duplicates after an interrupted batch.
    */
   @Override
-  public boolean identifiesRows() {
+  public boolean needsRowIds() {
     return true;
   }
 
   @Override
-  public Delivery send(MessageBatch load) {
-    long first = publishFrom(load, 0);
+  public Delivery send(MessageBatch batch) {
+    long first = publishFrom(batch, 0);
     return () -> {
-      settle(load, first);
-      return end.marked(load);
+      awaitAcknowledgements(batch, first);
+      return writePosition.marked(batch);
     };
   }
 
   /** Publishes the messages from this index on, and returns the request number of the first. */
-  private long publishFrom(MessageBatch load, int from) {
+  private long publishFrom(MessageBatch batch, int from) {
     long first = session.nextNumber();
-    for (int i = from; i < load.size(); i++) {
-      begin(load.get(i), end.sequence() + i - from);
+    for (int i = from; i < batch.size(); i++) {
+      begin(batch.get(i), writePosition.sequence() + i - from);
       if (i > from) {
-        headers.put(MessageHeader.EXPECTED_ID, load.get(i - 1).id());
+        headers.put(MessageHeader.EXPECTED_ID, batch.get(i - 1).id());
       }
-      publish(load, i);
+      publish(batch, i);
     }
     return first;
   }
 
-  private void settle(MessageBatch load, long number) {
+  private void awaitAcknowledgements(MessageBatch batch, long number) {
     long first = number;
     int stored = 0;
     while (true) {
-      for (Reply reply : session.repliesFrom(first, load.size() - stored)) {
+      for (Reply reply : session.repliesFrom(first, batch.size() - stored)) {
         if (reply.errorCode() == NatsErrors.QUEUE_FULL) {
-          oneByOne(load, stored, 0);
+          sendOneByOne(batch, stored, 0);
           return;
         }
         if (reply.isError()) {
           // The server has rejected all later messages too.
-          passServerMessages(reply);
+          skipServerMessages(reply);
           break;
         }
         if (reply.isDuplicate()) {
-          passDuplicate(reply);
+          requireKnownDuplicate(reply);
           // A duplicate gets no sequence, so the server has rejected all later messages.
-          oneByOne(load, stored + 1, 1);
+          sendOneByOne(batch, stored + 1, 1);
           return;
         }
-        end.moveTo(reply.sequence());
+        writePosition.moveTo(reply.sequence());
         stored++;
       }
-      if (stored == load.size()) {
-        end.holds(load);
+      if (stored == batch.size()) {
+        writePosition.recordStored(batch);
         return;
       }
-      first = publishFrom(load, stored);
+      first = publishFrom(batch, stored);
     }
   }
 
@@ -100,38 +105,38 @@ final class ChainPublisher implements Publisher {
    * @param dropped the number of duplicates in this batch so far; if positive, the message just
    *     before {@code from} was a duplicate
    */
-  void oneByOne(MessageBatch load, int from, int dropped) {
+  void sendOneByOne(MessageBatch batch, int from, int dropped) {
     int duplicates = dropped;
     boolean isLastDropped = dropped > 0;
-    for (int i = from; i < load.size(); i++) {
-      begin(load.get(i), end.sequence());
-      Reply reply = session.reply(publish(load, i));
+    for (int i = from; i < batch.size(); i++) {
+      begin(batch.get(i), writePosition.sequence());
+      Reply reply = session.reply(publish(batch, i));
       while (reply.isError()) {
-        passServerMessages(reply);
-        begin(load.get(i), end.sequence());
-        reply = session.reply(publish(load, i));
+        skipServerMessages(reply);
+        begin(batch.get(i), writePosition.sequence());
+        reply = session.reply(publish(batch, i));
       }
       isLastDropped = reply.isDuplicate();
       if (isLastDropped) {
-        passDuplicate(reply);
+        requireKnownDuplicate(reply);
         duplicates++;
       } else {
-        end.moveTo(reply.sequence());
+        writePosition.moveTo(reply.sequence());
       }
     }
     if (duplicates > 0) {
       LOG.info(
           "stream {}: {} of {} messages were already stored",
-          end.stream(),
+          writePosition.stream(),
           duplicates,
-          load.size());
+          batch.size());
     }
     if (!isLastDropped) {
-      end.holds(load);
-    } else if (load.place() != MessageBatch.Place.NOWHERE
-        && states.isNews(load.state().checkpoint())) {
+      writePosition.recordStored(batch);
+    } else if (batch.checkpointLocation() != MessageBatch.CheckpointLocation.NOWHERE
+        && checkpoints.hasNewProgress(batch.state().checkpoint())) {
       // The server dropped the checkpoint along with the duplicate, so send it separately.
-      oneByOne(states.alone(load.state().checkpoint()), 0, 0);
+      sendOneByOne(checkpoints.checkpointOnly(batch.state().checkpoint()), 0, 0);
     }
   }
 
@@ -140,23 +145,26 @@ final class ChainPublisher implements Publisher {
    *
    * @throws MillraceException if the rejection has another cause
    */
-  void passServerMessages(Reply refusal) {
+  void skipServerMessages(Reply rejection) {
     Optional<StreamView> view =
-        NatsErrors.isWrongEnd(refusal.errorCode()) ? admin.find() : Optional.empty();
+        NatsErrors.isExpectationMismatch(rejection.errorCode()) ? admin.find() : Optional.empty();
     boolean isMovedByServer =
-        view.filter(it -> it.mark().isOfSameStream(end.mark()))
-            .filter(it -> it.mark().sequence() > end.sequence())
-            .filter(it -> admin.isWrittenByServer(it, end.sequence()))
+        view.filter(it -> it.mark().isOfSameStream(writePosition.mark()))
+            .filter(it -> it.mark().sequence() > writePosition.sequence())
+            .filter(it -> admin.isWrittenByServer(it, writePosition.sequence()))
             .isPresent();
     if (!isMovedByServer) {
-      throw refused(refusal);
+      throw refused(rejection);
     }
-    end.moveTo(view.get().mark().sequence());
+    writePosition.moveTo(view.get().mark().sequence());
   }
 
-  /** Fails if a duplicate's original is after the last known sequence: another writer stored it. */
-  private void passDuplicate(Reply reply) {
-    if (reply.sequence() > end.sequence()) {
+  /**
+   * The reply to a duplicate has the sequence of the original message. Fails if that is beyond the
+   * last sequence that this sink knows, because then another writer has stored it.
+   */
+  private void requireKnownDuplicate(Reply reply) {
+    if (reply.sequence() > writePosition.sequence()) {
       throw wrongSequence();
     }
   }
@@ -165,16 +173,16 @@ final class ChainPublisher implements Publisher {
     headers.begin().putId(message).put(MessageHeader.EXPECTED_SEQUENCE, expected);
   }
 
-  private long publish(MessageBatch load, int index) {
-    OutgoingMessage message = load.get(index);
-    load.putStateOrTerm(index, headers, end.term());
+  private long publish(MessageBatch batch, int index) {
+    OutgoingMessage message = batch.get(index);
+    batch.putCheckpointOrTerm(index, headers, writePosition.term());
     return session.publishForReply(message.subject(), headers.end(), message.body());
   }
 
   private MillraceException refused(Reply reply) {
-    return NatsErrors.isWrongEnd(reply.errorCode())
+    return NatsErrors.isExpectationMismatch(reply.errorCode())
         ? wrongSequence()
-        : NatsErrors.refused(reply, end.stream(), session.where());
+        : NatsErrors.refused(reply, writePosition.stream(), session.where());
   }
 
   /**
@@ -183,15 +191,15 @@ final class ChainPublisher implements Publisher {
    */
   private MillraceException wrongSequence() {
     Optional<LastMessage> tail = admin.find().flatMap(admin::tail);
-    if (tail.isPresent() && tail.get().term().compareTo(end.term()) > 0) {
+    if (tail.isPresent() && tail.get().term().compareTo(writePosition.term()) > 0) {
       return Failure.fenced(
           "another instance has taken over the pipeline: the newest message of stream %s has term %s, and this instance has term %s"
-              .formatted(end.stream(), tail.get().term(), end.term()));
+              .formatted(writePosition.stream(), tail.get().term(), writePosition.term()));
     }
     return Failure.transientFailure(
         "MR-NATS-SEQUENCE",
         "stream %s at %s does not end at message %d as expected: another publisher wrote to it, or an acknowledgement was lost. Millrace reads the end of the stream again"
-            .formatted(end.stream(), session.where(), end.sequence()),
+            .formatted(writePosition.stream(), session.where(), writePosition.sequence()),
         null);
   }
 }

@@ -16,7 +16,10 @@ final class ConnectAttempt {
   private @Nullable Thread waiting;
   private boolean wasRejected;
 
-  /** The error listener of the options must call {@link #serverReported}. */
+  /**
+   * Connects. The error listener in {@code options} must pass the server's errors to {@link
+   * #serverReported}.
+   */
   Connection connect(Options options) throws IOException, InterruptedException {
     begin();
     try {
@@ -41,7 +44,7 @@ final class ConnectAttempt {
   private synchronized void end() {
     waiting = null;
     if (wasRejected) {
-      // The interrupt is for the library, not for the caller.
+      // Clear the interrupt flag: it was set only to end the NATS library's wait.
       Thread.interrupted();
     }
   }

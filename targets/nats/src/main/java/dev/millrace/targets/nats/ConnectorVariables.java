@@ -170,9 +170,10 @@ public final class ConnectorVariables implements VariablesProfile {
    * not know these messages.
    */
   private static CopyPlan copy(Variables variables) {
-    boolean copies = variables.value("MONGO_SNAPSHOT", Values::truth, Values.TRUTH).orElse(false);
+    boolean takesSnapshots =
+        variables.value("MONGO_SNAPSHOT", Values::truth, Values.TRUTH).orElse(false);
     return Variables.copy(
-        copies ? CopyPlan.Snapshot.INITIAL : CopyPlan.Snapshot.NEVER,
+        takesSnapshots ? CopyPlan.Snapshot.INITIAL : CopyPlan.Snapshot.NEVER,
         variables.value("MONGO_COMMIT_POINTS", Values::truth, Values.TRUTH).orElse(false));
   }
 

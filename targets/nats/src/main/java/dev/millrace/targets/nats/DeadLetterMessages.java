@@ -17,13 +17,13 @@ import org.bson.BsonInt64;
 import org.bson.BsonString;
 
 /**
- * Reads the dead letters of a stream: the last message of each subject below {@code $dead}. A later
- * message of the document, or the drop of its collection, resolves a dead letter even if it is not
- * deleted.
+ * Reads the dead letters of a stream: the last message of each subject below {@code $dead}. A dead
+ * letter counts as resolved if the stream has a later message of the same document, or a later drop
+ * of its collection. Resolved dead letters are ignored, even if they are still in the stream.
  */
 final class DeadLetterMessages {
-  private static final BsonInt32 NONE = new BsonInt32(0);
-  private static final BsonDocument NOTHING = new BsonDocument();
+  private static final BsonInt32 ZERO = new BsonInt32(0);
+  private static final BsonDocument EMPTY_DOCUMENT = new BsonDocument();
   private static final BsonString EMPTY = new BsonString("");
 
   private final StreamAdmin admin;
@@ -41,9 +41,11 @@ final class DeadLetterMessages {
   SortedSet<String> subjects() {
     SortedSet<String> all = new TreeSet<>();
     while (true) {
-      BsonDocument info = admin.subjects(subjects.allDead(), all.size()).orElse(NOTHING);
-      BsonDocument page = info.getDocument("state", NOTHING).getDocument("subjects", NOTHING);
-      if (!all.addAll(page.keySet()) || all.size() >= info.getNumber("total", NONE).intValue()) {
+      BsonDocument info =
+          admin.subjects(subjects.deadLetterWildcard(), all.size()).orElse(EMPTY_DOCUMENT);
+      BsonDocument page =
+          info.getDocument("state", EMPTY_DOCUMENT).getDocument("subjects", EMPTY_DOCUMENT);
+      if (!all.addAll(page.keySet()) || all.size() >= info.getNumber("total", ZERO).intValue()) {
         return all;
       }
     }
@@ -55,7 +57,7 @@ final class DeadLetterMessages {
   }
 
   Optional<Stored> letter(DeadLetterId address) {
-    return letter(subjects.dead(address.namespace(), address.id()));
+    return letter(subjects.deadLetter(address.namespace(), address.id()));
   }
 
   /** Returns whether the collection was renamed after this dead letter was written. */
@@ -73,20 +75,20 @@ final class DeadLetterMessages {
   }
 
   private boolean isFollowedBy(Stored it, Supplier<String> subject) {
-    String spelled;
+    String encoded;
     try {
-      spelled = subject.get();
+      encoded = subject.get();
     } catch (IllegalArgumentException e) {
       return false;
     }
-    Optional<BsonDocument> last = admin.last(spelled).filter(one -> sequence(one) > it.sequence());
+    Optional<BsonDocument> last = admin.last(encoded).filter(one -> sequence(one) > it.sequence());
     if (last.filter(LastMessage::isByServer).isEmpty()) {
       return last.isPresent();
     }
-    // The server's markers for expired messages resolve nothing, so look for another message.
-    Optional<BsonDocument> next = admin.next(spelled, it.sequence() + 1);
+    // The last message is only the server's notice of an expiry. Look for one that Millrace wrote.
+    Optional<BsonDocument> next = admin.next(encoded, it.sequence() + 1);
     while (next.filter(LastMessage::isByServer).isPresent()) {
-      next = admin.next(spelled, sequence(next.get()) + 1);
+      next = admin.next(encoded, sequence(next.get()) + 1);
     }
     return next.isPresent();
   }
@@ -110,8 +112,8 @@ final class DeadLetterMessages {
    * @return the number of deleted messages
    */
   long purge(String subject, OptionalLong through) {
-    BsonDocument which = new BsonDocument("filter", new BsonString(subject));
-    through.ifPresent(last -> which.append("seq", new BsonInt64(last + 1)));
-    return admin.purge(which);
+    BsonDocument request = new BsonDocument("filter", new BsonString(subject));
+    through.ifPresent(last -> request.append("seq", new BsonInt64(last + 1)));
+    return admin.purge(request);
   }
 }

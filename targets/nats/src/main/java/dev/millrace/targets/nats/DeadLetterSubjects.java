@@ -26,12 +26,12 @@ final class DeadLetterSubjects {
   static final int MAX_CHECKED = 1_000;
 
   private final DeadLetterMessages store;
-  private final Set<String> open = new HashSet<>();
+  private final Set<String> unresolved = new HashSet<>();
 
   /** The batches that are not acknowledged yet. The next batch may resolve their dead letters. */
-  private final List<Notes> underWay = new ArrayList<>();
+  private final List<BatchChanges> inFlight = new ArrayList<>();
 
-  private boolean removes = true;
+  private boolean canPurge = true;
   private volatile long count;
 
   DeadLetterSubjects(DeadLetterMessages store) {
@@ -39,16 +39,16 @@ final class DeadLetterSubjects {
   }
 
   void load() {
-    open.clear();
-    open.addAll(store.subjects());
-    if (open.size() <= MAX_CHECKED) {
-      for (String subject : List.copyOf(open)) {
+    unresolved.clear();
+    unresolved.addAll(store.subjects());
+    if (unresolved.size() <= MAX_CHECKED) {
+      for (String subject : List.copyOf(unresolved)) {
         if (store.letter(subject).isEmpty()) {
-          end(subject, OptionalLong.empty());
+          remove(subject, OptionalLong.empty());
         }
       }
     }
-    count = open.size();
+    count = unresolved.size();
   }
 
   long count() {
@@ -56,44 +56,44 @@ final class DeadLetterSubjects {
   }
 
   /** The dead letters that one batch adds and resolves. */
-  final class Notes {
-    private final Set<String> opened = new LinkedHashSet<>();
-    private final Set<String> ended = new LinkedHashSet<>();
+  final class BatchChanges {
+    private final Set<String> added = new LinkedHashSet<>();
+    private final Set<String> resolved = new LinkedHashSet<>();
     private boolean checkDiscarded;
 
-    boolean isAny() {
-      return !open.isEmpty()
-          || !opened.isEmpty()
-          || underWay.stream().anyMatch(one -> !one.opened.isEmpty());
+    boolean hasUnresolved() {
+      return !unresolved.isEmpty()
+          || !added.isEmpty()
+          || inFlight.stream().anyMatch(batch -> !batch.added.isEmpty());
     }
 
-    void opened(String subject) {
-      ended.remove(subject);
-      opened.add(subject);
+    void add(String subject) {
+      resolved.remove(subject);
+      added.add(subject);
     }
 
-    void ended(String subject) {
-      if (openSets().stream().anyMatch(some -> some.contains(subject))) {
-        opened.remove(subject);
-        ended.add(subject);
+    void resolve(String subject) {
+      if (unresolvedSets().stream().anyMatch(subjects -> subjects.contains(subject))) {
+        added.remove(subject);
+        resolved.add(subject);
       }
     }
 
-    private List<Set<String>> openSets() {
-      List<Set<String>> sets = new ArrayList<>(List.of(open, opened));
-      underWay.forEach(one -> sets.add(one.opened));
+    private List<Set<String>> unresolvedSets() {
+      List<Set<String>> sets = new ArrayList<>(List.of(unresolved, added));
+      inFlight.forEach(batch -> sets.add(batch.added));
       return sets;
     }
 
-    void endedAll(String wildcard) {
-      matching(wildcard).forEach(this::ended);
+    void resolveAll(String wildcard) {
+      matching(wildcard).forEach(this::resolve);
     }
 
     private List<String> matching(String wildcard) {
       String prefix = wildcard.substring(0, wildcard.length() - 1);
-      return openSets().stream()
+      return unresolvedSets().stream()
           .flatMap(Set::stream)
-          .filter(subject -> subject.startsWith(prefix) && !ended.contains(subject))
+          .filter(subject -> subject.startsWith(prefix) && !resolved.contains(subject))
           .distinct()
           .toList();
     }
@@ -116,41 +116,41 @@ final class DeadLetterSubjects {
       return letters;
     }
 
-    /** Makes {@link #settle} forget the dead letters that the user has discarded. */
+    /** Makes {@link #afterStored} forget the dead letters that the user has discarded. */
     void checkDiscarded() {
       checkDiscarded = true;
     }
 
-    /** Call when the batch is sent. The next one may be filled before {@link #settle}. */
+    /** Call when the batch is sent. The next one may be filled before {@link #afterStored}. */
     void sent() {
-      underWay.add(this);
+      inFlight.add(this);
     }
 
     /**
-     * Applies the changes after the batch is stored.
+     * Updates the unresolved dead letters after the batch is stored, and deletes the resolved ones.
      *
-     * @param last the sequence that the stream ends with
+     * @param last the stream's last sequence
      */
-    void settle(long last) {
-      underWay.remove(this);
-      open.addAll(opened);
-      ended.forEach(subject -> end(subject, OptionalLong.of(last)));
-      if (checkDiscarded && !open.isEmpty()) {
-        open.retainAll(store.subjects());
+    void afterStored(long last) {
+      inFlight.remove(this);
+      unresolved.addAll(added);
+      resolved.forEach(subject -> remove(subject, OptionalLong.of(last)));
+      if (checkDiscarded && !unresolved.isEmpty()) {
+        unresolved.retainAll(store.subjects());
       }
-      count = open.size();
+      count = unresolved.size();
     }
   }
 
-  private void end(String subject, OptionalLong through) {
-    open.remove(subject);
-    if (!removes) {
+  private void remove(String subject, OptionalLong through) {
+    unresolved.remove(subject);
+    if (!canPurge) {
       return;
     }
     try {
       store.purge(subject, through);
     } catch (MillraceException e) {
-      removes = false;
+      canPurge = false;
       LOG.warn(
           "cannot delete resolved dead letters from the stream; they stay there, but no longer count: {}",
           e.getMessage());

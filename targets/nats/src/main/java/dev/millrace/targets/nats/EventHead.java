@@ -23,36 +23,40 @@ final class EventHead {
   private static final String TOKEN = "_id";
   private static final String OPERATION = "operationType";
   private static final String TYPE_BITS = "_typeBits";
-  private static final Set<String> OF_EVENT = Set.of(TOKEN, OPERATION);
+  private static final Set<String> NEEDED_FIELDS = Set.of(TOKEN, OPERATION);
 
   private EventHead() {}
 
   /**
-   * Returns the position of the message's event.
+   * Returns the change stream position of the message's event.
    *
-   * @param id the message id: the resume token without its type bits, which only the body has
+   * @param id the message id, which is the resume token's {@code _data}; only the body has the
+   *     complete token
    */
-  static LastMessage.Place place(String id, String body) {
-    boolean isOfDocument = false;
+  static LastMessage.EventPosition eventPosition(String id, String body) {
+    boolean isDocumentEvent = false;
     try {
       BsonDocument head = read(body);
-      isOfDocument = Operation.named(operation(head)).map(Operation::isOnDocument).orElse(false);
-      Position whole = position(head.getDocument(TOKEN));
-      if (whole.data().equals(id)) {
-        return new LastMessage.Place(whole, isOfDocument);
+      isDocumentEvent = Operation.named(operation(head)).map(Operation::isOnDocument).orElse(false);
+      Position fromBody = position(head.getDocument(TOKEN));
+      if (fromBody.data().equals(id)) {
+        return new LastMessage.EventPosition(fromBody, isDocumentEvent);
       }
     } catch (JsonParseException | BSONException | IllegalArgumentException e) {
       // The body has no valid resume token, so use the message id alone.
     }
-    return new LastMessage.Place(Position.of(id), isOfDocument);
+    return new LastMessage.EventPosition(Position.of(id), isDocumentEvent);
   }
 
-  /** Parses fields until it has the token and the operation. Parses a dead letter completely. */
+  /**
+   * Parses fields until it has the resume token and the operation. A dead letter is parsed
+   * completely, because the rejected event's operation is in a later field.
+   */
   private static BsonDocument read(String body) {
     BsonDocument head = new BsonDocument();
     try (JsonReader reader = new JsonReader(body)) {
       reader.readStartDocument();
-      while ((!head.keySet().containsAll(OF_EVENT) || isDeadLetter(head))
+      while ((!head.keySet().containsAll(NEEDED_FIELDS) || isDeadLetter(head))
           && reader.readBsonType() != BsonType.END_OF_DOCUMENT) {
         head.put(
             reader.readName(),
@@ -74,7 +78,10 @@ final class EventHead {
         .getValue();
   }
 
-  /** In plain JSON, the type bits are Base64 text. */
+  /**
+   * Parses a resume token. With {@code json: plain}, its binary field {@code _typeBits} was written
+   * as Base64 text.
+   */
   private static Position position(BsonDocument token) {
     if (token.get(TYPE_BITS) instanceof BsonString text) {
       token.put(TYPE_BITS, new BsonBinary(Base64.getDecoder().decode(text.getValue())));

@@ -12,32 +12,32 @@ import java.util.List;
  * fast ingest is used only if the batch can safely be interrupted at any message, and leaves the
  * snapshot progress of the previous batch unchanged.
  *
- * <p>Each message expects a sequence, but that is not enough for fencing. The server skips
- * duplicates, so a batch could continue after a newer leader has stored the same first changes.
- * Therefore this class opens the batch, stores the first message outside the batch, and only then
- * sends the rest. If a newer leader has already written, the server rejects that first message.
- * Otherwise the newer leader finds a partial batch, and {@linkplain #abort aborts} it before
- * writing.
+ * <p>Each message names the stream sequence that it must follow, but that is not enough for
+ * fencing. The server skips duplicates, so a batch could continue after a newer leader has stored
+ * the same first changes. Therefore this class opens the batch, stores the first message outside
+ * the batch, and only then sends the rest. If a newer leader has already written, the server
+ * rejects that first message. Otherwise the newer leader finds a partial batch, and {@linkplain
+ * #abort aborts} it before writing.
  */
 final class FastIngestPublisher implements Publisher {
   /** Leaves room in the NATS protocol line for the longer reply subject of fast ingest. */
-  private static final int LONGEST_SUBJECT = 3_900;
+  private static final int MAX_SUBJECT_LENGTH = 3_900;
 
   /** A sequence that no stream reaches, so a message that expects it is never stored. */
   private static final long NO_SEQUENCE = Long.MAX_VALUE;
 
-  private static final byte[] NOTHING = {};
+  private static final byte[] NO_BYTES = {};
 
   private final NatsSession session;
   private final Subjects subjects;
-  private final StreamEnd end;
-  private final StateWriter states;
+  private final WritePosition writePosition;
+  private final CheckpointWriter checkpoints;
   private final AtomicPublisher atomic;
   private final AccountStorage storage;
   private final HeaderWriter headers = new HeaderWriter();
 
   /** The id of the last message that was sent; empty if it has none. */
-  private byte[] lastId = NOTHING;
+  private byte[] lastId = NO_BYTES;
 
   private boolean isNextDivisible;
 
@@ -55,43 +55,45 @@ final class FastIngestPublisher implements Publisher {
     }
 
     /**
-     * Returns the suffix of the reply subject, which controls the batch. The term is the batch id,
-     * so each term has one batch at a time. The suffix makes the batch fail at a gap.
+     * Returns the end of the reply subject, from which the server reads the batch id, the message's
+     * index and the operation. The writer's term serves as batch id, so that a newer leader can
+     * abort the batch. {@code fail} makes the server abort it if an index is skipped.
      */
-    String control(Term term, int place) {
-      return "term-" + term.number() + ".1000.fail." + place + '.' + number + ".$FI";
+    String replySuffix(Term term, int batchSequence) {
+      return "term-" + term.number() + ".1000.fail." + batchSequence + '.' + number + ".$FI";
     }
   }
 
   FastIngestPublisher(
       NatsSession session,
       Subjects subjects,
-      StreamEnd end,
-      StateWriter states,
+      WritePosition writePosition,
+      CheckpointWriter checkpoints,
       AtomicPublisher atomic,
       AccountStorage storage) {
     this.session = session;
     this.subjects = subjects;
-    this.end = end;
-    this.states = states;
+    this.writePosition = writePosition;
+    this.checkpoints = checkpoints;
     this.atomic = atomic;
     this.storage = storage;
   }
 
   /**
-   * Aborts the open batch of this term, if any, with a message that looks like a gap. The server
-   * handles it before any later message of this session.
+   * Aborts the fast batch that the leader of this term may have left open. It sends a message with
+   * a far too high index, so the server assumes lost messages and ends the batch. The server does
+   * this before it handles any later message of this session.
    */
   static void abort(NatsSession session, Subjects subjects, Term term) {
-    WireHeaders never =
+    WireHeaders neverStored =
         new HeaderWriter().begin().put(MessageHeader.EXPECTED_SEQUENCE, NO_SEQUENCE).end();
-    String gap = Step.PING.control(term, Integer.MAX_VALUE);
-    session.publishInBatch(session.takeNumber(), gap, subjects.state(), never, NOTHING);
+    String gap = Step.PING.replySuffix(term, Integer.MAX_VALUE);
+    session.publishInBatch(session.takeNumber(), gap, subjects.state(), neverStored, NO_BYTES);
   }
 
   @Override
-  public boolean identifiesRows() {
-    return atomic.identifiesRows();
+  public boolean needsRowIds() {
+    return atomic.needsRowIds();
   }
 
   @Override
@@ -108,76 +110,82 @@ final class FastIngestPublisher implements Publisher {
   }
 
   @Override
-  public Delivery send(MessageBatch load) {
+  public Delivery send(MessageBatch batch) {
     boolean isFast =
         isNextDivisible
-            && !states.isNews(load.state().checkpoint())
-            && load.messages().stream().allMatch(it -> it.subject().length() <= LONGEST_SUBJECT);
-    Delivery delivery = isFast ? sendFast(load) : atomic.send(load);
+            && !checkpoints.hasNewProgress(batch.state().checkpoint())
+            && batch.messages().stream()
+                .allMatch(it -> it.subject().length() <= MAX_SUBJECT_LENGTH);
+    Delivery delivery = isFast ? sendFast(batch) : atomic.send(batch);
     isNextDivisible = false;
-    lastId = load.messages().getLast().id();
+    lastId = batch.messages().getLast().id();
     return delivery;
   }
 
-  private Delivery sendFast(MessageBatch load) {
-    long start = end.sequence();
+  private Delivery sendFast(MessageBatch batch) {
+    long start = writePosition.sequence();
     long opening = open();
-    Delivery first = atomic.send(load.first(1));
+    Delivery first = atomic.send(batch.first(1));
     boolean isOpen = session.reply(opening).isFlowControl();
     first.await();
-    if (!isOpen || end.sequence() != start + 1) {
-      return atomic.send(load.from(1));
+    if (!isOpen || writePosition.sequence() != start + 1) {
+      return atomic.send(batch.from(1));
     }
-    end.willGrowBy(load.size() - 1);
-    storage.use(load.storageBytes());
-    long batch = append(load, start);
+    writePosition.willGrowBy(batch.size() - 1);
+    storage.use(batch.storageBytes());
+    long requestNumber = append(batch, start);
     return () -> {
-      Reply last = lastReply(batch);
+      Reply last = lastReply(requestNumber);
       if (last.isError() && last.errorCode() != NatsErrors.FAST_BATCH_UNKNOWN) {
         // Such an error does not report how many messages were stored.
-        throw NatsErrors.refused(last, end.stream(), session.where());
+        throw NatsErrors.refused(last, writePosition.stream(), session.where());
       }
       // The reply has the sequence of the last message that the batch stored, if any.
-      end.moveTo(Math.max(end.sequence(), last.sequence()));
-      int stored = (int) (end.sequence() - start);
-      if (stored < load.size()) {
+      writePosition.moveTo(Math.max(writePosition.sequence(), last.sequence()));
+      int stored = (int) (writePosition.sequence() - start);
+      if (stored < batch.size()) {
         // An atomic batch stores the rest, or reports why the server rejects it.
-        return atomic.send(load.from(stored)).await();
+        return atomic.send(batch.from(stored)).await();
       }
-      end.holds(load);
-      return end.marked(load);
+      writePosition.recordStored(batch);
+      return writePosition.marked(batch);
     };
   }
 
   /**
-   * Opens a fast batch with a duplicate message, which the server skips. Returns the request
-   * number.
+   * Opens a fast batch without storing anything: the opening message repeats the last message id,
+   * so the server drops it as a duplicate. Returns the request number.
    */
   private long open() {
     long number = session.takeNumber();
     headers.begin().put(MessageHeader.ID, lastId).put(MessageHeader.EXPECTED_SEQUENCE, NO_SEQUENCE);
     session.publishInBatch(
-        number, Step.OPEN.control(end.term(), 1), subjects.state(), headers.end(), NOTHING);
+        number,
+        Step.OPEN.replySuffix(writePosition.term(), 1),
+        subjects.state(),
+        headers.end(),
+        NO_BYTES);
     return number;
   }
 
   /** Publishes all messages except the first, and returns their common request number. */
-  private long append(MessageBatch load, long start) {
+  private long append(MessageBatch batch, long start) {
     long number = session.takeNumber();
-    for (int i = 1; i < load.size(); i++) {
-      OutgoingMessage message = load.get(i);
+    for (int i = 1; i < batch.size(); i++) {
+      OutgoingMessage message = batch.get(i);
       headers.begin().putId(message).put(MessageHeader.EXPECTED_SEQUENCE, start + i);
-      load.putStateOrTerm(i, headers, end.term());
-      String control = (load.isLast(i) ? Step.COMMIT : Step.APPEND).control(end.term(), i + 1);
-      session.publishInBatch(number, control, message.subject(), headers.end(), message.body());
+      batch.putCheckpointOrTerm(i, headers, writePosition.term());
+      String suffix =
+          (batch.isLast(i) ? Step.COMMIT : Step.APPEND).replySuffix(writePosition.term(), i + 1);
+      session.publishInBatch(number, suffix, message.subject(), headers.end(), message.body());
     }
     return number;
   }
 
-  private Reply lastReply(long batch) {
-    Reply reply = session.reply(batch);
+  private Reply lastReply(long requestNumber) {
+    Reply reply = session.reply(requestNumber);
     while (reply.isFlowControl()) {
-      reply = session.reply(batch);
+      reply = session.reply(requestNumber);
     }
     return reply;
   }

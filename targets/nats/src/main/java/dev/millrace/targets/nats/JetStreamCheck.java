@@ -31,9 +31,8 @@ public final class JetStreamCheck {
   }
 
   /**
-   * Like {@link #check(NatsTarget)}, and also checks the subjects of sample documents.
-   *
-   * @param trial its documents are not published, because consumers would see them
+   * Like {@link #check(NatsTarget)}, and also checks the permission to publish sample documents.
+   * They are not published, because consumers would see them.
    */
   public static List<Finding> check(NatsTarget config, Trial trial) {
     List<Finding> findings = new ArrayList<>();
@@ -41,10 +40,10 @@ public final class JetStreamCheck {
       StreamAdmin admin = new StreamAdmin(session, config.stream());
       Optional<StreamView> stream = admin.find();
       stream
-          .map(admin::unfit)
-          .orElseGet(() -> admin.obstacle(config.replicas()))
+          .map(admin::settingsError)
+          .orElseGet(() -> admin.creationError(config.replicas()))
           .or(() -> forbidden(config, session, trial))
-          .map(obstacle -> Finding.fault(obstacle.failure()))
+          .map(error -> Finding.fault(error.failure()))
           .ifPresentOrElse(findings::add, () -> findings.add(found(config, session, stream)));
       stream.flatMap(it -> ignoredReplicas(config, it)).ifPresent(findings::add);
       if (!session.isAtLeast(StreamAdmin.ATOMIC_SINCE)) {

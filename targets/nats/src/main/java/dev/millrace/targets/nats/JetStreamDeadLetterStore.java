@@ -29,8 +29,8 @@ final class JetStreamDeadLetterStore implements DeadLetterStore {
   }
 
   @Override
-  public long count(DeadLetterFilter which) {
-    return letters(store.subjects(), which, Integer.MAX_VALUE, any -> true).size();
+  public long count(DeadLetterFilter filter) {
+    return letters(store.subjects(), filter, Integer.MAX_VALUE, any -> true).size();
   }
 
   /**
@@ -48,52 +48,55 @@ final class JetStreamDeadLetterStore implements DeadLetterStore {
     Map<Namespace, Long> counts = new HashMap<>();
     Map<String, List<String>> byCollection =
         all.stream().collect(Collectors.groupingBy(it -> it.substring(0, it.lastIndexOf('.'))));
-    for (List<String> some : byCollection.values()) {
-      letters(some, DeadLetterFilter.ALL, 1, any -> true)
-          .forEach(first -> counts.put(first.namespace(), (long) some.size()));
+    for (List<String> candidates : byCollection.values()) {
+      letters(candidates, DeadLetterFilter.ALL, 1, any -> true)
+          .forEach(first -> counts.put(first.namespace(), (long) candidates.size()));
     }
     return counts;
   }
 
   @Override
-  public List<DeadLetter> page(DeadLetterFilter which, Optional<DeadLetterId> after, int limit) {
-    return pageOf(which, after, limit, any -> true);
+  public List<DeadLetter> page(DeadLetterFilter filter, Optional<DeadLetterId> after, int limit) {
+    return pageOf(filter, after, limit, any -> true);
   }
 
-  /** Leaves out dead letters with an old collection name: their documents would seem deleted. */
-  List<DeadLetter> pageToRetry(DeadLetterFilter which, Optional<DeadLetterId> after, int limit) {
-    return pageOf(which, after, limit, it -> !store.hasOldName(it));
+  /**
+   * Like {@link #page}, without the dead letters of collections that were renamed since. A retry
+   * would not find their documents under the old name, and would publish a false delete.
+   */
+  List<DeadLetter> pageToRetry(DeadLetterFilter filter, Optional<DeadLetterId> after, int limit) {
+    return pageOf(filter, after, limit, it -> !store.hasOldName(it));
   }
 
   private List<DeadLetter> pageOf(
-      DeadLetterFilter which,
+      DeadLetterFilter filter,
       Optional<DeadLetterId> after,
       int limit,
       Predicate<DeadLetterMessages.Stored> isIncluded) {
     SortedSet<String> all = store.subjects();
-    // The appended NUL excludes the last subject itself.
+    // tailSet includes its argument. With a NUL appended, the page begins after that subject.
     return letters(
         after
-            .map(last -> all.tailSet(subjects.dead(last.namespace(), last.id()) + '\0'))
+            .map(last -> all.tailSet(subjects.deadLetter(last.namespace(), last.id()) + '\0'))
             .orElse(all),
-        which,
+        filter,
         limit,
         isIncluded);
   }
 
   private List<DeadLetter> letters(
-      Collection<String> some,
-      DeadLetterFilter which,
+      Collection<String> candidates,
+      DeadLetterFilter filter,
       int limit,
       Predicate<DeadLetterMessages.Stored> isIncluded) {
     List<DeadLetter> letters = new ArrayList<>();
-    for (String subject : some) {
+    for (String subject : candidates) {
       if (letters.size() < limit) {
         store
             .letter(subject)
             .filter(isIncluded)
             .map(DeadLetterMessages.Stored::letter)
-            .filter(letter -> which.has(letter.address()))
+            .filter(letter -> filter.has(letter.address()))
             .ifPresent(letters::add);
       }
     }
@@ -103,7 +106,10 @@ final class JetStreamDeadLetterStore implements DeadLetterStore {
   /** Returns at most one, because JetStream returns only the last message for a wildcard. */
   @Override
   public List<DeadLetter> newest(int limit) {
-    return store.letter(subjects.allDead()).map(DeadLetterMessages.Stored::letter).stream()
+    return store
+        .letter(subjects.deadLetterWildcard())
+        .map(DeadLetterMessages.Stored::letter)
+        .stream()
         .toList();
   }
 
@@ -116,7 +122,7 @@ final class JetStreamDeadLetterStore implements DeadLetterStore {
   public int discard(List<DeadLetter> letters) {
     int removed = 0;
     for (DeadLetter letter : letters) {
-      String subject = subjects.dead(letter.namespace(), letter.id());
+      String subject = subjects.deadLetter(letter.namespace(), letter.id());
       boolean isSame =
           store
               .letter(subject)

@@ -31,9 +31,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>With nats-server 2.12.1 or newer, each batch is atomic, so messages and checkpoint are stored
  * together or not at all: exactly once, in order. A backlog may be sent without atomicity ({@link
- * FastIngestPublisher}). On older servers each message expects the one before. If such a batch is
- * cut, the pipeline resumes after the last stored message. Any server can store part of a batch if
- * its storage runs out ({@link PartialBatches}).
+ * FastIngestPublisher}). On older servers each message is stored only directly after the previous
+ * one. If such a batch is interrupted, the pipeline resumes after the last stored message. Any
+ * server can store part of a batch if its storage runs out ({@link PartialBatches}).
  *
  * <p>The sink never reconnects. It fails if the outcome of a write is unknown, and the next start
  * reads the position from the stream.
@@ -46,17 +46,18 @@ public final class JetStreamSink implements DeadLetterSink, RecoveringSink {
   private final NatsSession session;
   private final StreamAdmin admin;
   private final Subjects subjects;
-  private final DeadLetterSubjects letters;
+  private final DeadLetterSubjects deadLetters;
   private final RetriedDocuments retries = new RetriedDocuments();
   private final AtomicLong bytesAtLastCheck = new AtomicLong();
-  private @Nullable Writing writing;
+  private @Nullable Writers writers;
 
   /**
-   * The components that write batches. They need the stream's last sequence, so are created late.
+   * The components that write batches. They are created after the stream's last sequence has been
+   * read.
    */
-  private record Writing(
-      StreamEnd end,
-      StateWriter states,
+  private record Writers(
+      WritePosition writePosition,
+      CheckpointWriter checkpoints,
       Publisher publisher,
       MessageMaker maker,
       PartialBatches partial) {}
@@ -67,7 +68,7 @@ public final class JetStreamSink implements DeadLetterSink, RecoveringSink {
     this.session = session;
     this.admin = new StreamAdmin(session, config.stream());
     this.subjects = new Subjects(config.stream(), config.databaseInSubject());
-    this.letters = new DeadLetterSubjects(new DeadLetterMessages(admin, subjects));
+    this.deadLetters = new DeadLetterSubjects(new DeadLetterMessages(admin, subjects));
   }
 
   /**
@@ -108,20 +109,21 @@ public final class JetStreamSink implements DeadLetterSink, RecoveringSink {
     JetStreamCheck.ignoredReplicas(config, stream)
         .ifPresent(it -> LOG.warn("{}: {}", it.code(), it.message()));
     StreamTail tail = new LastMessageReader(admin, stream, stored).read();
-    Optional<Checkpoint> start = lookAt(stream, tail.last(), term, stored);
-    if (stream.allowsFastIngest() && tail.last().orElse(null) instanceof LastMessage.Cut cut) {
-      FastIngestPublisher.abort(session, subjects, cut.term());
+    Optional<Checkpoint> start = prepareWriters(stream, tail.last(), term, stored);
+    if (stream.allowsFastIngest()
+        && tail.last().orElse(null) instanceof LastMessage.Partial partial) {
+      FastIngestPublisher.abort(session, subjects, partial.term());
     }
     // Deletes resolved dead letters, which only the leader may do.
-    letters.load();
-    Writing ready = writing();
+    deadLetters.load();
+    Writers ready = writers();
     LOG.info(
         "stream {} at {} (nats-server {}): {}, last message {}",
         config.stream(),
         session.where(),
         session.version(),
         ready.publisher() instanceof ChainPublisher ? "chained messages" : "atomic batches",
-        ready.end().sequence());
+        ready.writePosition().sequence());
     return start.map(it -> ready.partial().load(tail, it));
   }
 
@@ -129,7 +131,7 @@ public final class JetStreamSink implements DeadLetterSink, RecoveringSink {
   public void rehearse(Term term, Optional<Checkpoint> stored, Iterator<? extends Change> changes) {
     Optional<StreamView> stream = admin.find();
     if (stream.isPresent()) {
-      lookAt(
+      prepareWriters(
           stream.get(),
           new LastMessageReader(admin, stream.get(), stored).read().last(),
           term,
@@ -138,54 +140,62 @@ public final class JetStreamSink implements DeadLetterSink, RecoveringSink {
     }
   }
 
-  private Optional<Checkpoint> lookAt(
+  private Optional<Checkpoint> prepareWriters(
       StreamView stream, Optional<LastMessage> tail, Term term, Optional<Checkpoint> stored) {
     // The first batch expects this sequence, so it fails if another writer publishes before it.
     StreamMark mark = stream.mark();
     Optional<Checkpoint> start =
-        new Resumption(mark, stored, stream.isWrittenByServer()).decide(term, tail);
+        new ResumeDecision(mark, stored, stream.isWrittenByServer()).decide(term, tail);
     CopyState copy =
         tail.flatMap(LastMessage::state).map(it -> it.checkpoint().copy()).orElse(CopyState.NONE);
-    writing =
-        writing(new StreamEnd(mark, term, maxMessage(stream), StoredCopyState.found(copy)), stream);
+    writers =
+        writers(
+            new WritePosition(
+                mark, term, maxMessageBytes(stream), StoredSnapshotProgress.found(copy)),
+            stream);
     return start;
   }
 
-  private Writing writing(StreamEnd end, StreamView stream) {
+  private Writers writers(WritePosition writePosition, StreamView stream) {
     MessageIds ids = new MessageIds();
-    StateWriter states = new StateWriter(end, subjects, ids, session.where(), stream.deltaLimits());
-    Publisher publisher = publisher(stream, end, states, ids);
-    PartialBatches partial = new PartialBatches(admin, subjects, end);
+    CheckpointWriter checkpoints =
+        new CheckpointWriter(writePosition, subjects, ids, session.where(), stream.deltaLimits());
+    Publisher publisher = publisher(stream, writePosition, checkpoints, ids);
+    PartialBatches partial = new PartialBatches(admin, subjects, writePosition);
     MessageMaker maker =
         new MessageMaker(
-            end,
+            writePosition,
             subjects,
             ids,
             partial,
             config.json(),
-            publisher.identifiesRows(),
+            publisher.needsRowIds(),
             config.misfits() == MisfitPolicy.DEAD_LETTER,
             session.replySubjectLength());
-    return new Writing(end, states, publisher, maker, partial);
+    return new Writers(writePosition, checkpoints, publisher, maker, partial);
   }
 
   private Publisher publisher(
-      StreamView stream, StreamEnd end, StateWriter states, MessageIds ids) {
-    ChainPublisher chain = new ChainPublisher(session, admin, end, states);
+      StreamView stream,
+      WritePosition writePosition,
+      CheckpointWriter checkpoints,
+      MessageIds ids) {
+    ChainPublisher chain = new ChainPublisher(session, admin, writePosition, checkpoints);
     if (!session.isAtLeast(StreamAdmin.ATOMIC_SINCE) || !stream.isAtomic()) {
       return chain;
     }
     AccountStorage storage = AccountStorage.of(admin, stream);
-    AtomicPublisher atomic = new AtomicPublisher(session, end, chain, stream, storage, ids);
-    boolean gainsByFastIngest =
+    AtomicPublisher atomic =
+        new AtomicPublisher(session, writePosition, chain, stream, storage, ids);
+    boolean isFastIngestFaster =
         stream.allowsFastIngest() && stream.stagesBatchesOnDisk() && !stream.isWrittenByServer();
-    return gainsByFastIngest && stream.keepsRecentMessages()
-        ? new FastIngestPublisher(session, subjects, end, states, atomic, storage)
+    return isFastIngestFaster && stream.keepsRecentMessages()
+        ? new FastIngestPublisher(session, subjects, writePosition, checkpoints, atomic, storage)
         : atomic;
   }
 
-  private long maxMessage(StreamView stream) {
-    return Math.min(session.maxPayload(), stream.maxMessage());
+  private long maxMessageBytes(StreamView stream) {
+    return Math.min(session.maxPayload(), stream.maxMessageBytes());
   }
 
   @Override
@@ -195,7 +205,7 @@ public final class JetStreamSink implements DeadLetterSink, RecoveringSink {
 
   @Override
   public long deadLetters() {
-    return letters.count();
+    return deadLetters.count();
   }
 
   @Override
@@ -219,20 +229,20 @@ public final class JetStreamSink implements DeadLetterSink, RecoveringSink {
 
   @Override
   public Parcel newParcel() {
-    Writing ready = writing();
-    return new JetStreamParcel(
+    Writers ready = writers();
+    return new JetStreamBatch(
         ready.publisher(),
-        ready.states(),
-        ready.end(),
+        ready.checkpoints(),
+        ready.writePosition(),
         ready.maker(),
         subjects,
-        letters.new Notes(),
+        deadLetters.new BatchChanges(),
         retries,
         ready.partial());
   }
 
-  private Writing writing() {
-    Writing ready = writing;
+  private Writers writers() {
+    Writers ready = writers;
     if (ready == null) {
       throw new IllegalStateException("the pipeline was not taken over before the first write");
     }

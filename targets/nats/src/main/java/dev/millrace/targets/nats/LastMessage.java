@@ -17,26 +17,28 @@ sealed interface LastMessage {
   /**
    * A message that ends a batch and carries the checkpoint.
    *
-   * @param copyAt the sequence of the message that stores the snapshot progress: this message or an
-   *     earlier one
-   * @param delta what has changed since that message; the checkpoint is then only its head
+   * @param baseSequence the sequence of the message with the complete snapshot progress: this
+   *     message or an earlier one
+   * @param delta the changes since that earlier message. If present, {@code checkpoint} is
+   *     incomplete until the delta is applied
    */
-  record State(long sequence, Checkpoint checkpoint, long copyAt, Optional<CheckpointDelta> delta)
+  record WithCheckpoint(
+      long sequence, Checkpoint checkpoint, long baseSequence, Optional<CheckpointDelta> delta)
       implements LastMessage {
-    State(long sequence, Checkpoint checkpoint) {
+    WithCheckpoint(long sequence, Checkpoint checkpoint) {
       this(sequence, checkpoint, sequence, Optional.empty());
     }
 
     boolean isWhole() {
-      return copyAt == sequence;
+      return baseSequence == sequence;
     }
 
-    State with(State whole) {
+    WithCheckpoint with(WithCheckpoint whole) {
       Checkpoint completed =
           delta
               .map(it -> it.applyTo(whole.checkpoint))
               .orElseGet(() -> checkpoint.with(whole.checkpoint.copy()));
-      return new State(sequence, completed, copyAt, Optional.empty());
+      return new WithCheckpoint(sequence, completed, baseSequence, Optional.empty());
     }
   }
 
@@ -44,15 +46,19 @@ sealed interface LastMessage {
    * A Millrace message without a usable checkpoint: the server stored only part of the batch, or
    * the checkpoint did not fit.
    *
-   * @param place its position in the change stream; empty if its id is not a resume token
+   * @param eventPosition its position in the change stream; empty if its id is not a resume token
    * @param term the term of the leader that wrote it
    * @param base the newest earlier message with a checkpoint; empty if not searched for or not
    *     found
    */
-  record Cut(long sequence, Optional<Place> place, Term term, Optional<State> base)
+  record Partial(
+      long sequence,
+      Optional<EventPosition> eventPosition,
+      Term term,
+      Optional<WithCheckpoint> base)
       implements LastMessage {
-    Cut(long sequence, Position position, Term term) {
-      this(sequence, Optional.of(new Place(position, true)), term, Optional.empty());
+    Partial(long sequence, Position position, Term term) {
+      this(sequence, Optional.of(new EventPosition(position, true)), term, Optional.empty());
     }
   }
 
@@ -62,9 +68,9 @@ sealed interface LastMessage {
   record Connector(long sequence, Position position) implements LastMessage {}
 
   /**
-   * A message of another program.
+   * A message that neither Millrace nor mongodb-nats-connector wrote.
    *
-   * @param isByServer whether the NATS server wrote it, so that it is no sign of another writer
+   * @param isByServer whether the NATS server itself wrote it, rather than another publisher
    */
   record Foreign(long sequence, boolean isByServer) implements LastMessage {
     Foreign(long sequence) {
@@ -75,25 +81,25 @@ sealed interface LastMessage {
   /**
    * The position of an event in the change stream.
    *
-   * @param isOfDocument whether the event changed a document, rather than a collection
+   * @param isDocumentEvent whether the event changed a document, rather than a collection
    */
-  record Place(Position position, boolean isOfDocument) {}
+  record EventPosition(Position position, boolean isDocumentEvent) {}
 
   /** The term of the message's writer; {@link Term#NONE} if unknown. */
   default Term term() {
     return switch (this) {
-      case State it -> it.checkpoint().term();
-      case Cut it -> it.term();
+      case WithCheckpoint it -> it.checkpoint().term();
+      case Partial it -> it.term();
       case Connector it -> Term.NONE;
       case Foreign it -> Term.NONE;
     };
   }
 
   /** Returns the newest message with a checkpoint, if one was found. */
-  default Optional<State> state() {
+  default Optional<WithCheckpoint> state() {
     return switch (this) {
-      case State it -> Optional.of(it);
-      case Cut it -> it.base();
+      case WithCheckpoint it -> Optional.of(it);
+      case Partial it -> it.base();
       case Connector it -> Optional.empty();
       case Foreign it -> Optional.empty();
     };
@@ -118,19 +124,19 @@ sealed interface LastMessage {
         delta.map(CheckpointDelta::head).or(() -> json.map(Checkpoint::ofJson));
     // If the server left out part of the batch, the checkpoint covers messages that are missing.
     if (state.isPresent() && !message.endsBatchWithGap()) {
-      return new State(
+      return new WithCheckpoint(
           sequence, state.get(), message.number(MessageHeader.COPY_AT).orElse(sequence), delta);
     }
     String id = MessageIds.original(message.header(MessageHeader.ID).orElse(""));
-    Optional<Place> place =
+    Optional<EventPosition> eventPosition =
         Position.looksLikeToken(id)
-            ? Optional.of(EventHead.place(id, message.body()))
+            ? Optional.of(EventHead.eventPosition(id, message.body()))
             : Optional.empty();
     Optional<Term> term = state.map(Checkpoint::term).or(() -> term(message));
     if (term.isPresent() || message.has(MessageHeader.BATCH_ID)) {
-      return new Cut(sequence, place, term.orElse(Term.NONE), Optional.empty());
+      return new Partial(sequence, eventPosition, term.orElse(Term.NONE), Optional.empty());
     }
-    return place
+    return eventPosition
         .<LastMessage>map(it -> new Connector(sequence, it.position()))
         .orElseGet(() -> new Foreign(sequence));
   }
@@ -140,7 +146,7 @@ sealed interface LastMessage {
    * ({@code subject_delete_marker_ttl}), or a scheduled message. The latter may be a copy of a
    * Millrace message, with all headers.
    *
-   * @param message of the reply to {@code STREAM.MSG.GET}
+   * @param message the {@code message} field of a reply to {@code STREAM.MSG.GET}
    */
   static boolean isByServer(BsonDocument message) {
     return isByServer(StoredMessage.of(message));

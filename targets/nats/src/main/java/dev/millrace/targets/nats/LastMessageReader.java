@@ -14,7 +14,7 @@ final class LastMessageReader {
    * How many messages to search backwards for a checkpoint. Several partial batches can follow each
    * other, but every complete batch ends with a checkpoint.
    */
-  private static final int FARTHEST = 3 * AtomicPublisher.MAX_MESSAGES;
+  private static final int MAX_MESSAGES_BACK = 3 * AtomicPublisher.MAX_MESSAGES;
 
   private final StreamAdmin admin;
   private final StreamView stream;
@@ -23,7 +23,7 @@ final class LastMessageReader {
    * The checkpoint from the checkpoint store, with the sequence at which it was saved. Empty if it
    * belongs to another stream, or the stream ends before that sequence.
    */
-  private final Optional<LastMessage.State> stored;
+  private final Optional<LastMessage.WithCheckpoint> stored;
 
   /**
    * @param stored the checkpoint from the checkpoint store
@@ -32,8 +32,8 @@ final class LastMessageReader {
     this.admin = admin;
     this.stream = stream;
     this.stored =
-        stored.flatMap(
-            it -> mark(it, stream).map(mark -> new LastMessage.State(mark.sequence(), it)));
+        stored.flatMap(it ->
+            mark(it, stream).map(mark -> new LastMessage.WithCheckpoint(mark.sequence(), it)));
   }
 
   /**
@@ -42,11 +42,11 @@ final class LastMessageReader {
    */
   StreamTail read() {
     Optional<LastMessage> tail = admin.tail(stream);
-    if (tail.orElse(null) instanceof LastMessage.Cut cut) {
-      return readBackFrom(cut);
+    if (tail.orElse(null) instanceof LastMessage.Partial partial) {
+      return readBackFrom(partial);
     }
     return new StreamTail(
-        tail.map(last -> last instanceof LastMessage.State it ? completed(it) : last),
+        tail.map(last -> last instanceof LastMessage.WithCheckpoint it ? completed(it) : last),
         List.of(),
         ranges(tail.flatMap(LastMessage::state), List.of()));
   }
@@ -55,44 +55,47 @@ final class LastMessageReader {
    * Adds the snapshot progress from the earlier message that the checkpoint refers to. If that
    * message was deleted, only the checkpoint's position and term are usable.
    */
-  private LastMessage completed(LastMessage.State state) {
+  private LastMessage completed(LastMessage.WithCheckpoint state) {
     return whole(state)
         .<LastMessage>map(it -> it)
         .orElseGet(() ->
-            new LastMessage.Cut(
+            new LastMessage.Partial(
                 state.sequence(),
-                Optional.of(new LastMessage.Place(state.checkpoint().position(), false)),
+                Optional.of(new LastMessage.EventPosition(state.checkpoint().position(), false)),
                 state.term(),
                 Optional.empty()));
   }
 
-  private Optional<LastMessage.State> whole(LastMessage.State state) {
+  private Optional<LastMessage.WithCheckpoint> whole(LastMessage.WithCheckpoint state) {
     if (state.isWhole()) {
       return Optional.of(state);
     }
-    return admin.message(state.copyAt()) instanceof LastMessage.State holder && holder.isWhole()
-        ? Optional.of(state.with(holder))
+    return admin.message(state.baseSequence()) instanceof LastMessage.WithCheckpoint base
+            && base.isWhole()
+        ? Optional.of(state.with(base))
         : Optional.empty();
   }
 
-  private StreamTail readBackFrom(LastMessage.Cut cut) {
+  private StreamTail readBackFrom(LastMessage.Partial partial) {
     List<Leftover> newestFirst = new ArrayList<>();
     long first = Math.max(1, stream.first());
-    long lowest = cut.sequence() - FARTHEST;
-    for (long next = cut.sequence() + 1; next > Math.max(first, lowest); next -= admin.atOnce()) {
+    long lowest = partial.sequence() - MAX_MESSAGES_BACK;
+    for (long next = partial.sequence() + 1;
+        next > Math.max(first, lowest);
+        next -= admin.fetchSize()) {
       for (StoredMessage message :
-          admin.stored(Math.max(first, next - admin.atOnce()), next).reversed()) {
+          admin.stored(Math.max(first, next - admin.fetchSize()), next).reversed()) {
         switch (LastMessage.of(message)) {
-          case LastMessage.State it -> {
-            return tail(cut, Optional.of(it), newestFirst.reversed());
+          case LastMessage.WithCheckpoint it -> {
+            return tail(partial, Optional.of(it), newestFirst.reversed());
           }
-          case LastMessage.Cut it -> newestFirst.add(Leftover.of(message, it));
+          case LastMessage.Partial it -> newestFirst.add(Leftover.of(message, it));
           case LastMessage.Foreign it when it.isByServer() -> lowest--;
           default -> {}
         }
       }
     }
-    return tail(cut, Optional.empty(), newestFirst.reversed());
+    return tail(partial, Optional.empty(), newestFirst.reversed());
   }
 
   /**
@@ -102,43 +105,53 @@ final class LastMessageReader {
    * pipeline must process them again.
    */
   private StreamTail tail(
-      LastMessage.Cut cut, Optional<LastMessage.State> state, List<Leftover> leftovers) {
+      LastMessage.Partial partial,
+      Optional<LastMessage.WithCheckpoint> state,
+      List<Leftover> leftovers) {
     List<LeftoverRange> ranges = ranges(state, leftovers);
-    Optional<LastMessage.State> base =
+    Optional<LastMessage.WithCheckpoint> base =
         state.flatMap(this::whole).or(() -> stored.filter(it -> isFollowedOnlyBy(it, leftovers)));
-    boolean copies = base.map(it -> it.checkpoint().copy().active()).orElse(state.isPresent());
-    Optional<LastMessage.Place> place =
+    boolean takesSnapshots =
+        base.map(it -> it.checkpoint().copy().active()).orElse(state.isPresent());
+    Optional<LastMessage.EventPosition> eventPosition =
         leftovers.reversed().stream()
             .filter(it -> !it.followsGap(ranges))
             .flatMap(it -> it.event().stream())
-            .filter(it -> it.isOfDocument() || !copies)
+            .filter(it -> it.isDocumentEvent() || !takesSnapshots)
             .findFirst();
     return new StreamTail(
-        Optional.of(new LastMessage.Cut(cut.sequence(), place, cut.term(), base)),
+        Optional.of(
+            new LastMessage.Partial(partial.sequence(), eventPosition, partial.term(), base)),
         leftovers,
         ranges);
   }
 
   /**
-   * Whether the leftovers fill all sequences after this checkpoint. If so, no newer checkpoint can
-   * have been deleted.
+   * Whether every sequence after this checkpoint holds a message of a partial batch. If so, no
+   * message with a newer checkpoint can have been deleted.
    */
-  private static boolean isFollowedOnlyBy(LastMessage.State state, List<Leftover> leftovers) {
+  private static boolean isFollowedOnlyBy(
+      LastMessage.WithCheckpoint state, List<Leftover> leftovers) {
     long later = leftovers.stream().filter(it -> it.sequence() > state.sequence()).count();
     return later > 0 && later == leftovers.getLast().sequence() - state.sequence();
   }
 
-  /** Returns the leftover ranges that the newest checkpoint lists, and those that follow it. */
-  private List<LeftoverRange> ranges(Optional<LastMessage.State> state, List<Leftover> leftovers) {
-    long ofState = state.map(LastMessage.State::sequence).orElse(0L);
-    Optional<LastMessage.State> newest =
-        stored.filter(it -> it.sequence() >= ofState).or(() -> state);
+  /**
+   * Returns the sequence ranges of all partial batches that still need repair: those recorded in
+   * the newest checkpoint, and those written after it.
+   */
+  private List<LeftoverRange> ranges(
+      Optional<LastMessage.WithCheckpoint> state, List<Leftover> leftovers) {
+    long checkpointSequence = state.map(LastMessage.WithCheckpoint::sequence).orElse(0L);
+    Optional<LastMessage.WithCheckpoint> newest =
+        stored.filter(it -> it.sequence() >= checkpointSequence).or(() -> state);
     List<LeftoverRange> ranges = new ArrayList<>();
     newest
         .flatMap(it -> mark(it.checkpoint(), stream))
         .ifPresent(it -> ranges.addAll(it.leftovers()));
     ranges.addAll(
-        BatchGaps.rangesAfter(newest.map(LastMessage.State::sequence).orElse(0L), leftovers));
+        BatchGaps.rangesAfter(
+            newest.map(LastMessage.WithCheckpoint::sequence).orElse(0L), leftovers));
     return ranges;
   }
 

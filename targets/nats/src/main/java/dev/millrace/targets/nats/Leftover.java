@@ -6,31 +6,34 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A message of a batch that the server stored only in part, without its document.
+ * Describes a message that is left over from a batch that the server stored only in part.
  *
- * @param event empty unless it is a change event, or the dead letter of one
- * @param generation empty unless it is a snapshot row, or the dead letter of one
- * @param batch the id of its atomic batch; empty if it was sent another way
- * @param impliedBatchStart see {@link StoredMessage#impliedBatchStart}
- * @param batchStart the sequence that its batch follows; 0 unless it is the last of the batch
+ * @param event the change stream position, if the message is a change event or its dead letter
+ * @param generation the id of the snapshot, if the message is a snapshot row or its dead letter
+ * @param batch the id of its atomic batch; empty if it was not sent atomically
+ * @param impliedBatchStart its stream sequence minus its index in the batch
+ * @param batchStart the stream's last sequence before the batch. Only the batch's last message
+ *     records it; 0 for the others
  */
 record Leftover(
     long sequence,
     String subject,
-    Optional<LastMessage.Place> event,
+    Optional<LastMessage.EventPosition> event,
     Optional<String> generation,
     String batch,
     long impliedBatchStart,
     long batchStart) {
-  /** Matches the start of a snapshot row in every JSON format, and captures its generation. */
+  /**
+   * Matches the start of a snapshot row in every JSON format, and captures the id of its snapshot.
+   */
   private static final Pattern ROW = Pattern.compile("\\{\"_id\": \\{\"_copy\": \"([^\"]+)\"");
 
-  static Leftover of(StoredMessage message, LastMessage.Cut meaning) {
+  static Leftover of(StoredMessage message, LastMessage.Partial classified) {
     Matcher row = ROW.matcher(message.body());
     return new Leftover(
         message.sequence(),
         message.subject(),
-        meaning.place(),
+        classified.eventPosition(),
         row.lookingAt() ? Optional.of(row.group(1)) : Optional.empty(),
         message.header(MessageHeader.BATCH_ID).orElse(""),
         message.impliedBatchStart(),

@@ -49,9 +49,10 @@ record LeftoverRange(long first, long last, boolean followsGap, long newestEvent
   }
 
   /**
-   * Whether an event of this cluster time may be stored here although an earlier one is missing.
+   * Whether this range may contain an event of this cluster time out of order, because the server
+   * left out an earlier message of the batch.
    */
-  boolean mayHaveTooEarly(long clusterTime) {
+  boolean mayHoldOutOfOrder(long clusterTime) {
     return followsGap && !ClusterTime.isAfter(clusterTime, newestEvent);
   }
 }

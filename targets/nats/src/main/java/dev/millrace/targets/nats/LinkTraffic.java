@@ -66,7 +66,8 @@ final class LinkTraffic extends NoOpStatistics {
   }
 
   /**
-   * Confirms only the bytes of earlier requests, because a fast batch gets replies before its end.
+   * Records a reply, which proves that the server has received all earlier requests. The request
+   * itself may still be in transit, because fast ingest replies before a batch is complete.
    */
   void answered(long number) {
     while (!unanswered.isEmpty() && unanswered.element().number() <= number) {
@@ -79,7 +80,8 @@ final class LinkTraffic extends NoOpStatistics {
   }
 
   /**
-   * The wait for one reply. Unconfirmed bytes extend it, and so do the bytes that arrive meanwhile.
+   * The wait for one reply. Its timeout includes the transfer time of the bytes that may still be
+   * on their way to the server, and of those received while waiting.
    */
   final class Wait {
     private final long beganNanos = nanoClock.getAsLong();

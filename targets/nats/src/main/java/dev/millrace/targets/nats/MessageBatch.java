@@ -9,9 +9,12 @@ import java.util.List;
  *
  * @param messages not empty
  */
-record MessageBatch(List<OutgoingMessage> messages, StateText state, Place place) {
+record MessageBatch(
+    List<OutgoingMessage> messages,
+    SerializedCheckpoint state,
+    CheckpointLocation checkpointLocation) {
   /** The part of the last message that contains the checkpoint. */
-  enum Place {
+  enum CheckpointLocation {
     HEADER,
     /** The checkpoint is the body of a separate message. */
     BODY,
@@ -37,7 +40,7 @@ record MessageBatch(List<OutgoingMessage> messages, StateText state, Place place
   MessageBatch first(int count) {
     return count == size()
         ? this
-        : new MessageBatch(messages.subList(0, count), state, Place.NOWHERE);
+        : new MessageBatch(messages.subList(0, count), state, CheckpointLocation.NOWHERE);
   }
 
   /**
@@ -55,7 +58,10 @@ record MessageBatch(List<OutgoingMessage> messages, StateText state, Place place
     return first(count > 0 ? count : limit);
   }
 
-  /** The first message, and those that follow it before the next {@link Role#BARRIER}. */
+  /**
+   * Returns the batch up to, but excluding, the next {@link Role#BARRIER} message. The result has
+   * at least one message.
+   */
   MessageBatch untilBarrier() {
     int count = 1;
     while (count < size() && get(count).role() != Role.BARRIER) {
@@ -78,51 +84,51 @@ record MessageBatch(List<OutgoingMessage> messages, StateText state, Place place
   static long storageBytes(List<OutgoingMessage> messages) {
     long bytes = 0;
     for (OutgoingMessage message : messages) {
-      bytes += message.bytes() + StateWriter.HEADERS_REST;
+      bytes += message.bytes() + CheckpointWriter.HEADER_OVERHEAD_BYTES;
     }
     return bytes;
   }
 
   /** Returns the batch with an id on every message, as {@code ChainPublisher} requires. */
-  MessageBatch identified(MessageIds ids) {
+  MessageBatch withIds(MessageIds ids) {
     return new MessageBatch(
         messages.stream()
             .map(it -> it.id().length > 0 ? it : it.withId(ids.unique("read")))
             .toList(),
         state,
-        place);
+        checkpointLocation);
   }
 
   /** Returns the messages from this index on. */
   MessageBatch from(int index) {
-    return new MessageBatch(messages.subList(index, size()), state, place);
+    return new MessageBatch(messages.subList(index, size()), state, checkpointLocation);
   }
 
   /**
    * Writes the checkpoint on the last message, and the term on all others. If the batch is
    * interrupted, the stream's last message then still identifies its writer.
    */
-  void putStateOrTerm(int index, HeaderWriter headers, Term term) {
+  void putCheckpointOrTerm(int index, HeaderWriter headers, Term term) {
     if (isLast(index)) {
-      putState(headers, term);
+      putCheckpoint(headers, term);
     } else {
       headers.put(MessageHeader.TERM, term.number());
     }
   }
 
   /** Writes the headers of the batch's last message, which contain or locate the checkpoint. */
-  void putState(HeaderWriter headers, Term term) {
-    if (place == Place.NOWHERE) {
+  void putCheckpoint(HeaderWriter headers, Term term) {
+    if (checkpointLocation == CheckpointLocation.NOWHERE) {
       headers.put(MessageHeader.TERM, term.number());
       return;
     }
-    if (place == Place.HEADER) {
+    if (checkpointLocation == CheckpointLocation.HEADER) {
       headers.put(MessageHeader.STATE, state.json());
     } else {
       headers.put(MessageHeader.STATE_IN_BODY, 1).put(MessageHeader.TERM, term.number());
     }
     if (!state.isWhole()) {
-      headers.put(MessageHeader.COPY_AT, state.copyAt());
+      headers.put(MessageHeader.COPY_AT, state.baseSequence());
     }
   }
 }

@@ -30,7 +30,7 @@ final class MessageHeader {
   /** The writer's term, for fencing if the stream ends with a message that has no checkpoint. */
   static final String TERM = "Millrace-Term";
 
-  /** On the last message of an atomic batch: the sequence that the batch follows. */
+  /** On the last message of an atomic batch: the stream's last sequence before the batch. */
   static final String BATCH_AFTER = "Millrace-After";
 
   private MessageHeader() {}

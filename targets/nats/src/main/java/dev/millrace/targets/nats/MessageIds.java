@@ -14,15 +14,15 @@ import java.util.HexFormat;
 /** Creates the ASCII ids by which JetStream detects duplicate messages. Not thread-safe. */
 final class MessageIds {
   /** A longer document key is hashed, to keep the id header short. */
-  private static final int LONGEST_KEY = 64;
+  private static final int MAX_KEY_LENGTH = 64;
 
   private static final String REPEATED = ".again.";
   private static final int HASH_BYTES = 16;
   private static final byte[] DATA = "_data".getBytes(StandardCharsets.US_ASCII);
 
-  private final String ours = NUID.nextGlobal();
+  private final String instanceId = NUID.nextGlobal();
   private final MessageDigest sha256;
-  private long emitted;
+  private long uniqueCount;
 
   private Namespace lastNamespace = Namespace.NONE;
   private Generation lastGeneration = Generation.NONE;
@@ -78,15 +78,15 @@ final class MessageIds {
       lastNamespace = namespace;
       lastGeneration = generation;
     }
-    return ascii(lastPrefix + (key.length() <= LONGEST_KEY ? key : hash(key)));
+    return ascii(lastPrefix + (key.length() <= MAX_KEY_LENGTH ? key : hash(key)));
   }
 
   /**
-   * Returns a new id on each call, for messages such as announcements and checkpoints. The server
-   * must store these even if an earlier message had the same content.
+   * Returns a new id on each call, for messages such as {@code $commit} and {@code $state}. The
+   * server must store these even if an earlier message had the same content.
    */
   byte[] unique(String kind) {
-    return ascii(kind + '.' + ours + '.' + ++emitted);
+    return ascii(kind + '.' + instanceId + '.' + ++uniqueCount);
   }
 
   private String hash(String text) {

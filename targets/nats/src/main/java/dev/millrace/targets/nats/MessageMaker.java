@@ -27,71 +27,72 @@ import org.slf4j.LoggerFactory;
 /** Converts a change to a JetStream message. Not thread-safe. */
 final class MessageMaker {
   /** The limit of client and server for a message's protocol line, which contains the subject. */
-  private static final int MAX_LINE = 4_096;
+  private static final int MAX_LINE_BYTES = 4_096;
 
-  /** The bytes of that line besides the subjects: verb, two lengths, spaces and line end. */
-  private static final int LINE_REST = 32;
+  /** The bytes of a protocol line besides the subjects: verb, two lengths, spaces and line end. */
+  private static final int LINE_OVERHEAD_BYTES = 32;
 
   private static final byte[] NO_ID = {};
 
   private static final Logger LOG = LoggerFactory.getLogger(MessageMaker.class);
 
-  private final StreamEnd end;
+  private final WritePosition writePosition;
   private final Subjects subjects;
   private final MessageIds ids;
   private final PartialBatches partial;
   private final JsonMode mode;
-  private final boolean identifiesRows;
-  private final boolean keepsMisfits;
-  private final int maxSubject;
+  private final boolean needsRowIds;
+  private final boolean writesDeadLetters;
+  private final int maxSubjectLength;
   private final JsonBuffer json = new JsonBuffer();
 
   /**
-   * @param identifiesRows whether snapshot rows get message ids
-   * @param keepsMisfits whether a document that no message can hold becomes a dead letter
-   * @param replySubject the length of the reply subject, which shares the line with the subject
+   * @param needsRowIds whether snapshot rows get message ids
+   * @param writesDeadLetters whether a document that no message can hold becomes a dead letter
+   * @param replySubjectLength the length of the reply subject, which shares the line with the
+   *     subject
    */
   MessageMaker(
-      StreamEnd end,
+      WritePosition writePosition,
       Subjects subjects,
       MessageIds ids,
       PartialBatches partial,
       JsonMode mode,
-      boolean identifiesRows,
-      boolean keepsMisfits,
-      int replySubject) {
-    this.end = end;
+      boolean needsRowIds,
+      boolean writesDeadLetters,
+      int replySubjectLength) {
+    this.writePosition = writePosition;
     this.subjects = subjects;
     this.ids = ids;
     this.partial = partial;
     this.mode = mode;
-    this.identifiesRows = identifiesRows;
-    this.keepsMisfits = keepsMisfits;
-    this.maxSubject = MAX_LINE - LINE_REST - replySubject;
+    this.needsRowIds = needsRowIds;
+    this.writesDeadLetters = writesDeadLetters;
+    this.maxSubjectLength = MAX_LINE_BYTES - LINE_OVERHEAD_BYTES - replySubjectLength;
   }
 
   /**
    * Returns the message of a change, or a dead letter in its place.
    *
-   * @param before the previous message, whose id may need room in this one's headers
+   * @param previous the previous message, whose id may need room in this one's headers
    * @throws MillraceException {@code Fatal} for a change that no message can hold
    */
-  OutgoingMessage make(Change change, @Nullable OutgoingMessage before) {
-    int idBefore = before == null ? 0 : before.id().length;
+  OutgoingMessage make(Change change, @Nullable OutgoingMessage previous) {
+    int previousIdBytes = previous == null ? 0 : previous.id().length;
     try {
-      OutgoingMessage message = whole(change);
-      check(message, idBefore);
+      OutgoingMessage message = convert(change);
+      checkSize(message, previousIdBytes);
       return message;
-    } catch (NoMessageException e) {
+    } catch (UnpublishableChangeException e) {
       Optional<OutgoingMessage> letter =
-          keepsMisfits && change instanceof Change.OnDocument one
-              ? letter(one, e, idBefore)
+          writesDeadLetters && change instanceof Change.OnDocument document
+              ? tryDeadLetter(document, e, previousIdBytes)
               : Optional.empty();
       return letter.orElseThrow(() -> fatal(change, e));
     }
   }
 
-  private OutgoingMessage whole(Change change) throws NoMessageException {
+  private OutgoingMessage convert(Change change) throws UnpublishableChangeException {
     try {
       json.clear();
       return switch (change) {
@@ -112,24 +113,24 @@ final class MessageMaker {
         }
       };
     } catch (MalformedBsonException | IllegalArgumentException e) {
-      throw new NoMessageException(
+      throw new UnpublishableChangeException(
           "MR-NATS-UNSUITABLE", "cannot be converted to a message: " + e.getMessage(), "", e);
     }
   }
 
   /** Returns the dead letter of a change, or empty if the stream cannot store that either. */
-  private Optional<OutgoingMessage> letter(
-      Change.OnDocument change, NoMessageException why, int idBefore) {
+  private Optional<OutgoingMessage> tryDeadLetter(
+      Change.OnDocument change, UnpublishableChangeException cause, int previousIdBytes) {
     for (boolean withKey : new boolean[] {true, false}) {
       try {
         Optional<BsonValue> key =
             withKey ? Optional.of(ExactBson.value(change.id())) : Optional.empty();
-        DeadLetter content = LoggedDeadLetters.of(change, key, why.code(), why.reason());
+        DeadLetter content = LoggedDeadLetters.of(change, key, cause.code(), cause.reason());
         OutgoingMessage letter =
-            deadLetter(content, eventId(change), idOfLetter(change, content.id()));
-        check(letter, idBefore);
+            deadLetter(content, eventId(change), deadLetterMessageId(change, content.id()));
+        checkSize(letter, previousIdBytes);
         return Optional.of(letter);
-      } catch (NoMessageException
+      } catch (UnpublishableChangeException
           | MalformedBsonException
           | BsonSerializationException
           | IllegalArgumentException e) {
@@ -140,13 +141,13 @@ final class MessageMaker {
   }
 
   /** Returns a dead letter under its collection's new name, or empty if it is too large then. */
-  Optional<OutgoingMessage> renamed(DeadLetter old, Namespace to, int idBefore) {
+  Optional<OutgoingMessage> renamed(DeadLetter old, Namespace to, int previousIdBytes) {
     try {
       OutgoingMessage message =
           deadLetter(LoggedDeadLetters.renamed(old, to), snapshotId("renewed"), ids.unique("dead"));
-      check(message, idBefore);
+      checkSize(message, previousIdBytes);
       return Optional.of(message);
-    } catch (NoMessageException e) {
+    } catch (UnpublishableChangeException e) {
       LOG.warn("a dead letter of {} keeps the name {}: it {}", to, old.namespace(), e.reason());
       return Optional.empty();
     }
@@ -155,7 +156,7 @@ final class MessageMaker {
   private OutgoingMessage deadLetter(DeadLetter letter, BsonDocument eventId, byte[] messageId) {
     BsonDocument body = new BsonDocument("_id", eventId);
     body.putAll(LoggedDeadLetters.toDocument(letter));
-    String subject = subjects.dead(letter.namespace(), letter.id());
+    String subject = subjects.deadLetter(letter.namespace(), letter.id());
     return new OutgoingMessage(subject, messageId, body.toJson().getBytes(StandardCharsets.UTF_8));
   }
 
@@ -172,11 +173,11 @@ final class MessageMaker {
   }
 
   /** A dead letter has the id of the message that it replaces. */
-  private byte[] idOfLetter(Change.OnDocument change, String id) {
+  private byte[] deadLetterMessageId(Change.OnDocument change, String id) {
     return switch (change) {
       case Change.Streamed it -> partial.idOf(it.event());
       case Change.Read it ->
-          identifiesRows ? ids.row(it.namespace(), it.generation(), Subjects.token(id)) : NO_ID;
+          needsRowIds ? ids.row(it.namespace(), it.generation(), Subjects.token(id)) : NO_ID;
       default -> ids.unique("dead");
     };
   }
@@ -190,14 +191,14 @@ final class MessageMaker {
 
   private OutgoingMessage row(Change.Read row) {
     String key = Subjects.key(row);
-    byte[] id = identifiesRows ? ids.row(row.namespace(), row.generation(), key) : NO_ID;
+    byte[] id = needsRowIds ? ids.row(row.namespace(), row.generation(), key) : NO_ID;
     CopyJson.write(row, mode, json);
     return new OutgoingMessage(subjects.ofRow(row.namespace(), key), id, json.toByteArray());
   }
 
-  private OutgoingMessage renewed(Change.Renewed again) {
-    CopyJson.write(again, mode, json);
-    String subject = subjects.ofRow(again.namespace(), Subjects.key(again));
+  private OutgoingMessage renewed(Change.Renewed refreshed) {
+    CopyJson.write(refreshed, mode, json);
+    String subject = subjects.ofRow(refreshed.namespace(), Subjects.key(refreshed));
     return new OutgoingMessage(subject, ids.unique("renewed"), json.toByteArray());
   }
 
@@ -205,50 +206,54 @@ final class MessageMaker {
     return new OutgoingMessage(subject, ids.unique(kind), json.toByteArray());
   }
 
-  private void check(OutgoingMessage message, int idBefore) throws NoMessageException {
+  private void checkSize(OutgoingMessage message, int previousIdBytes)
+      throws UnpublishableChangeException {
     long size =
-        (long) message.body().length + message.id().length + idBefore + StateWriter.HEADERS_REST;
-    if (size > end.maxMessage()) {
+        (long) message.body().length
+            + message.id().length
+            + previousIdBytes
+            + CheckpointWriter.HEADER_OVERHEAD_BYTES;
+    if (size > writePosition.maxMessageBytes()) {
       throw tooLarge(
           "a message of %d bytes with headers".formatted(size),
-          end.maxMessage(),
+          writePosition.maxMessageBytes(),
           "Raise the server's max_payload (and the stream's max_msg_size or max_bytes)");
     }
-    if (message.subject().length() > maxSubject) {
+    if (message.subject().length() > maxSubjectLength) {
       throw tooLarge(
           "a subject of %d characters".formatted(message.subject().length()),
-          maxSubject,
+          maxSubjectLength,
           "Shorten the _id");
     }
   }
 
-  private NoMessageException tooLarge(String what, long limit, String remedy) {
-    return new NoMessageException(
+  private UnpublishableChangeException tooLarge(String what, long limit, String remedy) {
+    return new UnpublishableChangeException(
         "MR-NATS-TOO-LARGE",
-        "needs %s, but stream %s accepts at most %d".formatted(what, end.stream(), limit),
+        "needs %s, but stream %s accepts at most %d".formatted(what, writePosition.stream(), limit),
         remedy,
         null);
   }
 
-  private static MillraceException fatal(Change change, NoMessageException why) {
-    String wayOut =
+  private static MillraceException fatal(Change change, UnpublishableChangeException cause) {
+    String workaround =
         change instanceof Change.Streamed
             ? "skip it with `millrace position skip`"
             : "remove the collection from the pipeline";
-    if (why.remedy().isEmpty()) {
+    if (cause.remedy().isEmpty()) {
       return Failure.fatal(
-          why.code(),
+          cause.code(),
           "the %s %s. To continue without it, %s"
-              .formatted(described(change), why.reason(), wayOut),
-          why);
+              .formatted(described(change), cause.reason(), workaround),
+          cause);
     }
     String id =
         change instanceof Change.OnDocument it ? abbreviated(CanonicalKey.of(it.id())) : "(none)";
     return Failure.fatal(
-        why.code(),
+        cause.code(),
         "the %s with _id %s %s. %s, or %s"
-            .formatted(described(change), id, why.reason(), why.remedy(), wayOut),
-        why);
+            .formatted(described(change), id, cause.reason(), cause.remedy(), workaround),
+        cause);
   }
 
   private static String described(Change change) {

@@ -32,8 +32,11 @@ final class NatsErrors {
 
   private NatsErrors() {}
 
-  /** Why a new connection failed, and the remedy. These errors of the library have no numbers. */
-  static Optional<String> ofConnecting(Exception e) {
+  /**
+   * Explains why connecting failed, with the remedy. It matches texts, because the client library's
+   * exceptions have no error codes.
+   */
+  static Optional<String> connectionProblem(Exception e) {
     String text = e.toString();
     if (text.contains("SSL connection wanted by client")) {
       return Optional.of(
@@ -49,12 +52,12 @@ final class NatsErrors {
   }
 
   /**
-   * Translates the error of a request that is safe to repeat. No error of the server names a
-   * document or a collection, so only the stream itself can be blamed.
+   * Classifies the error of a request that is safe to repeat. NATS errors never concern a single
+   * document or collection, so {@code REJECTED} means that the stream's settings are the cause.
    */
   static Diagnosis diagnose(Reply reply) {
     int code = reply.errorCode();
-    if (reply.isUnheard() || isWithoutLeader(code) || isNoJetStream(code)) {
+    if (reply.hasNoResponders() || isWithoutLeader(code) || isNoJetStream(code)) {
       return Diagnosis.PASSING;
     }
     return switch (code) {
@@ -64,7 +67,10 @@ final class NatsErrors {
     };
   }
 
-  /** Whether the request had no answer from the stream, so that a new connection can help. */
+  /**
+   * Whether the request failed because the server or the stream did not answer. Reconnecting may
+   * then help.
+   */
   static boolean isUnanswered(MillraceException e) {
     return Set.of("MR-NATS-UNREACHABLE", "MR-NATS-NO-STREAM", "MR-INTERRUPTED")
         .contains(e.failure().code());
@@ -72,7 +78,7 @@ final class NatsErrors {
 
   /** Converts an error reply that needs no special handling to an exception. */
   static MillraceException refused(Reply reply, String stream, String where) {
-    if (reply.isUnheard()) {
+    if (reply.hasNoResponders()) {
       return noStream(stream, where);
     }
     return switch (reply.errorCode()) {
@@ -106,7 +112,7 @@ final class NatsErrors {
   }
 
   /** Whether the stream's last sequence or message id differs from the expected one. */
-  static boolean isWrongEnd(int code) {
+  static boolean isExpectationMismatch(int code) {
     return code == 10071 || code == 10070;
   }
 
@@ -116,7 +122,7 @@ final class NatsErrors {
   }
 
   /** The account's limits do not allow the stream that Millrace would create. */
-  static boolean isOfAccountLimit(int code) {
+  static boolean isAccountLimit(int code) {
     return code == MAX_BYTES_REQUIRED || code == MAX_STREAMS;
   }
 

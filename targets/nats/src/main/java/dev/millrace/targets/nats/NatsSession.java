@@ -34,8 +34,11 @@ import org.jspecify.annotations.Nullable;
  * #close} and {@code bytesReceived} are thread-safe.
  */
 final class NatsSession implements AutoCloseable {
-  /** After this time without a reply, the session checks whether a reply can still arrive. */
-  private static final Duration LOOK_AFTER = Duration.ofMillis(400);
+  /**
+   * How often a waiting session checks for reasons why no reply will come, such as a missing
+   * permission or a new stream leader.
+   */
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(400);
 
   private static final int NO_RESPONDERS = 503;
   private static final int TOO_MANY_REQUESTS = 429;
@@ -43,7 +46,7 @@ final class NatsSession implements AutoCloseable {
 
   private final Connection connection;
   private final String stream;
-  private final Troubles troubles;
+  private final LastErrorListener errors;
   private final LinkTraffic traffic;
   private final String where;
   private final String inbox;
@@ -58,14 +61,14 @@ final class NatsSession implements AutoCloseable {
   private NatsSession(
       Connection connection,
       String stream,
-      Troubles troubles,
+      LastErrorListener errors,
       LinkTraffic traffic,
       ServerOrder order,
       String where) {
     this.order = order;
     this.connection = connection;
     this.stream = stream;
-    this.troubles = troubles;
+    this.errors = errors;
     this.traffic = traffic;
     this.where = where;
     this.inbox = connection.createInbox() + ".";
@@ -80,10 +83,10 @@ final class NatsSession implements AutoCloseable {
    */
   static NatsSession open(NatsTarget config, String name) {
     ConnectAttempt attempt = new ConnectAttempt();
-    Troubles troubles = new Troubles(attempt);
+    LastErrorListener errors = new LastErrorListener(attempt);
     LinkTraffic traffic = new LinkTraffic(System::nanoTime);
     ServerOrder order = new ServerOrder(config);
-    Options options = NatsOptions.of(config, order, name, troubles, traffic);
+    Options options = NatsOptions.of(config, order, name, errors, traffic);
     String where = NatsOptions.where(config);
     Connection connection;
     try {
@@ -97,7 +100,7 @@ final class NatsSession implements AutoCloseable {
       // Omit the cause, which would quote the URLs with their passwords.
       throw Failure.transientFailure(
           "MR-NATS-UNREACHABLE",
-          "no NATS server answers at %s%s".formatted(where, troubles.ofConnecting()),
+          "no NATS server answers at %s%s".formatted(where, errors.connectionProblem()),
           null);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -105,7 +108,7 @@ final class NatsSession implements AutoCloseable {
           "MR-NATS-UNREACHABLE", "interrupted while connecting to NATS", e);
     }
     try {
-      return new NatsSession(connection, config.stream(), troubles, traffic, order, where);
+      return new NatsSession(connection, config.stream(), errors, traffic, order, where);
     } catch (IllegalStateException e) {
       throw Failure.transientFailure(
           "MR-NATS-UNREACHABLE",
@@ -114,9 +117,9 @@ final class NatsSession implements AutoCloseable {
     }
   }
 
-  void escalateWith(Escalation pipelines) {
-    escalation = pipelines;
-    traffic.escalateWith(pipelines);
+  void escalateWith(Escalation pipelineEscalation) {
+    escalation = pipelineEscalation;
+    traffic.escalateWith(pipelineEscalation);
   }
 
   Attempts attempts() {
@@ -195,20 +198,22 @@ final class NatsSession implements AutoCloseable {
    * @throws MillraceException if the call fails, or the user lacks the permission
    */
   Reply read(String call, String body) {
-    return repeating(() -> readFromLeader(call, body));
+    return withRetries(() -> readFromLeader(call, body));
   }
 
-  private Reply repeating(Supplier<Reply> call) {
+  private Reply withRetries(Supplier<Reply> call) {
     Attempts attempts = attempts();
     LinkTraffic.Wait wait = traffic.beginWait();
     Reply reply = call.get();
-    while (isPassing(reply) && !wait.isOver() && attempts.after(Diagnosis.PASSING) == Cure.REPEAT) {
+    while (isTransient(reply)
+        && !wait.isOver()
+        && attempts.after(Diagnosis.PASSING) == Cure.REPEAT) {
       reply = call.get();
     }
-    return understood(reply);
+    return checked(reply);
   }
 
-  private static boolean isPassing(Reply reply) {
+  private static boolean isTransient(Reply reply) {
     return reply.isError() && NatsErrors.diagnose(reply).equals(Diagnosis.PASSING);
   }
 
@@ -224,16 +229,16 @@ final class NatsSession implements AutoCloseable {
       long received = traffic.bytesReceived();
       Reply reply = pollFrom(first);
       isArriving = reply == null && traffic.bytesReceived() > received;
-      boolean isLate = wait.isOver();
-      if (reply != null && (isLate || !isWithoutLeader(reply))) {
+      boolean isTimedOut = wait.isOver();
+      if (reply != null && (isTimedOut || !isWithoutLeader(reply))) {
         return reply;
       }
-      refuseIfForbidden(API + call);
-      if (isLate) {
-        throw silent(wait);
+      throwIfForbidden(API + call);
+      if (isTimedOut) {
+        throw timeoutError(wait);
       }
       if (reply != null) {
-        // Pause before the retry, by waiting for a request number that is not in use.
+        // Pause for one poll interval before the retry: no reply has this request number.
         pollFrom(nextNumber());
       }
     }
@@ -244,20 +249,20 @@ final class NatsSession implements AutoCloseable {
    * has rejected it.
    */
   Reply change(String call, String body) {
-    return repeating(() -> changeOnce(call, body));
+    return withRetries(() -> changeOnce(call, body));
   }
 
   private Reply changeOnce(String call, String body) {
-    long wanted = publishForReply(API + call, null, body.getBytes(StandardCharsets.UTF_8));
+    long requestNumber = publishForReply(API + call, null, body.getBytes(StandardCharsets.UTF_8));
     LinkTraffic.Wait wait = traffic.beginWait();
     while (true) {
-      Reply reply = pollFrom(wanted);
+      Reply reply = pollFrom(requestNumber);
       if (reply != null) {
         return reply;
       }
-      refuseIfForbidden(API + call);
+      throwIfForbidden(API + call);
       if (wait.isOver()) {
-        throw silent(wait);
+        throw timeoutError(wait);
       }
     }
   }
@@ -269,7 +274,7 @@ final class NatsSession implements AutoCloseable {
         body -> publishForReply(API + call, null, body.getBytes(StandardCharsets.UTF_8)));
     List<Reply> all = repliesFrom(first, bodies.size());
     return IntStream.range(0, all.size())
-        .mapToObj(i -> isPassing(all.get(i)) ? read(call, bodies.get(i)) : all.get(i))
+        .mapToObj(i -> isTransient(all.get(i)) ? read(call, bodies.get(i)) : all.get(i))
         .toList();
   }
 
@@ -283,7 +288,7 @@ final class NatsSession implements AutoCloseable {
     try {
       connection.flush(wait.limit());
     } catch (TimeoutException e) {
-      throw silent(wait);
+      throw timeoutError(wait);
     } catch (InterruptedException e) {
       throw interrupted(e);
     }
@@ -300,13 +305,13 @@ final class NatsSession implements AutoCloseable {
 
   /** Returns the user's publish permissions. Assumes all if the server does not report them. */
   PublishRights publishRights() {
-    long asked = nextNumber();
+    long requestNumber = nextNumber();
     if (!mayPublish("$SYS.REQ.USER.INFO", null, "")) {
       return PublishRights.ALL;
     }
     try {
-      return PublishRights.of(reply(asked).body());
-    } catch (MillraceException | BSONException silent) {
+      return PublishRights.of(reply(requestNumber).body());
+    } catch (MillraceException | BSONException unavailable) {
       return PublishRights.ALL;
     }
   }
@@ -316,11 +321,11 @@ final class NatsSession implements AutoCloseable {
         || StreamLeader.of(reply).filter(it -> !it.isElected()).isPresent();
   }
 
-  private Reply understood(Reply reply) {
-    if (isPassing(reply) || isWithoutLeader(reply)) {
+  private Reply checked(Reply reply) {
+    if (isTransient(reply) || isWithoutLeader(reply)) {
       order.advance();
     }
-    if (reply.isUnheard()) {
+    if (reply.hasNoResponders()) {
       throw hasJetStream()
           ? Failure.transientFailure(
               "MR-NATS-UNREACHABLE", "JetStream at %s does not answer".formatted(where), null)
@@ -337,7 +342,7 @@ final class NatsSession implements AutoCloseable {
    * Returns the next reply with this request number or a higher one; null after a short timeout.
    */
   private @Nullable Reply pollFrom(long first) {
-    long deadline = System.nanoTime() + LOOK_AFTER.toNanos();
+    long deadline = System.nanoTime() + POLL_INTERVAL.toNanos();
     while (true) {
       Reply reply = poll(Duration.ofNanos(Math.max(1, deadline - System.nanoTime())));
       if (reply == null || reply.number() >= first) {
@@ -347,8 +352,8 @@ final class NatsSession implements AutoCloseable {
   }
 
   /** Waits for the reply to this request, and discards replies to earlier requests. */
-  Reply reply(long wanted) {
-    return repliesFrom(wanted, 1).getFirst();
+  Reply reply(long requestNumber) {
+    return repliesFrom(requestNumber, 1).getFirst();
   }
 
   /**
@@ -362,11 +367,11 @@ final class NatsSession implements AutoCloseable {
     int missing = count;
     LinkTraffic.Wait wait = traffic.beginWait();
     while (missing > 0) {
-      Reply reply = poll(LOOK_AFTER);
+      Reply reply = poll(POLL_INTERVAL);
       if (reply == null) {
-        refuseIfForbidden(stream + ".");
+        throwIfForbidden(stream + ".");
         if (wait.isOver()) {
-          throw silent(wait);
+          throw timeoutError(wait);
         }
         publishForReply(API + "STREAM.INFO." + stream, null, new byte[0]);
       } else if (reply.number() >= first + count) {
@@ -395,12 +400,12 @@ final class NatsSession implements AutoCloseable {
     }
   }
 
-  private @Nullable Reply poll(Duration patience) {
+  private @Nullable Reply poll(Duration timeout) {
     Message message;
     try {
-      message = replies.nextMessage(patience);
+      message = replies.nextMessage(timeout);
     } catch (IllegalStateException e) {
-      throw lost(e);
+      throw connectionLost(e);
     } catch (InterruptedException e) {
       throw interrupted(e);
     }
@@ -415,7 +420,7 @@ final class NatsSession implements AutoCloseable {
     return reply(answered, message);
   }
 
-  private void refuseIfForbidden(String subject) {
+  private void throwIfForbidden(String subject) {
     if (isForbidden(subject)) {
       String all = subject.endsWith(".") ? subject + ">" : subject;
       throw NatsErrors.forbidden("publish", all, all, where);
@@ -433,13 +438,13 @@ final class NatsSession implements AutoCloseable {
         && error.contains("\"" + subject);
   }
 
-  private MillraceException silent(LinkTraffic.Wait wait) {
+  private MillraceException timeoutError(LinkTraffic.Wait wait) {
     traffic.timedOut();
     order.advance();
     return Failure.transientFailure(
         "MR-NATS-UNREACHABLE",
         "NATS at %s did not reply within %d s%s; Millrace connects again"
-            .formatted(where, wait.limit().toSeconds(), troubles.last()),
+            .formatted(where, wait.limit().toSeconds(), errors.last()),
         null);
   }
 
@@ -480,15 +485,15 @@ final class NatsSession implements AutoCloseable {
               .formatted(where, maxPayload()),
           e);
     } catch (IllegalStateException e) {
-      throw lost(e);
+      throw connectionLost(e);
     }
   }
 
-  private MillraceException lost(IllegalStateException e) {
+  private MillraceException connectionLost(IllegalStateException e) {
     return Failure.transientFailure(
         "MR-NATS-UNREACHABLE",
         "lost the connection to NATS at %s%s; Millrace connects again"
-            .formatted(where, troubles.last()),
+            .formatted(where, errors.last()),
         e);
   }
 
@@ -504,7 +509,7 @@ final class NatsSession implements AutoCloseable {
   /**
    * Remembers errors that the NATS library reports only to a listener, for later error messages.
    */
-  private static final class Troubles implements ErrorListener {
+  private static final class LastErrorListener implements ErrorListener {
     private static final TlsProblem.Names TLS_SETTINGS =
         new TlsProblem.Names("`sink.tls.ca`", "`sink.tls.certificate`");
 
@@ -512,15 +517,15 @@ final class NatsSession implements AutoCloseable {
     private volatile String last = "";
     private volatile @Nullable Exception exception;
 
-    /** As {@link #last}, with the remedy for a wrong address. */
-    String ofConnecting() {
+    /** Describes why connecting failed, with advice if the URL seems wrong. */
+    String connectionProblem() {
       Exception e = exception;
       return e == null || TlsProblem.of(e).isPresent()
           ? last
-          : NatsErrors.ofConnecting(e).map(why -> ": " + why).orElse(last);
+          : NatsErrors.connectionProblem(e).map(why -> ": " + why).orElse(last);
     }
 
-    Troubles(ConnectAttempt attempt) {
+    LastErrorListener(ConnectAttempt attempt) {
       this.attempt = attempt;
     }
 

@@ -175,11 +175,11 @@ public final class NatsType implements TargetType {
   }
 
   private static NatsLogin login(Settings settings) {
-    List<String> ways = LOGINS.stream().filter(settings::has).map(Setting::key).toList();
-    if (ways.size() > 1) {
+    List<String> methods = LOGINS.stream().filter(settings::has).map(Setting::key).toList();
+    if (methods.size() > 1) {
       settings.fault(
-          ways.get(1),
-          "several login methods: " + String.join(", ", ways),
+          methods.get(1),
+          "several login methods: " + String.join(", ", methods),
           "only one of: user with password, token, credentials_file, nkey_file");
     }
     if (settings.has(USER) != settings.has(PASSWORD)) {
@@ -214,11 +214,11 @@ public final class NatsType implements TargetType {
   static Optional<Secret> server(String text) {
     try {
       URI uri = new URI(text.contains("://") ? text : "nats://" + text);
-      boolean sound =
+      boolean isValid =
           uri.getHost() != null
               && SCHEMES.contains(uri.getScheme())
               && !Addresses.hasUnencodedPassword(text);
-      return sound ? Optional.of(new Secret(text)) : Optional.empty();
+      return isValid ? Optional.of(new Secret(text)) : Optional.empty();
     } catch (URISyntaxException e) {
       return Optional.empty();
     }

@@ -12,7 +12,10 @@ record OutgoingMessage(String subject, byte[] id, byte[] body, Role role) {
     INDEPENDENT,
     BEGINS_TRANSACTION,
     CONTINUES_TRANSACTION,
-    /** A consumer would lose documents if it received this while an earlier message is missing. */
+    /**
+     * A rename, or the start or end of a snapshot. Consumers move or delete documents when they
+     * receive it, so it must not be stored unless all earlier messages are.
+     */
     BARRIER
   }
 

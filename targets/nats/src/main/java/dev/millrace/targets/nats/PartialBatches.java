@@ -25,8 +25,8 @@ import org.slf4j.LoggerFactory;
  *   <li>A snapshot row is skipped. The stored row was correct at its position in the stream, and
  *       all later changes of its document follow it.
  *   <li>A drop or rename is skipped if only its checkpoint is missing.
- *   <li>An event after a gap is published again, because it must follow the missing event. Then its
- *       first message is deleted.
+ *   <li>An event after a gap (a message that the server left out) is published again, because it
+ *       must follow the missing event. Then its earlier copy is deleted.
  * </ul>
  *
  * <p>This can take several batches and restarts, so the {@link StreamMark} lists the leftovers
@@ -34,30 +34,32 @@ import org.slf4j.LoggerFactory;
  */
 final class PartialBatches {
   /**
-   * Limits the size of the stream mark, and how much is read at startup. Snapshot rows in older
-   * ranges may be published twice.
+   * How many partial batches to remember. This limits the size of checkpoints, and how much is read
+   * at startup. Snapshot rows of older ones may be published twice.
    */
-  private static final int MOST_RANGES = 32;
+  private static final int MAX_RANGES = 32;
 
   private static final Logger LOG = LoggerFactory.getLogger(PartialBatches.class);
 
   private final StreamAdmin admin;
   private final Subjects subjects;
-  private final StreamEnd end;
+  private final WritePosition writePosition;
   private final List<LeftoverRange> ranges = new ArrayList<>();
   private final Map<String, Row> rowsBySubject = new HashMap<>();
-  private final List<Early> early = new ArrayList<>();
+  private final List<OutOfOrder> outOfOrder = new ArrayList<>();
   private final Map<Position, LeftoverRange> collectionEvents = new TreeMap<>();
 
   private record Row(String generation, LeftoverRange range) {}
 
-  /** An event or a commit point after a gap. */
-  private record Early(Leftover message, LeftoverRange range) {}
+  /**
+   * An event or a commit point that was stored although an earlier message of its batch was not.
+   */
+  private record OutOfOrder(Leftover message, LeftoverRange range) {}
 
-  PartialBatches(StreamAdmin admin, Subjects subjects, StreamEnd end) {
+  PartialBatches(StreamAdmin admin, Subjects subjects, WritePosition writePosition) {
     this.admin = admin;
     this.subjects = subjects;
-    this.end = end;
+    this.writePosition = writePosition;
   }
 
   /**
@@ -69,14 +71,14 @@ final class PartialBatches {
     List<LeftoverRange> all = tail.ranges();
     for (int i = 0; i < all.size(); i++) {
       LeftoverRange range = all.get(i);
-      if (range.followsGap() || all.size() - i <= MOST_RANGES) {
+      if (range.followsGap() || all.size() - i <= MAX_RANGES) {
         ranges.add(range);
-        messages(range, tail).forEach(message -> note(message, range));
+        messages(range, tail).forEach(message -> remember(message, range));
       }
-      if (range.mayHaveTooEarly(start.position().clusterTime())) {
+      if (range.mayHoldOutOfOrder(start.position().clusterTime())) {
         LOG.warn(
             "MR-NATS-GAP: consumers of stream {} may receive the changes of messages {} to {} twice. NATS ran out of storage and left out an earlier message of their batch, so Millrace delivers them again after it",
-            end.stream(),
+            writePosition.stream(),
             range.first(),
             range.last());
       }
@@ -90,26 +92,26 @@ final class PartialBatches {
       return read.stream().filter(it -> range.contains(it.sequence())).toList();
     }
     List<Leftover> messages = new ArrayList<>();
-    for (long next = range.first(); next <= range.last(); next += admin.atOnce()) {
-      long to = Math.min(range.last() + 1, next + admin.atOnce());
+    for (long next = range.first(); next <= range.last(); next += admin.fetchSize()) {
+      long to = Math.min(range.last() + 1, next + admin.fetchSize());
       for (StoredMessage message : admin.stored(next, to)) {
-        if (LastMessage.of(message) instanceof LastMessage.Cut cut) {
-          messages.add(Leftover.of(message, cut));
+        if (LastMessage.of(message) instanceof LastMessage.Partial partial) {
+          messages.add(Leftover.of(message, partial));
         }
       }
     }
     return messages;
   }
 
-  private void note(Leftover message, LeftoverRange range) {
+  private void remember(Leftover message, LeftoverRange range) {
     message.generation().ifPresent(it -> rowsBySubject.put(message.subject(), new Row(it, range)));
     if (range.followsGap()
         && (message.event().isPresent() || message.subject().equals(subjects.commit()))) {
-      early.add(new Early(message, range));
+      outOfOrder.add(new OutOfOrder(message, range));
     } else {
       message
           .event()
-          .filter(it -> !it.isOfDocument())
+          .filter(it -> !it.isDocumentEvent())
           .ifPresent(it -> collectionEvents.put(it.position(), range));
     }
   }
@@ -121,7 +123,7 @@ final class PartialBatches {
   byte[] idOf(Event event) {
     byte[] id = MessageIds.event(event.token());
     for (int i = ranges.size() - 1; i >= 0; i--) {
-      if (ranges.get(i).mayHaveTooEarly(event.clusterTime())) {
+      if (ranges.get(i).mayHoldOutOfOrder(event.clusterTime())) {
         return MessageIds.repeated(id, ranges.get(i).last());
       }
     }
@@ -129,7 +131,7 @@ final class PartialBatches {
   }
 
   /** Whether to skip this message because it is already stored. Call for each change, in order. */
-  boolean leavesOut(Change change, OutgoingMessage message) {
+  boolean shouldSkip(Change change, OutgoingMessage message) {
     if (ranges.isEmpty()) {
       return false;
     }
@@ -140,8 +142,9 @@ final class PartialBatches {
       Row stored = rowsBySubject.get(message.subject());
       return stored != null && stored.generation().equals(read.generation().id());
     }
-    if (change instanceof Change.OnDocument it && !subjects.isDead(message.subject())) {
-      // A snapshot row after a gap may be newer than this change, so publish the row again later.
+    if (change instanceof Change.OnDocument it && !subjects.isDeadLetter(message.subject())) {
+      // The stored snapshot row may be newer than this change, which would overwrite it at
+      // consumers. Forget the row, so that the snapshot publishes it again.
       rowsBySubject.computeIfPresent(
           subjects.ofRow(it.namespace(), Subjects.key(it)),
           (subject, row) -> row.range().followsGap() ? null : row);
@@ -152,23 +155,24 @@ final class PartialBatches {
   /**
    * Call after a batch is stored. Deletes the leftovers that were published again.
    *
-   * @param leftOut the subjects of the messages that the batch skipped
+   * @param skippedSubjects the subjects of the messages that the batch skipped
    * @return the checkpoint, with the remaining leftovers in its mark
    */
-  Checkpoint settle(Checkpoint through, List<String> leftOut) {
+  Checkpoint afterStored(Checkpoint through, List<String> skippedSubjects) {
     if (ranges.isEmpty()) {
       return through;
     }
-    leftOut.forEach(rowsBySubject::remove);
+    skippedSubjects.forEach(rowsBySubject::remove);
     deleteRepeated(through.position());
     return forgetPassed(through);
   }
 
   private void deleteRepeated(Position through) {
-    List<Early> passed = early.stream().filter(it -> isPassed(it.message(), through)).toList();
-    early.removeIf(it -> isPassed(it.message(), through));
+    List<OutOfOrder> passed =
+        outOfOrder.stream().filter(it -> isPassed(it.message(), through)).toList();
+    outOfOrder.removeIf(it -> isPassed(it.message(), through));
     try {
-      for (Early it : passed) {
+      for (OutOfOrder it : passed) {
         if (it.message().event().isEmpty() || isRepeated(it)) {
           admin.delete(it.message().sequence());
         }
@@ -177,10 +181,10 @@ final class PartialBatches {
       if (NatsErrors.isUnanswered(e)) {
         throw e;
       }
-      early.clear();
+      outOfOrder.clear();
       LOG.warn(
           "MR-NATS-GAP: stream {} keeps some changes twice, because Millrace cannot delete their first messages: {}",
-          end.stream(),
+          writePosition.stream(),
           e.getMessage());
     }
   }
@@ -193,7 +197,7 @@ final class PartialBatches {
    * Checks in the stream whether the event was published again. The resume position does not prove
    * it, because an operator may have moved the position.
    */
-  private boolean isRepeated(Early it) {
+  private boolean isRepeated(OutOfOrder it) {
     return admin
         .last(it.message().subject())
         .filter(last -> last.getNumber("seq").longValue() > it.range().last())
@@ -209,11 +213,11 @@ final class PartialBatches {
     rowsBySubject.values().removeIf(row -> !pending.contains(row.generation()));
     collectionEvents.keySet().removeIf(it -> it.compareTo(through.position()) <= 0);
     ranges.removeIf(range ->
-        !range.mayHaveTooEarly(through.position().clusterTime())
+        !range.mayHoldOutOfOrder(through.position().clusterTime())
             && !collectionEvents.containsValue(range)
-            && early.stream().noneMatch(it -> it.range().equals(range))
+            && outOfOrder.stream().noneMatch(it -> it.range().equals(range))
             && rowsBySubject.values().stream().noneMatch(it -> it.range().equals(range)));
-    end.hasLeftovers(ranges);
-    return through.marked(end.mark().toText());
+    writePosition.setLeftovers(ranges);
+    return through.marked(writePosition.mark().toText());
   }
 }

@@ -6,14 +6,15 @@ import java.util.List;
 /** Publishes the messages of a batch in order, if the stream ends at the expected sequence. */
 interface Publisher {
   /**
-   * May pass these messages to the server without storing them. The next {@link #send} begins with
-   * them, and has at least one more.
+   * Sends the first messages of the next batch early, if the server can hold them without storing
+   * them. The next {@link #send} must begin with the same messages, and have at least one more.
    *
-   * @param divisible whether that batch has only changes of documents outside transactions
+   * @param divisible whether that batch may be stored in parts, because it has only document
+   *     changes outside transactions
    */
   default void sendAhead(List<OutgoingMessage> messages, boolean divisible) {}
 
-  Delivery send(MessageBatch load);
+  Delivery send(MessageBatch batch);
 
   /** Returns the maximum number of messages in a batch, as far as the server's limit is known. */
   default int maxMessages() {
@@ -21,5 +22,5 @@ interface Publisher {
   }
 
   /** Whether snapshot rows need message ids. */
-  boolean identifiesRows();
+  boolean needsRowIds();
 }

@@ -12,11 +12,11 @@ import org.bson.BsonString;
  * The server's reply to a publish or to a JetStream API request.
  *
  * @param number the request number
- * @param isUnheard whether NATS reported "no responders": neither a stream nor JetStream listens on
- *     the subject
+ * @param hasNoResponders whether NATS reported "no responders": neither a stream nor JetStream
+ *     listens on the subject
  * @param body empty if there were no responders
  */
-record Reply(long number, boolean isUnheard, BsonDocument body) {
+record Reply(long number, boolean hasNoResponders, BsonDocument body) {
   private static final BsonDocument NONE = new BsonDocument();
   private static final BsonInt32 ZERO = new BsonInt32(0);
   private static final Pattern LIMIT = Pattern.compile(": ([1-9]\\d{0,8})\\b");
@@ -30,7 +30,7 @@ record Reply(long number, boolean isUnheard, BsonDocument body) {
   }
 
   boolean isError() {
-    return isUnheard || body.containsKey("error");
+    return hasNoResponders || body.containsKey("error");
   }
 
   /** The API's stable number of the error; 0 when there is none. */
@@ -47,7 +47,7 @@ record Reply(long number, boolean isUnheard, BsonDocument body) {
             errorCode());
   }
 
-  /** The limit that the error's text names. */
+  /** Extracts the number from the text of an error that reports an exceeded limit. */
   OptionalInt limit() {
     Matcher limit = LIMIT.matcher(error());
     return limit.find() ? OptionalInt.of(Integer.parseInt(limit.group(1))) : OptionalInt.empty();

@@ -48,14 +48,15 @@ record StoredMessage(long sequence, String subject, Map<String, String> headers,
   }
 
   /**
-   * Returns the stream's last sequence before this message's atomic batch, assuming no gaps. The
-   * result is one too low for each earlier message of the batch that the server left out.
+   * Returns this message's stream sequence minus its index in the atomic batch. That equals the
+   * stream's last sequence before the batch, unless the server left out earlier messages of the
+   * batch: then it is lower.
    */
   long impliedBatchStart() {
     return sequence - number(MessageHeader.BATCH_SEQUENCE).orElse(1);
   }
 
-  /** Whether it is the last message of an atomic batch of which the server left out others. */
+  /** Whether this message ends an atomic batch in which the server left out earlier messages. */
   boolean endsBatchWithGap() {
     return has(MessageHeader.BATCH_SEQUENCE)
         && impliedBatchStart() < number(MessageHeader.BATCH_AFTER).orElse(Long.MIN_VALUE);

@@ -28,10 +28,10 @@ final class StreamAdmin {
   /**
    * Limits the size of messages requested at once. The server drops a client that lags by 64 MB.
    */
-  private static final long BYTES_AT_ONCE = 16 << 20;
+  private static final long MAX_FETCH_BYTES = 16 << 20;
 
-  private static final BsonDocument NOTHING = new BsonDocument();
-  private static final BsonInt32 NONE = new BsonInt32(0);
+  private static final BsonDocument EMPTY_DOCUMENT = new BsonDocument();
+  private static final BsonInt32 ZERO = new BsonInt32(0);
   private static final Logger LOG = LoggerFactory.getLogger(StreamAdmin.class);
 
   private final NatsSession session;
@@ -63,16 +63,16 @@ final class StreamAdmin {
   StreamView prepare(int replicas) {
     Optional<StreamView> found = find();
     StreamView view = found.isPresent() ? found.get() : create(replicas);
-    Optional<MillraceException> unfit = unfit(view);
-    if (unfit.isPresent()) {
-      throw unfit.get();
+    Optional<MillraceException> settingsError = settingsError(view);
+    if (settingsError.isPresent()) {
+      throw settingsError.get();
     }
     return session.isAtLeast(ATOMIC_SINCE) && !view.isAtomic() ? allowAtomic(view) : view;
   }
 
   /** Returns an error if the stream's settings make it unusable. */
-  Optional<MillraceException> unfit(StreamView view) {
-    if (!view.coversItsName()) {
+  Optional<MillraceException> settingsError(StreamView view) {
+    if (!view.capturesOwnSubjects()) {
       return Optional.of(
           Failure.fatal(
               "MR-NATS-SUBJECTS",
@@ -86,7 +86,7 @@ final class StreamAdmin {
               "stream %s at %s has %s retention, which deletes acknowledged messages and, with them, the pipeline's resume position: use a stream with limits retention"
                   .formatted(stream, session.where(), view.retention())));
     }
-    if (view.isSilent()) {
+    if (view.isNoAck()) {
       return Optional.of(
           Failure.fatal(
               "MR-NATS-NO-ACK",
@@ -130,8 +130,8 @@ final class StreamAdmin {
           "cannot create stream %s with %d replicas: NATS at %s is not a cluster. Set `replicas: 1`"
               .formatted(stream, replicas, session.where()));
     }
-    if (NatsErrors.isOfAccountLimit(error)) {
-      throw limited(reply.error());
+    if (NatsErrors.isAccountLimit(error)) {
+      throw accountLimitError(reply.error());
     }
     if (error != 0) {
       throw refused(reply);
@@ -148,7 +148,7 @@ final class StreamAdmin {
         null);
   }
 
-  private MillraceException limited(String reason) {
+  private MillraceException accountLimitError(String reason) {
     return Failure.transientFailure(
         "MR-NATS-ACCOUNT-LIMIT",
         "the limits of the NATS account at %s do not let Millrace create stream %s: %s. Raise the limits, or create the stream with a size limit: `nats stream add %s --subjects '%s.>' --max-bytes 10GB --defaults`"
@@ -157,7 +157,7 @@ final class StreamAdmin {
   }
 
   /** Returns the error that would prevent creating the stream, if any. Creates nothing. */
-  Optional<MillraceException> obstacle(int replicas) {
+  Optional<MillraceException> creationError(int replicas) {
     if (!session.mayCall("STREAM.CREATE." + stream)) {
       return Optional.of(mayNotCreate());
     }
@@ -165,14 +165,15 @@ final class StreamAdmin {
       return Optional.empty();
     }
     BsonDocument account = account(replicas);
-    BsonDocument limits = account.getDocument("limits", NOTHING);
-    int streams = account.getNumber("streams", NONE).intValue();
-    int most = limits.getNumber("max_streams", NONE).intValue();
+    BsonDocument limits = account.getDocument("limits", EMPTY_DOCUMENT);
+    int streams = account.getNumber("streams", ZERO).intValue();
+    int maxStreams = limits.getNumber("max_streams", ZERO).intValue();
     if (limits.getBoolean("max_bytes_required", BsonBoolean.FALSE).getValue()) {
-      return Optional.of(limited("each stream needs a size limit"));
+      return Optional.of(accountLimitError("each stream needs a size limit"));
     }
-    return most > 0 && streams >= most
-        ? Optional.of(limited("it already has %d of %d streams".formatted(streams, most)))
+    return maxStreams > 0 && streams >= maxStreams
+        ? Optional.of(
+            accountLimitError("it already has %d of %d streams".formatted(streams, maxStreams)))
         : Optional.empty();
   }
 
@@ -186,7 +187,7 @@ final class StreamAdmin {
    */
   BsonDocument account(int replicas) {
     BsonDocument all = session.read("INFO", "").body();
-    return all.getDocument("tiers", NOTHING).getDocument("R" + replicas, all);
+    return all.getDocument("tiers", EMPTY_DOCUMENT).getDocument("R" + replicas, all);
   }
 
   /** Whether the user may change the stream's settings. Changes nothing. */
@@ -216,8 +217,8 @@ final class StreamAdmin {
   }
 
   /**
-   * Updates the stream's settings. Returns an error reply only if the stream itself causes the
-   * error; retries or throws for other errors.
+   * Updates the stream's settings. Returns an error reply if the server rejects them for good;
+   * retries or throws if the error may be temporary.
    */
   private Reply update(BsonDocument config) {
     Attempts attempts = session.attempts();
@@ -256,10 +257,10 @@ final class StreamAdmin {
 
   /** Returns the newest message before this sequence that the server did not write itself. */
   private Optional<LastMessage> before(long sequence, long first) {
-    for (long next = sequence; next > first; next -= atOnce()) {
-      for (LastMessage one : messages(Math.max(first, next - atOnce()), next).reversed()) {
-        if (!isByServer(one)) {
-          return Optional.of(one);
+    for (long next = sequence; next > first; next -= fetchSize()) {
+      for (LastMessage message : messages(Math.max(first, next - fetchSize()), next).reversed()) {
+        if (!isByServer(message)) {
+          return Optional.of(message);
         }
       }
     }
@@ -267,21 +268,22 @@ final class StreamAdmin {
   }
 
   /**
-   * Whether the server itself wrote all messages after the sequence {@code ours}. Missing messages
-   * count as the server's only if message {@code ours} still exists: the stream's limits remove the
-   * oldest first, so they cannot have removed another writer's messages.
+   * Whether all messages after the sequence {@code ours} come from the NATS server, rather than
+   * from another publisher. Some may have been removed already. If message {@code ours} still
+   * exists, retention did not remove them, because it removes the oldest first. They then count as
+   * short-lived markers of the server.
    */
   boolean isWrittenByServer(StreamView view, long ours) {
     long last = view.mark().sequence();
-    long there = 0;
-    for (long next = ours + 1; next <= last; next += atOnce()) {
-      List<LastMessage> some = messages(next, Math.min(last + 1, next + atOnce()));
-      if (!some.stream().allMatch(StreamAdmin::isByServer)) {
+    long existing = 0;
+    for (long next = ours + 1; next <= last; next += fetchSize()) {
+      List<LastMessage> page = messages(next, Math.min(last + 1, next + fetchSize()));
+      if (!page.stream().allMatch(StreamAdmin::isByServer)) {
         return false;
       }
-      there += some.size();
+      existing += page.size();
     }
-    return there == last - ours || message(ours) != null;
+    return existing == last - ours || message(ours) != null;
   }
 
   private static boolean isByServer(LastMessage message) {
@@ -289,8 +291,8 @@ final class StreamAdmin {
   }
 
   /** How many messages to ask for at once: each may be as large as the server allows. */
-  long atOnce() {
-    return Math.clamp(BYTES_AT_ONCE / session.maxPayload(), 1, 16);
+  long fetchSize() {
+    return Math.clamp(MAX_FETCH_BYTES / session.maxPayload(), 1, 16);
   }
 
   private List<LastMessage> messages(long from, long to) {
@@ -299,11 +301,11 @@ final class StreamAdmin {
 
   /** Returns the existing messages in a range of sequences, in order. {@code to} is exclusive. */
   List<StoredMessage> stored(long from, long to) {
-    List<String> which =
+    List<String> request =
         LongStream.range(from, to)
             .mapToObj(sequence -> new BsonDocument("seq", new BsonInt64(sequence)).toJson())
             .toList();
-    return session.readAll("STREAM.MSG.GET." + stream, which).stream()
+    return session.readAll("STREAM.MSG.GET." + stream, request).stream()
         .filter(reply -> found(reply, NatsErrors.NO_MESSAGE))
         .map(reply -> StoredMessage.of(reply.body().getDocument("message")))
         .toList();
@@ -314,8 +316,8 @@ final class StreamAdmin {
     return message(new BsonDocument("seq", new BsonInt64(sequence)));
   }
 
-  private @Nullable LastMessage message(BsonDocument which) {
-    Reply reply = session.read("STREAM.MSG.GET." + stream, which.toJson());
+  private @Nullable LastMessage message(BsonDocument request) {
+    Reply reply = session.read("STREAM.MSG.GET." + stream, request.toJson());
     int error = reply.errorCode();
     if (error == NatsErrors.NO_MESSAGE) {
       return null;
@@ -330,17 +332,17 @@ final class StreamAdmin {
    * Returns the stream's info with one page of matching subjects; empty if the stream is missing.
    */
   Optional<BsonDocument> subjects(String filter, int offset) {
-    BsonDocument which =
+    BsonDocument request =
         new BsonDocument("subjects_filter", new BsonString(filter))
             .append("offset", new BsonInt32(offset));
-    Reply reply = session.read("STREAM.INFO." + stream, which.toJson());
+    Reply reply = session.read("STREAM.INFO." + stream, request.toJson());
     return found(reply, NatsErrors.STREAM_NOT_FOUND) ? Optional.of(reply.body()) : Optional.empty();
   }
 
   /** Returns the last message that matches a subject or wildcard. */
   Optional<BsonDocument> last(String subject) {
-    BsonDocument which = new BsonDocument("last_by_subj", new BsonString(subject));
-    Reply reply = session.read("STREAM.MSG.GET." + stream, which.toJson());
+    BsonDocument request = new BsonDocument("last_by_subj", new BsonString(subject));
+    Reply reply = session.read("STREAM.MSG.GET." + stream, request.toJson());
     return reply.errorCode() != NatsErrors.STREAM_NOT_FOUND && found(reply, NatsErrors.NO_MESSAGE)
         ? Optional.of(reply.body().getDocument("message"))
         : Optional.empty();
@@ -348,26 +350,26 @@ final class StreamAdmin {
 
   /** Returns the first message at or after this sequence that matches a subject or wildcard. */
   Optional<BsonDocument> next(String subject, long from) {
-    BsonDocument which =
+    BsonDocument request =
         new BsonDocument("seq", new BsonInt64(from))
             .append("next_by_subj", new BsonString(subject));
-    Reply reply = session.read("STREAM.MSG.GET." + stream, which.toJson());
+    Reply reply = session.read("STREAM.MSG.GET." + stream, request.toJson());
     return found(reply, NatsErrors.NO_MESSAGE)
         ? Optional.of(reply.body().getDocument("message"))
         : Optional.empty();
   }
 
-  private boolean found(Reply reply, int none) {
+  private boolean found(Reply reply, int notFoundCode) {
     int error = reply.errorCode();
-    if (error != 0 && error != none) {
+    if (error != 0 && error != notFoundCode) {
       throw refused(reply);
     }
     return error == 0;
   }
 
   /** Deletes the matching messages, and returns their number. */
-  long purge(BsonDocument which) {
-    Reply reply = session.change("STREAM.PURGE." + stream, which.toJson());
+  long purge(BsonDocument request) {
+    Reply reply = session.change("STREAM.PURGE." + stream, request.toJson());
     if (reply.errorCode() != 0) {
       throw refused(reply);
     }
@@ -375,9 +377,9 @@ final class StreamAdmin {
   }
 
   void delete(long sequence) {
-    BsonDocument which =
+    BsonDocument request =
         new BsonDocument("seq", new BsonInt64(sequence)).append("no_erase", BsonBoolean.TRUE);
-    Reply reply = session.change("STREAM.MSG.DELETE." + stream, which.toJson());
+    Reply reply = session.change("STREAM.MSG.DELETE." + stream, request.toJson());
     // The error is the same for a message that has expired and a stream that denies deletes.
     if (reply.errorCode() != 0 && message(sequence) != null) {
       throw refused(reply);

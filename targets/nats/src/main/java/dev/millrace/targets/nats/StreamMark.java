@@ -16,7 +16,8 @@ import org.bson.json.JsonParseException;
  * @param created the creation time, in the server's format; it changes if the stream is created
  *     again
  * @param sequence the stream's last sequence when the checkpoint was written
- * @param leftovers the ranges of partial batches that the pipeline has not passed yet, oldest first
+ * @param leftovers the sequences of batches that were stored only in part and still need repair,
+ *     oldest first
  */
 record StreamMark(String stream, String created, long sequence, List<LeftoverRange> leftovers) {
   StreamMark(String stream, String created, long sequence) {

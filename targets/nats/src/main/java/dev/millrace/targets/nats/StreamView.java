@@ -36,7 +36,7 @@ record StreamView(StreamMark mark, long first, BsonDocument config) {
   }
 
   /** Whether the stream captures every subject that begins with its name. */
-  boolean coversItsName() {
+  boolean capturesOwnSubjects() {
     String all = mark.stream() + ".>";
     return subjects().stream().anyMatch(s -> s.equals(all) || s.equals(">") || s.equals("*.>"));
   }
@@ -124,7 +124,7 @@ record StreamView(StreamMark mark, long first, BsonDocument config) {
         || is("allow_msg_schedules");
   }
 
-  boolean isSilent() {
+  boolean isNoAck() {
     return is("no_ack");
   }
 
@@ -133,7 +133,7 @@ record StreamView(StreamMark mark, long first, BsonDocument config) {
    * counts too: the server would acknowledge a larger message, and then discard it along with all
    * others.
    */
-  long maxMessage() {
+  long maxMessageBytes() {
     return Math.min(limit("max_msg_size"), discardsOld() ? limit("max_bytes") : Long.MAX_VALUE);
   }
 

@@ -18,19 +18,19 @@ import java.util.Map;
  * state use tokens that begin with {@code $}, which no encoded database or collection name does.
  */
 final class Subjects {
-  private static final int REMEMBERED = 1_000;
+  private static final int MAX_CACHED_PREFIXES = 1_000;
 
   /** The longest unhashed id of a dead letter. Encoding can turn each character into nine. */
-  private static final int LONGEST_ID = 200;
+  private static final int MAX_ID_LENGTH = 200;
 
   private final String stream;
   private final boolean withDatabase;
 
   /** Caches each collection's subject prefix, including the dot before the operation. */
-  private final Map<Namespace, String> beginnings = new HashMap<>();
+  private final Map<Namespace, String> prefixes = new HashMap<>();
 
   private Namespace lastNamespace = Namespace.NONE;
-  private String lastBeginning = "";
+  private String lastPrefix = "";
 
   Subjects(String stream, boolean withDatabase) {
     this.stream = stream;
@@ -44,11 +44,11 @@ final class Subjects {
     Event event = change.event();
     String operation = event.operation().wireName();
     if (change instanceof Change.OnDocument document) {
-      return beginning(event.namespace()) + operation + '.' + key(document);
+      return prefix(event.namespace()) + operation + '.' + key(document);
     }
     return event.operation() == Operation.DROP_DATABASE
         ? database(event.namespace()) + operation
-        : beginning(event.namespace()) + operation;
+        : prefix(event.namespace()) + operation;
   }
 
   /**
@@ -58,7 +58,7 @@ final class Subjects {
    * @throws IllegalArgumentException for a name that cannot be encoded
    */
   String ofRow(Namespace namespace, String key) {
-    return beginning(namespace) + "read." + key;
+    return prefix(namespace) + "read." + key;
   }
 
   /**
@@ -94,28 +94,28 @@ final class Subjects {
    *
    * @param id the id of the dead letter
    */
-  String dead(Namespace namespace, String id) {
-    return dead(namespace) + token(id);
+  String deadLetter(Namespace namespace, String id) {
+    return deadLetter(namespace) + token(id);
   }
 
   /** Returns the wildcard for all dead letters of a collection. */
-  String allDead(Namespace namespace) {
-    return dead(namespace) + '*';
+  String deadLetterWildcard(Namespace namespace) {
+    return deadLetter(namespace) + '*';
   }
 
-  String allDead() {
-    return deadPrefix() + '>';
+  String deadLetterWildcard() {
+    return deadLetterPrefix() + '>';
   }
 
-  boolean isDead(String subject) {
-    return subject.startsWith(deadPrefix());
+  boolean isDeadLetter(String subject) {
+    return subject.startsWith(deadLetterPrefix());
   }
 
-  private String dead(Namespace namespace) {
-    return deadPrefix() + SubjectToken.encode(namespace.toString()) + '.';
+  private String deadLetter(Namespace namespace) {
+    return deadLetterPrefix() + SubjectToken.encode(namespace.toString()) + '.';
   }
 
-  private String deadPrefix() {
+  private String deadLetterPrefix() {
     return stream + ".$dead.";
   }
 
@@ -124,7 +124,7 @@ final class Subjects {
    * hash; no encoded id begins with {@code $}.
    */
   static String token(String id) {
-    if (id.length() <= LONGEST_ID) {
+    if (id.length() <= MAX_ID_LENGTH) {
       try {
         return SubjectToken.encode(id);
       } catch (IllegalArgumentException e) {
@@ -140,7 +140,7 @@ final class Subjects {
    * @throws IllegalArgumentException for a name or id that cannot be encoded
    */
   String ofAny(Namespace namespace, RawValue id) {
-    return beginning(namespace) + "*." + SubjectToken.encode(CanonicalKey.of(id));
+    return prefix(namespace) + "*." + SubjectToken.encode(CanonicalKey.of(id));
   }
 
   /**
@@ -149,25 +149,25 @@ final class Subjects {
    * @throws IllegalArgumentException for a name that cannot be encoded
    */
   String ofDrop(Namespace namespace) {
-    return beginning(namespace) + Operation.DROP.wireName();
+    return prefix(namespace) + Operation.DROP.wireName();
   }
 
   /** As {@link #ofDrop}, for a rename from this name. */
   String ofRename(Namespace namespace) {
-    return beginning(namespace) + Operation.RENAME.wireName();
+    return prefix(namespace) + Operation.RENAME.wireName();
   }
 
-  private String beginning(Namespace namespace) {
+  private String prefix(Namespace namespace) {
     if (!namespace.equals(lastNamespace)) {
-      if (beginnings.size() >= REMEMBERED) {
-        beginnings.clear();
+      if (prefixes.size() >= MAX_CACHED_PREFIXES) {
+        prefixes.clear();
       }
-      lastBeginning =
-          beginnings.computeIfAbsent(
+      lastPrefix =
+          prefixes.computeIfAbsent(
               namespace, any -> database(any) + SubjectToken.encode(any.collection()) + '.');
       lastNamespace = namespace;
     }
-    return lastBeginning;
+    return lastPrefix;
   }
 
   private String database(Namespace namespace) {

@@ -29,13 +29,13 @@ class JetStreamResumptionTest {
   }
 
   private static Optional<Checkpoint> decide(Checkpoint stored, LastMessage tail) {
-    return new Resumption(PRESENT, Optional.of(stored), false).decide(OURS, Optional.of(tail));
+    return new ResumeDecision(PRESENT, Optional.of(stored), false).decide(OURS, Optional.of(tail));
   }
 
   @Test
   void refusesACheckpointOfAnotherStreamUnlessTheStreamHasANewerOne() {
     StreamMark before = new StreamMark("s", "then", 4);
-    LastMessage.State tail = new LastMessage.State(10, checkpoint(3, 2, before));
+    LastMessage.WithCheckpoint tail = new LastMessage.WithCheckpoint(10, checkpoint(3, 2, before));
     assertThat(JetStreamFixture.failure(() -> decide(checkpoint(4, 3, before), tail)).code())
         .isEqualTo("MR-SINK-RESET");
     assertThat(decide(checkpoint(2, 2, before), tail).map(Checkpoint::position))
@@ -47,7 +47,7 @@ class JetStreamResumptionTest {
     StreamMark other = new StreamMark("t", "now", 10);
     Failure failure =
         JetStreamFixture.failure(() ->
-            new Resumption(PRESENT, Optional.of(checkpoint(4, 3, other)), false)
+            new ResumeDecision(PRESENT, Optional.of(checkpoint(4, 3, other)), false)
                 .decide(OURS, Optional.empty()));
     assertThat(failure.code()).isEqualTo("MR-SINK-RESET");
     assertThat(failure.message()).contains("stream t", "stream s");
@@ -55,7 +55,7 @@ class JetStreamResumptionTest {
 
   @Test
   void resumesFromTheEndOfAStreamThatLostMessages() {
-    LastMessage.Cut tail = new LastMessage.Cut(10, Samples.position(3), new Term(2));
+    LastMessage.Partial tail = new LastMessage.Partial(10, Samples.position(3), new Term(2));
     Checkpoint found = decide(checkpoint(9, 4, PRESENT.at(16)), tail).orElseThrow();
     assertThat(found.position()).isEqualTo(Samples.position(3));
     assertThat(found.mark()).isEqualTo(PRESENT.toText());
@@ -65,11 +65,13 @@ class JetStreamResumptionTest {
   void resumesAfterMessagesThatTheFormerLeaderStillWrote() {
     // A new leader saved its start at message 9; the old one, not yet shut out, wrote message 10.
     Checkpoint start = checkpoint(3, 3, PRESENT.at(9));
-    LastMessage.State late = new LastMessage.State(10, checkpoint(5, 2, PRESENT.at(9)));
+    LastMessage.WithCheckpoint late =
+        new LastMessage.WithCheckpoint(10, checkpoint(5, 2, PRESENT.at(9)));
     assertThat(decide(start, late).map(Checkpoint::position)).contains(Samples.position(5));
     // With nothing written since, the stored one holds: it is where somebody set it, or an idle
     // move.
-    LastMessage.State known = new LastMessage.State(9, checkpoint(5, 2, PRESENT.at(8)));
+    LastMessage.WithCheckpoint known =
+        new LastMessage.WithCheckpoint(9, checkpoint(5, 2, PRESENT.at(8)));
     assertThat(decide(start, known).map(Checkpoint::position)).contains(Samples.position(3));
   }
 
@@ -87,14 +89,16 @@ class JetStreamResumptionTest {
     return checkpoint(position, term, mark).with(copy);
   }
 
-  private static LastMessage.Cut cut(int term, LastMessage.@Nullable State base) {
-    LastMessage.Place place = new LastMessage.Place(Samples.position(6), true);
-    return new LastMessage.Cut(10, Optional.of(place), new Term(term), Optional.ofNullable(base));
+  private static LastMessage.Partial cut(int term, LastMessage.@Nullable WithCheckpoint base) {
+    LastMessage.EventPosition place = new LastMessage.EventPosition(Samples.position(6), true);
+    return new LastMessage.Partial(
+        10, Optional.of(place), new Term(term), Optional.ofNullable(base));
   }
 
   @Test
   void resumesAPartialBatchFromTheNewerOfTwoStates() {
-    LastMessage.State base = new LastMessage.State(4, copying(4, 2, 7, PRESENT.at(3)));
+    LastMessage.WithCheckpoint base =
+        new LastMessage.WithCheckpoint(4, copying(4, 2, 7, PRESENT.at(3)));
     Checkpoint before = copying(4, 2, 6, PRESENT.at(3));
     Checkpoint behind = copying(4, 3, 8, PRESENT.at(4));
     for (int term : new int[] {2, 4}) {
@@ -107,7 +111,8 @@ class JetStreamResumptionTest {
 
   @Test
   void resumesAPartialBatchFromTheStreamsStateIfTheStreamLostMessages() {
-    LastMessage.State base = new LastMessage.State(4, copying(4, 2, 7, PRESENT.at(3)));
+    LastMessage.WithCheckpoint base =
+        new LastMessage.WithCheckpoint(4, copying(4, 2, 7, PRESENT.at(3)));
     Checkpoint stored = copying(9, 3, 9, PRESENT.at(20));
     assertThat(decide(stored, cut(2, base))).contains(copying(6, 2, 7, PRESENT));
     Failure failure = JetStreamFixture.failure(() -> decide(stored, cut(2, null)));
@@ -117,7 +122,8 @@ class JetStreamResumptionTest {
 
   @Test
   void keepsAnEarlierPositionThatWasSetAfterAPartialBatch() {
-    LastMessage.State base = new LastMessage.State(4, copying(4, 2, 7, PRESENT.at(3)));
+    LastMessage.WithCheckpoint base =
+        new LastMessage.WithCheckpoint(4, copying(4, 2, 7, PRESENT.at(3)));
     Checkpoint startedAfterSet = copying(1, 4, 7, PRESENT);
     assertThat(decide(startedAfterSet, cut(2, base))).contains(startedAfterSet);
   }
@@ -132,10 +138,11 @@ class JetStreamResumptionTest {
 
   @Test
   void keepsTheStoredPositionIfAPartialBatchHasNoEvent() {
-    LastMessage.Cut rows = new LastMessage.Cut(10, Optional.empty(), new Term(2), Optional.empty());
+    LastMessage.Partial rows =
+        new LastMessage.Partial(10, Optional.empty(), new Term(2), Optional.empty());
     Checkpoint stored = checkpoint(4, 2, PRESENT.at(3));
     assertThat(decide(stored, rows)).contains(stored.marked(PRESENT.toText()));
-    assertThat(new Resumption(PRESENT, Optional.empty(), false).decide(OURS, Optional.of(rows)))
+    assertThat(new ResumeDecision(PRESENT, Optional.empty(), false).decide(OURS, Optional.of(rows)))
         .isEmpty();
   }
 
@@ -163,15 +170,16 @@ class JetStreamResumptionTest {
         """
         {"_id": {"_data": "%s"}, "operationType": "insert", "fullDocument": {"a": {"$oid": "no"}}}
         """;
-    LastMessage.Cut cut = (LastMessage.Cut) tail(body.formatted(Samples.token(1)));
-    assertThat(cut.place()).contains(new LastMessage.Place(Samples.position(1), true));
+    LastMessage.Partial cut = (LastMessage.Partial) tail(body.formatted(Samples.token(1)));
+    assertThat(cut.eventPosition())
+        .contains(new LastMessage.EventPosition(Samples.position(1), true));
   }
 
   private static Position position(String body) {
     LastMessage tail = tail(body);
     assertThat(tail.term()).isEqualTo(new Term(4));
-    assertThat(tail).isInstanceOf(LastMessage.Cut.class);
-    return ((LastMessage.Cut) tail).place().orElseThrow().position();
+    assertThat(tail).isInstanceOf(LastMessage.Partial.class);
+    return ((LastMessage.Partial) tail).eventPosition().orElseThrow().position();
   }
 
   private static LastMessage tail(String body) {

@@ -18,16 +18,19 @@ class JetStreamStateTest {
 
   @Test
   void refersToALargeStateWhileItIsRecentAndUnchanged() {
-    StoredCopyState held = new StoredCopyState(COPY, 100, 200_000, NOW);
-    assertThat(held.standsFor(JetStreamCopyCases.manyCollections(3), 10_099, NOW)).isTrue();
-    assertThat(held.standsFor(JetStreamCopyCases.manyCollections(4), 101, NOW)).isFalse();
-    assertThat(held.standsFor(COPY, 10_100, NOW)).isFalse();
-    assertThat(held.standsFor(COPY, 101, NOW + Duration.ofMinutes(1).toNanos())).isFalse();
-    assertThat(new StoredCopyState(COPY, 100, 2_000, NOW).standsFor(COPY, 101, NOW)).isFalse();
-    assertThat(StoredCopyState.found(COPY).standsFor(COPY, 101, NOW)).isFalse();
-    assertThat(StoredCopyState.found(COPY).is(JetStreamCopyCases.manyCollections(3))).isTrue();
-    StoredCopyState none = new StoredCopyState(CopyState.NONE, 100, 200_000, NOW);
-    assertThat(none.standsFor(CopyState.NONE, 101, NOW)).isFalse();
+    StoredSnapshotProgress held = new StoredSnapshotProgress(COPY, 100, 200_000, NOW);
+    assertThat(held.canBeReferencedFor(JetStreamCopyCases.manyCollections(3), 10_099, NOW))
+        .isTrue();
+    assertThat(held.canBeReferencedFor(JetStreamCopyCases.manyCollections(4), 101, NOW)).isFalse();
+    assertThat(held.canBeReferencedFor(COPY, 10_100, NOW)).isFalse();
+    assertThat(held.canBeReferencedFor(COPY, 101, NOW + Duration.ofMinutes(1).toNanos())).isFalse();
+    assertThat(new StoredSnapshotProgress(COPY, 100, 2_000, NOW).canBeReferencedFor(COPY, 101, NOW))
+        .isFalse();
+    assertThat(StoredSnapshotProgress.found(COPY).canBeReferencedFor(COPY, 101, NOW)).isFalse();
+    assertThat(StoredSnapshotProgress.found(COPY).is(JetStreamCopyCases.manyCollections(3)))
+        .isTrue();
+    StoredSnapshotProgress none = new StoredSnapshotProgress(CopyState.NONE, 100, 200_000, NOW);
+    assertThat(none.canBeReferencedFor(CopyState.NONE, 101, NOW)).isFalse();
   }
 
   @Test

@@ -7,11 +7,11 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.TimeoutException;
 
 /**
- * The time limits of one sink's producer. A write that exceeds one raises it for the next sink, so
- * that a slow broker or the tombstones of a large topic do not fail the same batch for ever. Limits
- * in {@code sink.kafka} take precedence.
+ * The timeouts of a sink's producer. If a write exceeds one, the pipeline reconnects with a longer
+ * one. Otherwise a slow broker, or the tombstones of a large topic, would fail the same batch
+ * forever. Timeouts in {@code sink.kafka} take precedence.
  */
-final class WriteLimits {
+final class WriteTimeouts {
   /** The usual {@code max.block.ms}. */
   static final Duration CALL = Duration.ofSeconds(20);
 
@@ -22,14 +22,15 @@ final class WriteLimits {
   private final Duration call;
   private volatile Duration transaction;
 
-  WriteLimits(Escalation escalation) {
+  WriteTimeouts(Escalation escalation) {
     this.escalation = escalation;
     this.call = escalation.timeLimit(CALL).next();
     this.transaction = escalation.timeLimit(TRANSACTION).next();
   }
 
   /**
-   * Returns a producer that has taken the transactional id, with a limit that the broker allows.
+   * Creates a producer and initializes its transactions. Halves a raised transaction timeout until
+   * the broker accepts it.
    */
   Producer<byte[], byte[]> initProducer(Clients clients, String transactionalId) {
     while (true) {
@@ -49,7 +50,11 @@ final class WriteLimits {
     }
   }
 
-  /** Raises the limits that a failed transaction of this age has exceeded. */
+  /**
+   * Raises the timeouts that a failed transaction has exceeded.
+   *
+   * @param age how long the transaction had been running
+   */
   void failed(KafkaException e, Duration age) {
     if (KafkaErrors.cause(e, TimeoutException.class).isPresent()) {
       escalation.timeLimit(CALL).exceeded(call);

@@ -13,12 +13,12 @@ import java.util.Optional;
 import org.bson.BsonValue;
 
 /** Converts changes to records, and documents with invalid BSON to dead letters. */
-final class Misfits {
+final class DeadLetteringConverter {
   private final RecordMaker maker;
   private final MisfitPolicy policy;
   private final RetriedDocuments retries;
 
-  Misfits(RecordMaker maker, MisfitPolicy policy, RetriedDocuments retries) {
+  DeadLetteringConverter(RecordMaker maker, MisfitPolicy policy, RetriedDocuments retries) {
     this.maker = maker;
     this.policy = policy;
     this.retries = retries;
@@ -30,14 +30,14 @@ final class Misfits {
    * @throws dev.millrace.model.MillraceException {@code Fatal} if the change must stop the pipeline
    */
   List<Outgoing> make(Change change) {
-    boolean isRetry = change instanceof Change.OnDocument one && retries.arrived(one);
+    boolean isRetry = change instanceof Change.OnDocument document && retries.arrived(document);
     try {
       List<Outgoing> records = maker.make(change);
-      return isRetry ? records.stream().map(Misfits::asRetry).toList() : records;
+      return isRetry ? records.stream().map(DeadLetteringConverter::asRetry).toList() : records;
     } catch (MalformedBsonException e) {
       if ((isRetry || policy == MisfitPolicy.DEAD_LETTER)
-          && change instanceof Change.OnDocument one) {
-        return List.of(new Outgoing.Rejected(deadLetter(one, e), isRetry));
+          && change instanceof Change.OnDocument document) {
+        return List.of(new Outgoing.Rejected(deadLetter(document, e), isRetry));
       }
       throw TableParcel.malformed(change, e);
     }
@@ -52,7 +52,7 @@ final class Misfits {
       Optional<BsonValue> key = DeadLetterRecords.key(CanonicalKey.of(change.id()));
       return LoggedDeadLetters.of(
           change, key, "MR-SINK-MALFORMED", "is not valid BSON: " + e.getMessage());
-    } catch (MalformedBsonException alsoItsId) {
+    } catch (MalformedBsonException malformedId) {
       throw TableParcel.malformed(change, e);
     }
   }

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
  * Thrown if a change cannot become a message that the stream accepts. The caller writes a dead
  * letter or stops the pipeline.
  */
-final class NoMessageException extends Exception {
+final class UnpublishableChangeException extends Exception {
   private static final long serialVersionUID = 1L;
 
   private final String code;
@@ -17,7 +17,8 @@ final class NoMessageException extends Exception {
    * @param reason continues a sentence about the change, such as "needs a message of … bytes"
    * @param remedy what the user can do; may be empty
    */
-  NoMessageException(String code, String reason, String remedy, @Nullable Throwable cause) {
+  UnpublishableChangeException(
+      String code, String reason, String remedy, @Nullable Throwable cause) {
     super(reason, cause);
     this.code = code;
     this.remedy = remedy;

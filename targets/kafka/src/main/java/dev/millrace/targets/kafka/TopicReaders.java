@@ -6,43 +6,43 @@ import org.apache.kafka.clients.admin.Admin;
 
 /**
  * Opens a topic reader for each use, because reads are rare. Other threads may call only {@link
- * #end} and {@code takeProgress}.
+ * #shutDown} and {@code takeProgress}.
  */
-final class Readers {
+final class TopicReaders {
   private final Clients clients;
   private final Admin admin;
   private volatile Optional<TopicReader> open = Optional.empty();
-  private volatile boolean ended;
+  private volatile boolean isShutDown;
 
-  Readers(Clients clients, Admin admin) {
+  TopicReaders(Clients clients, Admin admin) {
     this.clients = clients;
     this.admin = admin;
   }
 
-  interface Use<T> {
+  interface ReadAction<T> {
     T apply(TopicReader reader) throws ExecutionException, InterruptedException;
   }
 
-  <T> T with(Use<T> use) throws ExecutionException, InterruptedException {
+  <T> T with(ReadAction<T> action) throws ExecutionException, InterruptedException {
     try (TopicReader reader = new TopicReader(clients, admin)) {
       open = Optional.of(reader);
-      if (ended) {
+      if (isShutDown) {
         reader.wakeUp();
       }
-      return use.apply(reader);
+      return action.apply(reader);
     } finally {
       open = Optional.empty();
     }
   }
 
-  /** As {@link TopicReader#takeProgress}, for the reader that is open. */
+  /** Whether the open reader, if any, has received records since the last call. */
   boolean takeProgress() {
     return open.filter(TopicReader::takeProgress).isPresent();
   }
 
   /** Makes the current read and all later ones fail immediately. Thread-safe. */
-  void end() {
-    ended = true;
+  void shutDown() {
+    isShutDown = true;
     open.ifPresent(TopicReader::wakeUp);
   }
 }

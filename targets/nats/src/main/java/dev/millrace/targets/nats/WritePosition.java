@@ -9,17 +9,20 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the last known sequence of a JetStream stream, which the next message expects to follow.
- * Also tracks the snapshot progress stored in the stream.
+ * Tracks what the sink has written: the stream's last sequence, and the last checkpoint. Each
+ * publish names this sequence, so that the server rejects it if another writer has published since.
  */
-final class StreamEnd {
+final class WritePosition {
   private final Term term;
-  private final long maxMessage;
+  private final long maxMessageBytes;
   private StreamMark mark;
-  private StoredCopyState held;
-  private long afterLastSent;
+  private StoredSnapshotProgress storedProgress;
+  private long sequenceAfterLastSent;
 
-  /** The last complete checkpoint that this sink wrote; null unless it is large. */
+  /**
+   * The last complete checkpoint that this sink wrote; null if it is too small for deltas to save
+   * space.
+   */
   private @Nullable DeltaBase base;
 
   private long baseAtNanos;
@@ -28,22 +31,23 @@ final class StreamEnd {
   private long bytesFromBase;
 
   /**
-   * @param maxMessage the size limit of a message in bytes, including headers
+   * @param maxMessageBytes the size limit of a message in bytes, including headers
    */
-  StreamEnd(StreamMark mark, Term term, long maxMessage, StoredCopyState held) {
+  WritePosition(
+      StreamMark mark, Term term, long maxMessageBytes, StoredSnapshotProgress storedProgress) {
     this.mark = mark;
-    this.afterLastSent = mark.sequence();
-    this.held = held;
+    this.sequenceAfterLastSent = mark.sequence();
+    this.storedProgress = storedProgress;
     this.term = term;
-    this.maxMessage = maxMessage;
+    this.maxMessageBytes = maxMessageBytes;
   }
 
   Term term() {
     return term;
   }
 
-  long maxMessage() {
-    return maxMessage;
+  long maxMessageBytes() {
+    return maxMessageBytes;
   }
 
   String stream() {
@@ -62,42 +66,43 @@ final class StreamEnd {
     mark = mark.at(sequence);
   }
 
-  void hasLeftovers(List<LeftoverRange> ranges) {
+  void setLeftovers(List<LeftoverRange> ranges) {
     mark = mark.with(ranges);
   }
 
   /** Records that this many messages are being sent. */
   void willGrowBy(int messages) {
-    afterLastSent = sequence() + messages;
+    sequenceAfterLastSent = sequence() + messages;
   }
 
   /** The stream's last sequence if the server stores the whole batch that was sent last. */
-  long afterLastSent() {
-    return afterLastSent;
+  long sequenceAfterLastSent() {
+    return sequenceAfterLastSent;
   }
 
   /** The snapshot progress stored in the stream. */
-  StoredCopyState held() {
-    return held;
+  StoredSnapshotProgress storedProgress() {
+    return storedProgress;
   }
 
   /** Remembers the snapshot progress of a stored batch, if the batch's last message carries it. */
-  void holds(MessageBatch load) {
-    StateText state = load.state();
-    bytesFromBase += load.storageBytes();
-    if (load.place() == MessageBatch.Place.NOWHERE) {
+  void recordStored(MessageBatch batch) {
+    SerializedCheckpoint state = batch.state();
+    bytesFromBase += batch.storageBytes();
+    if (batch.checkpointLocation() == MessageBatch.CheckpointLocation.NOWHERE) {
       return;
     }
     Checkpoint checkpoint = state.checkpoint();
     if (state.isWhole()) {
       int bytes = state.json().length;
       baseAtNanos = System.nanoTime();
-      bytesFromBase = load.from(load.size() - 1).storageBytes();
+      bytesFromBase = batch.from(batch.size() - 1).storageBytes();
       base =
           CheckpointDelta.isLarge(checkpoint) ? new DeltaBase(checkpoint, sequence(), bytes) : null;
-      held = new StoredCopyState(checkpoint.copy(), sequence(), bytes, baseAtNanos);
-    } else if (!held.is(checkpoint.copy())) {
-      held = StoredCopyState.found(checkpoint.copy());
+      storedProgress =
+          new StoredSnapshotProgress(checkpoint.copy(), sequence(), bytes, baseAtNanos);
+    } else if (!storedProgress.is(checkpoint.copy())) {
+      storedProgress = StoredSnapshotProgress.found(checkpoint.copy());
     }
   }
 
@@ -108,14 +113,16 @@ final class StreamEnd {
   Optional<DeltaBase> base(DeltaLimits limits, List<OutgoingMessage> next) {
     return Optional.ofNullable(base)
         .filter(it ->
-            sequence() - it.offset() < StoredCopyState.FAR_MESSAGES
+            sequence() - it.offset() < StoredSnapshotProgress.MAX_REFERENCE_MESSAGES
                 && sequence() - it.offset() + next.size() < limits.messages()
                 && bytesFromBase + MessageBatch.storageBytes(next) < limits.bytes()
                 && System.nanoTime() - baseAtNanos < limits.ageNanos());
   }
 
-  /** Returns the checkpoint of a stored batch, with the stream's current mark. */
-  Checkpoint marked(MessageBatch load) {
-    return load.state().checkpoint().marked(mark.toText());
+  /**
+   * Returns the checkpoint of a stored batch, with the stream's identity and last sequence added.
+   */
+  Checkpoint marked(MessageBatch batch) {
+    return batch.state().checkpoint().marked(mark.toText());
   }
 }

@@ -9,24 +9,25 @@ import java.util.List;
 import java.util.function.BiFunction;
 
 /** Collects the records of one batch, which is written in one transaction. */
-final class KafkaParcel extends CountingParcel {
+final class KafkaBatch extends CountingParcel {
   private static final int FULL_CHANGES = 10_000;
   private static final long FULL_BYTES = 4L << 20;
 
-  private final Misfits maker;
-  private final BiFunction<List<Outgoing>, Checkpoint, Delivery> sending;
+  private final DeadLetteringConverter converter;
+  private final BiFunction<List<Outgoing>, Checkpoint, Delivery> sender;
   private final List<Outgoing> records = new ArrayList<>();
 
-  KafkaParcel(Misfits maker, BiFunction<List<Outgoing>, Checkpoint, Delivery> sending) {
+  KafkaBatch(
+      DeadLetteringConverter converter, BiFunction<List<Outgoing>, Checkpoint, Delivery> sender) {
     super(FULL_CHANGES, FULL_BYTES);
-    this.maker = maker;
-    this.sending = sending;
+    this.converter = converter;
+    this.sender = sender;
   }
 
   @Override
   protected long take(Change change) {
     long bytes = 0;
-    for (Outgoing record : maker.make(change)) {
+    for (Outgoing record : converter.make(change)) {
       records.add(record);
       bytes += record.bytes();
     }
@@ -35,6 +36,6 @@ final class KafkaParcel extends CountingParcel {
 
   @Override
   public Delivery send(Checkpoint through) {
-    return sending.apply(records, through);
+    return sender.apply(records, through);
   }
 }

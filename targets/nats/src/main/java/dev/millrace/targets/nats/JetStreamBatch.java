@@ -14,48 +14,49 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Collects the messages of one batch, and publishes them with the checkpoint. */
-final class JetStreamParcel extends CountingParcel {
+final class JetStreamBatch extends CountingParcel {
   private static final long FULL_BYTES = 4L << 20;
 
   private final int fullChanges;
   private final Publisher publisher;
-  private final StateWriter states;
-  private final StreamEnd end;
+  private final CheckpointWriter checkpoints;
+  private final WritePosition writePosition;
   private final MessageMaker maker;
   private final Subjects subjects;
-  private final DeadLetterSubjects.Notes letters;
+  private final DeadLetterSubjects.BatchChanges deadLetters;
   private final RetriedDocuments retries;
   private final PartialBatches partial;
-  private final List<String> leftOut = new ArrayList<>();
+  private final List<String> skippedSubjects = new ArrayList<>();
   private final List<OutgoingMessage> messages = new ArrayList<>();
   private boolean isDivisible = true;
 
   /**
-   * A rename whose collection may have dead letters to move. It is the last change of its batch.
+   * The rename that ends this batch, if dead letters may have to move to the new collection name;
+   * otherwise null.
    */
   private Change.@Nullable Renamed rename;
 
   /** The cluster time of the last change that belongs to a transaction. */
-  private long transaction = ClusterTime.NONE;
+  private long transactionTime = ClusterTime.NONE;
 
-  JetStreamParcel(
+  JetStreamBatch(
       Publisher publisher,
-      StateWriter states,
-      StreamEnd end,
+      CheckpointWriter checkpoints,
+      WritePosition writePosition,
       MessageMaker maker,
       Subjects subjects,
-      DeadLetterSubjects.Notes letters,
+      DeadLetterSubjects.BatchChanges deadLetters,
       RetriedDocuments retries,
       PartialBatches partial) {
     super(fullChanges(publisher), FULL_BYTES);
     this.fullChanges = fullChanges(publisher);
     this.partial = partial;
     this.subjects = subjects;
-    this.letters = letters;
+    this.deadLetters = deadLetters;
     this.retries = retries;
     this.publisher = publisher;
-    this.states = states;
-    this.end = end;
+    this.checkpoints = checkpoints;
+    this.writePosition = writePosition;
     this.maker = maker;
   }
 
@@ -64,24 +65,28 @@ final class JetStreamParcel extends CountingParcel {
     return Math.max(1, publisher.maxMessages() - 1);
   }
 
-  /** Adds one message, but none for a new collection or for a retry that is rejected again. */
+  /**
+   * Adds the message of a change. There is none for the creation of a collection, for a retried
+   * dead letter that is rejected again, or if the stream already has the message.
+   */
   @Override
   protected long take(Change change) {
     if (change instanceof Change.Created) {
       return 0;
     }
     OutgoingMessage message = maker.make(change, messages.isEmpty() ? null : messages.getLast());
-    boolean isRetry = change instanceof Change.OnDocument one && retries.arrived(one);
-    if (isRetry && subjects.isDead(message.subject())) {
+    boolean isRetry = change instanceof Change.OnDocument document && retries.arrived(document);
+    if (isRetry && subjects.isDeadLetter(message.subject())) {
       return 0;
     }
-    boolean isStored = partial.leavesOut(change, message);
-    // A skipped snapshot row must not resolve the dead letter of a later change.
+    boolean isStored = partial.shouldSkip(change, message);
+    // A snapshot row that is already stored may be older than its document's dead letter, so it
+    // must not resolve that dead letter.
     if (!isStored || change instanceof Change.Streamed) {
-      note(change, message);
+      trackDeadLetters(change, message);
     }
     if (isStored) {
-      leftOut.add(message.subject());
+      skippedSubjects.add(message.subject());
       return 0;
     }
     messages.add(message.as(nextRole(change)));
@@ -94,8 +99,8 @@ final class JetStreamParcel extends CountingParcel {
 
   private Role nextRole(Change change) {
     if (change instanceof Change.Streamed it && it.event().inTransaction()) {
-      boolean continues = transaction == it.event().clusterTime();
-      transaction = it.event().clusterTime();
+      boolean continues = transactionTime == it.event().clusterTime();
+      transactionTime = it.event().clusterTime();
       return continues ? Role.CONTINUES_TRANSACTION : Role.BEGINS_TRANSACTION;
     }
     return change instanceof Change.Renamed
@@ -105,19 +110,21 @@ final class JetStreamParcel extends CountingParcel {
         : Role.INDEPENDENT;
   }
 
-  private void note(Change change, OutgoingMessage message) {
-    if (subjects.isDead(message.subject())) {
-      letters.opened(message.subject());
-    } else if (letters.isAny()) {
+  private void trackDeadLetters(Change change, OutgoingMessage message) {
+    if (subjects.isDeadLetter(message.subject())) {
+      deadLetters.add(message.subject());
+    } else if (deadLetters.hasUnresolved()) {
       switch (change) {
         case Change.OnDocument it ->
-            letters.ended(subjects.dead(it.namespace(), LoggedDeadLetters.ID.apply(it.id())));
-        case Change.Dropped it -> letters.endedAll(subjects.allDead(it.namespace()));
+            deadLetters.resolve(
+                subjects.deadLetter(it.namespace(), LoggedDeadLetters.ID.apply(it.id())));
+        case Change.Dropped it ->
+            deadLetters.resolveAll(subjects.deadLetterWildcard(it.namespace()));
         case Change.Renamed it -> {
-          letters.endedAll(subjects.allDead(it.to()));
+          deadLetters.resolveAll(subjects.deadLetterWildcard(it.to()));
           rename = it;
         }
-        case Change.Committed it -> letters.checkDiscarded();
+        case Change.Committed it -> deadLetters.checkDiscarded();
         default -> {}
       }
     }
@@ -147,11 +154,11 @@ final class JetStreamParcel extends CountingParcel {
       moveDeadLetters(rename, through);
     }
     Delivery delivery = publish(through);
-    letters.sent();
+    deadLetters.sent();
     return () -> {
       Checkpoint stored = delivery.await();
-      letters.settle(end.sequence());
-      return partial.settle(stored, leftOut);
+      deadLetters.afterStored(writePosition.sequence());
+      return partial.afterStored(stored, skippedSubjects);
     };
   }
 
@@ -160,29 +167,30 @@ final class JetStreamParcel extends CountingParcel {
    * after the batch.
    */
   private void moveDeadLetters(Change.Renamed renamed, Checkpoint through) {
-    for (DeadLetter old : letters.read(subjects.allDead(renamed.namespace()), messages)) {
+    for (DeadLetter old :
+        deadLetters.read(subjects.deadLetterWildcard(renamed.namespace()), messages)) {
       if (messages.size() >= fullChanges) {
         publish(through).await();
         messages.clear();
       }
-      int idBefore = messages.isEmpty() ? 0 : messages.getLast().id().length;
+      int previousIdBytes = messages.isEmpty() ? 0 : messages.getLast().id().length;
       maker
-          .renamed(old, renamed.to(), idBefore)
+          .renamed(old, renamed.to(), previousIdBytes)
           .ifPresent(message -> {
             messages.add(message);
-            letters.opened(message.subject());
-            letters.ended(subjects.dead(old.namespace(), old.id()));
+            deadLetters.add(message.subject());
+            deadLetters.resolve(subjects.deadLetter(old.namespace(), old.id()));
           });
     }
   }
 
   private Delivery publish(Checkpoint through) {
     if (!messages.isEmpty()) {
-      return publisher.send(states.load(messages, through));
+      return publisher.send(checkpoints.batchOf(messages, through));
     }
-    if (states.isNews(through)) {
-      return publisher.send(states.alone(through));
+    if (checkpoints.hasNewProgress(through)) {
+      return publisher.send(checkpoints.checkpointOnly(through));
     }
-    return () -> through.marked(end.mark().toText());
+    return () -> through.marked(writePosition.mark().toText());
   }
 }

@@ -17,25 +17,25 @@ import org.slf4j.LoggerFactory;
  * checkpoint is later only if an operator set it, the source advanced with nothing to deliver, or
  * the stream lost messages.
  */
-final class Resumption {
-  private static final Logger LOG = LoggerFactory.getLogger(Resumption.class);
+final class ResumeDecision {
+  private static final Logger LOG = LoggerFactory.getLogger(ResumeDecision.class);
 
-  private final StreamMark present;
+  private final StreamMark current;
   private final Optional<Checkpoint> stored;
   private final boolean isWrittenByServer;
-  private final Optional<StreamMark> mark;
+  private final Optional<StreamMark> storedMark;
 
   /**
-   * @param present the stream's identity and current last sequence
+   * @param current the stream's identity and current last sequence
    * @param stored the checkpoint from the checkpoint store
    * @param isWrittenByServer whether the server writes its own messages to the stream, so that a
    *     last message without a position is normal
    */
-  Resumption(StreamMark present, Optional<Checkpoint> stored, boolean isWrittenByServer) {
-    this.present = present;
+  ResumeDecision(StreamMark current, Optional<Checkpoint> stored, boolean isWrittenByServer) {
+    this.current = current;
     this.isWrittenByServer = isWrittenByServer;
     this.stored = stored;
-    this.mark = stored.flatMap(checkpoint -> StreamMark.of(checkpoint.mark()));
+    this.storedMark = stored.flatMap(checkpoint -> StreamMark.of(checkpoint.mark()));
   }
 
   /**
@@ -45,24 +45,24 @@ final class Resumption {
    * @throws MillraceException {@code Fenced} if a newer leader has written, {@code PositionLost} if
    *     the stream was replaced or has lost messages since the stored checkpoint
    */
-  Optional<Checkpoint> decide(Term ours, Optional<LastMessage> tail) {
-    if (tail.isPresent() && tail.get().term().compareTo(ours) > 0) {
+  Optional<Checkpoint> decide(Term ownTerm, Optional<LastMessage> tail) {
+    if (tail.isPresent() && tail.get().term().compareTo(ownTerm) > 0) {
       throw Failure.fenced(
           "another instance has taken over the pipeline: the newest message of stream %s has term %s, and this instance has term %s"
-              .formatted(present.stream(), tail.get().term(), ours),
+              .formatted(current.stream(), tail.get().term(), ownTerm),
           tail.get().term());
     }
-    return choose(tail).map(checkpoint -> checkpoint.marked(present.toText()));
+    return choose(tail).map(checkpoint -> checkpoint.marked(current.toText()));
   }
 
   private Optional<Checkpoint> choose(Optional<LastMessage> tail) {
     return tail.isEmpty()
-        ? withoutTail()
+        ? fromStore()
         : switch (tail.get()) {
-          case LastMessage.State it -> byTail(it.sequence(), it.checkpoint());
-          case LastMessage.Cut it -> byCut(it);
-          case LastMessage.Connector it -> byConnector(it);
-          case LastMessage.Foreign it -> withoutTail();
+          case LastMessage.WithCheckpoint it -> fromLastCheckpoint(it.sequence(), it.checkpoint());
+          case LastMessage.Partial it -> fromPartialBatch(it);
+          case LastMessage.Connector it -> fromConnectorMessage(it);
+          case LastMessage.Foreign it -> fromStore();
         };
   }
 
@@ -71,44 +71,50 @@ final class Resumption {
    * newest checkpoint in the stream or the store, so later snapshot rows are read again, which is
    * harmless. The events that the batch stored are skipped.
    */
-  private Optional<Checkpoint> byCut(LastMessage.Cut cut) {
-    if (cut.base().isPresent()) {
-      return byTail(cut.sequence(), after(base(cut.base().get(), cut), cut));
+  private Optional<Checkpoint> fromPartialBatch(LastMessage.Partial partial) {
+    if (partial.base().isPresent()) {
+      return fromLastCheckpoint(
+          partial.sequence(), after(base(partial.base().get(), partial), partial));
     }
-    boolean copies = stored.isPresent() && stored.get().copy().active();
-    return copies || cut.place().isEmpty()
-        ? withoutTail()
-        : byTail(cut.sequence(), known(cut.place().get().position(), cut.term()));
+    boolean takesSnapshots = stored.isPresent() && stored.get().copy().active();
+    return takesSnapshots || partial.eventPosition().isEmpty()
+        ? fromStore()
+        : fromLastCheckpoint(
+            partial.sequence(),
+            checkpointAt(partial.eventPosition().get().position(), partial.term()));
   }
 
   /**
    * Returns the newest checkpoint before the partial batch. Ignores one that was saved after the
    * batch, because an operator may have set it to an earlier position.
    */
-  private Checkpoint base(LastMessage.State state, LastMessage.Cut cut) {
+  private Checkpoint base(LastMessage.WithCheckpoint state, LastMessage.Partial partial) {
     boolean isStoredLater =
-        mark.isPresent()
+        storedMark.isPresent()
             && !isOtherStream()
             && !isShorter()
-            && mark.get().sequence() >= state.sequence()
-            && mark.get().sequence() < cut.sequence()
+            && storedMark.get().sequence() >= state.sequence()
+            && storedMark.get().sequence() < partial.sequence()
             && stored.orElseThrow().supersedes(state.checkpoint());
     return isStoredLater ? stored.orElseThrow() : state.checkpoint();
   }
 
-  private static Checkpoint after(Checkpoint base, LastMessage.Cut cut) {
-    Checkpoint told = cut.term().compareTo(base.term()) > 0 ? base.in(cut.term()) : base;
-    return cut.place()
-        .map(LastMessage.Place::position)
-        .filter(position -> position.compareTo(told.position()) > 0)
-        .map(told::at)
-        .orElse(told);
+  private static Checkpoint after(Checkpoint base, LastMessage.Partial partial) {
+    Checkpoint fromStream =
+        partial.term().compareTo(base.term()) > 0 ? base.in(partial.term()) : base;
+    return partial
+        .eventPosition()
+        .map(LastMessage.EventPosition::position)
+        .filter(position -> position.compareTo(fromStream.position()) > 0)
+        .map(fromStream::at)
+        .orElse(fromStream);
   }
 
   /**
-   * Builds a checkpoint from a message's position and term, and the stored deployment and scope.
+   * Builds a checkpoint from a message's position and term. The source's identity and the followed
+   * collections come from the stored checkpoint.
    */
-  private Checkpoint known(Position position, Term term) {
+  private Checkpoint checkpointAt(Position position, Term term) {
     return new Checkpoint(
         position,
         term,
@@ -117,76 +123,78 @@ final class Resumption {
         "");
   }
 
-  private Optional<Checkpoint> byTail(long sequence, Checkpoint told) {
-    if (stored.isEmpty() || told.supersedes(stored.get())) {
-      return Optional.of(told);
+  private Optional<Checkpoint> fromLastCheckpoint(long sequence, Checkpoint fromStream) {
+    if (stored.isEmpty() || fromStream.supersedes(stored.get())) {
+      return Optional.of(fromStream);
     }
     if (isOtherStream()) {
-      throw reset();
+      throw streamResetError();
     }
     if (isShorter()) {
-      return Optional.of(afterLoss(sequence, told));
+      return Optional.of(afterLoss(sequence, fromStream));
     }
-    if (mark.isPresent() && sequence > mark.get().sequence()) {
+    if (storedMark.isPresent() && sequence > storedMark.get().sequence()) {
       // An older leader wrote this after the stored checkpoint, before it was fenced. Resuming from
       // the stored position would publish its changes twice.
-      return Optional.of(told);
+      return Optional.of(fromStream);
     }
     warnOfDuplicates(sequence);
     return stored;
   }
 
-  private Optional<Checkpoint> byConnector(LastMessage.Connector tail) {
-    Checkpoint told = known(tail.position(), Term.NONE);
+  private Optional<Checkpoint> fromConnectorMessage(LastMessage.Connector tail) {
+    Checkpoint fromStream = checkpointAt(tail.position(), Term.NONE);
     boolean leftByConnector =
         stored.isEmpty()
             || (stored.get().term().equals(Term.NONE) && stored.get().deployment().isEmpty());
     if (leftByConnector) {
-      return Optional.of(told);
+      return Optional.of(fromStream);
     }
     if (isOtherStream()) {
-      throw reset();
+      throw streamResetError();
     }
     if (stored.get().copy().active()) {
       // mongodb-nats-connector skips events that affect snapshots, such as drops and renames. So a
       // pipeline with snapshots cannot resume from its position.
-      return withoutTail();
+      return fromStore();
     }
     if (isShorter()) {
-      return Optional.of(afterLoss(tail.sequence(), told));
+      return Optional.of(afterLoss(tail.sequence(), fromStream));
     }
-    return mark.isPresent() && mark.get().sequence() < tail.sequence() ? Optional.of(told) : stored;
+    return storedMark.isPresent() && storedMark.get().sequence() < tail.sequence()
+        ? Optional.of(fromStream)
+        : stored;
   }
 
   /** Uses the stored checkpoint, because the stream has no message with a usable position. */
-  private Optional<Checkpoint> withoutTail() {
+  private Optional<Checkpoint> fromStore() {
     if (isOtherStream() || isShorter()) {
-      throw reset();
+      throw streamResetError();
     }
     warnOfDuplicates(0);
     return stored;
   }
 
   private boolean isOtherStream() {
-    return mark.isPresent() && !mark.get().isOfSameStream(present);
+    return storedMark.isPresent() && !storedMark.get().isOfSameStream(current);
   }
 
   private boolean isShorter() {
-    return mark.isPresent() && mark.get().sequence() > present.sequence();
+    return storedMark.isPresent() && storedMark.get().sequence() > current.sequence();
   }
 
   /**
    * Resumes from the last remaining message after the stream has lost its newest ones, as after a
    * power failure or a restore from backup.
    */
-  private Checkpoint afterLoss(long sequence, Checkpoint told) {
+  private Checkpoint afterLoss(long sequence, Checkpoint fromStream) {
     LOG.warn(
         "stream {} ends at message {}, but the server had acknowledged message {}: it lost messages. Millrace delivers them again, from message {} on",
-        present.stream(),
-        present.sequence(),
-        mark.map(StreamMark::sequence).orElse(0L),
+        current.stream(),
+        current.sequence(),
+        storedMark.map(StreamMark::sequence).orElse(0L),
         sequence + 1);
-    return told;
+    return fromStream;
   }
 
   /**
@@ -194,28 +202,28 @@ final class Resumption {
    */
   private void warnOfDuplicates(long tail) {
     if (!isWrittenByServer
-        && mark.isPresent()
-        && mark.get().sequence() < present.sequence()
-        && tail < present.sequence()) {
+        && storedMark.isPresent()
+        && storedMark.get().sequence() < current.sequence()
+        && tail < current.sequence()) {
       LOG.warn(
           "stream {} contains messages {} to {}, which are newer than the stored resume position, and the last of them contains no position. Consumers may receive changes twice",
-          present.stream(),
-          mark.get().sequence() + 1,
-          present.sequence());
+          current.stream(),
+          storedMark.get().sequence() + 1,
+          current.sequence());
     }
   }
 
-  private MillraceException reset() {
-    StreamMark was = mark.orElse(present);
+  private MillraceException streamResetError() {
+    StreamMark earlier = storedMark.orElse(current);
     String message =
         "the stored resume position belongs to stream %s, created %s, at message %d, but stream %s, created %s, ends at message %d. The stream was deleted, created again or restored, so messages may be missing. Restore it, take a new snapshot, or accept missing changes with `millrace position set --now`"
             .formatted(
-                was.stream(),
-                was.created(),
-                was.sequence(),
-                present.stream(),
-                present.created(),
-                present.sequence());
+                earlier.stream(),
+                earlier.created(),
+                earlier.sequence(),
+                current.stream(),
+                current.created(),
+                current.sequence());
     return new MillraceException(new Failure.PositionLost("MR-SINK-RESET", message), null);
   }
 }

@@ -8,22 +8,23 @@ import java.time.Duration;
  *
  * @param sequence the sequence of the message that contains it
  * @param bytes the size of that message's checkpoint; 0 unless this sink wrote it in full
- * @param atNanos when it was written, by {@link System#nanoTime}
+ * @param writtenAtNanos when it was written, by {@link System#nanoTime}
  */
-record StoredCopyState(CopyState copy, long sequence, int bytes, long atNanos) {
+record StoredSnapshotProgress(CopyState copy, long sequence, int bytes, long writtenAtNanos) {
   /** A checkpoint up to this size is always written in full. */
   private static final int SMALL_BYTES = 2_048;
 
   // How far back a checkpoint may refer. These limits are far below a stream's usual retention, so
   // that the referenced message has not expired when it is needed.
-  static final long FAR_MESSAGES = 10_000;
-  private static final long FAR_NANOS = Duration.ofMinutes(1).toNanos();
+  static final long MAX_REFERENCE_MESSAGES = 10_000;
+  private static final long MAX_REFERENCE_AGE_NANOS = Duration.ofMinutes(1).toNanos();
 
   /**
-   * Creates an instance that later checkpoints cannot refer to, as for progress read at startup.
+   * Describes progress whose message is unknown, such as that read at startup. Later checkpoints
+   * cannot refer to it.
    */
-  static StoredCopyState found(CopyState copy) {
-    return new StoredCopyState(copy, 0, 0, 0);
+  static StoredSnapshotProgress found(CopyState copy) {
+    return new StoredSnapshotProgress(copy, 0, 0, 0);
   }
 
   boolean is(CopyState other) {
@@ -37,10 +38,10 @@ record StoredCopyState(CopyState copy, long sequence, int bytes, long atNanos) {
    *
    * @param last the stream's last sequence
    */
-  boolean standsFor(CopyState other, long last, long nowNanos) {
+  boolean canBeReferencedFor(CopyState other, long last, long nowNanos) {
     return bytes > SMALL_BYTES
-        && last - sequence < FAR_MESSAGES
-        && nowNanos - atNanos < FAR_NANOS
+        && last - sequence < MAX_REFERENCE_MESSAGES
+        && nowNanos - writtenAtNanos < MAX_REFERENCE_AGE_NANOS
         && other.active()
         && is(other);
   }
