@@ -3,7 +3,7 @@ package dev.millrace.connect.record;
 import dev.millrace.model.Change;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
-import dev.millrace.targets.kafka.ValueForm;
+import dev.millrace.targets.kafka.settings.ValueForm;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;

@@ -7,7 +7,13 @@ import dev.millrace.json.JsonMode;
 import dev.millrace.model.Change;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
-import dev.millrace.targets.kafka.Outgoing.CollectionChange;
+import dev.millrace.targets.kafka.records.Outgoing;
+import dev.millrace.targets.kafka.records.Outgoing.CollectionChange;
+import dev.millrace.targets.kafka.records.RecordMaker;
+import dev.millrace.targets.kafka.settings.Compression;
+import dev.millrace.targets.kafka.settings.HeaderForm;
+import dev.millrace.targets.kafka.settings.TopicNames;
+import dev.millrace.targets.kafka.settings.ValueForm;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 public final class ChangeRecords {
   private final RecordMaker maker;
   private final TopicNames names;
+  private final JsonMode mode;
 
   /**
    * @param source names the pipeline in CloudEvents
@@ -52,6 +59,7 @@ public final class ChangeRecords {
             Map.of());
     this.maker = RecordMaker.of(target, source);
     this.names = topics;
+    this.mode = json;
   }
 
   /**
@@ -97,7 +105,7 @@ public final class ChangeRecords {
   public byte[] json(BsonDocument document) {
     JsonBuffer json = new JsonBuffer();
     RawValue raw = RawValue.of(document);
-    BsonJson.document(raw.bytes(), raw.offset(), maker.mode, json);
+    BsonJson.document(raw.bytes(), raw.offset(), mode, json);
     return json.toByteArray();
   }
 

@@ -15,23 +15,20 @@ import dev.millrace.targets.DeadLetterTarget;
 import dev.millrace.targets.TransactionalTarget;
 import dev.millrace.targets.Trial;
 import dev.millrace.targets.VerifiableTarget;
+import dev.millrace.targets.kafka.client.KafkaProbe;
+import dev.millrace.targets.kafka.settings.Compression;
+import dev.millrace.targets.kafka.settings.HeaderForm;
+import dev.millrace.targets.kafka.settings.KafkaSettings;
+import dev.millrace.targets.kafka.settings.TopicNames;
+import dev.millrace.targets.kafka.settings.ValueForm;
+import dev.millrace.targets.kafka.verify.KafkaTableView;
+import dev.millrace.targets.kafka.write.KafkaSink;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/**
- * The configuration of a Kafka target.
- *
- * @param servers the bootstrap servers, as {@code host:port}
- * @param stateTopic the topic that stores the resume position; its name is also the producer's
- *     transactional id
- * @param tombstones whether a tombstone follows the event of a delete
- * @param partitions of a topic that Millrace creates; 0 for the broker's default
- * @param replicas of a topic that Millrace creates; 0 for the broker's default
- * @param misfits what happens to a document that Kafka rejects
- * @param properties further settings for the Kafka clients
- */
+/** A configured Kafka target, which opens its sink, stores and checks. */
 record KafkaTarget(
     List<String> servers,
     TopicNames topics,
@@ -45,39 +42,11 @@ record KafkaTarget(
     int replicas,
     MisfitPolicy misfits,
     Map<String, Secret> properties)
-    implements TransactionalTarget, DeadLetterTarget, VerifiableTarget {
+    implements KafkaSettings, TransactionalTarget, DeadLetterTarget, VerifiableTarget {
 
   KafkaTarget {
     servers = List.copyOf(servers);
     properties = Map.copyOf(properties);
-  }
-
-  /** Describes the cluster for errors and logs. */
-  String where() {
-    return "Kafka at " + String.join(",", servers);
-  }
-
-  String deadLetterTopic() {
-    return stateTopic + ".dead-letters";
-  }
-
-  /** Whether this is the state topic or the dead letter topic. */
-  boolean isInternal(String topic) {
-    return topic.equals(stateTopic) || topic.equals(deadLetterTopic());
-  }
-
-  /**
-   * Whether Millrace reads the topic back as a table, so that it must keep the last record of each
-   * key.
-   */
-  boolean isTable(String topic) {
-    return value == ValueForm.DOCUMENT || isInternal(topic);
-  }
-
-  /** Returns the shell command that changes a setting of a topic, for messages. */
-  String alterCommand(String topic, String setting) {
-    return "kafka-configs.sh --bootstrap-server %s --alter --topic %s --add-config %s"
-        .formatted(servers.getFirst(), topic, setting);
   }
 
   @Override

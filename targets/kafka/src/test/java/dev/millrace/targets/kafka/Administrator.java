@@ -2,6 +2,10 @@ package dev.millrace.targets.kafka;
 
 import static org.awaitility.Awaitility.await;
 
+import dev.millrace.targets.kafka.client.Clients;
+import dev.millrace.targets.kafka.topics.TopicAdmin;
+import dev.millrace.targets.kafka.topics.TopicFacts;
+import dev.millrace.targets.kafka.topics.TopicSurvey;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;

@@ -6,6 +6,8 @@ import dev.millrace.config.ConfigProblem;
 import dev.millrace.config.ConfigReader;
 import dev.millrace.config.ConfigResult;
 import dev.millrace.settings.Secret;
+import dev.millrace.targets.kafka.client.Clients;
+import dev.millrace.targets.kafka.settings.ValueForm;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

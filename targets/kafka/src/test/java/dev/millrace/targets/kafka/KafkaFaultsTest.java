@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.millrace.lab.Lab;
 import dev.millrace.model.Namespace;
 import dev.millrace.targets.Target;
+import dev.millrace.targets.kafka.client.Clients;
 import dev.millrace.testing.SystemTest;
 import dev.millrace.testing.faults.Fault;
 import dev.millrace.testing.faults.FaultContractTest;

@@ -16,6 +16,7 @@ import dev.millrace.model.Term;
 import dev.millrace.settings.Secret;
 import dev.millrace.sink.Parcel;
 import dev.millrace.sink.Sink;
+import dev.millrace.targets.kafka.client.Clients;
 import dev.millrace.testing.Changes;
 import dev.millrace.testing.NeedsServers;
 import java.util.ArrayList;

@@ -7,6 +7,7 @@ import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Namespace;
+import dev.millrace.targets.kafka.topics.TopicSettings;
 import dev.millrace.testing.CopyStates;
 import dev.millrace.testing.SystemTest;
 import java.util.Map;

@@ -5,6 +5,11 @@ import dev.millrace.model.Finding;
 import dev.millrace.model.MillraceException;
 import dev.millrace.settings.IgnoredSetting;
 import dev.millrace.targets.Trial;
+import dev.millrace.targets.nats.connection.NatsErrors;
+import dev.millrace.targets.nats.connection.NatsSession;
+import dev.millrace.targets.nats.message.Subjects;
+import dev.millrace.targets.nats.stream.StreamAdmin;
+import dev.millrace.targets.nats.stream.StreamView;
 import io.nats.client.impl.Headers;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,7 +41,7 @@ public final class JetStreamCheck {
    */
   public static List<Finding> check(NatsTarget config, Trial trial) {
     List<Finding> findings = new ArrayList<>();
-    try (NatsSession session = NatsSession.open(config, "millrace check")) {
+    try (NatsSession session = config.connect("millrace check")) {
       StreamAdmin admin = new StreamAdmin(session, config.stream());
       Optional<StreamView> stream = admin.find();
       stream

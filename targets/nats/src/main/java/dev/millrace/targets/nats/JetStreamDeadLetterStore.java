@@ -5,6 +5,11 @@ import dev.millrace.deadletters.DeadLetterFilter;
 import dev.millrace.deadletters.DeadLetterId;
 import dev.millrace.deadletters.DeadLetterStore;
 import dev.millrace.model.Namespace;
+import dev.millrace.targets.nats.connection.NatsSession;
+import dev.millrace.targets.nats.deadletters.DeadLetterMessages;
+import dev.millrace.targets.nats.deadletters.DeadLetterSubjects;
+import dev.millrace.targets.nats.message.Subjects;
+import dev.millrace.targets.nats.stream.StreamAdmin;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -23,7 +28,7 @@ final class JetStreamDeadLetterStore implements DeadLetterStore {
   private final DeadLetterMessages store;
 
   JetStreamDeadLetterStore(NatsTarget config, String pipeline) {
-    this.session = NatsSession.open(config, "millrace dead letters of " + pipeline);
+    this.session = config.connect("millrace dead letters of " + pipeline);
     this.subjects = new Subjects(config.stream(), config.databaseInSubject());
     this.store = new DeadLetterMessages(new StreamAdmin(session, config.stream()), subjects);
   }

@@ -13,6 +13,29 @@ import dev.millrace.sink.DeadLetterSink;
 import dev.millrace.sink.Parcel;
 import dev.millrace.sink.internal.Escalation;
 import dev.millrace.sink.internal.RecoveringSink;
+import dev.millrace.targets.nats.connection.NatsSession;
+import dev.millrace.targets.nats.deadletters.DeadLetterMessages;
+import dev.millrace.targets.nats.deadletters.DeadLetterSubjects;
+import dev.millrace.targets.nats.message.LastMessage;
+import dev.millrace.targets.nats.message.MessageIds;
+import dev.millrace.targets.nats.message.Subjects;
+import dev.millrace.targets.nats.publish.AccountStorage;
+import dev.millrace.targets.nats.publish.AtomicPublisher;
+import dev.millrace.targets.nats.publish.ChainPublisher;
+import dev.millrace.targets.nats.publish.CheckpointWriter;
+import dev.millrace.targets.nats.publish.FastIngestPublisher;
+import dev.millrace.targets.nats.publish.JetStreamBatch;
+import dev.millrace.targets.nats.publish.MessageMaker;
+import dev.millrace.targets.nats.publish.PartialBatches;
+import dev.millrace.targets.nats.publish.Publisher;
+import dev.millrace.targets.nats.publish.StoredSnapshotProgress;
+import dev.millrace.targets.nats.publish.WritePosition;
+import dev.millrace.targets.nats.stream.LastMessageReader;
+import dev.millrace.targets.nats.stream.ResumeDecision;
+import dev.millrace.targets.nats.stream.StreamAdmin;
+import dev.millrace.targets.nats.stream.StreamMark;
+import dev.millrace.targets.nats.stream.StreamTail;
+import dev.millrace.targets.nats.stream.StreamView;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -79,7 +102,7 @@ public final class JetStreamSink implements DeadLetterSink, RecoveringSink {
    *     accepts the login
    */
   public static JetStreamSink open(NatsTarget config, String pipeline) {
-    return new JetStreamSink(config, pipeline, NatsSession.open(config, "millrace " + pipeline));
+    return new JetStreamSink(config, pipeline, config.connect("millrace " + pipeline));
   }
 
   /**

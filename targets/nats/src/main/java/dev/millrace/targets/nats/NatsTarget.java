@@ -10,6 +10,8 @@ import dev.millrace.settings.Secret;
 import dev.millrace.sink.Sink;
 import dev.millrace.targets.DeadLetterTarget;
 import dev.millrace.targets.Trial;
+import dev.millrace.targets.nats.connection.NatsProbe;
+import dev.millrace.targets.nats.connection.NatsSession;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -106,5 +108,9 @@ public record NatsTarget(
         servers.stream().map(Secret::reveal).collect(Collectors.toCollection(TreeSet::new))
             + stream;
     return Optional.of(new Exclusive(NatsType.STREAM.key(), "stream", place));
+  }
+
+  NatsSession connect(String connectionName) {
+    return NatsSession.open(servers, NatsSecurity.options(this), stream, connectionName);
   }
 }

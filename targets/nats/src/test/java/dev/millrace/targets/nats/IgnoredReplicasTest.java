@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.config.ConfigReader;
 import dev.millrace.config.ConfigResult;
+import dev.millrace.targets.nats.stream.StreamMark;
+import dev.millrace.targets.nats.stream.StreamView;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

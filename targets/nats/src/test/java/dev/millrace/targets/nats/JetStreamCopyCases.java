@@ -16,6 +16,8 @@ import dev.millrace.model.Operation;
 import dev.millrace.model.RawValue;
 import dev.millrace.model.Term;
 import dev.millrace.sink.Parcel;
+import dev.millrace.targets.nats.stream.LeftoverRange;
+import dev.millrace.targets.nats.stream.StreamMark;
 import dev.millrace.testing.Changes;
 import dev.millrace.testing.ChangingCheckpoints;
 import io.nats.client.api.StreamConfiguration;
@@ -36,7 +38,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Copied rows, marks, and what is still to be copied, on every server. */
-abstract class JetStreamCopyCases extends JetStreamFixture {
+public abstract class JetStreamCopyCases extends JetStreamFixture {
   private static final Namespace DOCS = new Namespace("samp", "docs");
   private static final Generation GENERATION = new Generation(Samples.token(0), 7L << 32 | 3);
 
@@ -71,7 +73,7 @@ abstract class JetStreamCopyCases extends JetStreamFixture {
   }
 
   /** Some 280 KB of it. */
-  static CopyState manyCollections(int revision) {
+  public static CopyState manyCollections(int revision) {
     return manyCollections(revision, 500);
   }
 

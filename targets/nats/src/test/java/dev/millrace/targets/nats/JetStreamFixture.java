@@ -25,7 +25,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 
 /** What cases with a server need. */
-abstract class JetStreamFixture {
+public abstract class JetStreamFixture {
   static final Term FIRST = new Term(1);
   static final Term SECOND = new Term(2);
 
@@ -107,7 +107,7 @@ abstract class JetStreamFixture {
     return keep(new StreamReader(server(), stream));
   }
 
-  static Failure failure(ThrowingCallable call) {
+  public static Failure failure(ThrowingCallable call) {
     MillraceException thrown = catchThrowableOfType(MillraceException.class, call);
     assertThat(thrown).isNotNull();
     return thrown.failure();

@@ -8,6 +8,7 @@ import dev.millrace.lab.Version;
 import dev.millrace.model.Change;
 import dev.millrace.model.CommitPoint;
 import dev.millrace.sink.Delivery;
+import dev.millrace.targets.nats.message.MessageIds;
 import dev.millrace.testing.SystemTest;
 import java.util.ArrayList;
 import java.util.List;

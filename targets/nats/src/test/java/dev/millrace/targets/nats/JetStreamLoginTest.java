@@ -13,6 +13,7 @@ import dev.millrace.model.Failure;
 import dev.millrace.model.Finding;
 import dev.millrace.model.Term;
 import dev.millrace.settings.Secret;
+import dev.millrace.targets.nats.connection.ConnectAttempt;
 import dev.millrace.testing.SystemTest;
 import io.nats.client.Connection;
 import io.nats.client.ErrorListener;

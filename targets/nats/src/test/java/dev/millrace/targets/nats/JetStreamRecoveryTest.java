@@ -7,6 +7,7 @@ import dev.millrace.json.JsonMode;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.settings.Secret;
 import dev.millrace.sink.internal.Escalation;
+import dev.millrace.targets.nats.stream.StreamAdmin;
 import dev.millrace.testing.faults.Fault;
 import dev.millrace.testing.faults.SocketFaults;
 import io.nats.client.api.StreamConfiguration;
@@ -79,7 +80,6 @@ class JetStreamRecoveryTest extends JetStreamFixture {
     deliver(sink, Samples.start(FIRST), Samples.insert(1, "a"));
     NatsTarget config =
         config(refusing("STREAM.MSG.GET", 1, NatsFrames.UNHEARD), MisfitPolicy.STOP);
-    assertThat(new StreamAdmin(keep(NatsSession.open(config, "test")), stream).stored(1, 2))
-        .hasSize(1);
+    assertThat(new StreamAdmin(keep(config.connect("test")), stream).stored(1, 2)).hasSize(1);
   }
 }

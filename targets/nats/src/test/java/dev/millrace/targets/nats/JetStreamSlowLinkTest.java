@@ -7,6 +7,7 @@ import dev.millrace.deadletters.MisfitPolicy;
 import dev.millrace.lab.NatsServer;
 import dev.millrace.lab.TcpProxy;
 import dev.millrace.model.Checkpoint;
+import dev.millrace.targets.nats.connection.Reply;
 import dev.millrace.testing.SystemTest;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -50,7 +51,7 @@ class JetStreamSlowLinkTest extends JetStreamFixture {
     deliver(first, START, Samples.insert(1, "x".repeat(5 * BYTES_PER_SECOND)));
 
     Reply reply =
-        keep(NatsSession.open(overSlowLink(server), "test"))
+        keep(overSlowLink(server).connect("test"))
             .read("STREAM.MSG.GET." + stream, "{\"last_by_subj\": \"%s.>\"}".formatted(stream));
 
     assertThat(reply.body().getDocument("message").getString("data").getValue().length())

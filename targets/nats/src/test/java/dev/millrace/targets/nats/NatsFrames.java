@@ -2,6 +2,7 @@ package dev.millrace.targets.nats;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import dev.millrace.targets.nats.connection.Reply;
 import dev.millrace.testing.faults.SocketFaults;
 import dev.millrace.testing.faults.SocketFaults.Frame;
 import java.io.DataInputStream;

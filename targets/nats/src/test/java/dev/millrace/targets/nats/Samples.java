@@ -20,18 +20,18 @@ import org.bson.BsonTimestamp;
 import org.bson.BsonValue;
 
 /** Change events as a server of version 6 sends them. */
-final class Samples {
+public final class Samples {
   static final long SECONDS = 1_795_252_834L;
 
   private Samples() {}
 
   /** The token of the n-th event: they sort by n. */
-  static String token(int n) {
+  public static String token(int n) {
     return "82%08X%08X2B022C0100296E5A10045D3986B48BFD43E28FEA4C69808038B246645F69640064%024X0004"
         .formatted(SECONDS, n, n);
   }
 
-  static Position position(int n) {
+  public static Position position(int n) {
     return Position.of(token(n));
   }
 

@@ -2,6 +2,7 @@ package dev.millrace.targets.nats;
 
 import dev.millrace.lab.NatsClients;
 import dev.millrace.lab.NatsServer;
+import dev.millrace.targets.nats.connection.NatsErrors;
 import io.nats.client.Connection;
 import io.nats.client.ErrorListener;
 import io.nats.client.JetStreamApiException;

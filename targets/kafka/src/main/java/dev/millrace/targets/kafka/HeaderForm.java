@@ -1,9 +1,0 @@
-package dev.millrace.targets.kafka;
-
-/** The headers that a record has in addition to {@code version}. */
-public enum HeaderForm {
-  /** {@code operation} and {@code namespace}. */
-  PLAIN,
-  /** The attributes of CloudEvents, in its binary mode for Kafka. */
-  CLOUDEVENTS
-}

@@ -1,9 +1,0 @@
-package dev.millrace.targets.kafka;
-
-/** The content of a record's value. */
-public enum ValueForm {
-  /** The change event, with the document in it. */
-  EVENT,
-  /** The document alone, so that a compacted topic is a table. */
-  DOCUMENT
-}

@@ -1,0 +1,254 @@
+package dev.millrace.targets.kafka.client;
+
+import dev.millrace.internal.net.ConnectionProblem;
+import dev.millrace.internal.tls.TlsProblem;
+import dev.millrace.model.Failure;
+import dev.millrace.model.MillraceException;
+import dev.millrace.model.Namespace;
+import dev.millrace.sink.internal.Diagnosis;
+import dev.millrace.targets.kafka.settings.KafkaSettings;
+import java.net.SocketException;
+import java.net.SocketTimeoutException;
+import java.net.UnknownHostException;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.AuthenticationException;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.DisconnectException;
+import org.apache.kafka.common.errors.InterruptException;
+import org.apache.kafka.common.errors.InvalidProducerEpochException;
+import org.apache.kafka.common.errors.InvalidTopicException;
+import org.apache.kafka.common.errors.InvalidTxnStateException;
+import org.apache.kafka.common.errors.PolicyViolationException;
+import org.apache.kafka.common.errors.ProducerFencedException;
+import org.apache.kafka.common.errors.RecordBatchTooLargeException;
+import org.apache.kafka.common.errors.RecordTooLargeException;
+import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.errors.SslAuthenticationException;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
+import org.apache.kafka.common.errors.TransactionalIdAuthorizationException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+/** Converts the exceptions of Kafka's clients to Millrace errors. */
+public final class KafkaErrors {
+  private static final String INVALID_LOGIN =
+      "`sasl.jaas.config` must have the form `MODULE required username=\"…\" password=\"…\";`, with a backslash before each \" and \\ in a value";
+
+  private static final TlsProblem.Names TLS_PROPERTIES =
+      new TlsProblem.Names("`ssl.truststore.location`", "`ssl.keystore.location`");
+
+  private KafkaErrors() {}
+
+  /** Returns the first exception of this type in the chain of causes. */
+  static <T extends Throwable> Optional<T> cause(Throwable e, Class<T> type) {
+    for (Throwable each = e; each != null; each = each.getCause()) {
+      if (type.isInstance(each)) {
+        return Optional.of(type.cast(each));
+      }
+    }
+    return Optional.empty();
+  }
+
+  /**
+   * Whether another producer has taken the transactional id, or the transaction timed out. Some
+   * Kafka 4 brokers report a later commit as an invalid state (KAFKA-20785).
+   */
+  public static boolean isFenced(Throwable e) {
+    return cause(e, ProducerFencedException.class).isPresent()
+        || cause(e, InvalidProducerEpochException.class).isPresent()
+        || cause(e, InvalidTxnStateException.class).isPresent();
+  }
+
+  /** Whether a record exceeds {@code max.message.bytes}, or {@code segment.bytes}. */
+  public static boolean isTooLarge(Throwable e) {
+    return cause(e, RecordTooLargeException.class).isPresent()
+        || cause(e, RecordBatchTooLargeException.class).isPresent();
+  }
+
+  /** Translates an error of finding or creating the topic of a collection. */
+  public static Diagnosis diagnose(MillraceException e, Namespace collection) {
+    return switch (e.failure().code()) {
+      case "MR-KAFKA-PERMISSION" -> Diagnosis.REJECTED;
+      case "MR-KAFKA-NO-TOPIC", "MR-KAFKA-REFUSED" ->
+          switch (cause(e, ApiException.class).orElse(null)) {
+            case null -> Diagnosis.DISCONNECTED;
+            case AuthorizationException it -> Diagnosis.REJECTED;
+            case PolicyViolationException it -> Diagnosis.REJECTED;
+            case InvalidTopicException it -> Diagnosis.REJECTED;
+            case RetriableException it -> Diagnosis.PASSING;
+            // Includes an invalid replication factor, which is reported while brokers are down.
+            default -> new Diagnosis.Unexplained(collection);
+          };
+      default -> Diagnosis.DISCONNECTED;
+    };
+  }
+
+  /**
+   * The producer reports a rejected transaction timeout only in the text of a general exception.
+   */
+  static boolean isTransactionTimeoutRejected(Throwable e) {
+    return String.valueOf(e.getMessage()).contains(Errors.INVALID_TRANSACTION_TIMEOUT.message())
+        || (e.getCause() != null && isTransactionTimeoutRejected(e.getCause()));
+  }
+
+  /**
+   * Converts a client's exception to an error with a code.
+   *
+   * @param action what failed, such as {@code writing to}
+   */
+  public static MillraceException failure(KafkaSettings config, String action, Throwable e) {
+    String where = config.where();
+    Throwable cause = e instanceof ExecutionException && e.getCause() != null ? e.getCause() : e;
+    String reason = reason(config, cause);
+    if (cause instanceof InterruptedException || cause(e, InterruptException.class).isPresent()) {
+      Thread.currentThread().interrupt();
+      return Failure.transientFailure(
+          "MR-INTERRUPTED", "interrupted while %s %s".formatted(action, where), e);
+    }
+    Optional<TlsProblem> tls = cause(e, SslAuthenticationException.class).flatMap(TlsProblem::of);
+    if (tls.isPresent()) {
+      return Failure.fatal(
+          "MR-KAFKA-CREDENTIALS",
+          "TLS with %s failed: %s".formatted(where, tls.get().explain(TLS_PROPERTIES)),
+          e);
+    }
+    if (cause(e, AuthenticationException.class).isPresent()) {
+      return Failure.fatal(
+          "MR-KAFKA-CREDENTIALS",
+          "%s rejects the login: %s. Correct `security.protocol` and the `sasl.…` or `ssl.…` properties in `sink.kafka`"
+              .formatted(where, reason),
+          e);
+    }
+    Optional<TopicAuthorizationException> topics = cause(e, TopicAuthorizationException.class);
+    if (topics.isPresent() && !topics.get().unauthorizedTopics().isEmpty()) {
+      return forbidden(config, topics.get().unauthorizedTopics().iterator().next(), e);
+    }
+    Optional<AuthorizationException> forbidden = cause(e, AuthorizationException.class);
+    if (forbidden.isPresent()) {
+      return Failure.transientFailure(
+          "MR-KAFKA-PERMISSION",
+          "the Kafka user of Millrace lacks a permission for %s %s: %s. %s"
+              .formatted(action, where, reason, permission(config, forbidden.get())),
+          e);
+    }
+    if (cause(e, UnsupportedVersionException.class).isPresent()) {
+      return Failure.fatal(
+          "MR-KAFKA-VERSION",
+          "%s is too old: %s. Millrace needs Kafka 2.4 or newer".formatted(where, reason),
+          e);
+    }
+    if (isTransactionTimeoutRejected(e)) {
+      return Failure.fatal(
+          "MR-KAFKA-PROPERTIES",
+          "%s rejects `transaction.timeout.ms` in `sink.kafka`: it must not be above the broker's `transaction.max.timeout.ms`"
+              .formatted(where),
+          e);
+    }
+    if (isFenced(e)) {
+      return Failure.transientFailure(
+          "MR-KAFKA-INTERRUPTED",
+          "%s ended the transaction: it took longer than `transaction.timeout.ms`, or another producer uses the transactional id %s"
+              .formatted(where, config.stateTopic()),
+          e);
+    }
+    if (cause(e, TimeoutException.class).isPresent()
+        || cause(e, DisconnectException.class).isPresent()) {
+      return Failure.transientFailure(
+          "MR-KAFKA-UNREACHABLE",
+          "%s does not answer while %s it: %s. If it is running, check `security.protocol` in `sink.kafka`, and that its `advertised.listeners` can be reached from here"
+              .formatted(where, action, reason),
+          e);
+    }
+    return Failure.transientFailure(
+        "MR-KAFKA-REFUSED", "%s %s failed: %s".formatted(action, where, reason), e);
+  }
+
+  static MillraceException unreachable(KafkaSettings config, ConnectionProblem problem) {
+    return Failure.transientFailure(
+        "MR-KAFKA-UNREACHABLE",
+        "%s does not answer: %s".formatted(config.where(), problem.explain(KafkaProbe.BROKER)),
+        null);
+  }
+
+  /** Returns the error for a missing permission on a topic. */
+  public static MillraceException forbidden(
+      KafkaSettings config, String topic, @Nullable Throwable e) {
+    return Failure.transientFailure(
+        "MR-KAFKA-PERMISSION",
+        "the Kafka user of Millrace may not use topic %s in %s. %s"
+            .formatted(
+                topic,
+                config.where(),
+                allow(
+                    config,
+                    "--operation Read --operation Write --operation Describe --topic " + topic)),
+        e);
+  }
+
+  private static String permission(KafkaSettings config, AuthorizationException forbidden) {
+    return forbidden instanceof TransactionalIdAuthorizationException
+        ? allow(
+            config,
+            "--operation Write --operation Describe --transactional-id " + config.stateTopic())
+        : "`kafka-acls.sh` adds permissions";
+  }
+
+  private static String allow(KafkaSettings config, String what) {
+    return "Allow it: `kafka-acls.sh --bootstrap-server %s --add --allow-principal User:NAME %s`"
+        .formatted(config.servers().getFirst(), what);
+  }
+
+  /**
+   * Returns the error for a client that cannot be created, because of its properties or the
+   * network.
+   */
+  public static MillraceException properties(KafkaSettings config, KafkaException e) {
+    Throwable last = e;
+    while (last.getCause() != null) {
+      last = last.getCause();
+    }
+    if (isNetworkError(last)) {
+      return Failure.transientFailure(
+          "MR-KAFKA-UNREACHABLE",
+          "cannot connect to %s: %s".formatted(config.where(), reason(config, last)),
+          e);
+    }
+    return Failure.fatal(
+        "MR-KAFKA-PROPERTIES",
+        "the Kafka client rejects its properties: %s. Correct them in `sink.kafka`"
+            .formatted(isJaasParseError(last) ? INVALID_LOGIN : reason(config, last)),
+        isJaasParseError(last) ? null : e);
+  }
+
+  /**
+   * Creating a client can fail on the network: it resolves host names, and may fetch a login token.
+   */
+  private static boolean isNetworkError(Throwable e) {
+    return e instanceof SocketException
+        || e instanceof SocketTimeoutException
+        || e instanceof UnknownHostException
+        || (e instanceof ConfigException
+            && String.valueOf(e.getMessage()).startsWith("No resolvable bootstrap"));
+  }
+
+  /**
+   * Whether the JAAS parser threw this exception. Its messages can quote a part of the password.
+   */
+  private static boolean isJaasParseError(Throwable e) {
+    return Arrays.stream(e.getStackTrace())
+        .anyMatch(frame -> frame.getClassName().endsWith(".security.JaasConfig"));
+  }
+
+  private static String reason(KafkaSettings config, Throwable e) {
+    String text = e.getMessage() == null ? e.getClass().getSimpleName() : e.getMessage();
+    String clean = Clients.withoutSecrets(config, text).strip();
+    return clean.endsWith(".") ? clean.substring(0, clean.length() - 1) : clean;
+  }
+}

@@ -1,0 +1,2 @@
+/** Converts changes and dead letters to Kafka records. */
+package dev.millrace.targets.kafka.records;

@@ -1,0 +1,322 @@
+package dev.millrace.targets.kafka.topics;
+
+import dev.millrace.model.Failure;
+import dev.millrace.model.MillraceException;
+import dev.millrace.sink.internal.Diagnosis;
+import dev.millrace.sink.internal.Escalation;
+import dev.millrace.sink.internal.Escalation.Attempts;
+import dev.millrace.sink.internal.Escalation.Cure;
+import dev.millrace.targets.kafka.client.KafkaErrors;
+import dev.millrace.targets.kafka.settings.KafkaSettings;
+import dev.millrace.targets.kafka.settings.TopicNames;
+import dev.millrace.targets.kafka.settings.ValueForm;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.CreateTopicsOptions;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.InvalidReplicationFactorException;
+import org.apache.kafka.common.errors.InvalidTopicException;
+import org.apache.kafka.common.errors.PolicyViolationException;
+import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.errors.TopicExistsException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Finds and creates topics. Thread-safe. */
+public final class TopicAdmin {
+  private static final Logger LOG = LoggerFactory.getLogger(TopicAdmin.class);
+
+  /**
+   * The record size limit of Millrace's own topics. It fits the state of some 10,000 collections.
+   */
+  private static final String MAX_STATE_BYTES = Integer.toString(16 << 20);
+
+  /** Kafka compacts only closed segments, so small segments leave less to read at startup. */
+  private static final String SEGMENT_BYTES = Integer.toString(64 << 20);
+
+  /**
+   * The first wait for a new topic. Brokers learn of it shortly after the controller creates it.
+   */
+  private static final Duration FIRST_PAUSE = Duration.ofMillis(2);
+
+  private static final Duration MAX_PAUSE = Duration.ofSeconds(20);
+
+  private final KafkaSettings config;
+  private final Admin admin;
+  private volatile Escalation escalation = new Escalation();
+
+  public TopicAdmin(KafkaSettings config, Admin admin) {
+    this.config = config;
+    this.admin = admin;
+  }
+
+  public void escalateWith(Escalation pipelineEscalation) {
+    escalation = pipelineEscalation;
+  }
+
+  Attempts attempts() {
+    return escalation.attempts();
+  }
+
+  /** Returns the topic with this configured name, and creates it if it is missing. */
+  public TopicFacts ensure(String configuredName) throws ExecutionException, InterruptedException {
+    Optional<TopicFacts> found = find(configuredName);
+    return found.isPresent() ? found.get() : awaitTopic(create(configuredName, false));
+  }
+
+  /** Creates Millrace's own topic if it is missing, and keeps its records from expiring. */
+  public TopicFacts ensureInternal(String topic) throws ExecutionException, InterruptedException {
+    TopicFacts found = ensure(topic);
+    boolean hasOtherRecords = topic.equals(config.topics().template());
+    return found.has(TopicSettings::expires) && !hasOtherRecords && compactUnlessChosen(found)
+        ? found.with(Optional.empty(), found.firstOffsets())
+        : found;
+  }
+
+  /**
+   * Enables compaction for a topic that needs it, unless the user has set its {@code
+   * cleanup.policy}. A topic that the broker created automatically has only the default policy.
+   *
+   * @return whether the topic was changed
+   */
+  boolean compactUnlessChosen(TopicFacts topic) throws ExecutionException, InterruptedException {
+    if (!config.isTable(topic.name())
+        || !topic.has(it -> !it.hasExplicitPolicy() && (it.expires() || !it.isCompacted()))
+        || !topic.allowed().contains(AclOperation.ALTER_CONFIGS)) {
+      return false;
+    }
+    AlterConfigOp compact =
+        new AlterConfigOp(
+            new ConfigEntry(TopicConfig.CLEANUP_POLICY_CONFIG, TopicConfig.CLEANUP_POLICY_COMPACT),
+            AlterConfigOp.OpType.SET);
+    try {
+      admin
+          .incrementalAlterConfigs(Map.of(TopicSurvey.resource(topic.name()), List.of(compact)))
+          .all()
+          .get();
+    } catch (ExecutionException e) {
+      if (e.getCause() instanceof RetriableException) {
+        throw e;
+      }
+      // The cluster forbids the change. TopicWarnings reports the consequences.
+      return false;
+    }
+    LOG.info("set cleanup.policy=compact for topic {}", topic.name());
+    return true;
+  }
+
+  /** The names of all topics that the user may describe. */
+  public Set<String> names() throws ExecutionException, InterruptedException {
+    return admin.listTopics().names().get();
+  }
+
+  public boolean exists(String topic) throws ExecutionException, InterruptedException {
+    return describe(topic).isPresent();
+  }
+
+  /** As {@link #find}, without settings and offsets. */
+  public Optional<TopicFacts> describe(String topic)
+      throws ExecutionException, InterruptedException {
+    return foundIn(TopicSurvey.withoutDetails(admin, topic), topic);
+  }
+
+  public Optional<TopicFacts> find(String topic) throws ExecutionException, InterruptedException {
+    return find(topic, config::isTable);
+  }
+
+  private Optional<TopicFacts> find(String topic, Predicate<String> withOffsets)
+      throws ExecutionException, InterruptedException {
+    return foundIn(TopicSurvey.of(admin, List.of(topic), withOffsets), topic);
+  }
+
+  private Optional<TopicFacts> foundIn(TopicSurvey survey, String topic) {
+    if (survey.found().isEmpty() && survey.missing().isEmpty()) {
+      // Without permission, Kafka does not even reveal whether the topic exists.
+      throw KafkaErrors.forbidden(config, topic, null);
+    }
+    return Optional.ofNullable(survey.found().get(topic));
+  }
+
+  /** Describes these topics, leaving out any that are missing or that the user may not describe. */
+  public Collection<TopicFacts> existing(Set<String> topics)
+      throws ExecutionException, InterruptedException {
+    return TopicSurvey.of(admin, List.copyOf(topics), config::isTable).found().values();
+  }
+
+  /**
+   * Describes topics that existed earlier. A lagging broker may not know a topic. So a topic counts
+   * as missing only if the controller confirms it, or if the controller's answer is inconclusive
+   * and the brokers keep reporting it as missing.
+   */
+  public TopicSurvey survey(Collection<TopicCatalog.Topic> topics)
+      throws ExecutionException, InterruptedException {
+    TopicSurvey survey =
+        TopicSurvey.of(
+            admin, topics.stream().map(TopicCatalog.Topic::name).toList(), config::isTable);
+    Set<String> missing = new HashSet<>();
+    List<String> unconfirmed = new ArrayList<>();
+    for (String topic : survey.missing()) {
+      switch (requestCreation(newTopic(topic), true).orElse(null)) {
+        case null -> missing.add(topic);
+        case TopicExistsException exists -> {}
+        default -> unconfirmed.add(topic);
+      }
+    }
+    Attempts attempts = attempts();
+    while (!unconfirmed.isEmpty() && attempts.after(Diagnosis.PASSING) == Cure.REPEAT) {
+      unconfirmed.retainAll(TopicSurvey.of(admin, unconfirmed, any -> false).missing());
+    }
+    missing.addAll(unconfirmed);
+    return new TopicSurvey(survey.found(), missing);
+  }
+
+  private TopicFacts awaitTopic(String topic) throws ExecutionException, InterruptedException {
+    for (Duration pause = FIRST_PAUSE;
+        pause.compareTo(MAX_PAUSE) < 0;
+        pause = pause.multipliedBy(2)) {
+      Optional<TopicFacts> found = find(topic, any -> false);
+      if (found.isPresent()) {
+        return found.get();
+      }
+      LockSupport.parkNanos(pause.toNanos());
+    }
+    throw new TimeoutException("the brokers do not report the new topic " + topic);
+  }
+
+  /**
+   * Checks whether a missing topic could be created, without creating it.
+   *
+   * @return the name that it would have
+   */
+  public String validateCreation(String configuredName)
+      throws ExecutionException, InterruptedException {
+    return create(configuredName, true);
+  }
+
+  private String create(String name, boolean validateOnly)
+      throws ExecutionException, InterruptedException {
+    NewTopic topic = newTopic(name);
+    Throwable rejection = requestCreation(topic, validateOnly).orElse(null);
+    if (rejection == null && !validateOnly) {
+      LOG.info("created topic {}", name);
+    }
+    if (rejection == null || rejection instanceof TopicExistsException) {
+      return name;
+    }
+    if (config.isInternal(name) || !collides(name, rejection)) {
+      throw cannotCreate(topic, rejection);
+    }
+    NewTopic other = newTopic(TopicNames.hashed(name));
+    Throwable second =
+        exists(other.name()) ? null : requestCreation(other, validateOnly).orElse(null);
+    if (second != null && !(second instanceof TopicExistsException)) {
+      throw cannotCreate(other, second);
+    }
+    return other.name();
+  }
+
+  /**
+   * Whether the name collides with an existing topic. The name is legal, so "invalid topic" means a
+   * collision. A permission error hides a collision, so this also compares the existing names.
+   */
+  private boolean collides(String name, Throwable rejection)
+      throws ExecutionException, InterruptedException {
+    return rejection instanceof InvalidTopicException
+        || names().stream().anyMatch(it -> TopicNames.collide(it, name));
+  }
+
+  /** Creates the topic, or returns the error with which the controller rejects it. */
+  private Optional<Throwable> requestCreation(NewTopic topic, boolean validateOnly)
+      throws ExecutionException, InterruptedException {
+    try {
+      admin
+          .createTopics(List.of(topic), new CreateTopicsOptions().validateOnly(validateOnly))
+          .all()
+          .get();
+      return Optional.empty();
+    } catch (ExecutionException e) {
+      Throwable cause = e.getCause();
+      if (cause instanceof TopicExistsException
+          || cause instanceof AuthorizationException
+          || cause instanceof PolicyViolationException
+          || cause instanceof InvalidReplicationFactorException
+          || cause instanceof InvalidTopicException) {
+        return Optional.of(cause);
+      }
+      throw e;
+    }
+  }
+
+  private MillraceException cannotCreate(NewTopic topic, Throwable cause) {
+    return Failure.transientFailure(
+        "MR-KAFKA-NO-TOPIC",
+        "topic %s does not exist in %s, and Millrace cannot create it (%s). Create it: `%s`"
+            .formatted(topic.name(), config.where(), cause.getMessage(), command(topic)),
+        cause);
+  }
+
+  private String command(NewTopic topic) {
+    StringBuilder command =
+        new StringBuilder(
+            "kafka-topics.sh --bootstrap-server %s --create --topic %s"
+                .formatted(config.servers().getFirst(), topic.name()));
+    if (topic.numPartitions() > 0) {
+      command.append(" --partitions ").append(topic.numPartitions());
+    }
+    topic
+        .configs()
+        .forEach(
+            (key, value) -> command.append(" --config ").append(key).append('=').append(value));
+    return command.toString();
+  }
+
+  private NewTopic newTopic(String name) {
+    return config.isInternal(name) ? internalTopic(name) : collectionTopic(name);
+  }
+
+  private NewTopic collectionTopic(String topic) {
+    return topic(
+        topic,
+        config.partitions(),
+        config.value() == ValueForm.DOCUMENT
+            ? Map.of(TopicConfig.CLEANUP_POLICY_CONFIG, TopicConfig.CLEANUP_POLICY_COMPACT)
+            : Map.of());
+  }
+
+  private NewTopic internalTopic(String topic) {
+    return topic(
+        topic,
+        1,
+        Map.of(
+            TopicConfig.CLEANUP_POLICY_CONFIG,
+            TopicConfig.CLEANUP_POLICY_COMPACT,
+            TopicConfig.MAX_MESSAGE_BYTES_CONFIG,
+            MAX_STATE_BYTES,
+            TopicConfig.SEGMENT_BYTES_CONFIG,
+            SEGMENT_BYTES));
+  }
+
+  private NewTopic topic(String name, int partitions, Map<String, String> settings) {
+    return new NewTopic(
+            name,
+            partitions > 0 ? Optional.of(partitions) : Optional.empty(),
+            config.replicas() > 0 ? Optional.of((short) config.replicas()) : Optional.empty())
+        .configs(new java.util.TreeMap<>(settings));
+  }
+}

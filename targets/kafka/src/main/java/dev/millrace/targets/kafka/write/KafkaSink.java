@@ -1,0 +1,441 @@
+package dev.millrace.targets.kafka.write;
+
+import dev.millrace.deadletters.RetriedDocuments;
+import dev.millrace.model.Change;
+import dev.millrace.model.Checkpoint;
+import dev.millrace.model.CopyState;
+import dev.millrace.model.Failure;
+import dev.millrace.model.MillraceException;
+import dev.millrace.model.Namespace;
+import dev.millrace.model.Term;
+import dev.millrace.sink.DeadLetterSink;
+import dev.millrace.sink.Delivery;
+import dev.millrace.sink.Parcel;
+import dev.millrace.sink.SuspendingSink;
+import dev.millrace.sink.WrittenBeside;
+import dev.millrace.sink.internal.Escalation;
+import dev.millrace.sink.internal.RecoveringSink;
+import dev.millrace.sink.internal.Suspensions;
+import dev.millrace.table.DataMark;
+import dev.millrace.targets.kafka.client.Clients;
+import dev.millrace.targets.kafka.client.KafkaErrors;
+import dev.millrace.targets.kafka.client.TopicReaders;
+import dev.millrace.targets.kafka.client.WriteTimeouts;
+import dev.millrace.targets.kafka.records.DeadLetteringConverter;
+import dev.millrace.targets.kafka.records.Outgoing;
+import dev.millrace.targets.kafka.records.RecordMaker;
+import dev.millrace.targets.kafka.settings.KafkaSettings;
+import dev.millrace.targets.kafka.settings.ValueForm;
+import dev.millrace.targets.kafka.topics.OpenTopics;
+import dev.millrace.targets.kafka.topics.StateTopic;
+import dev.millrace.targets.kafka.topics.TopicAdmin;
+import dev.millrace.targets.kafka.topics.TopicCatalog;
+import dev.millrace.targets.kafka.topics.TopicFacts;
+import dev.millrace.targets.kafka.topics.TopicRecovery;
+import dev.millrace.targets.kafka.topics.TopicWarnings;
+import java.time.Duration;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.producer.Producer;
+import org.bson.BsonValue;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Writes each batch and the pipeline's state in one Kafka transaction.
+ *
+ * <p>Two rules fence an old leader. When a new producer takes the transactional id, the broker
+ * rejects the old one and ends its open transaction. And an instance that finds a higher term in
+ * the state does not take the id back.
+ *
+ * <p>If the outcome of a write is unknown, the engine closes the sink. The next start reads the
+ * state, which shows whether the last transaction was committed.
+ */
+public final class KafkaSink implements DeadLetterSink, SuspendingSink, RecoveringSink {
+  private static final Logger LOG = LoggerFactory.getLogger(KafkaSink.class);
+
+  private final KafkaSettings config;
+  private final Clients clients;
+  private final DeadLetteringConverter converter;
+  private final DeadLetters deadLetters;
+  private final RetriedDocuments retries = new RetriedDocuments();
+  private final ExecutorService writer;
+  private final Admin admin;
+  private final TopicReaders readers;
+  private final TopicAdmin topics;
+  private final TopicWarnings warnings;
+  private volatile Optional<Future<?>> inFlight = Optional.empty();
+  private volatile boolean closed;
+  private volatile WriteTimeouts timeouts = new WriteTimeouts(new Escalation());
+  private volatile @Nullable Producer<byte[], byte[]> producer;
+  private volatile @Nullable WriterState writerState;
+  private @Nullable TopicWatch watch;
+  private Map<String, Long> retriedLimits = Map.of();
+
+  /** The change of a topic that requires a restart of the pipeline; null if there is none. */
+  private volatile @Nullable MillraceException restartReason;
+
+  /**
+   * Whether {@link #fence} has thrown because the resume position is lost. If it is called again,
+   * it starts without a position.
+   */
+  private boolean isLossReported;
+
+  /** The state that exists only after {@link #fence}. */
+  private static final class WriterState {
+    final TransactionWriter writer;
+    final Term term;
+    DataMark mark;
+
+    WriterState(TransactionWriter writer, Term term, DataMark mark) {
+      this.writer = writer;
+      this.term = term;
+      this.mark = mark;
+    }
+  }
+
+  /** Fails at once if the brokers' address is wrong. The clients then connect in the background. */
+  public KafkaSink(KafkaSettings config, String pipeline) {
+    this.config = config;
+    this.clients = new Clients(config, "millrace-" + pipeline);
+    this.converter =
+        new DeadLetteringConverter(RecordMaker.of(config, pipeline), config.misfits(), retries);
+    this.deadLetters = new DeadLetters(config.deadLetterTopic());
+    this.admin = clients.admin();
+    this.readers = new TopicReaders(clients, admin);
+    this.topics = new TopicAdmin(config, admin);
+    this.warnings = new TopicWarnings(config);
+    this.writer = WrittenBeside.thread("millrace-" + pipeline + "-kafka");
+  }
+
+  @Override
+  public void escalateWith(Escalation escalation) {
+    topics.escalateWith(escalation);
+    timeouts = new WriteTimeouts(escalation);
+  }
+
+  @Override
+  public boolean isMakingProgress() {
+    return readers.takeProgress();
+  }
+
+  @Override
+  public Optional<Checkpoint> fence(Term term, Optional<Checkpoint> stored) {
+    return clients.translatingErrors("taking over the pipeline in", () -> takeOver(term, stored));
+  }
+
+  private Optional<Checkpoint> takeOver(Term term, Optional<Checkpoint> stored)
+      throws ExecutionException, InterruptedException {
+    StateTopic state = new StateTopic(config.stateTopic());
+    TopicFacts stateTopic = topics.ensureInternal(config.stateTopic());
+    warnings.log(stateTopic.name(), TopicCatalog.Topic.of(stateTopic), stateTopic);
+    // Check the term first: taking the transactional id would interrupt a newer leader.
+    failIfFenced(term, readers.with(state::readWithoutWait));
+    Producer<byte[], byte[]> next = openProducer();
+    // Earlier producers are now fenced, and their transactions are committed or aborted.
+    StateTopic.State found = readers.with(state::read);
+    failIfFenced(term, found);
+    Optional<Checkpoint> resumeCheckpoint = resumeCheckpoint(found, stored);
+    if (topics.exists(config.deadLetterTopic())) {
+      deadLetters.load(readers);
+    }
+    CopyState copy = resumeCheckpoint.map(Checkpoint::copy).orElse(CopyState.NONE);
+    TopicRecovery.Result recovered =
+        new TopicRecovery(config, topics, found.catalog(), copy)
+            .run(deadLetters.collections(), warnings);
+    StateTopic.State own = found.in(term, found.owner()).with(recovered.catalog());
+    DataMark mark = DataMark.of(found.checkpoint());
+    if (!recovered.incomplete().isEmpty()) {
+      mark = mark.next();
+      own =
+          own.at(
+              resumeCheckpoint
+                  .orElseThrow()
+                  .in(term)
+                  .with(copy.again(recovered.incomplete()))
+                  .marked(mark.text()));
+      resumeCheckpoint = own.checkpoint();
+    }
+    TransactionWriter transactions =
+        new TransactionWriter(
+            config,
+            next,
+            new OpenTopics(config, topics, warnings, recovered),
+            new LargeRecords(config, topics),
+            readers,
+            deadLetters,
+            own);
+    if (found.isLost() || !own.equals(found)) {
+      transactions.writeState();
+    }
+    writerState = new WriterState(transactions, term, mark);
+    start(new TopicWatch(config, topics, warnings, transactions, stateTopic.id(), this::fail));
+    LOG.info("{}: transactional id {}, term {}", config.where(), config.stateTopic(), term);
+    String markText = mark.text();
+    return resumeCheckpoint.map(checkpoint -> checkpoint.marked(markText));
+  }
+
+  private Optional<Checkpoint> resumeCheckpoint(
+      StateTopic.State found, Optional<Checkpoint> stored) {
+    boolean isNewLoss = found.isLost() && !isLossReported;
+    isLossReported = found.isLost();
+    Optional<Checkpoint> resumeCheckpoint =
+        DataMark.holding(found.checkpoint(), stored, config.where());
+    if (resumeCheckpoint.isEmpty() && isNewLoss) {
+      throw new MillraceException(
+          new Failure.PositionLost(
+              "MR-SINK-RESET",
+              "topic %s no longer contains the resume position, so changes may be missing: the topic was deleted, or its records were. It needs `cleanup.policy=compact`. Take a new snapshot, or accept missing changes with `millrace position set --now`"
+                  .formatted(config.stateTopic())),
+          null);
+    }
+    return resumeCheckpoint;
+  }
+
+  private synchronized void start(TopicWatch next) {
+    if (!closed) {
+      watch = next;
+      next.start();
+    }
+  }
+
+  /**
+   * Returns the topic watch that {@link #fence} started, so that tests can run its checks without
+   * waiting.
+   */
+  public synchronized TopicWatch watch() {
+    return Objects.requireNonNull(watch);
+  }
+
+  /**
+   * Fails all later batches, and cancels the one in flight: its producer may be waiting for a topic
+   * that was deleted.
+   */
+  private void fail(MillraceException reason) {
+    restartReason = reason;
+    inFlight.ifPresent(it -> it.cancel(true));
+  }
+
+  private Producer<byte[], byte[]> openProducer() {
+    stopWriting();
+    if (closed) {
+      throw closedError(null);
+    }
+    Producer<byte[], byte[]> opened = timeouts.initProducer(clients, config.stateTopic());
+    producer = opened;
+    return opened;
+  }
+
+  private void failIfFenced(Term own, StateTopic.State found) {
+    if (found.term().compareTo(own) > 0) {
+      throw Failure.fenced(
+          "another instance has taken over the pipeline: topic %s has term %s, and this instance has term %s"
+              .formatted(config.stateTopic(), found.term(), own),
+          found.term());
+    }
+  }
+
+  @Override
+  public void rehearse(Term term, Optional<Checkpoint> stored, Iterator<? extends Change> changes) {
+    clients.translatingErrors(
+        "reading",
+        () ->
+            topics.exists(config.stateTopic())
+                ? readers.with(new StateTopic(config.stateTopic())::readWithoutWait)
+                : StateTopic.State.NONE);
+    changes.forEachRemaining(newParcel()::add);
+  }
+
+  @Override
+  public boolean keepsCheckpoint() {
+    return true;
+  }
+
+  /**
+   * If the state was lost, derives from the topic names which collections may have stale documents.
+   * Topics with events need no cleanup, because old events remain valid history.
+   */
+  @Override
+  public Set<Namespace> collections() {
+    if (!isLossReported || config.value() != ValueForm.DOCUMENT) {
+      return Set.of();
+    }
+    List<String> names =
+        clients.translatingErrors("listing the topics of", topics::names).stream()
+            .filter(topic -> !config.isInternal(topic))
+            .toList();
+    return config.topics().collectionsOf(names);
+  }
+
+  /**
+   * A renamed collection keeps its records only if all change events share one topic. Otherwise it
+   * needs a snapshot under its new name.
+   */
+  @Override
+  public boolean movesRenamed() {
+    return config.value() == ValueForm.EVENT && config.topics().isSingleTopic();
+  }
+
+  @Override
+  public long deadLetters() {
+    return deadLetters.count();
+  }
+
+  @Override
+  public Map<Namespace, List<BsonValue>> rejected() {
+    try {
+      return WrittenBeside.await(
+          writer.submit(
+              () -> clients.translatingErrors("reading dead letters from", this::nextRetries)),
+          config.where(),
+          this::closedError);
+    } catch (RejectedExecutionException e) {
+      throw closedError(e);
+    }
+  }
+
+  private Map<Namespace, List<BsonValue>> nextRetries()
+      throws ExecutionException, InterruptedException {
+    if (topics.exists(config.deadLetterTopic())) {
+      deadLetters.load(readers);
+    }
+    // Retry only if a size limit has changed. Nothing else can help an unchanged document.
+    Map<String, Long> limits = knownLimits(deadLetters.collections());
+    if (!retriedLimits.entrySet().containsAll(limits.entrySet())) {
+      retries.beginPass();
+    }
+    retriedLimits = limits;
+    return retries.isPassComplete()
+        ? Map.of()
+        : retries.next(deadLetters::page, suspended().keySet());
+  }
+
+  /** Returns {@code max.message.bytes} by topic, if Millrace may read it. */
+  private Map<String, Long> knownLimits(Set<Namespace> collections)
+      throws ExecutionException, InterruptedException {
+    TopicCatalog catalog = Objects.requireNonNull(writerState).writer.catalog();
+    Set<String> names =
+        collections.stream()
+            .map(config.topics()::of)
+            .filter(catalog.topics()::containsKey)
+            .map(it -> catalog.topic(it).name())
+            .collect(Collectors.toSet());
+    Map<String, Long> limits = new TreeMap<>();
+    for (TopicFacts topic : topics.existing(names)) {
+      topic.settings().ifPresent(it -> limits.put(topic.name(), it.maxMessageBytes()));
+    }
+    return limits;
+  }
+
+  @Override
+  public Map<Namespace, String> bookmarks() {
+    WriterState ready = writerState;
+    return ready == null ? Map.of() : Suspensions.bookmarksOf(ready.writer.catalog().suspended());
+  }
+
+  @Override
+  public void continuesFrom(Checkpoint stored, Set<Namespace> resumed) {
+    Objects.requireNonNull(writerState).writer.continuesFrom(stored, resumed);
+  }
+
+  @Override
+  public Map<Namespace, String> suspended() {
+    Map<Namespace, String> reasons = new TreeMap<>();
+    WriterState ready = writerState;
+    if (ready != null) {
+      ready.writer.catalog().suspended().forEach((name, it) -> reasons.put(name, it.reason()));
+    }
+    return reasons;
+  }
+
+  @Override
+  public boolean needsParcel() {
+    WriterState ready = writerState;
+    return restartReason != null || (ready != null && ready.writer.isStateDue());
+  }
+
+  @Override
+  public Parcel newParcel() {
+    return new KafkaBatch(converter, this::send);
+  }
+
+  private Delivery send(List<Outgoing> records, Checkpoint through) {
+    WriterState ready = writerState;
+    if (ready == null) {
+      throw new IllegalStateException("the pipeline was not taken over before the first write");
+    }
+    try {
+      Future<Checkpoint> done = writer.submit(() -> write(ready, records, through));
+      inFlight = Optional.of(done);
+      return () ->
+          WrittenBeside.await(
+              done, config.where(), e -> Objects.requireNonNullElse(restartReason, closedError(e)));
+    } catch (RejectedExecutionException e) {
+      throw closedError(e);
+    }
+  }
+
+  private Checkpoint write(WriterState ready, List<Outgoing> records, Checkpoint through) {
+    MillraceException reason = restartReason;
+    if (reason != null) {
+      throw reason;
+    }
+    return clients.translatingErrors(
+        "writing to",
+        () -> {
+          DataMark next = ready.mark.next();
+          Checkpoint marked = through.marked(next.toString());
+          long begunNanos = System.nanoTime();
+          try {
+            ready.writer.write(records, marked);
+          } catch (org.apache.kafka.common.KafkaException e) {
+            timeouts.failed(e, Duration.ofNanos(System.nanoTime() - begunNanos));
+            if (KafkaErrors.isFenced(e)) {
+              failIfFenced(ready.term, readers.with(new StateTopic(config.stateTopic())::read));
+            }
+            throw e;
+          }
+          ready.mark = next;
+          return marked;
+        });
+  }
+
+  private MillraceException closedError(@Nullable RuntimeException e) {
+    return Failure.transientFailure(
+        "MR-KAFKA-CLOSED", "the connection to %s was closed".formatted(config.where()), e);
+  }
+
+  /** Cancels the batch in flight first, so that its caller returns even if Kafka hangs. */
+  @Override
+  public void close() {
+    closed = true;
+    inFlight.ifPresent(it -> it.cancel(true));
+    writer.shutdownNow().forEach(waiting -> ((Future<?>) waiting).cancel(false));
+    readers.shutDown();
+    clients.shutDown();
+    stopWriting();
+    admin.close(Duration.ZERO);
+  }
+
+  private synchronized void stopWriting() {
+    if (watch != null) {
+      watch.close();
+    }
+    if (producer != null) {
+      clients.close(producer);
+      producer = null;
+    }
+  }
+}

@@ -1,0 +1,213 @@
+package dev.millrace.targets.kafka.write;
+
+import dev.millrace.model.Namespace;
+import dev.millrace.table.RowVersion;
+import dev.millrace.targets.kafka.client.OffsetRange;
+import dev.millrace.targets.kafka.client.TopicReader;
+import dev.millrace.targets.kafka.records.HeaderMaker;
+import dev.millrace.targets.kafka.records.Outgoing;
+import dev.millrace.targets.kafka.records.Outgoing.CollectionChange;
+import dev.millrace.targets.kafka.records.RecordMaker;
+import dev.millrace.targets.kafka.settings.TopicNames;
+import dev.millrace.targets.kafka.topics.TopicCatalog;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ExecutionException;
+import java.util.function.BiConsumer;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.header.internals.RecordHeaders;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds the documents that need tombstones after a drop, a rename or a new snapshot of their
+ * collection. It reads the topic from the beginning. Each tombstone must go to the partition of the
+ * record that it deletes, even if the key now maps to another partition.
+ */
+final class StaleKeys {
+  private static final Logger LOG = LoggerFactory.getLogger(StaleKeys.class);
+
+  /** The number of key hashes that one pass keeps in memory: 32 MB. */
+  private static final long MAX_KEYS_PER_PASS = 4L << 20;
+
+  private final TopicNames topics;
+  private final TopicCatalog catalog;
+  private final TopicReader reader;
+  private final List<Outgoing> records;
+
+  /** The offset ranges of each topic before the transaction. */
+  private final Map<String, List<OffsetRange>> ranges = new HashMap<>();
+
+  /**
+   * The stale keys of each completed snapshot, by index in {@code records}. Finding them is slow,
+   * so it happens before the transaction.
+   */
+  private final Map<Integer, Collection<PartitionKey>> swept = new HashMap<>();
+
+  private record PartitionKey(int partition, ByteBuffer key) {}
+
+  /**
+   * Receives each record of a collection. Another producer's record has an empty version, and so
+   * counts as the oldest.
+   */
+  private interface RecordVisitor {
+    void visit(int partition, byte[] key, boolean hasDocument, String version);
+  }
+
+  /**
+   * Call before the transaction begins, because a consumer cannot read past an open transaction.
+   *
+   * @param records the records of the transaction
+   */
+  StaleKeys(TopicNames topics, TopicCatalog catalog, TopicReader reader, List<Outgoing> records)
+      throws ExecutionException, InterruptedException {
+    this.topics = topics;
+    this.catalog = catalog;
+    this.reader = reader;
+    this.records = records;
+    for (int i = 0; i < records.size(); i++) {
+      if (records.get(i) instanceof Outgoing.Tombstones it) {
+        for (Namespace namespace : namespaces(it.collection())) {
+          String topic = topics.of(namespace);
+          if (!ranges.containsKey(topic)) {
+            ranges.put(topic, reader.all(topicOf(namespace).name()));
+          }
+        }
+        if (it.collection() instanceof CollectionChange.Swept sweep) {
+          swept.put(i, notWrittenSince(sweep, i));
+        }
+      }
+    }
+  }
+
+  private TopicCatalog.Topic topicOf(Namespace namespace) {
+    return catalog.topic(topics.of(namespace));
+  }
+
+  private static List<Namespace> namespaces(CollectionChange change) {
+    return switch (change) {
+      case CollectionChange.None it -> List.of();
+      case CollectionChange.Reset it -> List.of();
+      case CollectionChange.Dropped it -> List.of(it.namespace());
+      case CollectionChange.Swept it -> List.of(it.namespace());
+      case CollectionChange.Renamed it -> List.of(it.from(), it.to());
+    };
+  }
+
+  /**
+   * Reports the keys that need a tombstone.
+   *
+   * @param index the index of the record that requests the tombstones
+   * @param stale receives each partition and key, possibly more than once
+   */
+  void find(int index, CollectionChange change, BiConsumer<TopicPartition, byte[]> stale) {
+    for (Namespace namespace : namespaces(change)) {
+      String topic = topicOf(namespace).name();
+      Collection<PartitionKey> found = swept.get(index);
+      if (found != null) {
+        found.forEach(
+            it -> stale.accept(new TopicPartition(topic, it.partition()), it.key().array()));
+      } else {
+        forEachRecord(
+            namespace,
+            index,
+            (partition, key, hasDocument, version) -> {
+              if (hasDocument) {
+                stale.accept(new TopicPartition(topic, partition), key);
+              }
+            });
+      }
+    }
+  }
+
+  /**
+   * Finds the keys that were not written since the snapshot began. Many keys need several passes.
+   */
+  private Collection<PartitionKey> notWrittenSince(CollectionChange.Swept sweep, int index) {
+    String since = RowVersion.afterAll(sweep.since());
+    long offsets =
+        rangesOf(sweep.namespace()).stream().mapToLong(range -> range.end() - range.from()).sum();
+    long passes = 1 + offsets / MAX_KEYS_PER_PASS;
+    TopicCatalog.Topic topic = topicOf(sweep.namespace());
+    Set<PartitionKey> stale = new HashSet<>();
+    Set<Integer> withOldVersions = new TreeSet<>();
+    for (long i = 0; i < passes; i++) {
+      long pass = i;
+      KeyHashes fresh = new KeyHashes();
+      forEachRecord(
+          sweep.namespace(),
+          index,
+          (partition, key, hasDocument, version) -> {
+            long hash = fresh.hash(key);
+            if (version.compareTo(since) >= 0 && Math.floorMod(hash, passes) == pass) {
+              fresh.add(hash);
+            }
+          });
+      forEachRecord(
+          sweep.namespace(),
+          index,
+          (partition, key, hasDocument, version) -> {
+            long hash = fresh.hash(key);
+            if (hasDocument
+                && version.compareTo(since) < 0
+                && Math.floorMod(hash, passes) == pass) {
+              if (!fresh.has(hash)) {
+                stale.add(new PartitionKey(partition, ByteBuffer.wrap(key)));
+              } else if (partition != topic.partition(key)) {
+                // The document exists in another partition. A tombstone here could arrive after it,
+                // and make consumers delete it.
+                withOldVersions.add(partition);
+              }
+            }
+          });
+    }
+    if (!withOldVersions.isEmpty()) {
+      LOG.warn(
+          "MR-KAFKA-PARTITIONS: partitions {} of topic {} contain old versions of documents whose keys have moved to other partitions. To remove them, delete the topic: Millrace fills it again",
+          withOldVersions,
+          topic.name());
+    }
+    return stale;
+  }
+
+  private List<OffsetRange> rangesOf(Namespace namespace) {
+    return ranges.getOrDefault(topics.of(namespace), List.of());
+  }
+
+  /** Visits a collection's records in its topic, then those in the batch before {@code index}. */
+  private void forEachRecord(Namespace namespace, int index, RecordVisitor visitor) {
+    byte[] prefix =
+        topics.isShared() ? RecordMaker.utf8(RecordMaker.prefix(namespace)) : new byte[0];
+    reader.read(
+        rangesOf(namespace),
+        record -> {
+          byte[] key = record.key();
+          if (key != null && startsWith(key, prefix)) {
+            visitor.visit(
+                record.partition(),
+                key,
+                record.value() != null,
+                HeaderMaker.version(record.headers()));
+          }
+        });
+    TopicCatalog.Topic topic = topicOf(namespace);
+    for (Outgoing record : records.subList(0, index)) {
+      if (record instanceof Outgoing.OfDocument it && it.document().namespace().equals(namespace)) {
+        String version = HeaderMaker.version(new RecordHeaders(it.headers()));
+        visitor.visit(topic.partition(it.key()), it.key(), it.value() != null, version);
+      }
+    }
+  }
+
+  private static boolean startsWith(byte[] key, byte[] prefix) {
+    return key.length >= prefix.length
+        && Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length);
+  }
+}

@@ -1,0 +1,145 @@
+package dev.millrace.targets.kafka.write;
+
+import dev.millrace.model.MillraceException;
+import dev.millrace.targets.kafka.settings.KafkaSettings;
+import dev.millrace.targets.kafka.topics.TopicAdmin;
+import dev.millrace.targets.kafka.topics.TopicCatalog;
+import dev.millrace.targets.kafka.topics.TopicChange;
+import dev.millrace.targets.kafka.topics.TopicFacts;
+import dev.millrace.targets.kafka.topics.TopicSurvey;
+import dev.millrace.targets.kafka.topics.TopicWarnings;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Checks the topics while the pipeline runs, on its own thread so that no batch waits. Writes do
+ * not reveal that a topic was deleted, because most brokers create it again automatically, with
+ * default settings.
+ */
+public final class TopicWatch implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(TopicWatch.class);
+  private static final long PAUSE_SECONDS = 3;
+
+  private final KafkaSettings config;
+  private final TopicAdmin admin;
+  private final TopicWarnings warnings;
+  private final TransactionWriter writer;
+  private final Consumer<MillraceException> restart;
+  private final CountDownLatch closed = new CountDownLatch(1);
+
+  /** The configured names of the topics that this round has not checked yet. */
+  private final Deque<String> unchecked = new ArrayDeque<>();
+
+  private String stateTopicId;
+  private boolean isStateLost;
+
+  /**
+   * @param restart receives the reason for a restart, after which {@code TopicRecovery} runs
+   */
+  TopicWatch(
+      KafkaSettings config,
+      TopicAdmin admin,
+      TopicWarnings warnings,
+      TransactionWriter writer,
+      String stateTopicId,
+      Consumer<MillraceException> restart) {
+    this.config = config;
+    this.admin = admin;
+    this.warnings = warnings;
+    this.writer = writer;
+    this.stateTopicId = stateTopicId;
+    this.restart = restart;
+  }
+
+  void start() {
+    Thread.ofPlatform().daemon().name("millrace-topics-" + config.stateTopic()).start(this::run);
+  }
+
+  private void run() {
+    try {
+      while (!closed.await(PAUSE_SECONDS, TimeUnit.SECONDS)) {
+        try {
+          step();
+        } catch (ExecutionException | RuntimeException e) {
+          // The next write reports what is wrong with the brokers.
+          LOG.debug("cannot look at the topics in {}", config.where(), e);
+        }
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /** Checks the state topic, and as many other topics as fit in one request. */
+  public synchronized void step() throws ExecutionException, InterruptedException {
+    Optional<MillraceException> changed = nextChange();
+    // A restart needs the state, so wait until a lost state has been written again.
+    if (isStateStored()) {
+      changed.ifPresent(restart);
+    }
+  }
+
+  private Optional<MillraceException> nextChange() throws ExecutionException, InterruptedException {
+    TopicCatalog catalog = writer.catalog();
+    if (unchecked.isEmpty()) {
+      unchecked.addAll(catalog.topics().keySet());
+    }
+    List<String> next = new ArrayList<>();
+    while (!unchecked.isEmpty() && next.size() < TopicSurvey.MAX_TOPICS_PER_REQUEST) {
+      next.add(unchecked.remove());
+    }
+    TopicSurvey survey = admin.survey(next.stream().map(catalog::topic).toList());
+    for (String configuredName : next) {
+      TopicCatalog.Topic before = catalog.topic(configuredName);
+      Optional<TopicChange> change = TopicChange.of(config, before, survey);
+      if (change.isPresent()) {
+        return Optional.of(change.get().restartError(before.name()));
+      }
+      TopicFacts now = survey.found().get(before.name());
+      if (now != null) {
+        warnings.log(configuredName, before, now);
+      }
+    }
+    return Optional.empty();
+  }
+
+  /**
+   * Returns whether the state topic still contains the state. If not, asks the writer to store it
+   * again. This is safe after a failover too, because the broker rejects the writes of an old
+   * leader.
+   */
+  private boolean isStateStored() throws ExecutionException, InterruptedException {
+    TopicFacts now = admin.ensureInternal(config.stateTopic());
+    warnings.log(now.name(), TopicCatalog.Topic.of(now), now);
+    boolean isDue = writer.isStateDue();
+    boolean isTruncated =
+        !isDue
+            && !now.firstOffsets().isEmpty()
+            && now.firstOffsets().getFirst() > writer.stateOffset();
+    if (isTruncated || now.replaces(stateTopicId)) {
+      LOG.warn(
+          "MR-KAFKA-TOPIC-LOST: {}. Millrace writes the resume position again. Keep this topic, with `cleanup.policy=compact`",
+          (isTruncated ? TopicChange.TRUNCATED : TopicChange.DELETED).describe(now.name()));
+      stateTopicId = now.id();
+      writer.requestFullState();
+      isStateLost = true;
+    } else if (!isDue) {
+      isStateLost = false;
+    }
+    return !isStateLost;
+  }
+
+  @Override
+  public void close() {
+    closed.countDown();
+  }
+}

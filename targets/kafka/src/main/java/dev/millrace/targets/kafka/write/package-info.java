@@ -1,0 +1,2 @@
+/** The sink, which writes each batch in one Kafka transaction. */
+package dev.millrace.targets.kafka.write;

@@ -1,0 +1,134 @@
+package dev.millrace.targets.nats;
+
+import dev.millrace.internal.tls.Identity;
+import dev.millrace.internal.tls.TlsContexts;
+import dev.millrace.internal.tls.TlsFileException;
+import dev.millrace.internal.tls.Trust;
+import dev.millrace.model.Failure;
+import dev.millrace.model.MillraceException;
+import dev.millrace.settings.Secret;
+import io.nats.client.AuthHandler;
+import io.nats.client.NKey;
+import io.nats.client.Nats;
+import io.nats.client.Options;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.util.List;
+import java.util.Optional;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
+
+/** Converts a target's login and TLS settings to options of the NATS client. */
+final class NatsSecurity {
+  private NatsSecurity() {}
+
+  /**
+   * Reads the credential and PEM files on each call, so that a new connection uses renewed ones.
+   */
+  static Options.Builder options(NatsTarget config) {
+    Options.Builder builder = new Options.Builder();
+    logIn(builder, config.login());
+    if (config.tls().isPresent() || isTls(config.servers())) {
+      builder.sslContext(context(config));
+    }
+    return builder;
+  }
+
+  /** Returns a TLS context that verifies the host name, which the NATS library does not request. */
+  private static SSLContext context(NatsTarget config) {
+    Optional<Path> certificate = config.tls().flatMap(NatsTls::certificate);
+    Optional<Path> key = config.tls().flatMap(NatsTls::key);
+    if (certificate.isPresent() != key.isPresent()) {
+      throw unusable("the certificate and its key must both be set", null);
+    }
+    try {
+      return TlsContexts.checkingNames(
+          TlsContexts.client(
+              Trust.of(config.tls().flatMap(NatsTls::ca)),
+              certificate.map(file -> new Identity(file, key.orElseThrow()))));
+    } catch (TlsFileException e) {
+      throw e.isMismatch() ? e.failure("NATS") : unusable(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  private static MillraceException unusable(String reason, @Nullable Throwable cause) {
+    return Failure.fatal("MR-NATS-TLS", "cannot use the TLS files for NATS: " + reason, cause);
+  }
+
+  private static boolean isTls(List<Secret> servers) {
+    return servers.stream().anyMatch(server -> server.reveal().startsWith("tls://"));
+  }
+
+  private static void logIn(Options.Builder builder, NatsLogin login) {
+    switch (login) {
+      case NatsLogin.None none -> {}
+      case NatsLogin.UserPassword it ->
+          builder.userInfo(it.user().toCharArray(), it.password().reveal().toCharArray());
+      case NatsLogin.Token it -> builder.token(it.token().reveal().toCharArray());
+      case NatsLogin.Credentials it -> builder.authHandler(Nats.staticCredentials(read(it.file())));
+      case NatsLogin.NKey it -> builder.authHandler(nkey(it.seedFile()));
+    }
+  }
+
+  private static byte[] read(Path file) {
+    try {
+      return Files.readAllBytes(file);
+    } catch (IOException e) {
+      throw Failure.fatal(
+          "MR-NATS-CREDENTIALS", "cannot read the NATS credentials file %s".formatted(file), e);
+    }
+  }
+
+  /** Reads the NKey seed: the line that begins with S. Other lines are comments or delimiters. */
+  private static AuthHandler nkey(Path file) {
+    Optional<String> seed =
+        new String(read(file), StandardCharsets.UTF_8)
+            .lines()
+            .map(String::strip)
+            .filter(line -> line.startsWith("S"))
+            .findFirst();
+    NKey key;
+    try {
+      key = NKey.fromSeed(seed.orElse("").toCharArray());
+    } catch (RuntimeException e) {
+      throw Failure.fatal(
+          "MR-NATS-CREDENTIALS",
+          "%s contains no NKey seed: expected a line that starts with SU".formatted(file));
+    }
+    return new SeedLogin(key);
+  }
+
+  private record SeedLogin(NKey key) implements AuthHandler {
+    @Override
+    public byte[] sign(byte[] nonce) {
+      try {
+        return key.sign(nonce);
+      } catch (GeneralSecurityException | IOException e) {
+        throw new IllegalStateException("signing failed", e);
+      }
+    }
+
+    @Override
+    public char[] getID() {
+      try {
+        return key.getPublicKey();
+      } catch (GeneralSecurityException | IOException e) {
+        throw new IllegalStateException("no public key", e);
+      }
+    }
+
+    @Override
+    @SuppressWarnings("NullAway") // the library expects null if there is no JWT
+    public char[] getJWT() {
+      return null;
+    }
+
+    @Override
+    public String toString() {
+      return "SeedLogin";
+    }
+  }
+}

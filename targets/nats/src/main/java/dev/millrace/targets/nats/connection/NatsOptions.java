@@ -1,0 +1,64 @@
+package dev.millrace.targets.nats.connection;
+
+import dev.millrace.model.Failure;
+import dev.millrace.settings.Secret;
+import io.nats.client.ErrorListener;
+import io.nats.client.Options;
+import java.time.Duration;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/** Builds the options of the NATS client: servers, timeouts, and no automatic reconnect. */
+final class NatsOptions {
+  /** For TCP, TLS and the login together. The first handshake of a busy JVM takes seconds. */
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
+
+  private static final Duration PING_INTERVAL = Duration.ofSeconds(10);
+  private static final Pattern USER_INFO = Pattern.compile("//[^@/\\s]*@");
+
+  private NatsOptions() {}
+
+  static Options of(
+      Options.Builder builder,
+      ServerOrder order,
+      String name,
+      ErrorListener listener,
+      LinkTraffic traffic) {
+    builder
+        .noRandomize()
+        .ignoreDiscoveredServers()
+        .connectionName(name)
+        .connectionTimeout(CONNECT_TIMEOUT)
+        // A reconnect could reorder messages in flight. The pipeline restarts instead.
+        .noReconnect()
+        .reconnectBufferSize(0)
+        .pingInterval(PING_INTERVAL)
+        // Millrace encodes each token of a subject, so validation is unnecessary.
+        .subjectValidationType(Options.SubjectValidationType.None)
+        .statisticsCollector(traffic)
+        .errorListener(listener);
+    try {
+      return builder
+          .servers(order.servers().stream().map(Secret::reveal).toArray(String[]::new))
+          .build();
+    } catch (IllegalArgumentException | IllegalStateException e) {
+      // Omit the cause, which may quote the URL with its password.
+      throw Failure.fatal(
+          "MR-NATS-URL",
+          "invalid NATS URL %s: expected nats://host:4222 or tls://host:4222"
+              .formatted(where(order.servers())));
+    }
+  }
+
+  /** Returns the server URLs without user and password, for messages. */
+  static String where(List<Secret> servers) {
+    return servers.stream()
+        .map(server -> redact(server.reveal()))
+        .collect(Collectors.joining(", "));
+  }
+
+  static String redact(String text) {
+    return USER_INFO.matcher(text).replaceAll("//");
+  }
+}

@@ -1,0 +1,560 @@
+package dev.millrace.targets.nats.connection;
+
+import dev.millrace.internal.tls.TlsProblem;
+import dev.millrace.model.Failure;
+import dev.millrace.model.MillraceException;
+import dev.millrace.settings.Secret;
+import dev.millrace.sink.internal.Diagnosis;
+import dev.millrace.sink.internal.Escalation;
+import dev.millrace.sink.internal.Escalation.Attempts;
+import dev.millrace.sink.internal.Escalation.Cure;
+import io.nats.client.AuthenticationException;
+import io.nats.client.Connection;
+import io.nats.client.ErrorListener;
+import io.nats.client.Message;
+import io.nats.client.Options;
+import io.nats.client.Subscription;
+import io.nats.client.impl.Headers;
+import io.nats.client.support.Status;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.bson.BSONException;
+import org.bson.BsonDocument;
+import org.bson.json.JsonParseException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One connection to NATS, which never reconnects. Each request, and each publish that needs a
+ * reply, gets a request number. All replies arrive in one inbox, with that number. Only {@link
+ * #close} and {@code bytesReceived} are thread-safe.
+ */
+public final class NatsSession implements AutoCloseable {
+  /**
+   * How often a waiting session checks for reasons why no reply will come, such as a missing
+   * permission or a new stream leader.
+   */
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(400);
+
+  private static final int NO_RESPONDERS = 503;
+  private static final int TOO_MANY_REQUESTS = 429;
+  private static final String API = "$JS.API.";
+
+  private final Connection connection;
+  private final String stream;
+  private final LastErrorListener errors;
+  private final LinkTraffic traffic;
+  private final String where;
+  private final String inbox;
+  private final Subscription replies;
+  private final ServerOrder order;
+  private Escalation escalation = new Escalation();
+  private long number;
+
+  /** The stream's leader, as last reported by the server; null until then. */
+  private @Nullable StreamLeader leader;
+
+  private NatsSession(
+      Connection connection,
+      String stream,
+      LastErrorListener errors,
+      LinkTraffic traffic,
+      ServerOrder order,
+      String where) {
+    this.order = order;
+    this.connection = connection;
+    this.stream = stream;
+    this.errors = errors;
+    this.traffic = traffic;
+    this.where = where;
+    this.inbox = connection.createInbox() + ".";
+    this.replies = connection.subscribe(inbox + ">");
+  }
+
+  /**
+   * Connects to one of the servers.
+   *
+   * @param security client options with the login and TLS settings
+   * @param name shown in the server's list of connections
+   * @throws MillraceException {@code Transient} if no server answers, {@code Fatal} if the login is
+   *     rejected
+   */
+  public static NatsSession open(
+      List<Secret> servers, Options.Builder security, String stream, String name) {
+    ConnectAttempt attempt = new ConnectAttempt();
+    LastErrorListener errors = new LastErrorListener(attempt);
+    LinkTraffic traffic = new LinkTraffic(System::nanoTime);
+    ServerOrder order = new ServerOrder(servers);
+    Options options = NatsOptions.of(security, order, name, errors, traffic);
+    String where = NatsOptions.where(servers);
+    Connection connection;
+    try {
+      connection = attempt.connect(options);
+    } catch (AuthenticationException e) {
+      throw Failure.fatal(
+          "MR-NATS-CREDENTIALS",
+          "NATS at %s rejected the login, or requires one. Check `user` and `password`, `token`, `credentials_file` or `nkey_file` in `sink`"
+              .formatted(where));
+    } catch (IOException e) {
+      // Omit the cause, which would quote the URLs with their passwords.
+      throw Failure.transientFailure(
+          "MR-NATS-UNREACHABLE",
+          "no NATS server answers at %s%s".formatted(where, errors.connectionProblem()),
+          null);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw Failure.transientFailure(
+          "MR-NATS-UNREACHABLE", "interrupted while connecting to NATS", e);
+    }
+    try {
+      return new NatsSession(connection, stream, errors, traffic, order, where);
+    } catch (IllegalStateException e) {
+      throw Failure.transientFailure(
+          "MR-NATS-UNREACHABLE",
+          "NATS at %s closed the new connection immediately".formatted(where),
+          e);
+    }
+  }
+
+  public void escalateWith(Escalation pipelineEscalation) {
+    escalation = pipelineEscalation;
+    traffic.escalateWith(pipelineEscalation);
+  }
+
+  public Attempts attempts() {
+    return escalation.attempts();
+  }
+
+  /** Thread-safe. */
+  public long bytesReceived() {
+    return traffic.bytesReceived();
+  }
+
+  public String where() {
+    return where;
+  }
+
+  public boolean isAtLeast(String version) {
+    return connection.getServerInfo().isSameOrNewerThanVersion(version);
+  }
+
+  public String version() {
+    return connection.getServerInfo().getVersion();
+  }
+
+  boolean hasJetStream() {
+    return connection.getServerInfo().isJetStreamAvailable();
+  }
+
+  /** Returns the server's size limit for headers and body together, in bytes. */
+  public long maxPayload() {
+    return connection.getMaxPayload();
+  }
+
+  /**
+   * Returns the maximum length of a reply subject, which counts towards the protocol line's limit.
+   */
+  public int replySubjectLength() {
+    return inbox.length() + Long.toString(Long.MAX_VALUE).length();
+  }
+
+  /** The number that the next publish or request will have. */
+  public long nextNumber() {
+    return number + 1;
+  }
+
+  /** Allocates a request number, as {@link #publishInBatch} needs. */
+  public long takeNumber() {
+    traffic.requestBegins(++number);
+    return number;
+  }
+
+  /**
+   * Publishes a message of a fast batch. Any number of replies may come, all with this number.
+   *
+   * @param control the end of the reply subject, from which the server reads what to do
+   */
+  public void publishInBatch(
+      long batch, String control, String subject, Headers headers, byte[] body) {
+    send(subject, inbox + batch + '.' + control, headers, body);
+  }
+
+  /** Publishes without asking for a reply. */
+  public void publish(String subject, Headers headers, byte[] body) {
+    send(subject, null, headers, body);
+  }
+
+  /** Publishes a message, and returns the request number that its reply will have. */
+  public long publishForReply(String subject, @Nullable Headers headers, byte[] body) {
+    send(subject, inbox + takeNumber(), headers, body);
+    return number;
+  }
+
+  /**
+   * Makes a read-only call of the JetStream API, such as {@code STREAM.INFO.name}. Repeats it
+   * during a leader election of the stream or cluster, because the new leader never receives
+   * earlier calls.
+   *
+   * @throws MillraceException if the call fails, or the user lacks the permission
+   */
+  public Reply read(String call, String body) {
+    return withRetries(() -> readFromLeader(call, body));
+  }
+
+  private Reply withRetries(Supplier<Reply> call) {
+    Attempts attempts = attempts();
+    LinkTraffic.Wait wait = traffic.beginWait();
+    Reply reply = call.get();
+    while (isTransient(reply)
+        && !wait.isOver()
+        && attempts.after(Diagnosis.PASSING) == Cure.REPEAT) {
+      reply = call.get();
+    }
+    return checked(reply);
+  }
+
+  private static boolean isTransient(Reply reply) {
+    return reply.isError() && NatsErrors.diagnose(reply).equals(Diagnosis.PASSING);
+  }
+
+  private Reply readFromLeader(String call, String body) {
+    long first = nextNumber();
+    LinkTraffic.Wait wait = traffic.beginWait();
+    boolean isArriving = false;
+    while (true) {
+      // Do not repeat the call while a large reply is arriving: the server would send it again.
+      if (!isArriving) {
+        publishForReply(API + call, null, body.getBytes(StandardCharsets.UTF_8));
+      }
+      long received = traffic.bytesReceived();
+      Reply reply = pollFrom(first);
+      isArriving = reply == null && traffic.bytesReceived() > received;
+      boolean isTimedOut = wait.isOver();
+      if (reply != null && (isTimedOut || !isWithoutLeader(reply))) {
+        return reply;
+      }
+      throwIfForbidden(API + call);
+      if (isTimedOut) {
+        throw timeoutError(wait);
+      }
+      if (reply != null) {
+        // Pause for one poll interval before the retry: no reply has this request number.
+        pollFrom(nextNumber());
+      }
+    }
+  }
+
+  /**
+   * Makes an API call that changes something. Unlike {@link #read}, repeats it only if the server
+   * has rejected it.
+   */
+  public Reply change(String call, String body) {
+    return withRetries(() -> changeOnce(call, body));
+  }
+
+  private Reply changeOnce(String call, String body) {
+    long requestNumber = publishForReply(API + call, null, body.getBytes(StandardCharsets.UTF_8));
+    LinkTraffic.Wait wait = traffic.beginWait();
+    while (true) {
+      Reply reply = pollFrom(requestNumber);
+      if (reply != null) {
+        return reply;
+      }
+      throwIfForbidden(API + call);
+      if (wait.isOver()) {
+        throw timeoutError(wait);
+      }
+    }
+  }
+
+  /** Makes read-only API calls concurrently, and returns the replies in the order of the calls. */
+  public List<Reply> readAll(String call, List<String> bodies) {
+    long first = nextNumber();
+    bodies.forEach(
+        body -> publishForReply(API + call, null, body.getBytes(StandardCharsets.UTF_8)));
+    List<Reply> all = repliesFrom(first, bodies.size());
+    return IntStream.range(0, all.size())
+        .mapToObj(i -> isTransient(all.get(i)) ? read(call, bodies.get(i)) : all.get(i))
+        .toList();
+  }
+
+  /**
+   * Tests a permission by publishing this message, which must have no effect. The server reports
+   * only violations, and does so before it answers the next ping.
+   */
+  public boolean mayPublish(String subject, @Nullable Headers headers, String body) {
+    publishForReply(subject, headers, body.getBytes(StandardCharsets.UTF_8));
+    LinkTraffic.Wait wait = traffic.beginWait();
+    try {
+      connection.flush(wait.limit());
+    } catch (TimeoutException e) {
+      throw timeoutError(wait);
+    } catch (InterruptedException e) {
+      throw interrupted(e);
+    }
+    return !isForbidden(subject);
+  }
+
+  /**
+   * Whether the user may make this API call. The test sends an empty request, which changes
+   * nothing.
+   */
+  public boolean mayCall(String call) {
+    return mayPublish(API + call, null, "{}");
+  }
+
+  /** Returns the user's publish permissions. Assumes all if the server does not report them. */
+  public PublishRights publishRights() {
+    long requestNumber = nextNumber();
+    if (!mayPublish("$SYS.REQ.USER.INFO", null, "")) {
+      return PublishRights.ALL;
+    }
+    try {
+      return PublishRights.of(reply(requestNumber).body());
+    } catch (MillraceException | BSONException unavailable) {
+      return PublishRights.ALL;
+    }
+  }
+
+  private static boolean isWithoutLeader(Reply reply) {
+    return NatsErrors.isWithoutLeader(reply.errorCode())
+        || StreamLeader.of(reply).filter(it -> !it.isElected()).isPresent();
+  }
+
+  private Reply checked(Reply reply) {
+    if (isTransient(reply) || isWithoutLeader(reply)) {
+      order.advance();
+    }
+    if (reply.hasNoResponders()) {
+      throw hasJetStream()
+          ? Failure.transientFailure(
+              "MR-NATS-UNREACHABLE", "JetStream at %s does not answer".formatted(where), null)
+          : NatsErrors.noJetStream(where);
+    }
+    if (NatsErrors.isNoJetStream(reply.errorCode())) {
+      throw NatsErrors.noJetStream(where);
+    }
+    StreamLeader.of(reply).ifPresent(it -> leader = it);
+    return reply;
+  }
+
+  /**
+   * Returns the next reply with this request number or a higher one; null after a short timeout.
+   */
+  private @Nullable Reply pollFrom(long first) {
+    long deadline = System.nanoTime() + POLL_INTERVAL.toNanos();
+    while (true) {
+      Reply reply = poll(Duration.ofNanos(Math.max(1, deadline - System.nanoTime())));
+      if (reply == null || reply.number() >= first) {
+        return reply;
+      }
+    }
+  }
+
+  /** Waits for the reply to this request, and discards replies to earlier requests. */
+  public Reply reply(long requestNumber) {
+    return repliesFrom(requestNumber, 1).getFirst();
+  }
+
+  /**
+   * Waits for the replies to publishes or requests with successive numbers.
+   *
+   * @throws MillraceException if no reply comes in time, if the connection is lost, or if the
+   *     stream has a new leader, which never received these messages
+   */
+  public List<Reply> repliesFrom(long first, int count) {
+    @Nullable Reply[] replies = new Reply[count];
+    int missing = count;
+    LinkTraffic.Wait wait = traffic.beginWait();
+    while (missing > 0) {
+      Reply reply = poll(POLL_INTERVAL);
+      if (reply == null) {
+        throwIfForbidden(stream + ".");
+        if (wait.isOver()) {
+          throw timeoutError(wait);
+        }
+        publishForReply(API + "STREAM.INFO." + stream, null, new byte[0]);
+      } else if (reply.number() >= first + count) {
+        checkLeader(reply);
+      } else if (reply.number() >= first) {
+        replies[(int) (reply.number() - first)] = reply;
+        missing--;
+        wait = traffic.beginWait();
+      }
+    }
+    return List.of(replies);
+  }
+
+  private void checkLeader(Reply info) {
+    if (info.isError()) {
+      throw NatsErrors.refused(info, stream, where);
+    }
+    StreamLeader known = leader;
+    Optional<StreamLeader> now = StreamLeader.of(info);
+    if (known != null && now.isPresent() && !now.get().isSame(known)) {
+      throw Failure.transientFailure(
+          "MR-NATS-NO-STREAM",
+          "the leader of stream %s at %s changed before it acknowledged all messages. Millrace reads the end of the stream again"
+              .formatted(stream, where),
+          null);
+    }
+  }
+
+  private @Nullable Reply poll(Duration timeout) {
+    Message message;
+    try {
+      message = replies.nextMessage(timeout);
+    } catch (IllegalStateException e) {
+      throw connectionLost(e);
+    } catch (InterruptedException e) {
+      throw interrupted(e);
+    }
+    if (message == null) {
+      return null;
+    }
+    String subject = message.getSubject();
+    int control = subject.indexOf('.', inbox.length());
+    int numberEnd = control < 0 ? subject.length() : control;
+    long answered = Long.parseLong(subject, inbox.length(), numberEnd, 10);
+    traffic.answered(answered);
+    return reply(answered, message);
+  }
+
+  private void throwIfForbidden(String subject) {
+    if (isForbidden(subject)) {
+      String all = subject.endsWith(".") ? subject + ">" : subject;
+      throw NatsErrors.forbidden("publish", all, all, where);
+    }
+    if (isForbidden(inbox)) {
+      throw NatsErrors.forbidden("subscribe", "_INBOX.>", "_INBOX.>", where);
+    }
+  }
+
+  /** Whether the server's last error was a permission violation for a subject with this prefix. */
+  private boolean isForbidden(String subject) {
+    String error = connection.getLastError();
+    return error != null
+        && error.contains("ermissions Violation")
+        && error.contains("\"" + subject);
+  }
+
+  private MillraceException timeoutError(LinkTraffic.Wait wait) {
+    traffic.timedOut();
+    order.advance();
+    return Failure.transientFailure(
+        "MR-NATS-UNREACHABLE",
+        "NATS at %s did not reply within %d s%s; Millrace connects again"
+            .formatted(where, wait.limit().toSeconds(), errors.last()),
+        null);
+  }
+
+  private static MillraceException interrupted(InterruptedException e) {
+    Thread.currentThread().interrupt();
+    return Failure.transientFailure("MR-NATS-UNREACHABLE", "interrupted while waiting for NATS", e);
+  }
+
+  private static Reply reply(long number, Message message) {
+    Status status = message.isStatusMessage() ? message.getStatus() : null;
+    if (status != null && status.getCode() == NO_RESPONDERS) {
+      return new Reply(number, true, new BsonDocument());
+    }
+    if (status != null && status.getCode() == TOO_MANY_REQUESTS) {
+      return Reply.ofError(number, NatsErrors.QUEUE_FULL, "too many requests");
+    }
+    try {
+      String json = new String(message.getData(), StandardCharsets.UTF_8);
+      return new Reply(number, false, BsonDocument.parse(json));
+    } catch (JsonParseException e) {
+      throw Failure.transientFailure("MR-NATS-REFUSED", "NATS sent a reply that is not JSON", e);
+    }
+  }
+
+  private void send(
+      String subject, @Nullable String replyTo, @Nullable Headers headers, byte[] body) {
+    long payloadBytes = body.length + (headers == null ? 0L : headers.serializedLength());
+    traffic.sent(subject.length() + payloadBytes);
+    try {
+      connection.publish(subject, replyTo, headers, body);
+    } catch (IllegalArgumentException e) {
+      if (payloadBytes <= maxPayload()) {
+        throw e;
+      }
+      throw Failure.transientFailure(
+          "MR-NATS-REFUSED",
+          "NATS at %s has lowered max_payload to %d bytes; Millrace connects again"
+              .formatted(where, maxPayload()),
+          e);
+    } catch (IllegalStateException e) {
+      throw connectionLost(e);
+    }
+  }
+
+  private MillraceException connectionLost(IllegalStateException e) {
+    return Failure.transientFailure(
+        "MR-NATS-UNREACHABLE",
+        "lost the connection to NATS at %s%s; Millrace connects again"
+            .formatted(where, errors.last()),
+        e);
+  }
+
+  @Override
+  public void close() {
+    try {
+      connection.close();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /**
+   * Remembers errors that the NATS library reports only to a listener, for later error messages.
+   */
+  private static final class LastErrorListener implements ErrorListener {
+    private static final TlsProblem.Names TLS_SETTINGS =
+        new TlsProblem.Names("`sink.tls.ca`", "`sink.tls.certificate`");
+
+    private final ConnectAttempt attempt;
+    private volatile String last = "";
+    private volatile @Nullable Exception exception;
+
+    /** Describes why connecting failed, with advice if the URL seems wrong. */
+    String connectionProblem() {
+      Exception e = exception;
+      return e == null || TlsProblem.of(e).isPresent()
+          ? last
+          : NatsErrors.connectionProblem(e).map(why -> ": " + why).orElse(last);
+    }
+
+    LastErrorListener(ConnectAttempt attempt) {
+      this.attempt = attempt;
+    }
+
+    String last() {
+      return last;
+    }
+
+    @Override
+    public void errorOccurred(Connection connection, String error) {
+      last = " (" + NatsOptions.redact(error) + ")";
+      attempt.serverReported(error);
+    }
+
+    @Override
+    public void exceptionOccurred(Connection connection, Exception e) {
+      exception = e;
+      // An exception without a message adds no information.
+      if (e.getMessage() != null) {
+        last =
+            " (%s)%s"
+                .formatted(
+                    NatsOptions.redact(e.getMessage()),
+                    TlsProblem.of(e).map(it -> ": " + it.explain(TLS_SETTINGS)).orElse(""));
+      }
+    }
+  }
+}

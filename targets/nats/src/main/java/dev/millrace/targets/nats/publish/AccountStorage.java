@@ -1,0 +1,98 @@
+package dev.millrace.targets.nats.publish;
+
+import dev.millrace.model.MillraceException;
+import dev.millrace.targets.nats.stream.StreamAdmin;
+import dev.millrace.targets.nats.stream.StreamView;
+import java.time.Duration;
+import java.util.function.LongSupplier;
+import org.bson.BsonDocument;
+import org.bson.BsonInt32;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Estimates whether the NATS account has room for a batch. The fuller the account is, the more
+ * often the server is asked. Other publishers and a changed limit can make the estimate wrong.
+ */
+public final class AccountStorage {
+  private static final long UNLIMITED = Long.MAX_VALUE;
+
+  /**
+   * Millrace asks the server again after it has used this fraction (1/n) of the free storage,
+   * because other streams of the account grow too.
+   */
+  private static final int BUDGET_DIVISOR = 8;
+
+  private static final Duration REFRESH_IF_LIMITED = Duration.ofSeconds(1);
+  private static final Duration REFRESH_IF_UNLIMITED = Duration.ofMinutes(1);
+  private static final BsonInt32 NO_LIMIT = new BsonInt32(-1);
+  private static final Logger LOG = LoggerFactory.getLogger(AccountStorage.class);
+
+  private final LongSupplier freeBytes;
+  private long budget;
+  private long validUntilNanos;
+
+  private AccountStorage(LongSupplier freeBytes) {
+    this.freeBytes = freeBytes;
+    queryFreeBytes();
+  }
+
+  /**
+   * Creates the estimate for a stream. It is needed only if full storage can make the server store
+   * part of an atomic batch. For other streams, and if the NATS user may not read the account's
+   * limits, every batch counts as fitting.
+   */
+  public static AccountStorage of(StreamAdmin admin, StreamView stream) {
+    return stream.mayStorePartOfBatch() && admin.mayReadAccount()
+        ? new AccountStorage(() -> freeBytes(admin, stream))
+        : new AccountStorage(() -> UNLIMITED);
+  }
+
+  /**
+   * Counts these bytes as used, and returns whether they fit. It may query the server, so call it
+   * only while no acknowledgement is outstanding.
+   */
+  boolean reserve(long bytes) {
+    boolean fits =
+        (bytes <= budget && System.nanoTime() - validUntilNanos < 0) || bytes <= queryFreeBytes();
+    use(bytes);
+    return fits;
+  }
+
+  /** Counts bytes that are published without an atomic batch. */
+  void use(long bytes) {
+    budget -= bytes;
+  }
+
+  /** Makes the next {@link #reserve} ask the server. */
+  void invalidate() {
+    budget = 0;
+  }
+
+  private long queryFreeBytes() {
+    long free = freeBytes.getAsLong();
+    budget = free / BUDGET_DIVISOR;
+    validUntilNanos =
+        System.nanoTime()
+            + (free == UNLIMITED ? REFRESH_IF_UNLIMITED : REFRESH_IF_LIMITED).toNanos();
+    return free;
+  }
+
+  private static long freeBytes(StreamAdmin admin, StreamView stream) {
+    BsonDocument account;
+    try {
+      account = admin.account(1);
+    } catch (MillraceException e) {
+      // This request needs a cluster leader, but publishing to the stream does not.
+      LOG.debug("cannot read the limits of the NATS account", e);
+      return UNLIMITED;
+    }
+    String kind = stream.isInFiles() ? "storage" : "memory";
+    long limit =
+        account
+            .getDocument("limits", new BsonDocument())
+            .getNumber("max_" + kind, NO_LIMIT)
+            .longValue();
+    return limit < 0 ? UNLIMITED : limit - account.getNumber(kind).longValue();
+  }
+}

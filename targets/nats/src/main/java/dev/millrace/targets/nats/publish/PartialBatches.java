@@ -1,0 +1,233 @@
+package dev.millrace.targets.nats.publish;
+
+import dev.millrace.model.Change;
+import dev.millrace.model.Checkpoint;
+import dev.millrace.model.CollectionCopy;
+import dev.millrace.model.Event;
+import dev.millrace.model.MillraceException;
+import dev.millrace.model.Position;
+import dev.millrace.targets.nats.connection.NatsErrors;
+import dev.millrace.targets.nats.message.LastMessage;
+import dev.millrace.targets.nats.message.MessageIds;
+import dev.millrace.targets.nats.message.OutgoingMessage;
+import dev.millrace.targets.nats.message.StoredMessage;
+import dev.millrace.targets.nats.message.Subjects;
+import dev.millrace.targets.nats.stream.Leftover;
+import dev.millrace.targets.nats.stream.LeftoverRange;
+import dev.millrace.targets.nats.stream.StreamAdmin;
+import dev.millrace.targets.nats.stream.StreamTail;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Completes the batches that the server stored only in part. The pipeline resumes before the first
+ * missing message, with the snapshot progress of the last complete batch. So it delivers some
+ * stored messages ({@link Leftover}s) again:
+ *
+ * <ul>
+ *   <li>A snapshot row is skipped. The stored row was correct at its position in the stream, and
+ *       all later changes of its document follow it.
+ *   <li>A drop or rename is skipped if only its checkpoint is missing.
+ *   <li>An event after a gap (a message that the server left out) is published again, because it
+ *       must follow the missing event. Then its earlier copy is deleted.
+ * </ul>
+ *
+ * <p>This can take several batches and restarts, so the {@code StreamMark} lists the leftovers
+ * until the pipeline has passed them. Only the sink's thread may use this class.
+ */
+public final class PartialBatches {
+  /**
+   * How many partial batches to remember. This limits the size of checkpoints, and how much is read
+   * at startup. Snapshot rows of older ones may be published twice.
+   */
+  private static final int MAX_RANGES = 32;
+
+  private static final Logger LOG = LoggerFactory.getLogger(PartialBatches.class);
+
+  private final StreamAdmin admin;
+  private final Subjects subjects;
+  private final WritePosition writePosition;
+  private final List<LeftoverRange> ranges = new ArrayList<>();
+  private final Map<String, Row> rowsBySubject = new HashMap<>();
+  private final List<OutOfOrder> outOfOrder = new ArrayList<>();
+  private final Map<Position, LeftoverRange> collectionEvents = new TreeMap<>();
+
+  private record Row(String generation, LeftoverRange range) {}
+
+  /**
+   * An event or a commit point that was stored although an earlier message of its batch was not.
+   */
+  private record OutOfOrder(Leftover message, LeftoverRange range) {}
+
+  public PartialBatches(StreamAdmin admin, Subjects subjects, WritePosition writePosition) {
+    this.admin = admin;
+    this.subjects = subjects;
+    this.writePosition = writePosition;
+  }
+
+  /**
+   * Reads the leftovers that the pipeline will deliver again if it resumes from this checkpoint.
+   *
+   * @return the checkpoint, with these leftovers in its mark
+   */
+  public Checkpoint load(StreamTail tail, Checkpoint start) {
+    List<LeftoverRange> all = tail.ranges();
+    for (int i = 0; i < all.size(); i++) {
+      LeftoverRange range = all.get(i);
+      if (range.followsGap() || all.size() - i <= MAX_RANGES) {
+        ranges.add(range);
+        messages(range, tail).forEach(message -> remember(message, range));
+      }
+      if (range.mayHoldOutOfOrder(start.position().clusterTime())) {
+        LOG.warn(
+            "MR-NATS-GAP: consumers of stream {} may receive the changes of messages {} to {} twice. NATS ran out of storage and left out an earlier message of their batch, so Millrace delivers them again after it",
+            writePosition.stream(),
+            range.first(),
+            range.last());
+      }
+    }
+    return forgetPassed(start);
+  }
+
+  private List<Leftover> messages(LeftoverRange range, StreamTail tail) {
+    List<Leftover> read = tail.leftovers();
+    if (!read.isEmpty() && read.getFirst().sequence() <= range.first()) {
+      return read.stream().filter(it -> range.contains(it.sequence())).toList();
+    }
+    List<Leftover> messages = new ArrayList<>();
+    for (long next = range.first(); next <= range.last(); next += admin.fetchSize()) {
+      long to = Math.min(range.last() + 1, next + admin.fetchSize());
+      for (StoredMessage message : admin.stored(next, to)) {
+        if (LastMessage.of(message) instanceof LastMessage.Partial partial) {
+          messages.add(Leftover.of(message, partial));
+        }
+      }
+    }
+    return messages;
+  }
+
+  private void remember(Leftover message, LeftoverRange range) {
+    message.generation().ifPresent(it -> rowsBySubject.put(message.subject(), new Row(it, range)));
+    if (range.followsGap()
+        && (message.event().isPresent() || message.subject().equals(subjects.commit()))) {
+      outOfOrder.add(new OutOfOrder(message, range));
+    } else {
+      message
+          .event()
+          .filter(it -> !it.isDocumentEvent())
+          .ifPresent(it -> collectionEvents.put(it.position(), range));
+    }
+  }
+
+  /**
+   * Returns the message id of an event. An event that may be stored after a gap gets a new id, or
+   * the server would drop it as a duplicate.
+   */
+  byte[] idOf(Event event) {
+    byte[] id = MessageIds.event(event.token());
+    for (int i = ranges.size() - 1; i >= 0; i--) {
+      if (ranges.get(i).mayHoldOutOfOrder(event.clusterTime())) {
+        return MessageIds.repeated(id, ranges.get(i).last());
+      }
+    }
+    return id;
+  }
+
+  /** Whether to skip this message because it is already stored. Call for each change, in order. */
+  boolean shouldSkip(Change change, OutgoingMessage message) {
+    if (ranges.isEmpty()) {
+      return false;
+    }
+    if (change instanceof Change.Streamed it && !(change instanceof Change.OnDocument)) {
+      return collectionEvents.containsKey(it.event().position());
+    }
+    if (change instanceof Change.Read read) {
+      Row stored = rowsBySubject.get(message.subject());
+      return stored != null && stored.generation().equals(read.generation().id());
+    }
+    if (change instanceof Change.OnDocument it && !subjects.isDeadLetter(message.subject())) {
+      // The stored snapshot row may be newer than this change, which would overwrite it at
+      // consumers. Forget the row, so that the snapshot publishes it again.
+      rowsBySubject.computeIfPresent(
+          subjects.ofRow(it.namespace(), Subjects.key(it)),
+          (subject, row) -> row.range().followsGap() ? null : row);
+    }
+    return false;
+  }
+
+  /**
+   * Call after a batch is stored. Deletes the leftovers that were published again.
+   *
+   * @param skippedSubjects the subjects of the messages that the batch skipped
+   * @return the checkpoint, with the remaining leftovers in its mark
+   */
+  Checkpoint afterStored(Checkpoint through, List<String> skippedSubjects) {
+    if (ranges.isEmpty()) {
+      return through;
+    }
+    skippedSubjects.forEach(rowsBySubject::remove);
+    deleteRepeated(through.position());
+    return forgetPassed(through);
+  }
+
+  private void deleteRepeated(Position through) {
+    List<OutOfOrder> passed =
+        outOfOrder.stream().filter(it -> isPassed(it.message(), through)).toList();
+    outOfOrder.removeIf(it -> isPassed(it.message(), through));
+    try {
+      for (OutOfOrder it : passed) {
+        if (it.message().event().isEmpty() || isRepeated(it)) {
+          admin.delete(it.message().sequence());
+        }
+      }
+    } catch (MillraceException e) {
+      if (NatsErrors.isUnanswered(e)) {
+        throw e;
+      }
+      outOfOrder.clear();
+      LOG.warn(
+          "MR-NATS-GAP: stream {} keeps some changes twice, because Millrace cannot delete their first messages: {}",
+          writePosition.stream(),
+          e.getMessage());
+    }
+  }
+
+  private static boolean isPassed(Leftover message, Position through) {
+    return message.event().map(it -> it.position().compareTo(through) <= 0).orElse(true);
+  }
+
+  /**
+   * Checks in the stream whether the event was published again. The resume position does not prove
+   * it, because an operator may have moved the position.
+   */
+  private boolean isRepeated(OutOfOrder it) {
+    return admin
+        .last(it.message().subject())
+        .filter(last -> last.getNumber("seq").longValue() > it.range().last())
+        .isPresent();
+  }
+
+  private Checkpoint forgetPassed(Checkpoint through) {
+    Set<String> pending =
+        through.copy().collections().values().stream()
+            .filter(CollectionCopy::isPending)
+            .map(it -> it.generation().id())
+            .collect(Collectors.toSet());
+    rowsBySubject.values().removeIf(row -> !pending.contains(row.generation()));
+    collectionEvents.keySet().removeIf(it -> it.compareTo(through.position()) <= 0);
+    ranges.removeIf(range ->
+        !range.mayHoldOutOfOrder(through.position().clusterTime())
+            && !collectionEvents.containsValue(range)
+            && outOfOrder.stream().noneMatch(it -> it.range().equals(range))
+            && rowsBySubject.values().stream().noneMatch(it -> it.range().equals(range)));
+    writePosition.setLeftovers(ranges);
+    return through.marked(writePosition.mark().toText());
+  }
+}
