@@ -24,10 +24,10 @@ import java.util.Set;
  */
 final class CollectionSpread {
   /** Bytes added to each collection's size, because small collections cause work too. */
-  private static final long EACH = 1L << 20;
+  private static final long OVERHEAD_BYTES = 1L << 20;
 
   /** An imbalance of fewer bytes is not worth a restart. */
-  private static final long LITTLE = 256L << 20;
+  private static final long TOLERATED_IMBALANCE_BYTES = 256L << 20;
 
   /** The sizes of the undivided collections. */
   private final Map<Namespace, Long> sizes = new HashMap<>();
@@ -39,10 +39,10 @@ final class CollectionSpread {
    * @param bytes the size of each collection; negative if unknown
    */
   CollectionSpread(Map<Namespace, Long> bytes, DividedCollections divided) {
-    bytes.forEach((name, size) -> sizes.put(name, Math.max(0, size) + EACH));
+    bytes.forEach((name, size) -> sizes.put(name, Math.max(0, size) + OVERHEAD_BYTES));
     for (CollectionRange each : divided.ranges()) {
       Namespace name = each.namespace();
-      ranges.add(size(name) / (divided.cuts().getOrDefault(name, List.of()).size() + 1));
+      ranges.add(size(name) / (divided.boundaries().getOrDefault(name, List.of()).size() + 1));
     }
     sizes.keySet().removeAll(divided.names());
   }
@@ -50,7 +50,7 @@ final class CollectionSpread {
   /**
    * Returns the number of ranges for each collection, so that a range is about one task's share.
    */
-  static Map<Namespace, Integer> parts(Map<Namespace, Long> bytes, int tasks) {
+  static Map<Namespace, Integer> rangeCounts(Map<Namespace, Long> bytes, int tasks) {
     double all = bytes.values().stream().mapToLong(size -> Math.max(0, size)).sum();
     Map<Namespace, Integer> parts = new HashMap<>();
     bytes.forEach((name, size) ->
@@ -64,20 +64,20 @@ final class CollectionSpread {
    * @param tasks the maximum number of tasks
    * @param before the previous assignment, without the last task
    */
-  List<TaskCollections> over(int tasks, List<Set<Namespace>> before) {
+  List<TaskCollections> assign(int tasks, List<Set<Namespace>> before) {
     int wanted = Math.max(1, Math.min(tasks, sizes.size() + ranges.size()));
     int least = Math.max(1, wanted - ranges.size());
-    int most = Math.max(1, Math.min(wanted, sizes.size()));
+    int maxGroups = Math.max(1, Math.min(wanted, sizes.size()));
     List<Set<Namespace>> best = spread(least);
-    for (int groups = least + 1; groups <= most; groups++) {
+    for (int groups = least + 1; groups <= maxGroups; groups++) {
       List<Set<Namespace>> other = spread(groups);
-      best = largest(other, wanted) < largest(best, wanted) ? other : best;
+      best = maxLoad(other, wanted) < maxLoad(best, wanted) ? other : best;
     }
-    boolean keeps =
+    boolean keepsPrevious =
         before.size() >= least - 1
             && before.size() < wanted
-            && largest(before, wanted) <= largest(best, wanted) / 2 * 3 + LITTLE;
-    List<Set<Namespace>> chosen = ordered(keeps ? before : best);
+            && maxLoad(before, wanted) <= maxLoad(best, wanted) / 2 * 3 + TOLERATED_IMBALANCE_BYTES;
+    List<Set<Namespace>> chosen = ordered(keepsPrevious ? before : best);
     List<TaskCollections> all =
         new ArrayList<>(
             Collections.nCopies(
@@ -113,15 +113,15 @@ final class CollectionSpread {
         .sorted(
             Comparator.comparingLong((Namespace name) -> -size(name)).thenComparing(name -> name))
         .forEach(name -> {
-          int least = least(loads);
+          int least = leastLoaded(loads);
           groups.get(least).add(name);
           loads[least] += size(name);
         });
-    groups.remove(least(loads));
+    groups.remove(leastLoaded(loads));
     return groups;
   }
 
-  private static int least(long[] loads) {
+  private static int leastLoaded(long[] loads) {
     int least = 0;
     for (int i = 1; i < loads.length; i++) {
       least = loads[i] < loads[least] ? i : least;
@@ -130,7 +130,7 @@ final class CollectionSpread {
   }
 
   /** Returns the load of the busiest task. */
-  private long largest(List<Set<Namespace>> groups, int tasks) {
+  private long maxLoad(List<Set<Namespace>> groups, int tasks) {
     long[] loads = new long[tasks];
     for (int i = 0; i < ranges.size(); i++) {
       loads[i % tasks] += ranges.get(i);

@@ -44,9 +44,9 @@ final class CollectionWatch implements AutoCloseable {
           Thread.ofPlatform().daemon().name("millrace-collections").factory());
 
   /** The last assignment that the worker received; null before the first. */
-  private @Nullable Given given;
+  private @Nullable Assignment assignment;
 
-  private record Given(int tasks, List<TaskShare> shares) {}
+  private record Assignment(int tasks, List<TaskShare> shares) {}
 
   /** The collections divided so far. The tasks may not have stored them in the offsets yet. */
   private DividedCollections divided = DividedCollections.NONE;
@@ -54,7 +54,8 @@ final class CollectionWatch implements AutoCloseable {
   CollectionWatch(CapturePlan plan, SourceConnectorContext context) {
     this.plan = plan;
     this.context = context;
-    thread.scheduleWithFixedDelay(this::look, EVERY_SECONDS, EVERY_SECONDS, TimeUnit.SECONDS);
+    thread.scheduleWithFixedDelay(
+        this::rebalanceIfUneven, EVERY_SECONDS, EVERY_SECONDS, TimeUnit.SECONDS);
   }
 
   /**
@@ -63,19 +64,20 @@ final class CollectionWatch implements AutoCloseable {
    * @throws MillraceException if the collections cannot be listed
    */
   synchronized List<TaskShare> spread(int tasks) {
-    List<TaskShare> found = find(tasks);
-    given = new Given(tasks, found);
+    List<TaskShare> found = computeShares(tasks);
+    assignment = new Assignment(tasks, found);
     return found;
   }
 
-  private List<TaskShare> find(int tasks) {
+  private List<TaskShare> computeShares(int tasks) {
     List<TaskShare> one = TaskShare.of(List.of(TaskCollections.ALL), DividedCollections.NONE);
     if (tasks == 1) {
       return one;
     }
     OffsetStorageReader offsets = context.offsetStorageReader();
-    Pointer.OfOthers others = Pointer.ofOthers(offsets.offset(Pointer.partition(Pointer.OTHERS)));
-    if (others == null && isReplacing(offsets)) {
+    Pointer.CatchAll catchAll =
+        Pointer.parseCatchAll(offsets.offset(Pointer.partition(Pointer.CATCH_ALL)));
+    if (catchAll == null && isReplacing(offsets)) {
       // The replaced connector has one offset for all collections, so start with one task. A later
       // check adds tasks if the load requires them.
       return one;
@@ -88,14 +90,15 @@ final class CollectionWatch implements AutoCloseable {
           sizes.put(name, it.bytes());
         }
       });
-      divided = divided.holding(offsets);
+      divided = divided.effective(offsets);
       if (plan.snapshot()) {
-        divided = divided.and(divide(source, collections, CollectionSpread.parts(sizes, tasks)));
+        divided =
+            divided.and(divide(source, collections, CollectionSpread.rangeCounts(sizes, tasks)));
       }
     }
     return TaskShare.of(
         new CollectionSpread(sizes, divided)
-            .over(tasks, others == null ? List.of() : groups(offsets, others)),
+            .assign(tasks, catchAll == null ? List.of() : groups(offsets, catchAll)),
         divided);
   }
 
@@ -117,8 +120,8 @@ final class CollectionWatch implements AutoCloseable {
         large.add(name);
       }
     });
-    large.removeAll(DividedCollections.withTask(large, context.offsetStorageReader()));
-    Map<Namespace, List<BsonValue>> cuts = new HashMap<>();
+    large.removeAll(DividedCollections.readUndivided(large, context.offsetStorageReader()));
+    Map<Namespace, List<BsonValue>> boundaries = new HashMap<>();
     for (Namespace name : large) {
       Span all = new Span(null, null, null);
       // A sample may have the same key twice.
@@ -126,10 +129,10 @@ final class CollectionWatch implements AutoCloseable {
           source.cuts(name, all, parts.getOrDefault(name, 1)).stream().distinct().toList();
       if (!keys.isEmpty()) {
         LOG.info("tasks share collection {} in {} ranges", name, keys.size() + 1);
-        cuts.put(name, keys);
+        boundaries.put(name, keys);
       }
     }
-    return new DividedCollections(cuts);
+    return new DividedCollections(boundaries);
   }
 
   private boolean isReplacing(OffsetStorageReader offsets) {
@@ -137,8 +140,8 @@ final class CollectionWatch implements AutoCloseable {
   }
 
   /** Reconstructs the previous assignment: collections that point to the same run shared a task. */
-  private List<Set<Namespace>> groups(OffsetStorageReader offsets, Pointer.OfOthers others) {
-    Set<Namespace> names = new HashSet<>(others.separate());
+  private List<Set<Namespace>> groups(OffsetStorageReader offsets, Pointer.CatchAll catchAll) {
+    Set<Namespace> names = new HashSet<>(catchAll.excluded());
     names.removeAll(divided.names());
     Map<Map<String, String>, Map<String, Object>> found =
         offsets.offsets(names.stream().map(Pointer::partition).toList());
@@ -152,13 +155,13 @@ final class CollectionWatch implements AutoCloseable {
     return new ArrayList<>(groups.values());
   }
 
-  private synchronized void look() {
-    Given last = given;
+  private synchronized void rebalanceIfUneven() {
+    Assignment last = assignment;
     if (last == null || last.tasks() == 1) {
       return;
     }
     try {
-      if (!find(last.tasks()).equals(last.shares())) {
+      if (!computeShares(last.tasks()).equals(last.shares())) {
         LOG.info("the collections have changed: other tasks will share them");
         context.requestTaskReconfiguration();
       }

@@ -49,7 +49,8 @@ final class MillraceConfig {
   private static final String HEARTBEAT_TOPIC = "heartbeat.topic";
   private static final String HEARTBEAT_INTERVAL = "heartbeat.interval.ms";
 
-  private static final Set<String> NAMED = Set.of("MR-SOURCE-NO-STREAM", "MR-SOURCE-IMAGES-OFF");
+  private static final Set<String> COLLECTION_CODES =
+      Set.of("MR-SOURCE-NO-STREAM", "MR-SOURCE-IMAGES-OFF");
 
   private static final String SOURCE = "MongoDB";
   private static final String RECORDS = "Records";
@@ -61,7 +62,7 @@ final class MillraceConfig {
               URI,
               ConfigDef.Type.PASSWORD,
               ConfigDef.NO_DEFAULT_VALUE,
-              MillraceConfig::uri,
+              MillraceConfig::validateUri,
               Importance.HIGH,
               "Connection string of a replica set or sharded cluster, such as"
                   + " mongodb://host:27017/shop?replicaSet=rs0. The connector follows the database"
@@ -107,7 +108,7 @@ final class MillraceConfig {
               4,
               Width.MEDIUM,
               "Documents of updates",
-              all(FullDocument.class))
+              recommender(FullDocument.class))
           .define(
               DIVIDE_FROM,
               ConfigDef.Type.LONG,
@@ -124,7 +125,7 @@ final class MillraceConfig {
               TOPIC,
               ConfigDef.Type.STRING,
               "{database}.{collection}",
-              MillraceConfig::topic,
+              MillraceConfig::validateTopic,
               Importance.HIGH,
               "Topic of each collection; can contain {database} and {collection}.",
               RECORDS,
@@ -142,7 +143,7 @@ final class MillraceConfig {
               2,
               Width.SHORT,
               "Value",
-              all(ValueForm.class))
+              recommender(ValueForm.class))
           .define(
               FORMAT,
               ConfigDef.Type.STRING,
@@ -168,7 +169,7 @@ final class MillraceConfig {
               4,
               Width.SHORT,
               "JSON format",
-              all(JsonMode.class))
+              recommender(JsonMode.class))
           .define(
               HEADERS,
               ConfigDef.Type.STRING,
@@ -181,7 +182,7 @@ final class MillraceConfig {
               5,
               Width.SHORT,
               "Headers",
-              all(HeaderForm.class))
+              recommender(HeaderForm.class))
           .define(
               TOMBSTONES,
               ConfigDef.Type.BOOLEAN,
@@ -197,7 +198,7 @@ final class MillraceConfig {
               HEARTBEAT_TOPIC,
               ConfigDef.Type.STRING,
               "millrace-heartbeats",
-              MillraceConfig::name,
+              MillraceConfig::validateFixedTopic,
               Importance.MEDIUM,
               "Topic of heartbeats. Kafka Connect stores a resume position only with a record, so"
                   + " the connector writes one when no collection changes.",
@@ -261,7 +262,7 @@ final class MillraceConfig {
 
   /** Returns the configuration key under which validation reports this finding. */
   static String keyOf(Finding finding) {
-    return NAMED.contains(finding.code()) ? COLLECTIONS : URI;
+    return COLLECTION_CODES.contains(finding.code()) ? COLLECTIONS : URI;
   }
 
   private static String word(Enum<?> constant) {
@@ -281,7 +282,7 @@ final class MillraceConfig {
     }
   }
 
-  private static <E extends Enum<E>> Choice all(Class<E> type) {
+  private static <E extends Enum<E>> Choice recommender(Class<E> type) {
     return new Choice(
         Arrays.stream(type.getEnumConstants()).<Object>map(MillraceConfig::word).toList());
   }
@@ -295,23 +296,23 @@ final class MillraceConfig {
     return Enum.valueOf(type, config.getString(key).toUpperCase(Locale.ROOT));
   }
 
-  private static void uri(String key, Object value) {
+  private static void validateUri(String key, Object value) {
     if (value instanceof Password uri) {
       MongoUri.fault(uri.value())
-          .ifPresent(fault -> {
-            throw new ConfigException(key + " is " + fault + ": write " + MongoUri.EXPECTED);
+          .ifPresent(problem -> {
+            throw new ConfigException(key + " is " + problem + ": write " + MongoUri.EXPECTED);
           });
     }
   }
 
-  private static void topic(String key, Object value) {
+  private static void validateTopic(String key, Object value) {
     if (TopicNames.parse(String.valueOf(value)).isEmpty()) {
       throw new ConfigException(key, value, "Kafka allows letters, digits, dots, _ and -");
     }
   }
 
-  private static void name(String key, Object value) {
-    topic(key, value);
+  private static void validateFixedTopic(String key, Object value) {
+    validateTopic(key, value);
     if (String.valueOf(value).contains("{")) {
       throw new ConfigException(key, value, "it is one topic");
     }

@@ -27,10 +27,7 @@ class CollectionSpreadTest {
   }
 
   private static List<Set<Namespace>> named(List<TaskCollections> tasks) {
-    return tasks.stream()
-        .filter(each -> !each.followsOthers())
-        .map(TaskCollections::names)
-        .toList();
+    return tasks.stream().filter(each -> !each.isCatchAll()).map(TaskCollections::names).toList();
   }
 
   @Test
@@ -43,7 +40,7 @@ class CollectionSpreadTest {
       }
       int most = 1 + random.nextInt(8);
       List<TaskCollections> tasks =
-          new CollectionSpread(sizes, DividedCollections.NONE).over(most, List.of());
+          new CollectionSpread(sizes, DividedCollections.NONE).assign(most, List.of());
       assertThat(tasks).hasSizeBetween(1, most);
       Set<Namespace> all = new HashSet<>();
       named(tasks)
@@ -75,15 +72,16 @@ class CollectionSpreadTest {
         sizes.put(name(i), random.nextLong(GIGABYTE, (i == 1 ? 100 : 10) * GIGABYTE));
       }
       int most = 2 + random.nextInt(7);
-      DividedCollections divided = divided(CollectionSpread.parts(sizes, most));
-      List<TaskCollections> tasks = new CollectionSpread(sizes, divided).over(most, List.of());
+      DividedCollections divided = divided(CollectionSpread.rangeCounts(sizes, most));
+      List<TaskCollections> tasks = new CollectionSpread(sizes, divided).assign(most, List.of());
 
       assertThat(tasks).hasSizeBetween(1, most);
       double[] loads = new double[tasks.size()];
       List<CollectionRange> ranges = divided.ranges();
       for (int i = 0; i < ranges.size(); i++) {
         Namespace name = ranges.get(i).namespace();
-        loads[i % tasks.size()] += (double) sizes.get(name) / (divided.cuts().get(name).size() + 1);
+        loads[i % tasks.size()] +=
+            (double) sizes.get(name) / (divided.boundaries().get(name).size() + 1);
       }
       Set<Namespace> others = new HashSet<>(sizes.keySet());
       others.removeAll(divided.names());
@@ -93,14 +91,14 @@ class CollectionSpreadTest {
           assertThat(others.remove(name)).isTrue();
         }
       }
-      assertThat(tasks.getLast()).matches(TaskCollections::followsOthers);
+      assertThat(tasks.getLast()).matches(TaskCollections::isCatchAll);
       loads[tasks.size() - 1] += others.stream().mapToLong(sizes::get).sum();
       double share = sizes.values().stream().mapToLong(each -> each).sum() / (double) most;
       assertThat(Arrays.stream(loads).max().orElseThrow())
           .as("%s of %s over %d", divided.ranges(), sizes, most)
           .isLessThan(2.6 * share);
       // More or fewer tasks: the same ranges in other tasks.
-      assertThat(new CollectionSpread(sizes, divided).over(1, List.of()))
+      assertThat(new CollectionSpread(sizes, divided).assign(1, List.of()))
           .containsExactly(TaskCollections.ALL);
     }
   }
@@ -108,8 +106,8 @@ class CollectionSpreadTest {
   @Test
   void dividesACollectionThatIsAlone() {
     Map<Namespace, Long> sizes = Map.of(name(0), 10 * GIGABYTE);
-    assertThat(CollectionSpread.parts(sizes, 3)).isEqualTo(Map.of(name(0), 3));
-    assertThat(new CollectionSpread(sizes, divided(Map.of(name(0), 3))).over(3, List.of()))
+    assertThat(CollectionSpread.rangeCounts(sizes, 3)).isEqualTo(Map.of(name(0), 3));
+    assertThat(new CollectionSpread(sizes, divided(Map.of(name(0), 3))).assign(3, List.of()))
         .containsExactly(TaskCollections.NONE, TaskCollections.NONE, TaskCollections.ALL);
   }
 
@@ -119,7 +117,7 @@ class CollectionSpreadTest {
     for (int i = 1; i < 10; i++) {
       sizes.put(name(i), GIGABYTE);
     }
-    assertThat(named(new CollectionSpread(sizes, DividedCollections.NONE).over(2, List.of())))
+    assertThat(named(new CollectionSpread(sizes, DividedCollections.NONE).assign(2, List.of())))
         .containsExactly(Set.of(name(0)));
   }
 
@@ -130,14 +128,14 @@ class CollectionSpreadTest {
       sizes.put(name(i), GIGABYTE);
     }
     List<TaskCollections> before =
-        new CollectionSpread(sizes, DividedCollections.NONE).over(3, List.of());
+        new CollectionSpread(sizes, DividedCollections.NONE).assign(3, List.of());
     sizes.put(name(8), GIGABYTE / 10);
-    assertThat(new CollectionSpread(sizes, DividedCollections.NONE).over(3, named(before)))
+    assertThat(new CollectionSpread(sizes, DividedCollections.NONE).assign(3, named(before)))
         .isEqualTo(before);
     for (int i = 9; i < 12; i++) {
       sizes.put(name(i), 4 * GIGABYTE);
     }
-    assertThat(new CollectionSpread(sizes, DividedCollections.NONE).over(3, named(before)))
+    assertThat(new CollectionSpread(sizes, DividedCollections.NONE).assign(3, named(before)))
         .isNotEqualTo(before);
   }
 }

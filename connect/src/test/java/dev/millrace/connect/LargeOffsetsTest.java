@@ -92,25 +92,25 @@ class LargeOffsetsTest {
     DeliveredChanges delivered =
         new DeliveredChanges(
             POSITION, names.stream().collect(Collectors.toMap(it -> it, it -> POSITION)), null);
-    Pointer.OfOthers others =
-        new Pointer.OfOthers(
+    Pointer.CatchAll others =
+        new Pointer.CatchAll(
             new Pointer("run", 1),
             new Scope(
                 null,
                 List.of(),
                 Set.of(),
                 names.stream().map(Namespace::toString).collect(Collectors.toSet())));
-    store(RunEntries.first("run", delivered));
+    store(RunEntries.initialEntries("run", delivered));
     store(new RunEntries("run", worker).of(checkpoint()));
     store(
         List.of(
             TaskNames.of(0, names, null, worker),
-            new Entry(Pointer.partition(Pointer.OTHERS), others.offset())));
+            new Entry(Pointer.partition(Pointer.CATCH_ALL), others.offset())));
     Map<String, String> config = new TaskCollections(true, names).in(Map.of());
 
     assertThat(stored().delivered()).isEqualTo(delivered);
     assertThat(TaskNames.read(worker)).isEqualTo(names);
-    assertThat(Pointer.ofOthers(others.offset())).isEqualTo(others);
+    assertThat(Pointer.parseCatchAll(others.offset())).isEqualTo(others);
     assertThat(config.toString().length()).isLessThan(RECORD_LIMIT);
     assertThat(TaskCollections.of(config).names()).isEqualTo(names);
   }

@@ -13,7 +13,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "completion",
     description = "Prints a script that completes commands and options in a shell.",
-    exitCodeList = {ExitCode.L0, "2:there is no script for this shell"},
+    exitCodeList = {ExitCode.HELP_OK, "2:there is no script for this shell"},
     footer = {
       "",
       "Example for ~/.bashrc or ~/.zshrc:",

@@ -16,7 +16,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "explain",
     description = "Explains a code such as MR-POSITION-FOREIGN: what happened, and what to do.",
-    exitCodeList = {ExitCode.L0, "2:there is no such code"},
+    exitCodeList = {ExitCode.HELP_OK, "2:there is no such code"},
     footer = {"", "Example:", "  ./millrace explain POSITION-FOREIGN"})
 final class ExplainCommand implements Callable<Integer> {
   private static final int WIDTH = 80;

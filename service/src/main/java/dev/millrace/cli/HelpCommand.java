@@ -13,7 +13,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "help",
     description = "Shows the options and an example of a command.",
-    exitCodeList = {ExitCode.L0, "2:there is no such command"},
+    exitCodeList = {ExitCode.HELP_OK, "2:there is no such command"},
     footer = {"", "Example:", "  ./millrace help position set"})
 final class HelpCommand implements Callable<Integer> {
   private final Console console;

@@ -72,7 +72,7 @@ final class HelpLayout {
         "Options:",
         command.options().stream()
             .filter(option -> !option.hidden())
-            .sorted(Comparator.comparingInt(HelpLayout::place))
+            .sorted(Comparator.comparingInt(HelpLayout::sortRank))
             .map(HelpLayout::entry)
             .toList());
     if (command.parent() == null) {
@@ -125,7 +125,7 @@ final class HelpLayout {
     return command.usageMessage().description()[0];
   }
 
-  private static int place(OptionSpec option) {
+  private static int sortRank(OptionSpec option) {
     return COMMON.indexOf(option.longestName());
   }
 

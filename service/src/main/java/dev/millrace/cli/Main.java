@@ -28,12 +28,12 @@ import picocli.CommandLine.UnmatchedArgumentException;
 @Command(
     name = "millrace",
     exitCodeList = {
-      ExitCode.L0,
+      ExitCode.HELP_OK,
       "1:failed, or `verify` found differences",
-      ExitCode.L2,
-      ExitCode.L3,
-      ExitCode.L4,
-      ExitCode.L130
+      ExitCode.HELP_USAGE,
+      ExitCode.HELP_RUNNING,
+      ExitCode.HELP_UNREACHABLE,
+      ExitCode.HELP_SIGNAL
     },
     footer = {
       "",

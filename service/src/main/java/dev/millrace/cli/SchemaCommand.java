@@ -12,7 +12,7 @@ import picocli.CommandLine.Command;
       "Prints the JSON Schema of the configuration file, for editors.",
       "It includes the targets of plugins. `millrace check` finds further errors, such as settings that contradict each other."
     },
-    exitCodeList = {ExitCode.L0},
+    exitCodeList = {ExitCode.HELP_OK},
     footer = {
       "",
       "Example:",

@@ -56,7 +56,7 @@ import tools.jackson.databind.json.JsonMapper;
       "0:all data is delivered, or the tap was stopped by Ctrl-C (SIGINT) or SIGTERM after a last state",
       "1:MongoDB refused a request, or the reader of stdout closed it; the last state is valid",
       "2:wrong arguments, config, catalog or state",
-      ExitCode.L4
+      ExitCode.HELP_UNREACHABLE
     },
     footer = {
       "",
@@ -78,7 +78,7 @@ import tools.jackson.databind.json.JsonMapper;
     })
 final class TapCommand implements Callable<Integer> {
   /** The maximum size of a catalog file or a state file. */
-  private static final int MOST_MIB = 64;
+  private static final int MAX_MIB = 64;
 
   private static final Logger LOG = LoggerFactory.getLogger(TapCommand.class);
 
@@ -86,7 +86,7 @@ final class TapCommand implements Callable<Integer> {
    * The environment variable that selects the {@link Tap.SessionPolicy}, for {@code
    * repro/session-timeout}.
    */
-  static final String LIVES = "MILLRACE_TAP_LIVES";
+  static final String SESSION_POLICY_VARIABLE = "MILLRACE_TAP_LIVES";
 
   private final Console console;
 
@@ -179,13 +179,14 @@ final class TapCommand implements Callable<Integer> {
     List<TapStream> streams = List.of();
     if (catalog != null) {
       int before = errors.size();
-      TapCatalog selection = new TapCatalog(json(catalog, MOST_MIB, errors), read);
+      TapCatalog selection = new TapCatalog(json(catalog, MAX_MIB, errors), read);
       add(catalog, errors.size() == before ? selection.problems() : List.of(), errors);
       streams = selection.selected();
     }
-    JsonNode kept = state == null ? JsonMapper.shared().createObjectNode() : lastOf(state, errors);
+    JsonNode savedState =
+        state == null ? JsonMapper.shared().createObjectNode() : lastState(state, errors);
     if (state != null) {
-      add(state, TapState.problems(kept), errors);
+      add(state, TapState.problems(savedState), errors);
     }
     if (!errors.isEmpty()) {
       throw new CommandFailure(ExitCode.USAGE, "MR-CONFIG", String.join("; ", errors));
@@ -194,7 +195,7 @@ final class TapCommand implements Callable<Integer> {
     if (!unknown.isEmpty()) {
       LOG.info("{}: ignoring unknown keys: {}", configFile, String.join(", ", unknown));
     }
-    return new Input(read, streams, new TapState(kept));
+    return new Input(read, streams, new TapState(savedState));
   }
 
   private static void add(Path file, List<ConfigProblem> problems, List<String> errors) {
@@ -202,25 +203,25 @@ final class TapCommand implements Callable<Integer> {
   }
 
   /** Reads the last state of a state file. Singer targets write one state per line. */
-  private static JsonNode lastOf(Path file, List<String> errors) {
+  private static JsonNode lastState(Path file, List<String> errors) {
     try {
       List<String> lines =
-          SavedText.of(SavedText.bytesOf(file, MOST_MIB))
+          SavedText.of(SavedText.bytesOf(file, MAX_MIB))
               .lines()
               .filter(it -> !it.isBlank())
               .toList();
       return lines.size() > 1 && lines.getFirst().strip().endsWith("}")
           ? JsonMapper.shared().readTree(lines.getLast())
-          : json(file, MOST_MIB, errors);
+          : json(file, MAX_MIB, errors);
     } catch (IOException | JacksonException e) {
-      return json(file, MOST_MIB, errors);
+      return json(file, MAX_MIB, errors);
     }
   }
 
   /** Parses a file. If that fails, adds an error and returns an empty object. */
-  private static JsonNode json(Path file, int mostMib, List<String> errors) {
+  private static JsonNode json(Path file, int maxMib, List<String> errors) {
     try {
-      String text = SavedText.of(SavedText.bytesOf(file, mostMib));
+      String text = SavedText.of(SavedText.bytesOf(file, maxMib));
       // A first run may get an empty state file.
       return text.isBlank()
           ? JsonMapper.shared().createObjectNode()
@@ -244,16 +245,16 @@ final class TapCommand implements Callable<Integer> {
 
   private int test(Tables tables, Input input) {
     String version = tables.version();
-    Set<String> there = new TreeSet<>();
+    Set<String> existing = new TreeSet<>();
     for (String database : tables.databases(input.config().login())) {
       for (Found found : tables.collections(database)) {
-        there.add(found.namespace().toString());
+        existing.add(found.namespace().toString());
       }
     }
     List<String> missing =
         input.streams().stream()
             .map(TapStream::namespace)
-            .filter(name -> !there.contains(name.toString()))
+            .filter(name -> !existing.contains(name.toString()))
             // The listing omits views, so try to read the name before reporting it as missing.
             .filter(name -> tables.greatestId(name).isEmpty())
             .map(Namespace::toString)
@@ -266,7 +267,7 @@ final class TapCommand implements Callable<Integer> {
               + String.join(", ", missing));
     }
     Tap.requireChangeStreams(tables, input.streams());
-    console.err().printf("%s answers and has %d collections%n", version, there.size());
+    console.err().printf("%s answers and has %d collections%n", version, existing.size());
     return ExitCode.OK;
   }
 
@@ -300,13 +301,18 @@ final class TapCommand implements Callable<Integer> {
   }
 
   private Tap.SessionPolicy sessionPolicy() {
-    String name = console.environment().getOrDefault(LIVES, "kept").toUpperCase(Locale.ROOT);
+    String name =
+        console
+            .environment()
+            .getOrDefault(SESSION_POLICY_VARIABLE, "kept")
+            .toUpperCase(Locale.ROOT);
     for (Tap.SessionPolicy sessionPolicy : Tap.SessionPolicy.values()) {
       if (sessionPolicy.name().equals(name)) {
         return sessionPolicy;
       }
     }
-    throw CommandFailure.usage(LIVES + ": found " + name + "; expected kept, resumed or lost");
+    throw CommandFailure.usage(
+        SESSION_POLICY_VARIABLE + ": found " + name + "; expected kept, resumed or lost");
   }
 
   private static String about() {

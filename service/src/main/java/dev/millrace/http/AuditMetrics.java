@@ -78,18 +78,18 @@ final class AuditMetrics {
         .orElse(0);
   }
 
-  private void counter(String name, String what, ToDoubleFunction<AuditView> figure) {
-    FunctionCounter.builder("millrace.audit." + name, pipeline, of(figure))
+  private void counter(String name, String what, ToDoubleFunction<AuditView> value) {
+    FunctionCounter.builder("millrace.audit." + name, pipeline, of(value))
         .description(what)
         .tag("pipeline", pipeline.name())
         .register(registry);
   }
 
-  private void gauge(String name, String what, ToDoubleFunction<AuditView> figure) {
-    Metrics.gauge(registry, pipeline, "audit." + name, what, of(figure));
+  private void gauge(String name, String what, ToDoubleFunction<AuditView> value) {
+    Metrics.gauge(registry, pipeline, "audit." + name, what, of(value));
   }
 
-  private static ToDoubleFunction<PipelineHandle> of(ToDoubleFunction<AuditView> figure) {
-    return it -> it.audit().map(figure::applyAsDouble).orElse(Double.NaN);
+  private static ToDoubleFunction<PipelineHandle> of(ToDoubleFunction<AuditView> value) {
+    return it -> it.audit().map(value::applyAsDouble).orElse(Double.NaN);
   }
 }

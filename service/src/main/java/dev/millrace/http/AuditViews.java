@@ -96,13 +96,13 @@ final class AuditViews {
   /** Lists the differing or repaired rows of these collections, newest first. */
   private static List<Map<String, Object>> rows(
       List<AuditView.Collection> collections,
-      Function<CollectionAudit, List<ConfirmedDifference>> which,
+      Function<CollectionAudit, List<ConfirmedDifference>> rowsOf,
       int limit,
       boolean fields) {
     Stream<Line> lines =
         collections.stream()
             .flatMap(it ->
-                it.audit().map(which).orElse(List.of()).stream().map(row -> new Line(it, row)));
+                it.audit().map(rowsOf).orElse(List.of()).stream().map(row -> new Line(it, row)));
     return lines
         .sorted(Comparator.comparing(it -> it.row().found(), Comparator.reverseOrder()))
         .limit(limit)

@@ -43,7 +43,7 @@ record AuditWording(AuditView audit, Instant now) {
       parts.add(differ(audit.differing()));
     }
     if (missing > 0) {
-      parts.add("columns lack " + some(missing, "value"));
+      parts.add("columns lack " + counted(missing, "value"));
     }
     if (all > 0 && equal == all) {
       Instant oldest =
@@ -53,7 +53,7 @@ record AuditWording(AuditView audit, Instant now) {
               .orElseThrow();
       parts.add("%s, checked %s".formatted(equal(missing), ago(oldest)));
     } else if (all > 0) {
-      parts.add("%s of %s %s".formatted(number(equal), some(all, "collection"), equal(missing)));
+      parts.add("%s of %s %s".formatted(number(equal), counted(all, "collection"), equal(missing)));
     }
     switch (audit.state()) {
       case WAITING -> parts.add("waits until this instance runs the pipeline");
@@ -68,7 +68,7 @@ record AuditWording(AuditView audit, Instant now) {
     return collection.missingValues().isEmpty()
         ? ""
         : collection.missingValues().entrySet().stream()
-            .map(it -> some(it.getValue(), "value") + " of " + it.getKey())
+            .map(it -> counted(it.getValue(), "value") + " of " + it.getKey())
             .collect(Collectors.joining(", ", "; columns lack ", ""));
   }
 
@@ -83,17 +83,17 @@ record AuditWording(AuditView audit, Instant now) {
   }
 
   private static String differ(long rows) {
-    return some(rows, "row") + (rows == 1 ? " differs" : " differ") + " from the source";
+    return counted(rows, "row") + (rows == 1 ? " differs" : " differ") + " from the source";
   }
 
   private static String undecided(AuditView.Collection collection) {
     Tally tally = collection.audit().flatMap(CollectionAudit::last).orElseThrow().tally();
     List<String> parts = new ArrayList<>();
     if (tally.deadLetters() > 0) {
-      parts.add(some(tally.deadLetters(), "dead letter"));
+      parts.add(counted(tally.deadLetters(), "dead letter"));
     }
     if (tally.undecided() > 0) {
-      parts.add(some(tally.undecided(), "row") + " that could not be compared");
+      parts.add(counted(tally.undecided(), "row") + " that could not be compared");
     }
     return "no difference except " + String.join(" and ", parts);
   }
@@ -112,15 +112,16 @@ record AuditWording(AuditView audit, Instant now) {
   private String ago(Instant then) {
     long seconds = Math.max(0, Duration.between(then, now).toSeconds());
     if (seconds < 2 * MINUTE) {
-      return some(seconds, "second") + " ago";
+      return counted(seconds, "second") + " ago";
     }
     if (seconds < 2 * HOUR) {
-      return some(seconds / MINUTE, "minute") + " ago";
+      return counted(seconds / MINUTE, "minute") + " ago";
     }
-    return (seconds < 2 * DAY ? some(seconds / HOUR, "hour") : some(seconds / DAY, "day")) + " ago";
+    return (seconds < 2 * DAY ? counted(seconds / HOUR, "hour") : counted(seconds / DAY, "day"))
+        + " ago";
   }
 
-  private static String some(long count, String noun) {
+  private static String counted(long count, String noun) {
     return number(count) + " " + noun + (count == 1 ? "" : "s");
   }
 

@@ -9,32 +9,32 @@ import java.util.Optional;
 
 /** Reads the body of a request up to a limit, whether or not the request declares its length. */
 final class BodyLimit {
-  static final int MOST_BYTES = 1 << 20;
+  static final int MAX_BYTES = 1 << 20;
 
-  private static final int BAD = 400;
+  private static final int BAD_REQUEST = 400;
   private static final int TOO_LARGE = 413;
   private static final String TEXT = BodyLimit.class.getName();
 
   private BodyLimit() {}
 
   /** Reads the body for {@link #text}; returns the refusal if that is impossible. */
-  static Optional<ChangeAnswer> read(Context context) {
+  static Optional<ApiResponse> read(Context context) {
     try {
-      if (context.req().getContentLengthLong() <= MOST_BYTES) {
-        byte[] bytes = context.req().getInputStream().readNBytes(MOST_BYTES + 1);
-        if (bytes.length <= MOST_BYTES) {
+      if (context.req().getContentLengthLong() <= MAX_BYTES) {
+        byte[] bytes = context.req().getInputStream().readNBytes(MAX_BYTES + 1);
+        if (bytes.length <= MAX_BYTES) {
           context.attribute(TEXT, new String(bytes, charset(context)));
           return Optional.empty();
         }
       }
     } catch (IOException e) {
       return Optional.of(
-          new ChangeAnswer(BAD, RequestBody.FAULT, "the request body is incomplete"));
+          new ApiResponse(BAD_REQUEST, RequestBody.CODE, "the request body is incomplete"));
     }
     return Optional.of(
-        new ChangeAnswer(
+        new ApiResponse(
             TOO_LARGE,
-            RequestBody.FAULT,
+            RequestBody.CODE,
             "the request body is larger than 1 MiB: send the names or ids in several requests"));
   }
 

@@ -24,7 +24,7 @@ final class CollectionRows {
 
   /** The sort order. Ties are sorted by name. */
   enum Order {
-    TROUBLE(Comparator.comparingInt(Row::calm)),
+    TROUBLE(Comparator.comparingInt(Row::severityRank)),
     NAME(Comparator.comparing(Row::name)),
     CHANGES(Comparator.comparingLong(Row::changes).reversed()),
     DEAD_LETTERS(Comparator.comparingLong(Row::deadLetters).reversed());
@@ -55,7 +55,7 @@ final class CollectionRows {
       return activity == null ? 0 : activity.changes();
     }
 
-    int calm() {
+    int severityRank() {
       if (snapshot != null && (snapshot.suspended() || snapshot.status() == Status.UNREADABLE)) {
         return 0;
       }

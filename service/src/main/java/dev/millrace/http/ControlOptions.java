@@ -12,7 +12,7 @@ import java.util.function.Supplier;
  *
  * @param token the configured token, which a change requires
  * @param reload reloads the configuration
- * @param patience how long a response waits for the requested change to be stored
+ * @param timeout how long a response waits for the requested change to be stored
  * @param verifications compares sources with targets
  * @param state the folder that keeps the chart data across restarts, if there is one
  * @param generated the token to use if none is configured; with neither, the API is read-only
@@ -20,28 +20,28 @@ import java.util.function.Supplier;
 public record ControlOptions(
     Supplier<Optional<Secret>> token,
     Reload reload,
-    Duration patience,
+    Duration timeout,
     Verifications verifications,
     Optional<Path> state,
     Optional<GeneratedToken> generated) {
   /** The default wait: about as long as a user accepts a command that prints nothing. */
-  public static final Duration PATIENCE = RunningInstance.REQUEST_TAKES;
+  public static final Duration DEFAULT_TIMEOUT = RunningInstance.REQUEST_TAKES;
 
   /** Creates options whose token never changes. */
   public ControlOptions(
       Optional<Secret> token,
       Reload reload,
-      Duration patience,
+      Duration timeout,
       Verifications verifications,
       Optional<Path> state) {
-    this(() -> token, reload, patience, verifications, state, Optional.empty());
+    this(() -> token, reload, timeout, verifications, state, Optional.empty());
   }
 
-  public ControlOptions(Optional<Secret> token, Reload reload, Duration patience) {
-    this(token, reload, patience, Verifications.NONE, Optional.empty());
+  public ControlOptions(Optional<Secret> token, Reload reload, Duration timeout) {
+    this(token, reload, timeout, Verifications.NONE, Optional.empty());
   }
 
   ControlOptions with(GeneratedToken own) {
-    return new ControlOptions(token, reload, patience, verifications, state, Optional.of(own));
+    return new ControlOptions(token, reload, timeout, verifications, state, Optional.of(own));
   }
 }

@@ -32,15 +32,15 @@ public final class ControlServer implements AutoCloseable {
 
   private final Listener listener;
   private final Instance instance;
-  private final List<PipelineHandle> watched;
+  private final List<PipelineHandle> pipelines;
   private volatile Health health;
   private final SlowRequests requests;
-  private final ChangePaths writes;
-  private final DeadLetterPaths letters;
-  private final AuditPaths audits;
-  private final FigureHistory figures;
-  private final PagePaths pages;
-  private final ClusterPaths cluster;
+  private final ChangeRoutes writes;
+  private final DeadLetterRoutes letters;
+  private final AuditRoutes audits;
+  private final ChartHistory charts;
+  private final PageRoutes pages;
+  private final ClusterRoutes cluster;
   private final Javalin javalin;
   private @Nullable Metrics metrics;
 
@@ -50,38 +50,38 @@ public final class ControlServer implements AutoCloseable {
   private ControlServer(
       Listener listener,
       Instance instance,
-      List<PipelineHandle> watched,
+      List<PipelineHandle> pipelines,
       Map<String, Probe> probes,
       ControlOptions control) {
     this.listener = listener;
     this.instance = instance;
-    this.watched = watched;
+    this.pipelines = pipelines;
     this.health = new Health(probes, System::nanoTime);
-    this.requests = new SlowRequests(control.patience());
-    this.writes = new ChangePaths(this.watched, control, requests);
+    this.requests = new SlowRequests(control.timeout());
+    this.writes = new ChangeRoutes(this.pipelines, control, requests);
     DocumentGuard documents = new DocumentGuard(control.token(), listener.isOnLoopback());
-    this.letters = new DeadLetterPaths(this.watched, requests, documents);
-    this.audits = new AuditPaths(this.watched, documents);
-    this.figures = new FigureHistory(this.watched, control.state());
-    this.pages = new PagePaths(this.watched, figures, control.verifications());
-    this.cluster = new ClusterPaths(instance, listener);
+    this.letters = new DeadLetterRoutes(this.pipelines, requests, documents);
+    this.audits = new AuditRoutes(this.pipelines, documents);
+    this.charts = new ChartHistory(this.pipelines, control.state());
+    this.pages = new PageRoutes(this.pipelines, charts, control.verifications());
+    this.cluster = new ClusterRoutes(instance, listener);
     this.javalin = Javalin.create(this::configure);
   }
 
   /**
    * Starts serving on the listener. Most of the time for this goes into loading classes.
    *
-   * @param watched read for every request; it may change if the list is thread-safe
+   * @param pipelines read for every request; it may change if the list is thread-safe
    */
   public static ControlServer start(
       Listener listener,
       Instance instance,
-      List<PipelineHandle> watched,
+      List<PipelineHandle> pipelines,
       Map<String, Probe> probes,
       ControlOptions control) {
-    ControlServer server = new ControlServer(listener, instance, watched, probes, control);
+    ControlServer server = new ControlServer(listener, instance, pipelines, probes, control);
     server.javalin.start();
-    server.figures.start();
+    server.charts.start();
     return server;
   }
 
@@ -142,13 +142,13 @@ public final class ControlServer implements AutoCloseable {
   /** Lists the pipelines. Clients that poll can omit the collections, which may be thousands. */
   private void pipelines(Context context) {
     boolean all = !"none".equals(context.queryParam("collections"));
-    Json.answer(context, Views.pipelines(watched, all));
+    Json.answer(context, Views.pipelines(pipelines, all));
   }
 
   private void health(Context context) throws InterruptedException {
     Map<String, Boolean> answers = health.answers();
     Map<String, String> view = new LinkedHashMap<>();
-    answers.forEach((kind, answers1) -> view.put(kind, answers1 ? "UP" : "DOWN"));
+    answers.forEach((kind, isUp) -> view.put(kind, isUp ? "UP" : "DOWN"));
     context.status(answers.containsValue(false) ? UNAVAILABLE : 200);
     Json.answer(context, view);
   }
@@ -162,7 +162,7 @@ public final class ControlServer implements AutoCloseable {
     Map<String, List<String>> suspended = new LinkedHashMap<>();
     List<String> silent = new ArrayList<>();
     boolean running = true;
-    for (PipelineHandle one : watched) {
+    for (PipelineHandle one : pipelines) {
       List<Namespace> names = one.copy().suspended();
       if (!names.isEmpty()) {
         suspended.put(one.name(), names.stream().map(Namespace::toString).toList());
@@ -189,22 +189,22 @@ public final class ControlServer implements AutoCloseable {
   }
 
   private void metrics(Context context) {
-    context.contentType("text/plain; version=0.0.4; charset=utf-8").result(figures().text());
+    context.contentType("text/plain; version=0.0.4; charset=utf-8").result(currentMetrics().text());
   }
 
   /** Builds the metrics on first use, to keep the start fast, and again if the pipelines change. */
-  private synchronized Metrics figures() {
-    List<PipelineHandle> now = List.copyOf(watched);
-    Metrics figures = metrics;
-    if (figures == null || !now.equals(measured)) {
-      if (figures != null) {
-        figures.close();
+  private synchronized Metrics currentMetrics() {
+    List<PipelineHandle> now = List.copyOf(pipelines);
+    Metrics current = metrics;
+    if (current == null || !now.equals(measured)) {
+      if (current != null) {
+        current.close();
       }
-      figures = new Metrics(instance, now);
-      metrics = figures;
+      current = new Metrics(instance, now);
+      metrics = current;
       measured = now;
     }
-    return figures;
+    return current;
   }
 
   /** Lists the method and path of each route. */
@@ -221,7 +221,7 @@ public final class ControlServer implements AutoCloseable {
     cluster.close();
     letters.close();
     pages.close();
-    figures.close();
+    charts.close();
     synchronized (this) {
       if (metrics != null) {
         metrics.close();

@@ -13,12 +13,12 @@ import java.util.List;
  * collections changes.
  */
 final class CopyMetrics {
-  private final List<PipelineHandle> watched;
+  private final List<PipelineHandle> pipelines;
   private final MultiGauge copied;
   private final MultiGauge estimated;
 
-  CopyMetrics(MeterRegistry registry, List<PipelineHandle> watched) {
-    this.watched = watched;
+  CopyMetrics(MeterRegistry registry, List<PipelineHandle> pipelines) {
+    this.pipelines = pipelines;
     this.copied =
         MultiGauge.builder("millrace.copy.rows")
             .description("Documents of the collection that its snapshot has copied so far")
@@ -28,7 +28,7 @@ final class CopyMetrics {
             .description(
                 "Estimated number of documents in the collection when its snapshot started")
             .register(registry);
-    for (PipelineHandle one : watched) {
+    for (PipelineHandle one : pipelines) {
       Metrics.gauge(
           registry,
           one,
@@ -58,7 +58,7 @@ final class CopyMetrics {
           one,
           "history.left.seconds",
           "Estimated seconds until the MongoDB oplog no longer contains the resume position, if the position does not advance",
-          w -> Metrics.orNone(w.metrics().historyLeftSeconds()));
+          w -> Metrics.orNaN(w.metrics().historyLeftSeconds()));
     }
   }
 
@@ -85,16 +85,16 @@ final class CopyMetrics {
   /** Call it before the metrics are read. */
   synchronized void refresh() {
     List<MultiGauge.Row<?>> rows = new ArrayList<>();
-    List<MultiGauge.Row<?>> of = new ArrayList<>();
-    for (PipelineHandle one : watched) {
+    List<MultiGauge.Row<?>> estimates = new ArrayList<>();
+    for (PipelineHandle one : pipelines) {
       for (CopyView.Collection collection : one.copy().collections()) {
         Tags tags =
             Tags.of("pipeline", one.name(), "collection", collection.namespace().toString());
         rows.add(MultiGauge.Row.of(tags, collection.copied()));
-        of.add(MultiGauge.Row.of(tags, Metrics.orNone(collection.estimated())));
+        estimates.add(MultiGauge.Row.of(tags, Metrics.orNaN(collection.estimated())));
       }
     }
     copied.register(rows, true);
-    estimated.register(of, true);
+    estimated.register(estimates, true);
   }
 }

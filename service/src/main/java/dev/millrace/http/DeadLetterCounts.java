@@ -32,7 +32,7 @@ final class DeadLetterCounts {
 
   private final Executor threads;
   private final LongSupplier nanos;
-  private final Duration patience;
+  private final Duration timeout;
 
   /** Weak, because a reload removes pipelines. */
   private final Map<PipelineHandle, Attempt> attempts = new WeakHashMap<>();
@@ -54,12 +54,12 @@ final class DeadLetterCounts {
   private record Attempt(CompletableFuture<Result> result, Optional<Map<Namespace, Long>> before) {}
 
   /**
-   * @param patience how long a request waits for the target
+   * @param timeout how long a request waits for the target
    */
-  DeadLetterCounts(Executor threads, LongSupplier nanos, Duration patience) {
+  DeadLetterCounts(Executor threads, LongSupplier nanos, Duration timeout) {
     this.threads = threads;
     this.nanos = nanos;
-    this.patience = patience;
+    this.timeout = timeout;
   }
 
   /** Returns the counts; empty if the pipeline is not running or its target does not answer. */
@@ -82,7 +82,7 @@ final class DeadLetterCounts {
     return attempt
         .result()
         .thenApply(Result::counts)
-        .completeOnTimeout(attempt.before(), patience.toMillis(), TimeUnit.MILLISECONDS);
+        .completeOnTimeout(attempt.before(), timeout.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   private Result count(PipelineHandle pipeline, long total) {

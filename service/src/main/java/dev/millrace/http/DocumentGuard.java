@@ -17,7 +17,7 @@ record DocumentGuard(Supplier<Optional<Secret>> currentToken, boolean onLoopback
       Pattern.compile("(?i)(localhost|127(\\.\\d+){3}|\\[[0:]+1])(:\\d+)?");
 
   /** Returns the error response, or empty if the request may read documents. */
-  Optional<ChangeAnswer> refusal(Context context) {
+  Optional<ApiResponse> refusal(Context context) {
     Optional<Secret> token = currentToken.get();
     if (token.isPresent()) {
       return WriteGuard.withoutToken(context, token.get());
@@ -26,7 +26,7 @@ record DocumentGuard(Supplier<Optional<Secret>> currentToken, boolean onLoopback
     // browser.
     if (onLoopback && !THIS_MACHINE.matcher(String.valueOf(context.header("Host"))).matches()) {
       return Optional.of(
-          new ChangeAnswer(
+          new ApiResponse(
               FORBIDDEN,
               "MR-HTTP-TOKEN",
               "without a token, Millrace shows documents only at localhost or 127.0.0.1: use that address, or set HTTP_TOKEN and restart Millrace"));

@@ -22,7 +22,7 @@ import org.eclipse.jetty.util.ssl.SslContextFactory;
 /** TLS for the web page and the API. Each new connection uses the current certificate files. */
 final class Https {
   private static final String CODE = "MR-HTTP-TLS";
-  private static final int BAD = 400;
+  private static final int BAD_REQUEST = 400;
 
   private final SSLContext context;
 
@@ -60,7 +60,8 @@ final class Https {
     if (request.req().getAttribute(EndPoint.SslSessionData.ATTRIBUTE) == null) {
       Json.answer(
           request,
-          new ChangeAnswer(BAD, CODE, "this port uses HTTPS: begin the address with https://"));
+          new ApiResponse(
+              BAD_REQUEST, CODE, "this port uses HTTPS: begin the address with https://"));
       request.skipRemainingHandlers();
     }
   }

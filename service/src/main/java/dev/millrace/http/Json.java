@@ -15,7 +15,7 @@ final class Json {
         .result(JsonMapper.shared().writeValueAsString(view));
   }
 
-  static void answer(Context context, ChangeAnswer answer) {
+  static void answer(Context context, ApiResponse answer) {
     context.status(answer.status());
     answer(context, answer.view());
   }

@@ -19,16 +19,16 @@ final class Metrics implements AutoCloseable {
   private final CopyMetrics copies;
   private final MissingValueMetrics missingValues;
 
-  Metrics(Instance instance, List<PipelineHandle> watched) {
-    for (PipelineHandle one : watched) {
+  Metrics(Instance instance, List<PipelineHandle> pipelines) {
+    for (PipelineHandle one : pipelines) {
       register(one);
       AuditMetrics.register(registry, one);
     }
     Gauge.builder("millrace.leader", instance, Metrics::leads)
         .description("1 if this instance is the leader and runs the pipelines, otherwise 0")
         .register(registry);
-    copies = new CopyMetrics(registry, watched);
-    missingValues = new MissingValueMetrics(registry, watched);
+    copies = new CopyMetrics(registry, pipelines);
+    missingValues = new MissingValueMetrics(registry, pipelines);
   }
 
   /** An instance without a cluster counts as the leader. */
@@ -67,7 +67,7 @@ final class Metrics implements AutoCloseable {
         pipeline,
         "lag.seconds",
         "Replication lag in seconds: the age of the oldest change that the target lacks",
-        s -> orNone(s.metrics().lagSeconds()));
+        s -> orNaN(s.metrics().lagSeconds()));
     gauge(
         registry,
         pipeline,
@@ -79,19 +79,19 @@ final class Metrics implements AutoCloseable {
         pipeline,
         "saved.age.seconds",
         "Seconds since the resume position was last saved",
-        s -> orNone(s.metrics().savedAgeSeconds()));
+        s -> orNaN(s.metrics().savedAgeSeconds()));
     gauge(
         registry,
         pipeline,
         "dead.letters",
         "Dead letters: documents that the target rejected",
-        s -> orNone(s.ifRunning(s::deadLetters)));
+        s -> orNaN(s.ifRunning(s::deadLetters)));
     gauge(
         registry,
         pipeline,
         "mismatches",
         "Values that did not fit the column for their field since the pipeline started",
-        s -> orNone(s.ifRunning(s::mismatches)));
+        s -> orNaN(s.ifRunning(s::mismatches)));
     gauge(
         registry,
         pipeline,
@@ -108,8 +108,8 @@ final class Metrics implements AutoCloseable {
   }
 
   private void counter(
-      PipelineHandle pipeline, String name, String what, ToDoubleFunction<PipelineMetrics> figure) {
-    FunctionCounter.builder("millrace." + name, pipeline.metrics(), figure)
+      PipelineHandle pipeline, String name, String what, ToDoubleFunction<PipelineMetrics> value) {
+    FunctionCounter.builder("millrace." + name, pipeline.metrics(), value)
         .description(what)
         .tag("pipeline", pipeline.name())
         .register(registry);
@@ -121,15 +121,15 @@ final class Metrics implements AutoCloseable {
       PipelineHandle pipeline,
       String name,
       String what,
-      ToDoubleFunction<PipelineHandle> figure) {
-    Gauge.builder("millrace." + name, pipeline, figure)
+      ToDoubleFunction<PipelineHandle> value) {
+    Gauge.builder("millrace." + name, pipeline, value)
         .description(what)
         .tag("pipeline", pipeline.name())
         .register(registry);
   }
 
-  static double orNone(long figure) {
-    return figure < 0 ? Double.NaN : figure;
+  static double orNaN(long value) {
+    return value < 0 ? Double.NaN : value;
   }
 
   String text() {

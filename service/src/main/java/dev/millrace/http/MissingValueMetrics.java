@@ -8,11 +8,11 @@ import java.util.List;
 
 /** The metric of values that columns lack. Only fields with missing values have a time series. */
 final class MissingValueMetrics {
-  private final List<PipelineHandle> watched;
+  private final List<PipelineHandle> pipelines;
   private final MultiGauge gauge;
 
-  MissingValueMetrics(MeterRegistry registry, List<PipelineHandle> watched) {
-    this.watched = watched;
+  MissingValueMetrics(MeterRegistry registry, List<PipelineHandle> pipelines) {
+    this.pipelines = pipelines;
     this.gauge =
         MultiGauge.builder("millrace.missing.values")
             .description("Values of a field that its column lacks, so that queries miss them")
@@ -22,7 +22,7 @@ final class MissingValueMetrics {
   /** Call it before the metrics are read. */
   synchronized void refresh() {
     List<MultiGauge.Row<?>> rows = new ArrayList<>();
-    for (PipelineHandle one : watched) {
+    for (PipelineHandle one : pipelines) {
       one.missingValues()
           .forEach((collection, fields) -> {
             Tags tags = Tags.of("pipeline", one.name(), "collection", collection.toString());

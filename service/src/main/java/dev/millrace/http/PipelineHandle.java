@@ -67,8 +67,8 @@ public interface PipelineHandle {
   }
 
   /** Returns a value that requires an open target, or -1 if the pipeline is not running. */
-  default long ifRunning(LongSupplier figure) {
-    return state() instanceof PipelineState.Running ? figure.getAsLong() : -1;
+  default long ifRunning(LongSupplier value) {
+    return state() instanceof PipelineState.Running ? value.getAsLong() : -1;
   }
 
   CopyView copy();

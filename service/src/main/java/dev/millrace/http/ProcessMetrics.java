@@ -50,7 +50,7 @@ final class ProcessMetrics {
   private static void addStandardNames(MeterRegistry registry) {
     Gauge.builder(
             "process.resident.memory.bytes",
-            () -> Metrics.orNone(ProcessMemory.residentBytes().orElse(-1)))
+            () -> Metrics.orNaN(ProcessMemory.residentBytes().orElse(-1)))
         .description("Memory of the process in RAM, inside and outside the Java heap")
         .register(registry);
     if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system) {

@@ -20,29 +20,29 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Parses the JSON body of a request. As in the configuration, an unknown key is an error. */
 final class RequestBody {
-  static final String FAULT = "MR-REQUEST";
-  private static final int MOST_MESSAGE_CHARACTERS = 400;
+  static final String CODE = "MR-REQUEST";
+  private static final int MAX_MESSAGE_CHARACTERS = 400;
 
   /** MongoDB's limit for the nesting of a document. */
-  private static final int MOST_LEVELS = 200;
+  private static final int MAX_LEVELS = 200;
 
   private static final JsonMapper MAPPER =
       JsonMapper.builder().enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION).build();
 
   private final JsonNode body;
-  private final boolean deployment;
+  private final boolean requiresDatabase;
 
   /**
    * @param text the body; blank counts as an empty object
    * @param known the allowed keys
-   * @param deployment whether collection names must include their database
+   * @param requiresDatabase whether collection names must include their database
    */
-  RequestBody(String text, Set<String> known, boolean deployment) {
+  RequestBody(String text, Set<String> known, boolean requiresDatabase) {
     this.body = parse(text);
-    this.deployment = deployment;
+    this.requiresDatabase = requiresDatabase;
     for (String key : body.propertyNames()) {
       if (!known.contains(key)) {
-        throw fault("found unknown key " + key + "; expected " + String.join(" or ", known));
+        throw badRequest("found unknown key " + key + "; expected " + String.join(" or ", known));
       }
     }
   }
@@ -54,11 +54,11 @@ final class RequestBody {
         return body;
       }
     } catch (StreamConstraintsException e) {
-      throw fault("the request body is nested too deeply, or has too long a key or number");
+      throw badRequest("the request body is nested too deeply, or has too long a key or number");
     } catch (JacksonException e) {
-      throw fault("the request body is not valid JSON");
+      throw badRequest("the request body is not valid JSON");
     }
-    throw fault("the request body is not a JSON object");
+    throw badRequest("the request body is not a JSON object");
   }
 
   boolean has(String key) {
@@ -76,21 +76,23 @@ final class RequestBody {
       return List.of();
     }
     if (!list.isArray()) {
-      throw fault(key + ": expected a list of collection names");
+      throw badRequest(key + ": expected a list of collection names");
     }
     List<String> names = new ArrayList<>();
     for (JsonNode element : list.values()) {
       String name = element.isString() ? element.asString().strip() : "";
-      if (!CollectionNames.isValid(name, deployment)) {
-        throw fault(
+      if (!CollectionNames.isValid(name, requiresDatabase)) {
+        throw badRequest(
             "%s: found %s; expected %s"
                 .formatted(
                     key,
                     element,
-                    deployment ? "names as database.collection" : "collection names without $"));
+                    requiresDatabase
+                        ? "names as database.collection"
+                        : "collection names without $"));
       }
       if (!patterns && NamePattern.isPattern(name)) {
-        throw fault(
+        throw badRequest(
             "%s: found %s; expected complete names (patterns with * are possible only in add)"
                 .formatted(key, element));
       }
@@ -103,7 +105,7 @@ final class RequestBody {
   Optional<String> text(String key) {
     JsonNode text = body.path(key);
     if (!text.isMissingNode() && !text.isString()) {
-      throw fault("%s: found %s; expected a string".formatted(key, text));
+      throw badRequest("%s: found %s; expected a string".formatted(key, text));
     }
     return Optional.of(text).filter(JsonNode::isString).map(JsonNode::asString);
   }
@@ -116,7 +118,7 @@ final class RequestBody {
   /** False if the key is absent. Any value but true and false is an error. */
   boolean flag(String key) {
     if (has(key) && !body.path(key).isBoolean()) {
-      throw fault("%s: found %s; expected true or false".formatted(key, body.path(key)));
+      throw badRequest("%s: found %s; expected true or false".formatted(key, body.path(key)));
     }
     return isTrue(key);
   }
@@ -129,7 +131,7 @@ final class RequestBody {
   Namespace namespace(String key) {
     JsonNode name = body.path(key);
     if (!name.isString() || !CollectionNames.isValid(name.asString(), true)) {
-      throw fault(
+      throw badRequest(
           "%s: found %s; expected one collection name as database.collection".formatted(key, name));
     }
     return Namespace.parse(name.asString());
@@ -139,7 +141,7 @@ final class RequestBody {
   List<BsonValue> ids(String key) {
     JsonNode list = body.path(key);
     if (!list.isArray() || list.isEmpty()) {
-      throw fault(
+      throw badRequest(
           key + ": expected a list of strings, each in Extended JSON, such as {\"_id\": 7}");
     }
     List<BsonValue> ids = new ArrayList<>();
@@ -153,13 +155,13 @@ final class RequestBody {
     try {
       BsonDocument document = BsonDocument.parse(element.asString(""));
       BsonValue id = document.get("_id");
-      if (element.isString() && id != null && document.size() == 1 && fits(id, MOST_LEVELS)) {
+      if (element.isString() && id != null && document.size() == 1 && fits(id, MAX_LEVELS)) {
         return id;
       }
     } catch (RuntimeException | StackOverflowError e) {
       // Reported below. The driver throws many kinds of exceptions, and does not limit nesting.
     }
-    throw fault(
+    throw badRequest(
         "%s: found %s; expected a string in Extended JSON, such as {\"_id\": 7}"
             .formatted(key, element));
   }
@@ -173,11 +175,11 @@ final class RequestBody {
   }
 
   /** Returns the error for a bad request. Cuts a long message in the middle, where the quote is. */
-  static MillraceException fault(String sentence) {
-    int half = MOST_MESSAGE_CHARACTERS / 2;
+  static MillraceException badRequest(String sentence) {
+    int half = MAX_MESSAGE_CHARACTERS / 2;
     return Failure.fatal(
-        FAULT,
-        sentence.length() <= MOST_MESSAGE_CHARACTERS
+        CODE,
+        sentence.length() <= MAX_MESSAGE_CHARACTERS
             ? sentence
             : sentence.substring(0, half) + "…" + sentence.substring(sentence.length() - half));
   }

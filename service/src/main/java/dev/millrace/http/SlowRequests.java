@@ -19,13 +19,13 @@ import java.util.function.Supplier;
  */
 final class SlowRequests {
   /** Limits the stored results, because a client may never fetch its result. */
-  static final int MOST_KEPT = 64;
+  static final int MAX_KEPT = 64;
 
-  private final Duration patience;
+  private final Duration timeout;
   private final LinkedHashMap<String, CompletableFuture<Object>> kept = new LinkedHashMap<>();
 
-  SlowRequests(Duration patience) {
-    this.patience = patience;
+  SlowRequests(Duration timeout) {
+    this.timeout = timeout;
   }
 
   void addTo(RoutesConfig routes) {
@@ -35,7 +35,7 @@ final class SlowRequests {
   /**
    * Starts the work, which continues whether or not the caller waits for it.
    *
-   * @param work ends with a {@link ChangeAnswer}, or with a value to send as JSON
+   * @param work ends with a {@link ApiResponse}, or with a value to send as JSON
    */
   void answer(Context context, Supplier<? extends CompletableFuture<?>> work) {
     context.future(() -> waitFor(context, UUID.randomUUID().toString(), start(work)));
@@ -43,9 +43,9 @@ final class SlowRequests {
 
   private static CompletableFuture<Object> start(Supplier<? extends CompletableFuture<?>> work) {
     try {
-      return work.get().<Object>thenApply(result -> result).exceptionally(ChangeAnswer::of);
+      return work.get().<Object>thenApply(result -> result).exceptionally(ApiResponse::of);
     } catch (RuntimeException e) {
-      return CompletableFuture.completedFuture(ChangeAnswer.of(e));
+      return CompletableFuture.completedFuture(ApiResponse.of(e));
     }
   }
 
@@ -54,17 +54,17 @@ final class SlowRequests {
     find(id)
         .ifPresentOrElse(
             work -> context.future(() -> waitFor(context, id, work)),
-            () -> Json.answer(context, ChangeAnswer.noRequest()));
+            () -> Json.answer(context, ApiResponse.noRequest()));
   }
 
   private CompletableFuture<Void> waitFor(
       Context context, String id, CompletableFuture<Object> work) {
     return work.thenApply(Optional::of)
-        .completeOnTimeout(Optional.empty(), patience.toMillis(), TimeUnit.MILLISECONDS)
+        .completeOnTimeout(Optional.empty(), timeout.toMillis(), TimeUnit.MILLISECONDS)
         .thenAccept(result -> {
           if (result.isEmpty()) {
             answerUnfinished(context, id, work);
-          } else if (result.get() instanceof ChangeAnswer answer) {
+          } else if (result.get() instanceof ApiResponse answer) {
             Json.answer(context, answer);
           } else {
             Json.answer(context, result.get());
@@ -75,11 +75,11 @@ final class SlowRequests {
   private void answerUnfinished(Context context, String id, CompletableFuture<Object> work) {
     if (!context.method().equals(HandlerType.POST)) {
       // Keep no result of a read. Reads need no token, and must not evict the results of changes.
-      Json.answer(context, ChangeAnswer.notReadYet());
+      Json.answer(context, ApiResponse.notReadYet());
       return;
     }
     keep(id, work);
-    ChangeAnswer accepted = ChangeAnswer.accepted();
+    ApiResponse accepted = ApiResponse.accepted();
     Map<String, String> view = accepted.view();
     view.put("request", id);
     Json.answer(context.status(accepted.status()), view);
@@ -87,7 +87,7 @@ final class SlowRequests {
 
   private synchronized void keep(String id, CompletableFuture<Object> work) {
     kept.putLast(id, work);
-    if (kept.size() > MOST_KEPT) {
+    if (kept.size() > MAX_KEPT) {
       kept.pollFirstEntry();
     }
   }

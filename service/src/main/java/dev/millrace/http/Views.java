@@ -23,38 +23,38 @@ final class Views {
    * @param collections whether to list the individual collections
    */
   static List<Map<String, @Nullable Object>> pipelines(
-      List<PipelineHandle> watched, boolean collections) {
-    return watched.stream().map(one -> pipeline(one, collections)).toList();
+      List<PipelineHandle> pipelines, boolean collections) {
+    return pipelines.stream().map(one -> pipeline(one, collections)).toList();
   }
 
   private static Map<String, @Nullable Object> pipeline(
-      PipelineHandle watched, boolean collections) {
-    PipelineMetrics metrics = watched.metrics();
+      PipelineHandle pipeline, boolean collections) {
+    PipelineMetrics metrics = pipeline.metrics();
     Map<String, @Nullable Object> view = new LinkedHashMap<>();
-    view.put("name", watched.name());
-    view.put("source", watched.config().source().summary());
-    view.put("sink", watched.config().target().type());
-    view.put("state", watched.state().name());
-    view.put("since", watched.since().toString());
-    Optional<Failure> silence = watched.silence();
+    view.put("name", pipeline.name());
+    view.put("source", pipeline.config().source().summary());
+    view.put("sink", pipeline.config().target().type());
+    view.put("state", pipeline.state().name());
+    view.put("since", pipeline.since().toString());
+    Optional<Failure> silence = pipeline.silence();
     view.put("target_silent", silence.isPresent());
     view.put(
         "detail",
-        silence.map(it -> it.code() + ": " + it.message()).orElse(watched.state().detail()));
+        silence.map(it -> it.code() + ": " + it.message()).orElse(pipeline.state().detail()));
     view.put(
-        "advice", silence.flatMap(it -> Codes.action(it.code())).orElse(watched.state().advice()));
+        "advice", silence.flatMap(it -> Codes.action(it.code())).orElse(pipeline.state().advice()));
     view.put("events", metrics.events());
     view.put("bytes_in", metrics.bytesIn());
     view.put("bytes_out", metrics.bytesOut());
     view.put("parcels", metrics.parcels());
     view.put("parcels_in_part", metrics.inParts());
     view.put("lag_seconds", known(metrics.lagSeconds()));
-    view.put("queue_bytes", watched.queueBytes());
-    view.put("dead_letters", known(watched.ifRunning(watched::deadLetters)));
-    view.put("missing_values", new MissingValueReport(watched.missingValues()).json());
+    view.put("queue_bytes", pipeline.queueBytes());
+    view.put("dead_letters", known(pipeline.ifRunning(pipeline::deadLetters)));
+    view.put("missing_values", new MissingValueReport(pipeline.missingValues()).json());
     view.put(
         "postponed_changes",
-        watched.postponedChanges().stream()
+        pipeline.postponedChanges().stream()
             .map(it -> Map.of("code", it.code(), "message", it.message()))
             .toList());
     view.put("restarts", metrics.restarts());
@@ -63,10 +63,10 @@ final class Views {
     position("saved_position", metrics.savedPosition(), view);
     view.put("saved_age_seconds", known(metrics.savedAgeSeconds()));
     view.put("saves", metrics.saves());
-    view.put("copy", CopyViews.of(watched, collections));
+    view.put("copy", CopyViews.of(pipeline, collections));
     view.put(
         "audit",
-        watched
+        pipeline
             .audit()
             .map(it -> new AuditViews(it, Instant.now()).summary(collections))
             .orElse(null));
@@ -80,8 +80,8 @@ final class Views {
   }
 
   /** Converts -1, which means unknown, to null for JSON. */
-  static @Nullable Long known(long figure) {
-    return figure < 0 ? null : figure;
+  static @Nullable Long known(long value) {
+    return value < 0 ? null : value;
   }
 
   /** Describes the cluster. Without one, the size is 1 and there are no members. */

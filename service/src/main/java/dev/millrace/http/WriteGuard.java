@@ -23,7 +23,7 @@ final class WriteGuard {
   }
 
   /** Returns the error response, or empty if the request is allowed. */
-  Optional<ChangeAnswer> refusal(Context context) {
+  Optional<ApiResponse> refusal(Context context) {
     if (READING.contains(context.method())) {
       return Optional.empty();
     }
@@ -32,7 +32,7 @@ final class WriteGuard {
       return withoutToken(context, token.get());
     }
     Optional<GeneratedToken> generated = generatedFor(context, control);
-    if (generated.filter(it -> shows(context, it.token())).isPresent()) {
+    if (generated.filter(it -> hasToken(context, it.token())).isPresent()) {
       return Optional.empty();
     }
     String message =
@@ -43,7 +43,7 @@ final class WriteGuard {
                     ::formatted)
             .orElse(
                 "the HTTP API is read-only, because no token is configured: set HTTP_TOKEN and restart Millrace");
-    return Optional.of(new ChangeAnswer(FORBIDDEN, "MR-HTTP-READ-ONLY", message));
+    return Optional.of(new ApiResponse(FORBIDDEN, "MR-HTTP-READ-ONLY", message));
   }
 
   /**
@@ -54,31 +54,32 @@ final class WriteGuard {
     return control
         .generated()
         .filter(any ->
-            context.path().startsWith("/api/") && context.header(ClusterPaths.RELAYED) == null);
+            context.path().startsWith("/api/") && context.header(ClusterRoutes.RELAYED) == null);
   }
 
   /** Returns an error response if the request lacks this token. */
-  static Optional<ChangeAnswer> withoutToken(Context context, Secret token) {
-    if (shows(context, token)) {
+  static Optional<ApiResponse> withoutToken(Context context, Secret token) {
+    if (hasToken(context, token)) {
       return Optional.empty();
     }
     context.header("WWW-Authenticate", SCHEME.strip());
     return Optional.of(
-        new ChangeAnswer(
+        new ApiResponse(
             UNAUTHORIZED,
             "MR-HTTP-TOKEN",
             "the token is missing or wrong: use the HTTP_TOKEN of the running instance (header Authorization: Bearer TOKEN)"));
   }
 
-  private static boolean shows(Context context, Secret token) {
-    String shown = Optional.ofNullable(context.header("Authorization")).orElse("");
-    return shown.regionMatches(true, 0, SCHEME, 0, SCHEME.length())
-        && same(shown.substring(SCHEME.length()).strip(), token);
+  private static boolean hasToken(Context context, Secret token) {
+    String presented = Optional.ofNullable(context.header("Authorization")).orElse("");
+    return presented.regionMatches(true, 0, SCHEME, 0, SCHEME.length())
+        && same(presented.substring(SCHEME.length()).strip(), token);
   }
 
   /** Compares in constant time, so that the timing does not reveal the token. */
-  private static boolean same(String shown, Secret token) {
+  private static boolean same(String presented, Secret token) {
     return MessageDigest.isEqual(
-        shown.getBytes(StandardCharsets.UTF_8), token.reveal().getBytes(StandardCharsets.UTF_8));
+        presented.getBytes(StandardCharsets.UTF_8),
+        token.reveal().getBytes(StandardCharsets.UTF_8));
   }
 }

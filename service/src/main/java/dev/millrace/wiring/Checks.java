@@ -46,9 +46,9 @@ import tools.jackson.databind.JsonNode;
 /** The checks of {@code millrace check}. They test each part of a pipeline without moving data. */
 public final class Checks {
   /** Limits the sample documents, one for each collection, that the check reads and writes. */
-  private static final int MOST_DOCUMENTS = 500;
+  private static final int MAX_DOCUMENTS = 500;
 
-  private static final long MOST_BYTES = 32 << 20;
+  private static final long MAX_BYTES = 32 << 20;
 
   private final MillraceConfig config;
   private final Wiring wiring;
@@ -83,14 +83,14 @@ public final class Checks {
       return Finding.ok("port %d of %s is free".formatted(http.port(), http.host()));
     } catch (MillraceException e) {
       return e.failure().code().equals("MR-HTTP-PORT")
-          ? taken(http, e)
+          ? checkPortOwner(http, e)
           : Finding.fault(e.failure());
     }
   }
 
-  private Finding taken(HttpConfig http, MillraceException inUse) {
+  private Finding checkPortOwner(HttpConfig http, MillraceException inUse) {
     try {
-      return RunningInstance.of(http).pipelines().filter(this::isMine).isPresent()
+      return RunningInstance.of(http).pipelines().filter(this::hasSamePipelines).isPresent()
           ? Finding.ok(
               "Millrace is already running with this configuration, on port " + http.port())
           : Finding.fault(inUse.failure());
@@ -101,11 +101,11 @@ public final class Checks {
     }
   }
 
-  private boolean isMine(JsonNode running) {
-    Set<String> there = new HashSet<>();
+  private boolean hasSamePipelines(JsonNode running) {
+    Set<String> reported = new HashSet<>();
     running.forEach(
-        it -> there.add(it.path("name").asString("") + " " + it.path("source").asString("")));
-    return there.equals(
+        it -> reported.add(it.path("name").asString("") + " " + it.path("source").asString("")));
+    return reported.equals(
         config.pipelines().stream()
             .map(it -> it.name() + " " + it.source().summary())
             .collect(Collectors.toSet()));
@@ -173,8 +173,8 @@ public final class Checks {
       long bytes = 0;
       for (Map.Entry<Namespace, Entry> each : source.list(now).collections().entrySet()) {
         if (!(each.getValue() instanceof Entry.Copyable copyable)
-            || documents.size() == MOST_DOCUMENTS
-            || bytes > MOST_BYTES) {
+            || documents.size() == MAX_DOCUMENTS
+            || bytes > MAX_BYTES) {
           continue;
         }
         Namespace name = each.getKey();
@@ -232,17 +232,17 @@ public final class Checks {
    * Initiates a replica set with one member, if the server was never initiated. Prints its host and
    * set name first. Changes no other server.
    */
-  public void initiate(PipelineConfig pipeline, Consumer<String> say) {
-    Optional<Member> never =
+  public void initiate(PipelineConfig pipeline, Consumer<String> print) {
+    Optional<Member> uninitiated =
         Members.ask(pipeline.source().uri().reveal()).stream()
             .filter(member -> member.condition() == Condition.NEVER_INITIATED)
             .findFirst();
-    if (never.isEmpty()) {
-      say.accept("initiate: nothing to do, because no member needs rs.initiate()");
+    if (uninitiated.isEmpty()) {
+      print.accept("initiate: nothing to do, because no member needs rs.initiate()");
       return;
     }
-    Member member = never.get();
-    say.accept(
+    Member member = uninitiated.get();
+    print.accept(
         "initiate: running rs.initiate() on %s, replica set %s"
             .formatted(member.address(), member.setName()));
     Members.initiate(member);

@@ -145,7 +145,7 @@ public final class Wiring {
             source.uri().reveal(),
             source.scope(config.own()),
             source.subset(),
-            toldOf(pipeline),
+            streamedOperations(pipeline),
             updates,
             source.preImage(),
             0,
@@ -157,16 +157,16 @@ public final class Wiring {
    * Returns the operations to read from the change stream. Snapshots need all events about whole
    * collections, even those that the target does not receive.
    */
-  private static Set<Operation> toldOf(PipelineConfig pipeline) {
-    Set<Operation> told = EnumSet.copyOf(pipeline.source().operations());
+  private static Set<Operation> streamedOperations(PipelineConfig pipeline) {
+    Set<Operation> operations = EnumSet.copyOf(pipeline.source().operations());
     if (pipeline.copy().isOn()) {
       for (Operation operation : Operation.values()) {
         if (!operation.isOnDocument()) {
-          told.add(operation);
+          operations.add(operation);
         }
       }
     }
-    return told;
+    return operations;
   }
 
   public SourceOpener source(PipelineConfig pipeline) {

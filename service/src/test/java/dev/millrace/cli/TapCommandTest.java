@@ -199,6 +199,8 @@ class TapCommandTest {
     assertThat(about.path("name").asString()).isEqualTo("millrace tap");
     assertThat(about.path("capabilities").toString()).contains("discover", "state");
     assertThat(tap("--version").out()).startsWith("Millrace ");
-    assertThat(tap("--help").out()).contains("--catalog").doesNotContain(TapCommand.LIVES);
+    assertThat(tap("--help").out())
+        .contains("--catalog")
+        .doesNotContain(TapCommand.SESSION_POLICY_VARIABLE);
   }
 }

@@ -55,7 +55,7 @@ class ControlServerTest {
                 PipelineHandle.of(
                     () -> FakePipeline.config("bad", List.of("users")), bad, NoDeadLetters::new)),
             probes,
-            new ControlOptions(Optional.empty(), new FakeReload(), ControlOptions.PATIENCE));
+            new ControlOptions(Optional.empty(), new FakeReload(), ControlOptions.DEFAULT_TIMEOUT));
   }
 
   @AfterEach

@@ -222,19 +222,19 @@ class PageTest {
 
   /** An hour with a break in it, as an instance before this one left it. */
   private Path figures() throws IOException {
-    FigureSeries hour = FigureSeries.hour();
+    ChartSeries hour = ChartSeries.hour();
     long now = Instant.now().getEpochSecond();
     for (int ago = 3_600; ago > 0; ago -= 10) {
       boolean isBreak = ago > 900 && ago < 1_500;
       long wave = Math.round(4_000 * (1.5 + Math.sin(ago / 300.0)));
       hour.add(
           now - ago,
-          new FigureSeries.Figures(
+          new ChartSeries.Sample(
               isBreak ? 0 : wave * 10, isBreak ? 1_500 - ago : 0, ago < 1_200 ? 1 : 0, 90L << 20));
     }
     Path figures = Files.createDirectory(folder.resolve("figures"));
     Files.writeString(
-        FigureHistory.file(figures, shop),
+        ChartHistory.file(figures, shop),
         JsonMapper.shared().writeValueAsString(Map.of("hour", hour.view(now))));
     return figures;
   }

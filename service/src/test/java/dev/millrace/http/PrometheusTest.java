@@ -46,7 +46,7 @@ class PrometheusTest {
     pipeline.copy = FakePipeline.someCopied();
     List<?> series =
         SERIES
-            .matcher(FiguresTest.scrape(pipeline))
+            .matcher(ChartHistoryTest.scrape(pipeline))
             .results()
             .map(PrometheusTest::scraped)
             .toList();

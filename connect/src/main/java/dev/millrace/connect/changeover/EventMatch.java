@@ -67,7 +67,7 @@ public record EventMatch(Set<Operation> operations, List<String> collections, Bs
   public boolean passes(Event event) {
     return passes(event.operation(), event.namespace())
         && (event.operation().isOnDocument()
-            || new EventQuery(events).finds(event.raw().toDocument()));
+            || new EventQuery(events).matches(event.raw().toDocument()));
   }
 
   private boolean passes(Operation operation, Namespace namespace) {

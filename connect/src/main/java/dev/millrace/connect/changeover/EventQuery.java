@@ -60,21 +60,21 @@ record EventQuery(BsonDocument query) {
       }
       return ALL;
     }
-    return decide(insert, path, condition);
+    return evaluate(insert, path, condition);
   }
 
   /**
    * Whether an event without a document matches; false if only MongoDB could evaluate the query.
    */
-  boolean finds(BsonDocument event) {
+  boolean matches(BsonDocument event) {
     try {
-      return reduce(query, (path, condition) -> decide(event, path, condition)).equals(ALL);
+      return reduce(query, (path, condition) -> evaluate(event, path, condition)).equals(ALL);
     } catch (IllegalArgumentException | BsonInvalidOperationException e) {
       return false;
     }
   }
 
-  private static BsonDocument decide(BsonDocument event, String path, BsonValue condition) {
+  private static BsonDocument evaluate(BsonDocument event, String path, BsonValue condition) {
     if (path.startsWith("$")) {
       throw new IllegalArgumentException("only conditions on fields are supported");
     }
@@ -107,11 +107,11 @@ record EventQuery(BsonDocument query) {
     if (parts.contains(operator.equals("$and") ? NONE : ALL)) {
       return isOr ? ALL : NONE;
     }
-    List<BsonDocument> open =
+    List<BsonDocument> undecided =
         parts.stream().filter(each -> !each.equals(ALL) && !each.equals(NONE)).toList();
-    if (open.isEmpty()) {
+    if (undecided.isEmpty()) {
       return isOr ? NONE : ALL;
     }
-    return new BsonDocument(operator, new BsonArray(open));
+    return new BsonDocument(operator, new BsonArray(undecided));
   }
 }

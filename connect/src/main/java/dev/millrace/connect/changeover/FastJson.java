@@ -15,7 +15,7 @@ import org.bson.BsonValue;
  */
 final class FastJson {
   private static final byte[] COLON = ": ".getBytes(StandardCharsets.US_ASCII);
-  private static final int LENGTH = 4;
+  private static final int LENGTH_PREFIX_BYTES = 4;
 
   private final boolean strict;
   private final String comma;
@@ -42,10 +42,10 @@ final class FastJson {
   private int write(byte type, byte[] bson, int at, JsonBuffer out) {
     switch (type) {
       case BsonBytes.DOCUMENT -> {
-        return inside(bson, at, false, out);
+        return writeContainer(bson, at, false, out);
       }
       case BsonBytes.ARRAY -> {
-        return inside(bson, at, true, out);
+        return writeContainer(bson, at, true, out);
       }
       case BsonBytes.DOUBLE -> {
         return number(Double.longBitsToDouble(BsonBytes.readInt64(bson, at)), at, out);
@@ -82,11 +82,11 @@ final class FastJson {
     return BsonJson.value(type, bson, at, JsonMode.RELAXED, out);
   }
 
-  private int inside(byte[] bson, int offset, boolean isArray, JsonBuffer out) {
+  private int writeContainer(byte[] bson, int offset, boolean isArray, JsonBuffer out) {
     out.ascii(isArray ? '[' : '{');
-    int at = offset + LENGTH;
+    int at = offset + LENGTH_PREFIX_BYTES;
     while (bson[at] != 0) {
-      if (at > offset + LENGTH) {
+      if (at > offset + LENGTH_PREFIX_BYTES) {
         out.ascii(comma);
       }
       int nameEnd = BsonBytes.cstringEnd(bson, at + 1, bson.length);

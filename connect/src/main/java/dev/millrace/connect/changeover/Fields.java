@@ -8,7 +8,7 @@ import java.util.Map;
 
 /** Gives access to the fields of a raw BSON document without copying their values. */
 public final class Fields {
-  private static final int LENGTH = 4;
+  private static final int LENGTH_PREFIX_BYTES = 4;
 
   private Fields() {}
 
@@ -16,7 +16,7 @@ public final class Fields {
   public static Map<String, RawValue> of(RawValue document) {
     byte[] bytes = document.bytes();
     Map<String, RawValue> fields = new HashMap<>();
-    int at = document.offset() + LENGTH;
+    int at = document.offset() + LENGTH_PREFIX_BYTES;
     while (bytes[at] != 0) {
       int nameEnd = BsonBytes.cstringEnd(bytes, at + 1, bytes.length);
       int next = BsonBytes.skipValue(bytes[at], bytes, nameEnd + 1);

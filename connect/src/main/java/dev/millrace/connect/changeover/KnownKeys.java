@@ -20,7 +20,7 @@ public final class KnownKeys {
   private static final Logger log = LoggerFactory.getLogger(KnownKeys.class);
 
   /** Key prefixes that every connector may have. Most belong to the Kafka Connect worker. */
-  private static final List<String> OF_WORKER =
+  private static final List<String> COMMON_PREFIXES =
       List.of(
           "name",
           "connector.",
@@ -57,32 +57,33 @@ public final class KnownKeys {
   /**
    * Declares a supported string key.
    *
-   * @param standard the default; null if the key is required
+   * @param defaultValue the default; null if the key is required
    */
-  public KnownKeys text(String name, @Nullable String standard, String doc) {
-    return used(name, ConfigDef.Type.STRING, standard, doc);
+  public KnownKeys text(String name, @Nullable String defaultValue, String doc) {
+    return supported(name, ConfigDef.Type.STRING, defaultValue, doc);
   }
 
   /** Like {@link #text}, for a value that is never logged. */
-  public KnownKeys secret(String name, @Nullable String standard, String doc) {
-    return used(name, ConfigDef.Type.PASSWORD, standard, doc);
+  public KnownKeys secret(String name, @Nullable String defaultValue, String doc) {
+    return supported(name, ConfigDef.Type.PASSWORD, defaultValue, doc);
   }
 
   /** Declares a supported boolean key. */
-  public KnownKeys flag(String name, boolean standard, String doc) {
-    return used(name, ConfigDef.Type.BOOLEAN, standard, doc);
+  public KnownKeys flag(String name, boolean defaultValue, String doc) {
+    return supported(name, ConfigDef.Type.BOOLEAN, defaultValue, doc);
   }
 
   /** Declares a supported integer key. */
-  public KnownKeys number(String name, long standard, String doc) {
-    return used(name, ConfigDef.Type.LONG, standard, doc);
+  public KnownKeys number(String name, long defaultValue, String doc) {
+    return supported(name, ConfigDef.Type.LONG, defaultValue, doc);
   }
 
-  private KnownKeys used(String name, ConfigDef.Type type, @Nullable Object standard, String doc) {
-    if (standard == null) {
+  private KnownKeys supported(
+      String name, ConfigDef.Type type, @Nullable Object defaultValue, String doc) {
+    if (defaultValue == null) {
       definition.define(name, type, ConfigDef.Importance.HIGH, doc);
     } else {
-      definition.define(name, type, standard, ConfigDef.Importance.MEDIUM, doc);
+      definition.define(name, type, defaultValue, ConfigDef.Importance.MEDIUM, doc);
     }
     return this;
   }
@@ -125,18 +126,18 @@ public final class KnownKeys {
   /**
    * Declares an unsupported key, which fails validation if it is set.
    *
-   * @param instead what the user should do, as a sentence without the final period
-   * @param harmless the values that are still accepted, in addition to the empty one
+   * @param advice what the user should do, as a sentence without the final period
+   * @param acceptedValues the values that are still accepted, in addition to the empty one
    */
-  public KnownKeys refused(String name, String instead, String... harmless) {
+  public KnownKeys refused(String name, String advice, String... acceptedValues) {
     definition.define(
         name,
         // A validation response shows the value unless the type is PASSWORD.
         name.endsWith("Password") ? ConfigDef.Type.PASSWORD : ConfigDef.Type.STRING,
         null,
-        new Refusal(instead, List.of(harmless)),
+        new Refusal(advice, List.of(acceptedValues)),
         ConfigDef.Importance.LOW,
-        "Not supported: " + instead + ".");
+        "Not supported: " + advice + ".");
     return this;
   }
 
@@ -167,10 +168,10 @@ public final class KnownKeys {
    * @throws ConfigException with all errors at once
    */
   public Map<String, Object> read(Map<String, String> config) {
-    List<String> faults = new ArrayList<>();
-    definition.validate(config).forEach(value -> faults.addAll(value.errorMessages()));
-    if (!faults.isEmpty()) {
-      throw new ConfigException(String.join("\n", faults));
+    List<String> errors = new ArrayList<>();
+    definition.validate(config).forEach(value -> errors.addAll(value.errorMessages()));
+    if (!errors.isEmpty()) {
+      throw new ConfigException(String.join("\n", errors));
     }
     new TreeSet<>(config.keySet()).forEach(this::report);
     Map<String, Object> values = definition.parse(config);
@@ -191,7 +192,7 @@ public final class KnownKeys {
     }
     if (why != null) {
       log.info("`{}` is ignored: {}", name, why);
-    } else if (!knows(name) && OF_WORKER.stream().noneMatch(name::startsWith)) {
+    } else if (!knows(name) && COMMON_PREFIXES.stream().noneMatch(name::startsWith)) {
       log.warn(
           "`{}` is ignored: it is a key of neither {} nor Kafka Connect. Check its spelling.",
           name,
@@ -220,23 +221,24 @@ public final class KnownKeys {
     }
   }
 
-  private record Refusal(String instead, List<String> harmless) implements ConfigDef.Validator {
+  private record Refusal(String advice, List<String> acceptedValues)
+      implements ConfigDef.Validator {
     @Override
     public void ensureValid(String name, Object value) {
       if (value instanceof Password password && !password.value().isBlank()) {
-        throw new ConfigException("`%s` is not supported: %s.".formatted(name, instead));
+        throw new ConfigException("`%s` is not supported: %s.".formatted(name, advice));
       }
       if (value instanceof String text
           && !text.isBlank()
-          && harmless.stream().noneMatch(text.strip()::equalsIgnoreCase)) {
+          && acceptedValues.stream().noneMatch(text.strip()::equalsIgnoreCase)) {
         throw new ConfigException(
-            "`%s=%s` is not supported: %s.".formatted(name, text.strip(), instead));
+            "`%s=%s` is not supported: %s.".formatted(name, text.strip(), advice));
       }
     }
 
     @Override
     public String toString() {
-      return harmless.isEmpty() ? "empty" : "empty or " + String.join(", ", harmless);
+      return acceptedValues.isEmpty() ? "empty" : "empty or " + String.join(", ", acceptedValues);
     }
   }
 }

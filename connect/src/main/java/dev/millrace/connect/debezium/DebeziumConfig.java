@@ -40,9 +40,9 @@ public final class DebeziumConfig {
   private static final String PREFIX = "topic.prefix";
   private static final String DELIMITER = "topic.delimiter";
   private static final String DATABASES = "database.include.list";
-  private static final String NOT_DATABASES = "database.exclude.list";
+  private static final String EXCLUDED_DATABASES = "database.exclude.list";
   private static final String COLLECTIONS = "collection.include.list";
-  private static final String NOT_COLLECTIONS = "collection.exclude.list";
+  private static final String EXCLUDED_COLLECTIONS = "collection.exclude.list";
   private static final String MATCH_MODE = "filters.match.mode";
   private static final String SCOPE = "capture.scope";
   private static final String TARGET = "capture.target";
@@ -174,15 +174,15 @@ public final class DebeziumConfig {
     String target = target(values);
     if (!target.isEmpty()) {
       String whole = target.contains(".") ? target : target + ".*";
-      collections = collections.isEmpty() ? List.of(whole) : both(collections, List.of(whole));
+      collections = collections.isEmpty() ? List.of(whole) : intersect(collections, List.of(whole));
     }
     if (!databases.isEmpty()) {
       List<String> whole = databases.stream().map(name -> name + ".*").toList();
-      collections = collections.isEmpty() ? whole : both(collections, whole);
+      collections = collections.isEmpty() ? whole : intersect(collections, whole);
     }
 
-    Set<String> removed = new TreeSet<>(names(values, NOT_COLLECTIONS, literal, true));
-    names(values, NOT_DATABASES, literal, false).forEach(name -> removed.add(name + ".*"));
+    Set<String> removed = new TreeSet<>(names(values, EXCLUDED_COLLECTIONS, literal, true));
+    names(values, EXCLUDED_DATABASES, literal, false).forEach(name -> removed.add(name + ".*"));
     return new Scope(null, collections, Set.of(), removed);
   }
 
@@ -218,7 +218,7 @@ public final class DebeziumConfig {
       return Optional.of(
           new Scope(
               null,
-              listed.patterns().isEmpty() ? names : both(listed.patterns(), names),
+              listed.patterns().isEmpty() ? names : intersect(listed.patterns(), names),
               Set.of(),
               listed.removed()));
     } catch (ConfigException e) {
@@ -236,14 +236,14 @@ public final class DebeziumConfig {
   /**
    * Intersects two lists of name patterns. Fails if patterns overlap only partly, or none overlap.
    */
-  private static List<String> both(List<String> some, List<String> others) {
-    List<String> both = new ArrayList<>();
+  private static List<String> intersect(List<String> some, List<String> others) {
+    List<String> intersection = new ArrayList<>();
     for (String one : some) {
       for (String other : others) {
         if (NamePattern.matches(other, one)) {
-          both.add(one);
+          intersection.add(one);
         } else if (NamePattern.matches(one, other)) {
-          both.add(other);
+          intersection.add(other);
         } else if (NamePattern.meet(one, other)) {
           throw new ConfigException(
               "`%s` and `%s` limit each other in a way that Millrace cannot follow. Write all collections into `%s`."
@@ -251,10 +251,10 @@ public final class DebeziumConfig {
         }
       }
     }
-    if (both.isEmpty()) {
+    if (intersection.isEmpty()) {
       throw new ConfigException("No collection is in all of: %s, %s.".formatted(some, others));
     }
-    return both;
+    return intersection;
   }
 
   private static DebeziumFormat.Options format(Values values, EventMatch match) {
@@ -314,9 +314,9 @@ public final class DebeziumConfig {
             .text(PREFIX, null, "The name of the source, with which topics begin.")
             .text(DELIMITER, ".", "Between the parts of a topic's name.")
             .text(DATABASES, "", "The databases to read; empty for all.")
-            .text(NOT_DATABASES, "", "Databases to leave out.")
+            .text(EXCLUDED_DATABASES, "", "Databases to leave out.")
             .text(COLLECTIONS, "", "The collections to read; empty for all.")
-            .text(NOT_COLLECTIONS, "", "Collections to leave out.")
+            .text(EXCLUDED_COLLECTIONS, "", "Collections to leave out.")
             .oneOf(MATCH_MODE, "How these lists are written.", "regex", "literal")
             .oneOf(SCOPE, "What is read.", "deployment", "database", "collection")
             .text(TARGET, "", "The database or the collection to read.")

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /** Writes Debezium's envelope: the document before and after the change, and its source. */
 final class DebeziumFormat implements RecordFormat {
   /** The size in bytes of an empty BSON array. */
-  private static final int EMPTY = 5;
+  private static final int EMPTY_ARRAY_BYTES = 5;
 
   private static final long MICROS = 1_000;
   private static final long NANOS = 1_000_000;
@@ -76,19 +76,20 @@ final class DebeziumFormat implements RecordFormat {
   @Override
   public void write(Change change, Consumer<OutgoingRecord> records) {
     switch (change) {
-      case Change.Read read -> copied(read.namespace(), read.id(), read.document(), records);
+      case Change.Read read ->
+          writeSnapshotDocument(read.namespace(), read.id(), read.document(), records);
       case Change.Renewed renewed ->
-          copied(renewed.namespace(), renewed.id(), renewed.document(), records);
-      case Change.Upsert upsert -> streamed(upsert.event(), upsert.id(), records);
-      case Change.Patch patch -> streamed(patch.event(), patch.id(), records);
-      case Change.Delete delete -> streamed(delete.event(), delete.id(), records);
+          writeSnapshotDocument(renewed.namespace(), renewed.id(), renewed.document(), records);
+      case Change.Upsert upsert -> writeEvent(upsert.event(), upsert.id(), records);
+      case Change.Patch patch -> writeEvent(patch.event(), patch.id(), records);
+      case Change.Delete delete -> writeEvent(delete.event(), delete.id(), records);
       default -> {
         // Debezium writes no records for events about whole collections or databases.
       }
     }
   }
 
-  private void streamed(Event event, RawValue id, Consumer<OutgoingRecord> records) {
+  private void writeEvent(Event event, RawValue id, Consumer<OutgoingRecord> records) {
     String operation =
         switch (event.operation()) {
           case INSERT -> "c";
@@ -112,15 +113,15 @@ final class DebeziumFormat implements RecordFormat {
     if (update != null) {
       value.put("updateDescription", updated(Fields.of(update), form.fields()));
     }
-    RawValue written = fields.get("wallTime");
-    long millis = written == null ? event.time().getTime() * 1_000L : int64(written);
+    RawValue wallTime = fields.get("wallTime");
+    long millis = wallTime == null ? event.time().getTime() * 1_000L : int64(wallTime);
     Struct source = source(namespace, millis).put("ord", event.time().getInc());
     RawValue session = fields.get("lsid");
     RawValue transaction = fields.get("txnNumber");
     if (session != null && transaction != null) {
       source.put("lsid", JsonText.COMPACT_STRICT.of(session)).put("txnNumber", int64(transaction));
     }
-    if (written != null) {
+    if (wallTime != null) {
       source.put("wallTime", millis);
     }
     deliver(form, id, value, source, operation, records);
@@ -130,7 +131,7 @@ final class DebeziumFormat implements RecordFormat {
     return BsonBytes.readInt64(value.bytes(), value.offset());
   }
 
-  private void copied(
+  private void writeSnapshotDocument(
       Namespace namespace,
       RawValue id,
       @Nullable RawValue document,
@@ -212,7 +213,9 @@ final class DebeziumFormat implements RecordFormat {
   }
 
   private static List<BsonValue> array(@Nullable RawValue array) {
-    return array == null || array.length() == EMPTY ? List.of() : array.toValue().asArray();
+    return array == null || array.length() == EMPTY_ARRAY_BYTES
+        ? List.of()
+        : array.toValue().asArray();
   }
 
   private String changes(RawValue set, FieldRules fields) {

@@ -87,7 +87,7 @@ final class FieldRules {
           if (path.equals(rule.path.subList(0, path.size()))) {
             rule.applyTo(entry.getValue(), path.size());
           }
-        } else if (rule.isOver(path)) {
+        } else if (rule.covers(path)) {
           changes.remove(name);
           String other = rule.renamed(name);
           if (other != null) {
@@ -101,7 +101,7 @@ final class FieldRules {
   /** Returns a field's dotted path after renaming; null if the field is excluded. */
   @Nullable String name(String field) {
     for (Rule rule : rules) {
-      if (rule.isOver(withoutIndexes(field))) {
+      if (rule.covers(withoutIndexes(field))) {
         return rule.renamed(field);
       }
     }
@@ -120,7 +120,7 @@ final class FieldRules {
    * @param newName null leaves the field out
    */
   private record Rule(Pattern collections, List<String> path, @Nullable String newName) {
-    boolean isOver(List<String> other) {
+    boolean covers(List<String> other) {
       return other.size() >= path.size() && path.equals(other.subList(0, path.size()));
     }
 

@@ -9,11 +9,11 @@ import dev.millrace.model.Namespace;
  */
 record Topics(String prefix, String delimiter, boolean avroNames) {
   /** Kafka's limit for the length of a topic name. */
-  private static final int LONGEST = 249;
+  private static final int MAX_LENGTH = 249;
 
   String of(Namespace namespace) {
     String name = withValidCharacters(namespace);
-    return name.length() > LONGEST ? name.substring(0, LONGEST) : name;
+    return name.length() > MAX_LENGTH ? name.substring(0, MAX_LENGTH) : name;
   }
 
   private String withValidCharacters(Namespace namespace) {

@@ -27,14 +27,14 @@ enum ConverterInput {
       case "Long" -> LONG;
       case "Float" -> FLOAT;
       case "Double" -> DOUBLE;
-      default -> TextForm.takenBy(converter) == TextForm.BYTES ? BYTES : ANY;
+      default -> TextForm.acceptedBy(converter) == TextForm.BYTES ? BYTES : ANY;
     };
   }
 
   /**
    * Returns the text, or zero if the type cannot hold text. A heartbeat's content does not matter.
    */
-  SchemaAndValue holding(String text) {
+  SchemaAndValue wrap(String text) {
     return switch (this) {
       case ANY -> new SchemaAndValue(Schema.STRING_SCHEMA, text);
       case BYTES -> new SchemaAndValue(Schema.BYTES_SCHEMA, TextForm.BYTES.of(text));
@@ -48,6 +48,6 @@ enum ConverterInput {
   }
 
   boolean accepts(@Nullable Schema schema) {
-    return this == ANY || (schema != null && schema.type() == holding("").schema().type());
+    return this == ANY || (schema != null && schema.type() == wrap("").schema().type());
   }
 }

@@ -79,15 +79,15 @@ final class HeartbeatRecord extends SourceRecord {
               entry,
               topic,
               destination,
-              shown(shape, key),
-              shown(shape, value),
+              inShape(shape, key),
+              inShape(shape, value),
               shape == Shape.OWN ? null : 0L,
               record);
     }
     return record;
   }
 
-  private static SchemaAndValue shown(Shape shape, SchemaAndValue own) {
+  private static SchemaAndValue inShape(Shape shape, SchemaAndValue own) {
     return switch (shape) {
       case OWN -> own;
       case EMPTY_MAP -> new SchemaAndValue(null, new HashMap<>());

@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 public final class Heartbeats {
   private static final Logger LOG = LoggerFactory.getLogger(Heartbeats.class);
 
-  private static final Entry SAMPLE = new Entry(Pointer.partition(Pointer.OTHERS), Map.of());
+  private static final Entry SAMPLE = new Entry(Pointer.partition(Pointer.CATCH_ALL), Map.of());
   private static final String SAMPLE_POSITION = "826B283D13000000022B0229296E04";
 
   private final String topic;
@@ -99,7 +99,7 @@ public final class Heartbeats {
             && values.accepts(record.valueSchema());
     return Optional.ofNullable(isWritable ? record.topic() : null)
         .filter(routed ->
-            isOwn(routed, topic)
+            isHeartbeatTopic(routed, topic)
                 || dataTopics.stream().noneMatch(it -> routed.equals(route(steps, it))));
   }
 
@@ -112,7 +112,7 @@ public final class Heartbeats {
     return record.topic();
   }
 
-  private static boolean isOwn(@Nullable String routed, String topic) {
+  private static boolean isHeartbeatTopic(@Nullable String routed, String topic) {
     return routed != null && normalized(routed).contains(normalized(topic));
   }
 
@@ -183,7 +183,7 @@ public final class Heartbeats {
   private SourceRecord record(
       Entry entry, String position, String from, String to, List<Shape> shown) {
     String key = String.join("/", entry.partition().values().stream().sorted().toList());
-    return HeartbeatRecord.of(entry, from, to, keys.holding(key), values.holding(position), shown);
+    return HeartbeatRecord.of(entry, from, to, keys.wrap(key), values.wrap(position), shown);
   }
 
   /** Whether the worker may drop the record of a change, and with it that record's offset. */
@@ -199,7 +199,7 @@ public final class Heartbeats {
   public static Optional<String> problem(SourceRecord record, @Nullable RecordMetadata written) {
     if (!(record instanceof HeartbeatRecord heartbeat)
         || (written != null && written.topic().equals(heartbeat.destination()))
-        || (written != null && isOwn(written.topic(), record.topic()))) {
+        || (written != null && isHeartbeatTopic(written.topic(), record.topic()))) {
       return Optional.empty();
     }
     String what =

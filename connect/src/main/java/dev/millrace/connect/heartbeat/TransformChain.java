@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  */
 final class TransformChain implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(TransformChain.class);
-  private static final String OF_KAFKA = "org.apache.kafka.connect.transforms.";
+  private static final String KAFKA_TRANSFORMS = "org.apache.kafka.connect.transforms.";
 
   private final List<AutoCloseable> plugins = new ArrayList<>();
 
@@ -42,7 +42,7 @@ final class TransformChain implements AutoCloseable {
 
     boolean mayDrop() {
       String type = transform.getClass().getName();
-      return !type.startsWith(OF_KAFKA) || type.equals(OF_KAFKA + "Filter");
+      return !type.startsWith(KAFKA_TRANSFORMS) || type.equals(KAFKA_TRANSFORMS + "Filter");
     }
   }
 

@@ -54,7 +54,7 @@ final class AvroSchemas {
       """;
 
   private final Map<String, BsonDocument> records = new HashMap<>();
-  private final List<String> open = new ArrayList<>();
+  private final List<String> enclosingRecords = new ArrayList<>();
 
   private AvroSchemas() {}
 
@@ -76,38 +76,38 @@ final class AvroSchemas {
   }
 
   private Schema schema(
-      BsonValue type, String namespace, boolean optional, @Nullable BsonValue standard) {
+      BsonValue type, String namespace, boolean optional, @Nullable BsonValue defaultValue) {
     return switch (type) {
-      case BsonArray union -> schema(only(union), namespace, true, null);
+      case BsonArray union -> schema(nonNullType(union), namespace, true, null);
       case BsonString name -> {
         BsonDocument known = records.get(fullName(name.getValue(), namespace));
         yield known != null
-            ? record(known, namespace, optional, standard)
-            : built(plain(name.getValue()), optional, standard);
+            ? record(known, namespace, optional, defaultValue)
+            : built(primitive(name.getValue()), optional, defaultValue);
       }
       case BsonDocument complex ->
-          switch (part(complex, "type")) {
+          switch (required(complex, "type")) {
             case BsonString name when name.getValue().equals("record") ->
-                record(complex, namespace, optional, standard);
+                record(complex, namespace, optional, defaultValue);
             case BsonString name when name.getValue().equals("array") ->
                 built(
-                    SchemaBuilder.array(schema(part(complex, "items"), namespace, false, null)),
+                    SchemaBuilder.array(schema(required(complex, "items"), namespace, false, null)),
                     optional,
-                    standard);
+                    defaultValue);
             case BsonString name when name.getValue().equals("map") ->
                 built(
                     SchemaBuilder.map(
                         Schema.STRING_SCHEMA,
-                        schema(part(complex, "values"), namespace, false, null)),
+                        schema(required(complex, "values"), namespace, false, null)),
                     optional,
-                    standard);
-            case BsonValue inner -> schema(inner, namespace, optional, standard);
+                    defaultValue);
+            case BsonValue inner -> schema(inner, namespace, optional, defaultValue);
           };
       default -> throw new IllegalArgumentException(type + " is no type");
     };
   }
 
-  private static BsonValue part(BsonDocument type, String name) {
+  private static BsonValue required(BsonDocument type, String name) {
     BsonValue part = type.get(name);
     if (part == null) {
       throw new IllegalArgumentException("\"" + name + "\" is missing in " + type);
@@ -115,7 +115,7 @@ final class AvroSchemas {
     return part;
   }
 
-  private static BsonValue only(BsonArray union) {
+  private static BsonValue nonNullType(BsonArray union) {
     List<BsonValue> types =
         union.stream().filter(each -> !each.equals(new BsonString("null"))).toList();
     if (types.size() != 1 || union.size() != 2) {
@@ -124,7 +124,7 @@ final class AvroSchemas {
     return types.getFirst();
   }
 
-  private static SchemaBuilder plain(String name) {
+  private static SchemaBuilder primitive(String name) {
     return switch (name) {
       case "string" -> SchemaBuilder.string();
       case "bytes" -> SchemaBuilder.bytes();
@@ -140,25 +140,25 @@ final class AvroSchemas {
   }
 
   private Schema record(
-      BsonDocument type, String outer, boolean optional, @Nullable BsonValue standard) {
+      BsonDocument type, String outer, boolean optional, @Nullable BsonValue defaultValue) {
     String name = type.getString("name").getValue();
     String own = type.getString("namespace", new BsonString(outer)).getValue();
     String full = fullName(name, own);
     String namespace = full.contains(".") ? full.substring(0, full.lastIndexOf('.')) : "";
-    if (open.contains(full)) {
+    if (enclosingRecords.contains(full)) {
       throw new IllegalArgumentException("the record " + full + " contains itself");
     }
-    open.add(full);
+    enclosingRecords.add(full);
     records.put(full, type);
     SchemaBuilder builder = SchemaBuilder.struct().name(full);
     for (BsonValue each : type.getArray("fields")) {
       BsonDocument field = each.asDocument();
       builder.field(
           field.getString("name").getValue(),
-          schema(part(field, "type"), namespace, false, field.get("default")));
+          schema(required(field, "type"), namespace, false, field.get("default")));
     }
-    open.remove(full);
-    return built(builder, optional, standard);
+    enclosingRecords.remove(full);
+    return built(builder, optional, defaultValue);
   }
 
   private static String fullName(String name, String namespace) {
@@ -166,12 +166,12 @@ final class AvroSchemas {
   }
 
   private static Schema built(
-      SchemaBuilder builder, boolean optional, @Nullable BsonValue standard) {
+      SchemaBuilder builder, boolean optional, @Nullable BsonValue defaultValue) {
     if (optional) {
       builder.optional();
     }
-    if (standard != null) {
-      builder.defaultValue(value(builder, standard));
+    if (defaultValue != null) {
+      builder.defaultValue(value(builder, defaultValue));
     }
     return builder.build();
   }

@@ -21,24 +21,25 @@ import org.jspecify.annotations.Nullable;
  */
 final class InferredSchemas {
   private static final String ID = "_id";
-  private static final String TOP = "default";
+  private static final String ROOT_NAME = "default";
 
   private InferredSchemas() {}
 
   static Schema of(BsonDocument document) {
-    return struct(TOP, document).required().build();
+    return struct(ROOT_NAME, document).required().build();
   }
 
   private static SchemaBuilder struct(String path, BsonDocument document) {
     SchemaBuilder builder = SchemaBuilder.struct().name(path);
     BsonValue id = document.get(ID);
     if (id != null) {
-      builder.field(ID, known(of(ID, id)));
+      builder.field(ID, orString(of(ID, id)));
     }
     Map<String, BsonValue> others = new TreeMap<>(document);
     others.remove(ID);
     others.forEach((name, value) ->
-        builder.field(name, known(of(path.equals(TOP) ? name : path + "_" + name, value))));
+        builder.field(
+            name, orString(of(path.equals(ROOT_NAME) ? name : path + "_" + name, value))));
     return builder;
   }
 
@@ -66,17 +67,17 @@ final class InferredSchemas {
   private static Schema array(String path, BsonArray array) {
     Schema all = null;
     for (BsonValue value : array) {
-      all = both(all, of(path, value));
+      all = merge(all, of(path, value));
     }
-    return SchemaBuilder.array(known(all)).name(path).optional().build();
+    return SchemaBuilder.array(orString(all)).name(path).optional().build();
   }
 
-  private static Schema known(@Nullable Schema schema) {
+  private static Schema orString(@Nullable Schema schema) {
     return schema == null ? Schema.OPTIONAL_STRING_SCHEMA : schema;
   }
 
   /** Merges two schemas. Falls back to string if they are incompatible. */
-  private static @Nullable Schema both(@Nullable Schema one, @Nullable Schema other) {
+  private static @Nullable Schema merge(@Nullable Schema one, @Nullable Schema other) {
     if (one == null || other == null || one.equals(other)) {
       return one == null ? other : one;
     }
@@ -85,7 +86,7 @@ final class InferredSchemas {
     }
     return switch (one.type()) {
       case ARRAY ->
-          SchemaBuilder.array(known(both(one.valueSchema(), other.valueSchema())))
+          SchemaBuilder.array(orString(merge(one.valueSchema(), other.valueSchema())))
               .name(one.name())
               .optional()
               .build();
@@ -99,7 +100,7 @@ final class InferredSchemas {
     List<Field> fields = new ArrayList<>(one.fields());
     fields.addAll(other.fields());
     for (Field field : fields) {
-      all.put(field.name(), known(both(all.get(field.name()), field.schema())));
+      all.put(field.name(), orString(merge(all.get(field.name()), field.schema())));
     }
     SchemaBuilder builder = SchemaBuilder.struct().name(one.name()).optional();
     Schema id = all.remove(ID);

@@ -115,9 +115,10 @@ record MongoKafkaFormat(
       case Change.Created created -> null;
       case Change.Streamed streamed ->
           match.passes(streamed.event()) ? PlainEvent.of(streamed.event().raw()) : null;
-      case Change.Read read -> copied(read.namespace(), "insert", read.id(), read.document());
+      case Change.Read read ->
+          snapshotEvent(read.namespace(), "insert", read.id(), read.document());
       case Change.Renewed renewed ->
-          copied(
+          snapshotEvent(
               renewed.namespace(),
               renewed.document() == null ? "delete" : "insert",
               renewed.id(),
@@ -129,7 +130,7 @@ record MongoKafkaFormat(
   }
 
   /** Builds the synthetic event that MongoDB's connector writes for a snapshot document. */
-  private static RawValue copied(
+  private static RawValue snapshotEvent(
       Namespace namespace, String operation, RawValue id, @Nullable RawValue document) {
     BsonValue key = id.toValue();
     BsonDocument event =

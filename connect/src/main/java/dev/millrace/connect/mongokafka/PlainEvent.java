@@ -14,7 +14,7 @@ final class PlainEvent {
       Set.of("collectionUUID", "operationDescription", "stateBeforeChange", "nsType");
   private static final Set<String> ONLY_EXPANDED_OF_UPDATE = Set.of("disambiguatedPaths");
   private static final String UPDATE = "updateDescription";
-  private static final int LENGTH = 4;
+  private static final int LENGTH_PREFIX_BYTES = 4;
 
   private PlainEvent() {}
 
@@ -27,8 +27,8 @@ final class PlainEvent {
 
   /** Copies a document without the given fields, and returns the position after the copy. */
   private static int copy(byte[] from, int offset, Set<String> without, byte[] to, int start) {
-    int at = offset + LENGTH;
-    int end = start + LENGTH;
+    int at = offset + LENGTH_PREFIX_BYTES;
+    int end = start + LENGTH_PREFIX_BYTES;
     while (from[at] != 0) {
       int nameEnd = BsonBytes.cstringEnd(from, at + 1, from.length);
       int next = BsonBytes.skipValue(from[at], from, nameEnd + 1);
@@ -44,7 +44,7 @@ final class PlainEvent {
     }
     to[end++] = 0;
     int length = end - start;
-    for (int i = 0; i < LENGTH; i++) {
+    for (int i = 0; i < LENGTH_PREFIX_BYTES; i++) {
       to[start + i] = (byte) (length >>> (8 * i));
     }
     return end;

@@ -35,7 +35,8 @@ record TypedValues(JsonText text) {
     }
     return switch (schema.type()) {
       case INT8, INT16, INT32, INT64, FLOAT32, FLOAT64 -> number(schema, value);
-      case BOOLEAN -> value.isBoolean() ? value.asBoolean().getValue() : no(schema, value);
+      case BOOLEAN ->
+          value.isBoolean() ? value.asBoolean().getValue() : typeMismatch(schema, value);
       case STRING -> string(value);
       case BYTES -> bytes(schema, value);
       case ARRAY ->
@@ -43,13 +44,15 @@ record TypedValues(JsonText text) {
               ? value.asArray().stream()
                   .map(each -> of(schema.valueSchema(), each))
                   .collect(ArrayList::new, ArrayList::add, ArrayList::addAll)
-              : no(schema, value);
-      case MAP -> value.isDocument() ? map(schema, value.asDocument()) : no(schema, value);
-      case STRUCT -> value.isDocument() ? struct(schema, value.asDocument()) : no(schema, value);
+              : typeMismatch(schema, value);
+      case MAP ->
+          value.isDocument() ? map(schema, value.asDocument()) : typeMismatch(schema, value);
+      case STRUCT ->
+          value.isDocument() ? struct(schema, value.asDocument()) : typeMismatch(schema, value);
     };
   }
 
-  private static Object no(Schema schema, BsonValue value) {
+  private static Object typeMismatch(Schema schema, BsonValue value) {
     throw new DataException(
         "a value of type %s is no %s".formatted(value.getBsonType(), schema.type().getName()));
   }
@@ -61,7 +64,7 @@ record TypedValues(JsonText text) {
           case DOUBLE -> value.asDouble().getValue();
           case TIMESTAMP -> value.asTimestamp().getTime() * 1_000L;
           case DATE_TIME -> value.asDateTime().getValue();
-          default -> no(schema, value);
+          default -> typeMismatch(schema, value);
         };
     Object sized =
         switch (schema.type()) {
@@ -88,10 +91,10 @@ record TypedValues(JsonText text) {
     if (value.isString()) {
       return value.asString().getValue();
     }
-    String alone = text.of(value);
-    return alone.startsWith("\"") && alone.endsWith("\"")
-        ? alone.substring(1, alone.length() - 1)
-        : alone;
+    String json = text.of(value);
+    return json.startsWith("\"") && json.endsWith("\"")
+        ? json.substring(1, json.length() - 1)
+        : json;
   }
 
   private static Object bytes(Schema schema, BsonValue value) {
@@ -102,8 +105,8 @@ record TypedValues(JsonText text) {
       case DECIMAL128 ->
           Decimal.LOGICAL_NAME.equals(schema.name())
               ? value.asDecimal128().getValue().bigDecimalValue()
-              : no(schema, value);
-      default -> no(schema, value);
+              : typeMismatch(schema, value);
+      default -> typeMismatch(schema, value);
     };
   }
 

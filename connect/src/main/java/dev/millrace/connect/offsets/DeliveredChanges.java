@@ -58,20 +58,21 @@ public record DeliveredChanges(
     return switch (change) {
       case Change.DatabaseDropped it -> {
         Position end = end();
-        yield end != null && isAt(it, time, end);
+        yield end != null && isAtOrBefore(it, time, end);
       }
       case Change.Renamed it -> {
         Position from = of(it.namespace());
         Position to = of(it.to());
         yield (from != null || to != null)
-            && (from == null || isAt(it, time, from))
-            && (to == null || isAt(it, time, to));
+            && (from == null || isAtOrBefore(it, time, from))
+            && (to == null || isAtOrBefore(it, time, to));
       }
-      default -> isAt(change, time, of(change.namespace()));
+      default -> isAtOrBefore(change, time, of(change.namespace()));
     };
   }
 
-  private static boolean isAt(Change.Streamed change, long time, @Nullable Position through) {
+  private static boolean isAtOrBefore(
+      Change.Streamed change, long time, @Nullable Position through) {
     // Compare cluster times first: that is cheap, and decides nearly all cases.
     return through != null
         && !ClusterTime.isAfter(time, through.clusterTime())

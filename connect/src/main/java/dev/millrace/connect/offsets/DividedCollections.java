@@ -22,25 +22,25 @@ import org.bson.BsonValue;
  * Each task stores all boundaries with the first record of a range. After that they never change,
  * because each range has its own resume position.
  */
-public record DividedCollections(Map<Namespace, List<BsonValue>> cuts) {
+public record DividedCollections(Map<Namespace, List<BsonValue>> boundaries) {
   public static final DividedCollections NONE = new DividedCollections(Map.of());
 
   static final String DIVIDED = "divided";
-  private static final Map<String, String> PARTITION = Map.of(DIVIDED, Pointer.OTHERS);
+  private static final Map<String, String> PARTITION = Map.of(DIVIDED, Pointer.CATCH_ALL);
   private static final String CUTS = "cuts";
 
   public DividedCollections {
-    cuts = Map.copyOf(cuts);
+    boundaries = Map.copyOf(boundaries);
   }
 
   public Set<Namespace> names() {
-    return cuts.keySet();
+    return boundaries.keySet();
   }
 
   /** Returns all ranges in a reproducible order. */
   public List<CollectionRange> ranges() {
     List<CollectionRange> ranges = new ArrayList<>();
-    new TreeMap<>(cuts)
+    new TreeMap<>(boundaries)
         .forEach((name, keys) -> {
           int number = 0;
           for (IdRange each : IdRange.between(keys)) {
@@ -51,9 +51,9 @@ public record DividedCollections(Map<Namespace, List<BsonValue>> cuts) {
   }
 
   /** Returns the union. If both divide the same collection, this object's boundaries win. */
-  public DividedCollections and(DividedCollections others) {
-    Map<Namespace, List<BsonValue>> all = new TreeMap<>(others.cuts);
-    all.putAll(cuts);
+  public DividedCollections and(DividedCollections other) {
+    Map<Namespace, List<BsonValue>> all = new TreeMap<>(other.boundaries);
+    all.putAll(boundaries);
     return new DividedCollections(all);
   }
 
@@ -68,25 +68,26 @@ public record DividedCollections(Map<Namespace, List<BsonValue>> cuts) {
    * no task has read undivided. The offsets that the current tasks store do not change the result,
    * so all tasks agree whenever they start.
    */
-  public DividedCollections holding(OffsetStorageReader offsets) {
+  public DividedCollections effective(OffsetStorageReader offsets) {
     DividedCollections stored = read(offsets);
-    Map<Namespace, List<BsonValue>> added = new TreeMap<>(cuts);
+    Map<Namespace, List<BsonValue>> added = new TreeMap<>(boundaries);
     added.keySet().removeAll(stored.names());
-    added.keySet().removeAll(withTask(added.keySet(), offsets));
+    added.keySet().removeAll(readUndivided(added.keySet(), offsets));
     return stored.and(new DividedCollections(added));
   }
 
   /** Returns the collections that a task has read undivided, so their ranges have no positions. */
-  public static Set<Namespace> withTask(Set<Namespace> names, OffsetStorageReader offsets) {
+  public static Set<Namespace> readUndivided(Set<Namespace> names, OffsetStorageReader offsets) {
     Set<Namespace> found = new HashSet<>();
     if (names.isEmpty()) {
       return found;
     }
-    Pointer.OfOthers others = Pointer.ofOthers(offsets.offset(Pointer.partition(Pointer.OTHERS)));
+    Pointer.CatchAll catchAll =
+        Pointer.parseCatchAll(offsets.offset(Pointer.partition(Pointer.CATCH_ALL)));
     for (Namespace name : names) {
-      if ((others != null && others.scope().includes(name))
+      if ((catchAll != null && catchAll.scope().includes(name))
           || offsets.offset(Pointer.partition(name)) != null
-          || offsets.offset(Pointer.partitionOfLeft(name)) != null) {
+          || offsets.offset(Pointer.movedPartition(name)) != null) {
         found.add(name);
       }
     }
@@ -100,22 +101,22 @@ public record DividedCollections(Map<Namespace, List<BsonValue>> cuts) {
   /** Stores the boundaries as BSON bytes, because no text format preserves every type. */
   public String toJson() {
     BsonDocument document = new BsonDocument();
-    new TreeMap<>(cuts)
+    new TreeMap<>(boundaries)
         .forEach((name, keys) -> {
-          BsonDocument held = new BsonDocument(CUTS, new BsonArray(keys));
-          document.append(name.toString(), new BsonBinary(RawValue.of(held).copy()));
+          BsonDocument wrapper = new BsonDocument(CUTS, new BsonArray(keys));
+          document.append(name.toString(), new BsonBinary(RawValue.of(wrapper).copy()));
         });
     return document.toJson();
   }
 
   public static DividedCollections ofJson(String json) {
-    Map<Namespace, List<BsonValue>> cuts = new TreeMap<>();
+    Map<Namespace, List<BsonValue>> boundaries = new TreeMap<>();
     BsonDocument.parse(json)
         .forEach((name, value) -> {
           byte[] bytes = value.asBinary().getData();
-          BsonDocument held = ExactBson.document(RawValue.document(bytes, 0, bytes.length));
-          cuts.put(Namespace.parse(name), List.copyOf(held.getArray(CUTS)));
+          BsonDocument wrapper = ExactBson.document(RawValue.document(bytes, 0, bytes.length));
+          boundaries.put(Namespace.parse(name), List.copyOf(wrapper.getArray(CUTS)));
         });
-    return new DividedCollections(cuts);
+    return new DividedCollections(boundaries);
   }
 }

@@ -34,7 +34,7 @@ public final class OffsetRequest {
   public static void check(Map<Map<String, ?>, Map<String, ?>> offsets) {
     // The request that deletes all offsets lists them with null.
     boolean deletesAll = offsets.values().stream().allMatch(Objects::isNull);
-    boolean hasAll = offsets.containsKey(Pointer.partition(Pointer.OTHERS));
+    boolean hasAll = offsets.containsKey(Pointer.partition(Pointer.CATCH_ALL));
     offsets.forEach((partition, offset) -> {
       if (offset == null) {
         if (!deletesAll || !hasAll) {
@@ -56,11 +56,11 @@ public final class OffsetRequest {
   private static void checkCollection(String name, Map<String, ?> offset) {
     boolean isSnapshot = offset.size() == 1 && "again".equals(offset.get(Pointer.SNAPSHOT));
     boolean isRestored = offset.containsKey(Pointer.RUN) && offset.containsKey(Pointer.SINCE);
-    if (!name.equals(Pointer.OTHERS) && name.indexOf('.') < 1) {
+    if (!name.equals(Pointer.CATCH_ALL) && name.indexOf('.') < 1) {
       throw new ConnectException(
           "the collection \"%s\" has no database: write database.%s".formatted(name, name));
     }
-    if (!isRestored && (!isSnapshot || name.equals(Pointer.OTHERS))) {
+    if (!isRestored && (!isSnapshot || name.equals(Pointer.CATCH_ALL))) {
       throw new ConnectException(
           "the offset %s of collection %s is not valid. To take a new snapshot of it, send %s."
               .formatted(offset, name, EXAMPLE));

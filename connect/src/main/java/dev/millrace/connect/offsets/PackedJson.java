@@ -18,13 +18,13 @@ import java.util.zip.GZIPOutputStream;
  */
 final class PackedJson {
   private static final String PREFIX = "gzip:";
-  private static final int MOST_READABLE_CHARACTERS = 64_000;
+  private static final int MAX_READABLE_CHARACTERS = 64_000;
 
   private PackedJson() {}
 
   /** Compresses only a large text, so that a small one stays readable. */
   static String ifLarge(String json) {
-    return json.length() > MOST_READABLE_CHARACTERS ? pack(json) : json;
+    return json.length() > MAX_READABLE_CHARACTERS ? pack(json) : json;
   }
 
   static String pack(String json) {

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record Pointer(String run, long since) {
   /** The name that represents all collections that are not assigned to a task by name. */
-  public static final String OTHERS = "*";
+  public static final String CATCH_ALL = "*";
 
   static final String COLLECTION = "collection";
   static final String MOVED = "moved";
@@ -37,9 +37,9 @@ public record Pointer(String run, long since) {
   static final Pointer SNAPSHOT_AGAIN = new Pointer("", Long.MAX_VALUE);
 
   /** The pointer and scope of the catch-all task, which follows all unassigned collections. */
-  public record OfOthers(Pointer pointer, Scope scope) {
+  public record CatchAll(Pointer pointer, Scope scope) {
     /** Returns the collections that this scope excludes, such as those assigned to other tasks. */
-    public Set<Namespace> separate() {
+    public Set<Namespace> excluded() {
       String database = scope.database();
       return scope.removed().stream()
           .map(name -> database == null ? Namespace.parse(name) : new Namespace(database, name))
@@ -71,7 +71,7 @@ public record Pointer(String run, long since) {
    * Returns the source partition in which the catch-all task keeps the old pointer of a collection
    * that has moved to another task. The other task may stop before it stores an offset.
    */
-  public static Map<String, String> partitionOfLeft(Namespace namespace) {
+  public static Map<String, String> movedPartition(Namespace namespace) {
     return Map.of(MOVED, namespace.toString());
   }
 
@@ -98,13 +98,13 @@ public record Pointer(String run, long since) {
   }
 
   /** Parses the stored pointer of the catch-all task; null if none is stored. */
-  public static @Nullable OfOthers ofOthers(@Nullable Map<String, ?> offset) {
+  public static @Nullable CatchAll parseCatchAll(@Nullable Map<String, ?> offset) {
     Pointer pointer = of(offset);
     if (offset == null || pointer == null || pointer.equals(SNAPSHOT_AGAIN)) {
       return null;
     }
     BsonDocument scope = BsonDocument.parse(PackedJson.unpack(Objects.toString(offset.get(SCOPE))));
-    return new OfOthers(
+    return new CatchAll(
         pointer,
         new Scope(
             scope.containsKey("database") ? scope.getString("database").getValue() : null,

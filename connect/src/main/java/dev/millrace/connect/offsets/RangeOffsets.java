@@ -80,7 +80,7 @@ public final class RangeOffsets {
                 Map.of(name, own),
                 null,
                 RunEntries.read(offsets, Set.of(own.run()))));
-    return request != null && request.since() > own.since() ? found.copying(name) : found;
+    return request != null && request.since() > own.since() ? found.withNewSnapshot(name) : found;
   }
 
   /**
@@ -88,8 +88,8 @@ public final class RangeOffsets {
    *
    * @param now a cluster time after those of all earlier runs
    */
-  public List<Entry> first(String run, Resumption found, long now) {
-    List<Entry> entries = new ArrayList<>(RunEntries.first(run, found.delivered()));
+  public List<Entry> initialEntries(String run, Resumption found, long now) {
+    List<Entry> entries = new ArrayList<>(RunEntries.initialEntries(run, found.delivered()));
     entries.add(divided.entry());
     if (request != null) {
       entries.add(new Entry(Pointer.partition(range.namespace()), request.offset()));

@@ -45,24 +45,24 @@ public final class ResumedOpener implements SourceOpener {
    * which can be thousands, are hashed. A prefix up to the first space describes the documents, and
    * stays as it is.
    */
-  public static String scope(String whole) {
-    int names = whole.substring(0, Math.max(0, whole.indexOf('/'))).indexOf(' ') + 1;
-    return whole.substring(0, names)
-        + RowKey.sha256(whole.substring(names)).substring(0, HASH_CHARACTERS)
+  public static String scope(String fullScope) {
+    int names = fullScope.substring(0, Math.max(0, fullScope.indexOf('/'))).indexOf(' ') + 1;
+    return fullScope.substring(0, names)
+        + RowKey.sha256(fullScope.substring(names)).substring(0, HASH_CHARACTERS)
         + "/";
   }
 
   @Override
   public Source open(Optional<Checkpoint> checkpoint, StartFrom first, CopyState.Edits edits) {
     Resumption start = resumption.get();
-    String whole = options.scopeOf(edits);
+    String fullScope = options.scopeOf(edits);
     Source source =
         mongo.open(
-            checkpoint.map(
-                it -> inFull(it, whole, it.position().equals(start.delivered().start()))),
+            checkpoint.map(it ->
+                withFullScope(it, fullScope, it.position().equals(start.delivered().start()))),
             first,
             edits);
-    return new Resumed(source, scope(whole), start.delivered());
+    return new Resumed(source, scope(fullScope), start.delivered());
   }
 
   /**
@@ -70,13 +70,14 @@ public final class ResumedOpener implements SourceOpener {
    * the token, this stream may not contain the token's event. The scope then stays empty, so that
    * the source can resume by cluster time.
    */
-  private static Checkpoint inFull(Checkpoint stored, String whole, boolean isOfOthers) {
-    boolean isSame = stored.scope().equals(scope(whole)) && !isOfOthers;
+  private static Checkpoint withFullScope(
+      Checkpoint stored, String fullScope, boolean isFromOtherRun) {
+    boolean isSame = stored.scope().equals(scope(fullScope)) && !isFromOtherRun;
     return new Checkpoint(
         stored.position(),
         stored.term(),
         stored.deployment(),
-        isSame ? whole : "",
+        isSame ? fullScope : "",
         stored.mark(),
         stored.copy());
   }

@@ -21,13 +21,13 @@ import org.jspecify.annotations.Nullable;
  *
  * @param run the id of the run to continue; empty to begin a new run
  * @param checkpoint empty for a first start
- * @param again the collections for which the user has requested a new snapshot
+ * @param snapshotRequests the collections for which the user has requested a new snapshot
  */
 public record Resumption(
     Optional<String> run,
     Optional<Checkpoint> checkpoint,
     DeliveredChanges delivered,
-    Set<Namespace> again) {
+    Set<Namespace> snapshotRequests) {
 
   /** For a task without stored offsets. */
   public static final Resumption FIRST =
@@ -47,7 +47,7 @@ public record Resumption(
   }
 
   /** Begins a new run at the same position, with a new snapshot of the run's only collection. */
-  Resumption copying(Namespace name) {
+  Resumption withNewSnapshot(Namespace name) {
     return new Resumption(
         Optional.empty(),
         checkpoint.map(it -> {
@@ -75,26 +75,25 @@ public record Resumption(
    *
    * @param names the assigned collections; for the catch-all task, those that exist or that were
    *     assigned to a task earlier
-   * @param followsOthers whether this is the catch-all task, which follows all unassigned
-   *     collections
+   * @param isCatchAll whether this is the catch-all task, which follows all unassigned collections
    * @param scope what the task follows, in the format of {@link dev.millrace.source.Source#scope}
    * @param pointers by collection
-   * @param others the pointer of the last catch-all task
+   * @param catchAll the pointer of the last catch-all task
    * @param runs by id
    */
   public record Stored(
       Set<Namespace> names,
-      boolean followsOthers,
+      boolean isCatchAll,
       String scope,
       Map<Namespace, Pointer> pointers,
-      Pointer.@Nullable OfOthers others,
+      Pointer.@Nullable CatchAll catchAll,
       Map<String, Run> runs) {
 
     /** Returns the newest pointer for a collection; null if it never had a task. */
     @Nullable Pointer pointer(Namespace name) {
       return Pointer.later(
           pointers.get(name),
-          others != null && others.scope().includes(name) ? others.pointer() : null);
+          catchAll != null && catchAll.scope().includes(name) ? catchAll.pointer() : null);
     }
 
     @Nullable Run run(Namespace name) {
@@ -105,8 +104,8 @@ public record Resumption(
     /**
      * Returns the last run of the catch-all task; null if there is none or this is another task.
      */
-    @Nullable Run runOfOthers() {
-      return !followsOthers || others == null ? null : runs.get(others.pointer().run());
+    @Nullable Run catchAllRun() {
+      return !isCatchAll || catchAll == null ? null : runs.get(catchAll.pointer().run());
     }
   }
 
@@ -116,74 +115,77 @@ public record Resumption(
    * collection that never had a task gets a snapshot.
    */
   public static Resumption of(Stored stored) {
-    Set<Namespace> again = new HashSet<>();
+    Set<Namespace> snapshotRequests = new HashSet<>();
     Set<String> ids = new HashSet<>();
     boolean isAnyNew = false;
     for (Namespace name : stored.names()) {
       Pointer pointer = stored.pointer(name);
       if (Pointer.SNAPSHOT_AGAIN.equals(pointer)) {
-        again.add(name);
+        snapshotRequests.add(name);
       } else if (pointer == null || !stored.runs().containsKey(pointer.run())) {
         isAnyNew = true;
       } else {
         ids.add(pointer.run());
       }
     }
-    if (stored.runOfOthers() != null && stored.others() != null) {
-      ids.add(stored.others().pointer().run());
+    if (stored.catchAllRun() != null && stored.catchAll() != null) {
+      ids.add(stored.catchAll().pointer().run());
     }
     if (ids.isEmpty()) {
-      return new Resumption(Optional.empty(), Optional.empty(), DeliveredChanges.NONE, again);
+      return new Resumption(
+          Optional.empty(), Optional.empty(), DeliveredChanges.NONE, snapshotRequests);
     }
-    if (ids.size() == 1 && again.isEmpty() && !isAnyNew) {
+    if (ids.size() == 1 && snapshotRequests.isEmpty() && !isAnyNew) {
       String id = ids.iterator().next();
       Run run = stored.runs().get(id);
       if (run != null && run.checkpoint().scope().equals(stored.scope())) {
         return new Resumption(
-            Optional.of(id), Optional.of(run.checkpoint()), run.delivered(), again);
+            Optional.of(id), Optional.of(run.checkpoint()), run.delivered(), snapshotRequests);
       }
     }
-    return merged(stored, again, isAnyNew);
+    return merged(stored, snapshotRequests, isAnyNew);
   }
 
-  private static Resumption merged(Stored stored, Set<Namespace> again, boolean isAnyNew) {
+  private static Resumption merged(
+      Stored stored, Set<Namespace> snapshotRequests, boolean isAnyNew) {
     Map<Namespace, Position> positions = new HashMap<>();
     Map<Namespace, CollectionCopy> copies = new TreeMap<>();
-    Merging merging = new Merging(!isAnyNew && again.isEmpty());
+    CheckpointMerger merger = new CheckpointMerger(!isAnyNew && snapshotRequests.isEmpty());
     for (Namespace name : stored.names()) {
       Run run = stored.run(name);
       if (run == null) {
         continue;
       }
-      merging.add(run);
+      merger.add(run);
       positions.put(name, run.position(name));
       CollectionCopy copy = run.copy(name);
       if (copy != null) {
         copies.put(name, copy);
-      } else if (run.knowsAll()) {
+      } else if (run.hasListedCollections()) {
         // Mark it as complete, or the next listing of collections would start a snapshot of it.
         copies.put(name, CollectionCopy.empty(null, Generation.NONE));
       }
     }
-    Run others = stored.runOfOthers();
-    if (others != null) {
-      merging.add(others);
+    Run catchAll = stored.catchAllRun();
+    if (catchAll != null) {
+      merger.add(catchAll);
     }
-    again.forEach(name -> copies.put(name, CollectionCopy.pending(null, Generation.NONE, true)));
-    Checkpoint first = merging.first();
+    snapshotRequests.forEach(
+        name -> copies.put(name, CollectionCopy.pending(null, Generation.NONE, true)));
+    Checkpoint first = merger.first();
     DeliveredChanges delivered =
         new DeliveredChanges(
-            first.position(), positions, others == null ? null : others.positionOfOthers());
+            first.position(), positions, catchAll == null ? null : catchAll.catchAllPosition());
     Position end = delivered.end();
     CopyState copy =
-        merging.copies
+        merger.copies
             ? new CopyState(
                 true,
-                merging.revision + 1,
-                merging.listed,
+                merger.revision + 1,
+                merger.listed,
                 copies,
-                merging.barrier,
-                merging.committed,
+                merger.barrier,
+                merger.committed,
                 false,
                 CopyState.Edits.NONE)
             : CopyState.NONE;
@@ -191,15 +193,15 @@ public record Resumption(
         Optional.empty(),
         Optional.of(
             new Checkpoint(
-                first.position(), merging.term, first.deployment(), stored.scope(), "", copy)),
+                first.position(), merger.term, first.deployment(), stored.scope(), "", copy)),
         end == null || end.compareTo(first.position()) <= 0
             ? new DeliveredChanges(first.position(), Map.of(), null)
             : delivered,
-        again);
+        snapshotRequests);
   }
 
   /** Combines the checkpoints of several runs. */
-  private static final class Merging {
+  private static final class CheckpointMerger {
     private @Nullable Checkpoint first;
     private Term term = Term.NONE;
     private boolean listed;
@@ -208,7 +210,7 @@ public record Resumption(
     private long barrier;
     private long committed;
 
-    Merging(boolean listed) {
+    CheckpointMerger(boolean listed) {
       this.listed = listed;
     }
 
@@ -219,7 +221,7 @@ public record Resumption(
       }
       term = it.term().compareTo(term) > 0 ? it.term() : term;
       copies |= it.copy().active();
-      listed &= run.knowsAll();
+      listed &= run.hasListedCollections();
       revision = Math.max(revision, it.copy().revision());
       barrier = ClusterTime.later(barrier, it.copy().barrier());
       committed = ClusterTime.later(committed, it.copy().committed());

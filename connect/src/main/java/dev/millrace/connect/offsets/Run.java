@@ -19,7 +19,7 @@ public record Run(Checkpoint checkpoint, DeliveredChanges delivered) {
   }
 
   /** Returns the delivered position of the collections that the run does not list by name. */
-  Position positionOfOthers() {
+  Position catchAllPosition() {
     return later(delivered.others(), checkpoint.position());
   }
 
@@ -31,7 +31,7 @@ public record Run(Checkpoint checkpoint, DeliveredChanges delivered) {
    * Whether the run has listed its collections for snapshots. A collection without snapshot
    * progress was then streamed from its first change, and needs no snapshot.
    */
-  boolean knowsAll() {
+  boolean hasListedCollections() {
     return checkpoint.copy().active() && checkpoint.copy().listed();
   }
 

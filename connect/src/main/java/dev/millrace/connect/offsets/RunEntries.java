@@ -28,17 +28,17 @@ public final class RunEntries {
   static final String DELIVERED = "delivered";
 
   /** A checkpoint of up to this many characters is stored in full with each position. */
-  private static final int SMALL = 2_000;
+  private static final int MAX_INLINE_CHARACTERS = 2_000;
 
   /** With more collections than this, a checkpoint counts as large without being measured. */
-  private static final int FEW = 50;
+  private static final int MAX_INLINE_COLLECTIONS = 50;
 
   private final String run;
   private final SnapshotPages pages;
   private Map<Namespace, CollectionCopy> collections = Map.of();
 
   /** The offset fields that refer to the snapshot pages; empty if the progress is stored inline. */
-  private Map<String, String> ofPages = Map.of();
+  private Map<String, String> pageReference = Map.of();
 
   /** Begins a run, or continues a stored one. */
   public RunEntries(String run, OffsetStorageReader offsets) {
@@ -59,7 +59,7 @@ public final class RunEntries {
   }
 
   /** Returns the entries to store when the run begins. */
-  public static List<Entry> first(String run, DeliveredChanges delivered) {
+  public static List<Entry> initialEntries(String run, DeliveredChanges delivered) {
     return delivered.equals(DeliveredChanges.NONE)
         ? List.of()
         : List.of(new Entry(partition(run, DELIVERED), Map.of(DELIVERED, delivered.toJson())));
@@ -72,13 +72,15 @@ public final class RunEntries {
     boolean isChanged = !checkpoint.copy().collections().equals(collections);
     collections = checkpoint.copy().collections();
     if (isChanged) {
-      boolean isLarge = collections.size() > FEW || checkpoint.toJson().length() > SMALL;
-      ofPages = isLarge ? pages.write(checkpoint, entries::add) : Map.of();
+      boolean isLarge =
+          collections.size() > MAX_INLINE_COLLECTIONS
+              || checkpoint.toJson().length() > MAX_INLINE_CHARACTERS;
+      pageReference = isLarge ? pages.write(checkpoint, entries::add) : Map.of();
     }
-    Map<String, String> position = new HashMap<>(ofPages);
+    Map<String, String> position = new HashMap<>(pageReference);
     position.put(
         CHECKPOINT,
-        (ofPages.isEmpty() ? checkpoint : SnapshotPages.with(checkpoint, Map.of())).toJson());
+        (pageReference.isEmpty() ? checkpoint : SnapshotPages.with(checkpoint, Map.of())).toJson());
     entries.add(new Entry(partition(run), position));
     return entries;
   }

@@ -36,10 +36,10 @@ final class SnapshotPages {
   private static final int PAGE_CHARACTERS = 256_000;
 
   /** The size limit for the differences from the base, which are stored with each batch. */
-  private static final int MOST_CHARACTERS = 3_000;
+  private static final int MAX_CHARACTERS = 3_000;
 
   /** With more differences than this, a new base is written without testing whether they fit. */
-  private static final int MOST_DIFFERENCES = 200;
+  private static final int MAX_DIFFERENCES = 200;
 
   private final String run;
   private int slot;
@@ -84,7 +84,7 @@ final class SnapshotPages {
         removed.add(name);
       }
     });
-    if (changed.size() + removed.size() > MOST_DIFFERENCES) {
+    if (changed.size() + removed.size() > MAX_DIFFERENCES) {
       return null;
     }
     Map<String, String> fields = new HashMap<>();
@@ -94,9 +94,7 @@ final class SnapshotPages {
     if (!removed.isEmpty()) {
       fields.put(REMOVED, NamesJson.write(REMOVED, removed));
     }
-    return fields.values().stream().mapToInt(String::length).sum() > MOST_CHARACTERS
-        ? null
-        : fields;
+    return fields.values().stream().mapToInt(String::length).sum() > MAX_CHARACTERS ? null : fields;
   }
 
   private void writeBase(Checkpoint checkpoint, Consumer<Entry> pages) {

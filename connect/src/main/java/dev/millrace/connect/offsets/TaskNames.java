@@ -20,7 +20,7 @@ public final class TaskNames {
   private static final String COLLECTIONS = "collections";
 
   /** More tasks than any connector has. */
-  private static final int MOST_TASKS = 500;
+  private static final int MAX_TASKS = 500;
 
   private TaskNames() {}
 
@@ -28,12 +28,12 @@ public final class TaskNames {
    * Returns the entry that a task stores when its run begins. It keeps the names of the previous
    * task with this number, unless the catch-all task has since taken them over.
    *
-   * @param others the pointer of the catch-all task; null if there is none yet
+   * @param catchAll the pointer of the catch-all task; null if there is none yet
    */
   public static Entry of(
       int task,
       Collection<Namespace> names,
-      Pointer.@Nullable OfOthers others,
+      Pointer.@Nullable CatchAll catchAll,
       OffsetStorageReader offsets) {
     Set<Namespace> all = new TreeSet<>(names);
     Set<Namespace> before = names(offsets.offset(partition(task)));
@@ -42,11 +42,11 @@ public final class TaskNames {
         offsets.offsets(before.stream().map(Pointer::partition).toList());
     for (Namespace name : before) {
       Pointer pointer = Pointer.of(pointers.get(Pointer.partition(name)));
-      boolean isOfOthers =
-          others != null
-              && others.scope().includes(name)
-              && others.pointer().equals(Pointer.later(pointer, others.pointer()));
-      if (pointer != null && !isOfOthers) {
+      boolean isTakenOver =
+          catchAll != null
+              && catchAll.scope().includes(name)
+              && catchAll.pointer().equals(Pointer.later(pointer, catchAll.pointer()));
+      if (pointer != null && !isTakenOver) {
         all.add(name);
       }
     }
@@ -61,7 +61,7 @@ public final class TaskNames {
   public static Set<Namespace> read(OffsetStorageReader offsets) {
     Set<Namespace> names = new HashSet<>();
     offsets
-        .offsets(IntStream.range(0, MOST_TASKS).mapToObj(TaskNames::partition).toList())
+        .offsets(IntStream.range(0, MAX_TASKS).mapToObj(TaskNames::partition).toList())
         .values()
         .forEach(offset -> names.addAll(names(offset)));
     return names;

@@ -22,15 +22,15 @@ import org.jspecify.annotations.Nullable;
 public final class StructFormat implements RecordFormat {
   private final MillraceFormat records;
   private final ValueForm form;
-  private final Map<Namespace, Known> collections = new HashMap<>();
+  private final Map<Namespace, CollectionSchemas> collections = new HashMap<>();
   private @Nullable SchemaStore store;
 
   /** The type of a collection's documents, and the schema of events about them. */
-  private static final class Known {
+  private static final class CollectionSchemas {
     final StructType documents;
     @Nullable Schema event;
 
-    Known(StructType documents) {
+    CollectionSchemas(StructType documents) {
       this.documents = documents;
     }
   }
@@ -57,11 +57,12 @@ public final class StructFormat implements RecordFormat {
   @Override
   public void write(Change change, Consumer<OutgoingRecord> to) {
     records.write(
-        change, record -> to.accept(record.value() == null ? record : valued(change, record)));
+        change,
+        record -> to.accept(record.value() == null ? record : withStructValue(change, record)));
   }
 
-  private OutgoingRecord valued(Change change, OutgoingRecord record) {
-    Known known = collections.computeIfAbsent(change.namespace(), this::load);
+  private OutgoingRecord withStructValue(Change change, OutgoingRecord record) {
+    CollectionSchemas known = collections.computeIfAbsent(change.namespace(), this::load);
     Struct value = document(change, known);
     if (form == ValueForm.EVENT || value == null) {
       value = event(change, known, record, value);
@@ -76,15 +77,15 @@ public final class StructFormat implements RecordFormat {
         record.headers());
   }
 
-  private Known load(Namespace namespace) {
+  private CollectionSchemas load(Namespace namespace) {
     String stored = store == null ? null : store.read(namespace.toString());
-    return new Known(
+    return new CollectionSchemas(
         stored == null
             ? new StructType(namespace.toString())
             : StructType.of(namespace.toString(), BsonDocument.parse(stored)));
   }
 
-  private @Nullable Struct document(Change change, Known known) {
+  private @Nullable Struct document(Change change, CollectionSchemas known) {
     RawValue raw =
         switch (change) {
           case Change.Upsert it -> it.document();
@@ -106,7 +107,7 @@ public final class StructFormat implements RecordFormat {
   }
 
   private static Struct event(
-      Change change, Known known, OutgoingRecord record, @Nullable Struct document) {
+      Change change, CollectionSchemas known, OutgoingRecord record, @Nullable Struct document) {
     Schema schema = known.event;
     if (schema == null) {
       schema =

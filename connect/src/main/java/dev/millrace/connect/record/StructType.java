@@ -24,9 +24,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class StructType {
   /** Limits the schema's size. An object with more fields probably uses its keys as data. */
-  private static final int MOST_FIELDS = 500;
+  private static final int MAX_FIELDS = 500;
 
-  /** The field that holds, as JSON, all fields beyond {@code MOST_FIELDS}. */
+  /** The field that holds, as JSON, all fields beyond {@code MAX_FIELDS}. */
   private static final String OTHERS = "other_fields";
 
   /** What Avro does not allow in the name of a type. */
@@ -92,28 +92,28 @@ final class StructType {
         return fit == ValueType.Fit.EXTENDED;
       }
     }
-    String free = freeName(key, value);
-    ValueType type = ValueType.of(value, name + "." + free);
+    String fieldName = freeName(key, value);
+    ValueType type = ValueType.of(value, name + "." + fieldName);
     if (type == null) {
       // Null, or an empty array: its type is not known yet.
       return false;
     }
-    if (names.size() > MOST_FIELDS) {
+    if (names.size() > MAX_FIELDS) {
       boolean isNew = !hasOthers;
       hasOthers = true;
       return isNew;
     }
-    names.add(free);
-    fields.computeIfAbsent(key, any -> new ArrayList<>()).add(new Field(free, type));
+    names.add(fieldName);
+    fields.computeIfAbsent(key, any -> new ArrayList<>()).add(new Field(fieldName, type));
     return true;
   }
 
   private String freeName(String key, BsonValue value) {
-    String free = key;
-    while (names.contains(free)) {
-      free += "_" + ValueType.word(value);
+    String fieldName = key;
+    while (names.contains(fieldName)) {
+      fieldName += "_" + ValueType.word(value);
     }
-    return free;
+    return fieldName;
   }
 
   /** Converts a document to a struct. Call {@code learn} with the document first. */
@@ -122,7 +122,7 @@ final class StructType {
     BsonDocument others = new BsonDocument();
     document.forEach((key, value) -> {
       for (Field field : fields.getOrDefault(key, List.of())) {
-        if (field.type().takes(value)) {
+        if (field.type().accepts(value)) {
           struct.put(field.name(), field.type().convert(value));
           return;
         }
@@ -157,11 +157,11 @@ final class StructType {
     type.hasOthers = document.getBoolean("others").getValue();
     for (BsonValue each : document.getArray("fields")) {
       BsonDocument field = each.asDocument();
-      String free = field.getString("name").getValue();
-      type.names.add(free);
+      String fieldName = field.getString("name").getValue();
+      type.names.add(fieldName);
       type.fields
           .computeIfAbsent(field.getString("key").getValue(), any -> new ArrayList<>())
-          .add(new Field(free, ValueType.of(field, type.name + "." + free)));
+          .add(new Field(fieldName, ValueType.of(field, type.name + "." + fieldName)));
     }
     return type;
   }

@@ -14,18 +14,18 @@ public enum TextForm {
 
   /** Returns the type for the connector's key converter. */
   public static TextForm ofKeys(Map<String, String> connector) {
-    return takenBy(connector.getOrDefault("key.converter", ""));
+    return acceptedBy(connector.getOrDefault("key.converter", ""));
   }
 
   /** Returns the type for the connector's value converter. */
   public static TextForm ofValues(Map<String, String> connector) {
-    return takenBy(connector.getOrDefault("value.converter", ""));
+    return acceptedBy(connector.getOrDefault("value.converter", ""));
   }
 
   /**
    * Accepts a converter's class name, or an alias without the package or the suffix "Converter".
    */
-  public static TextForm takenBy(String converter) {
+  public static TextForm acceptedBy(String converter) {
     return converter.strip().matches(".*ByteArray(Converter)?") ? BYTES : STRING;
   }
 

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 record ValueType(Kind kind, @Nullable StructType object, @Nullable ValueType element) {
   /** Above this, a double cannot represent every integer. */
-  private static final long EXACT = 1L << 53;
+  private static final long MAX_EXACT_INTEGER = 1L << 53;
 
   /** The Kafka Connect types to which BSON types are mapped. */
   enum Kind {
@@ -126,7 +126,7 @@ record ValueType(Kind kind, @Nullable StructType object, @Nullable ValueType ele
 
   /** Extends this type to hold a value, if that only requires new fields in objects. */
   Fit learn(BsonValue value) {
-    if (!takes(value)) {
+    if (!accepts(value)) {
       return Fit.NO;
     }
     if (value.isNull()) {
@@ -146,7 +146,7 @@ record ValueType(Kind kind, @Nullable StructType object, @Nullable ValueType ele
   }
 
   /** Whether this type can hold a value, possibly after new fields are added to objects. */
-  boolean takes(BsonValue value) {
+  boolean accepts(BsonValue value) {
     if (value.isNull()) {
       return true;
     }
@@ -155,19 +155,20 @@ record ValueType(Kind kind, @Nullable StructType object, @Nullable ValueType ele
           kind(value) == Kind.LONG
               || (value.isDouble()
                   && value.asDouble().getValue() == Math.rint(value.asDouble().getValue())
-                  && Math.abs(value.asDouble().getValue()) <= EXACT);
+                  && Math.abs(value.asDouble().getValue()) <= MAX_EXACT_INTEGER);
       case DOUBLE ->
           value.isDouble()
-              || (kind(value) == Kind.LONG && Math.abs(value.asNumber().longValue()) <= EXACT);
+              || (kind(value) == Kind.LONG
+                  && Math.abs(value.asNumber().longValue()) <= MAX_EXACT_INTEGER);
       case ARRAY ->
           value.isArray()
-              && value.asArray().stream().allMatch(Objects.requireNonNull(element)::takes);
+              && value.asArray().stream().allMatch(Objects.requireNonNull(element)::accepts);
       case JSON -> true;
       default -> kind(value) == kind;
     };
   }
 
-  /** Converts a value for Kafka Connect. {@link #takes} must be true for it. */
+  /** Converts a value for Kafka Connect. {@link #accepts} must be true for it. */
   @SuppressWarnings("JavaUtilDate") // Kafka Connect requires Date for timestamps
   @Nullable Object convert(BsonValue value) {
     if (value.isNull()) {

@@ -35,7 +35,7 @@ final class RecordQueue {
    * The size limit of the queue, which one batch may exceed. The worker sends the queue's content
    * in one transaction. If that takes too long, the broker aborts it and the task fails.
    */
-  private static final long MOST_BYTES = 4L << 20;
+  private static final long MAX_BYTES = 4L << 20;
 
   private final Heartbeats heartbeats;
   private final long heartbeatNanos;
@@ -44,7 +44,7 @@ final class RecordQueue {
   private final Deque<Batch> batches = new ArrayDeque<>();
 
   /** The entries to store before the next change record. */
-  private final List<Entry> first = new ArrayList<>();
+  private final List<Entry> pendingEntries = new ArrayList<>();
 
   private @Nullable RunEntries run;
   private long bytes;
@@ -57,7 +57,7 @@ final class RecordQueue {
   private @Nullable Entry stored;
 
   /** Whether {@link #last} is newer than the offset of the newest record. */
-  private boolean moved;
+  private boolean hasAdvanced;
 
   private long polledAt;
 
@@ -84,12 +84,12 @@ final class RecordQueue {
   synchronized void begin(RunEntries ofRun, Optional<Checkpoint> checkpoint, List<Entry> entries) {
     run = ofRun;
     last = checkpoint.orElse(null);
-    first.addAll(entries);
+    pendingEntries.addAll(entries);
   }
 
   /** Stores an additional entry, such as a schema, with the next batch or heartbeat. */
   synchronized void store(Entry entry) {
-    first.add(entry);
+    pendingEntries.add(entry);
   }
 
   /** Returns the checkpoint from which the pipeline resumes after a restart. */
@@ -98,10 +98,10 @@ final class RecordQueue {
   }
 
   /** Advances the position without adding records. */
-  synchronized void moved(Checkpoint checkpoint) {
+  synchronized void advance(Checkpoint checkpoint) {
     if (last == null || checkpoint.supersedes(last)) {
       last = checkpoint;
-      moved = true;
+      hasAdvanced = true;
       arrived.run();
     }
   }
@@ -109,7 +109,7 @@ final class RecordQueue {
   /** Adds a batch without blocking. Call {@link #awaitRoom} first. */
   synchronized void add(List<OutgoingRecord> records, long size, Checkpoint through) {
     if (records.isEmpty()) {
-      moved(through);
+      advance(through);
       return;
     }
     if (stored == null) {
@@ -118,8 +118,8 @@ final class RecordQueue {
     }
     Entry before = Objects.requireNonNull(stored);
     last = through;
-    moved = false;
-    List<Entry> entries = takeFirst();
+    hasAdvanced = false;
+    List<Entry> entries = takePendingEntries();
     entries.addAll(entries(through));
     List<SourceRecord> batch = new ArrayList<>(records.size() + entries.size() - 1);
     for (Entry entry : entries.subList(0, entries.size() - 1)) {
@@ -144,9 +144,9 @@ final class RecordQueue {
     return entries;
   }
 
-  private List<Entry> takeFirst() {
-    List<Entry> entries = new ArrayList<>(first);
-    first.clear();
+  private List<Entry> takePendingEntries() {
+    List<Entry> entries = new ArrayList<>(pendingEntries);
+    pendingEntries.clear();
     return entries;
   }
 
@@ -156,8 +156,8 @@ final class RecordQueue {
    */
   private List<SourceRecord> heartbeats() {
     Checkpoint checkpoint = Objects.requireNonNull(last);
-    moved = false;
-    return Stream.concat(entries(checkpoint).stream(), takeFirst().stream())
+    hasAdvanced = false;
+    return Stream.concat(entries(checkpoint).stream(), takePendingEntries().stream())
         .map(entry -> heartbeats.of(entry, checkpoint.position()))
         .toList();
   }
@@ -185,7 +185,7 @@ final class RecordQueue {
    */
   synchronized void awaitRoom(BooleanSupplier isSinkClosed) {
     try {
-      while (bytes > MOST_BYTES && !closed && !isSinkClosed.getAsBoolean()) {
+      while (bytes > MAX_BYTES && !closed && !isSinkClosed.getAsBoolean()) {
         wait();
       }
     } catch (InterruptedException e) {
@@ -211,7 +211,7 @@ final class RecordQueue {
    */
   synchronized List<SourceRecord> poll() {
     long now = nanoClock.getAsLong();
-    boolean isDue = moved && (stored == null || now - polledAt >= heartbeatNanos);
+    boolean isDue = hasAdvanced && (stored == null || now - polledAt >= heartbeatNanos);
     if (closed || (batches.isEmpty() && !isDue)) {
       return List.of();
     }

@@ -58,7 +58,7 @@ final class RecordSink implements Sink {
    */
   @Override
   public Set<Namespace> collections() {
-    return resumption.get().again();
+    return resumption.get().snapshotRequests();
   }
 
   /** A renamed collection gets another topic, so it needs a snapshot. */
@@ -74,7 +74,7 @@ final class RecordSink implements Sink {
 
   @Override
   public Parcel newParcel() {
-    return new Filling();
+    return new RecordBatch();
   }
 
   @Override
@@ -83,10 +83,10 @@ final class RecordSink implements Sink {
     queue.wake();
   }
 
-  private final class Filling extends CountingParcel {
+  private final class RecordBatch extends CountingParcel {
     private final List<OutgoingRecord> records = new ArrayList<>();
 
-    Filling() {
+    RecordBatch() {
       super(FULL_CHANGES, FULL_BYTES);
     }
 

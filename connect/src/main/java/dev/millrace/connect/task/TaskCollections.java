@@ -16,8 +16,7 @@ import java.util.Set;
  *
  * @param names the task's collections; for the catch-all task, those of all other tasks
  */
-public record TaskCollections(boolean followsOthers, Set<Namespace> names)
-    implements PipelineScope {
+public record TaskCollections(boolean isCatchAll, Set<Namespace> names) implements PipelineScope {
   /** For a task that follows all collections. */
   public static final TaskCollections ALL = new TaskCollections(true, Set.of());
 
@@ -35,7 +34,7 @@ public record TaskCollections(boolean followsOthers, Set<Namespace> names)
   /** Returns the task configuration with this assignment added. */
   public Map<String, String> in(Map<String, String> config) {
     Map<String, String> with = new HashMap<>(config);
-    with.put(followsOthers ? WITHOUT : ONLY, NamesJson.write(NAMES, names));
+    with.put(isCatchAll ? WITHOUT : ONLY, NamesJson.write(NAMES, names));
     return with;
   }
 
@@ -51,12 +50,12 @@ public record TaskCollections(boolean followsOthers, Set<Namespace> names)
   /** Returns this assignment without the divided collections. */
   TaskCollections without(Set<Namespace> divided) {
     Set<Namespace> changed = new HashSet<>(names);
-    if (followsOthers) {
+    if (isCatchAll) {
       changed.addAll(divided);
     } else {
       changed.removeAll(divided);
     }
-    return new TaskCollections(followsOthers, changed);
+    return new TaskCollections(isCatchAll, changed);
   }
 
   @Override
@@ -68,11 +67,11 @@ public record TaskCollections(boolean followsOthers, Set<Namespace> names)
             .map(name -> scope.database() == null ? name.toString() : name.collection())
             .toList();
     Set<String> removed = new HashSet<>(scope.removed());
-    if (followsOthers) {
+    if (isCatchAll) {
       removed.addAll(texts);
     }
     return all.with(
-        new Scope(scope.database(), followsOthers ? scope.patterns() : texts, scope.own(), removed),
+        new Scope(scope.database(), isCatchAll ? scope.patterns() : texts, scope.own(), removed),
         all.range());
   }
 }

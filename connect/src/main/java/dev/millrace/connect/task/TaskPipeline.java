@@ -63,7 +63,8 @@ final class TaskPipeline implements AutoCloseable {
             System::nanoTime,
             arrived);
     MongoSourceOptions source = scope.of(plan.source());
-    OffsetPositions positions = new OffsetPositions(task, plan, scope, source, offsets, queue);
+    OffsetCheckpointStore positions =
+        new OffsetCheckpointStore(task, plan, scope, source, offsets, queue);
     if (scope instanceof PipelineScope.OfRange it) {
       plan.format().limit(it.range().range());
     }

@@ -58,18 +58,18 @@ public record TaskShare(
    * @param scope what the connector follows
    */
   List<PipelineScope> pipelines(Scope scope, OffsetStorageReader offsets) {
-    DividedCollections holding = divided.holding(offsets);
+    DividedCollections effective = divided.effective(offsets);
     Set<Namespace> names =
-        holding.names().stream().filter(scope::includes).collect(Collectors.toSet());
+        effective.names().stream().filter(scope::includes).collect(Collectors.toSet());
     List<PipelineScope> pipelines = new ArrayList<>();
     TaskCollections whole = collections.without(names);
-    if (whole.followsOthers() || !whole.names().isEmpty()) {
+    if (whole.isCatchAll() || !whole.names().isEmpty()) {
       pipelines.add(whole);
     }
-    List<CollectionRange> ranges = holding.ranges();
+    List<CollectionRange> ranges = effective.ranges();
     for (int i = number; i < ranges.size(); i += tasks) {
       if (names.contains(ranges.get(i).namespace())) {
-        pipelines.add(new PipelineScope.OfRange(holding, ranges.get(i)));
+        pipelines.add(new PipelineScope.OfRange(effective, ranges.get(i)));
       }
     }
     return pipelines;

@@ -57,20 +57,19 @@ class ResumptionTest {
       for (int i = 0; i < 4; i++) {
         pointers.put(name(i), new Pointer("r" + random.nextInt(2), 5));
       }
-      boolean followsOthers = random.nextBoolean();
-      Pointer.OfOthers others =
-          new Pointer.OfOthers(
+      boolean isCatchAll = random.nextBoolean();
+      Pointer.CatchAll others =
+          new Pointer.CatchAll(
               new Pointer("r2", random.nextInt(10)),
               new Scope("shop", List.of(), Set.of(), Set.of("c0", "c1")));
       Stored stored =
-          new Stored(
-              new HashSet<>(pointers.keySet()), followsOthers, SCOPE, pointers, others, runs);
+          new Stored(new HashSet<>(pointers.keySet()), isCatchAll, SCOPE, pointers, others, runs);
 
       Resumption resumption = Resumption.of(stored);
 
       Position start = resumption.checkpoint().orElseThrow().position();
       for (Change.Upsert change : changes) {
-        if (!followsOthers && !pointers.containsKey(change.namespace())) {
+        if (!isCatchAll && !pointers.containsKey(change.namespace())) {
           continue;
         }
         Run before =
@@ -136,9 +135,9 @@ class ResumptionTest {
                 true,
                 SCOPE,
                 Map.of(name(1), Pointer.SNAPSHOT_AGAIN),
-                new Pointer.OfOthers(others, new Scope("shop", List.of(), Set.of())),
+                new Pointer.CatchAll(others, new Scope("shop", List.of(), Set.of())),
                 Map.of("r", run(position, COPIED))));
-    assertThat(resumption.again()).containsExactly(name(1));
+    assertThat(resumption.snapshotRequests()).containsExactly(name(1));
     assertThat(resumption.checkpoint().orElseThrow().copy().collections().get(name(1)).isPending())
         .isTrue();
   }
@@ -147,10 +146,10 @@ class ResumptionTest {
   void readsAPointerAsItWasStored() {
     Pointer pointer = new Pointer("r", 7_000_000_000_000_000_001L);
     assertThat(Pointer.of(pointer.offset())).isEqualTo(pointer);
-    Pointer.OfOthers others =
-        new Pointer.OfOthers(
+    Pointer.CatchAll others =
+        new Pointer.CatchAll(
             pointer, new Scope(null, List.of("shop.*"), Set.of(), Set.of("shop.users")));
-    assertThat(Pointer.ofOthers(others.offset())).isEqualTo(others);
-    assertThat(others.separate()).containsExactly(new Namespace("shop", "users"));
+    assertThat(Pointer.parseCatchAll(others.offset())).isEqualTo(others);
+    assertThat(others.excluded()).containsExactly(new Namespace("shop", "users"));
   }
 }

@@ -9,7 +9,13 @@ import picocli.CommandLine.Command;
 @Command(
     name = "cluster",
     description = "Shows the instances of a cluster, or removes one.",
-    exitCodeList = {ExitCode.L0, ExitCode.L1, ExitCode.L2, ExitCode.L3, ExitCode.L4},
+    exitCodeList = {
+      ExitCode.HELP_OK,
+      ExitCode.HELP_FAILED,
+      ExitCode.HELP_USAGE,
+      ExitCode.HELP_RUNNING,
+      ExitCode.HELP_UNREACHABLE
+    },
     footer = {"", "Example:", "  ./millrace cluster status millrace.yaml"})
 public final class ClusterCommand extends CommandGroup {
   public static CommandLine with(Console console) {

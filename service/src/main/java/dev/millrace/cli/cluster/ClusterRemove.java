@@ -26,10 +26,10 @@ import picocli.CommandLine.Parameters;
       "Without this command, a new instance waits for `cluster.replace_after` (default 30s)."
     },
     exitCodeList = {
-      ExitCode.L0,
-      ExitCode.L2,
+      ExitCode.HELP_OK,
+      ExitCode.HELP_USAGE,
       "3:refused because the instance is running",
-      ExitCode.L4
+      ExitCode.HELP_UNREACHABLE
     },
     footer = {
       "",
@@ -61,14 +61,14 @@ final class ClusterRemove implements Callable<Integer> {
                     "this configuration has no cluster: set `cluster.size` or RAFT_CLUSTER_SIZE"));
     Wiring wiring = new Wiring(config);
     Collection<Instance> all = ClusterStatus.registered(wiring, cluster);
-    Instance gone =
+    Instance removed =
         all.stream().filter(one -> one.id().equals(id)).findFirst().orElseThrow(() -> unknown(all));
-    if (ClusterStatus.clusterView(gone, RunningInstance.patient(gone.http(), config.http()))
+    if (ClusterStatus.clusterView(removed, RunningInstance.patient(removed.http(), config.http()))
         .isPresent()) {
       throw new CommandFailure(
           ExitCode.RUNNING,
           "MR-RUNNING",
-          "instance %s is running at %s: stop it first".formatted(id, gone.http()));
+          "instance %s is running at %s: stop it first".formatted(id, removed.http()));
     }
     try (RosterStore store = wiring.roster(cluster)) {
       store.forget(id);

@@ -29,8 +29,8 @@ import tools.jackson.databind.JsonNode;
     exitCodeList = {
       "0:the cluster has a leader",
       "1:the cluster has no leader",
-      ExitCode.L2,
-      ExitCode.L4
+      ExitCode.HELP_USAGE,
+      ExitCode.HELP_UNREACHABLE
     },
     footer = {"", "Example:", "  ./millrace cluster status millrace.yaml"})
 final class ClusterStatus implements Callable<Integer> {

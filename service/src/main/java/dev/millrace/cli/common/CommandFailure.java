@@ -20,7 +20,7 @@ public final class CommandFailure extends RuntimeException {
   }
 
   /** Lists all errors of a configuration, under a line with their number and origin. */
-  public static CommandFailure faults(String where, List<ConfigProblem> problems) {
+  public static CommandFailure configErrors(String where, List<ConfigProblem> problems) {
     String head =
         problems.size() == 1 ? "1 error in " + where : problems.size() + " errors in " + where;
     String all =

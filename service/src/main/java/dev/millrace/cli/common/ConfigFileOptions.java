@@ -62,16 +62,16 @@ public class ConfigFileOptions extends LogOptions {
   /**
    * Reads the configuration and applies its log settings.
    *
-   * @param most the most verbose level that the configuration may choose
+   * @param maxLevel the most verbose level that the configuration may choose
    */
-  public MillraceConfig load(Console console, LogConfig.Level most) {
+  public MillraceConfig load(Console console, LogConfig.Level maxLevel) {
     if (file() == null) {
       // Choose the file only once, so that a reload reads the same file as the start.
       file = DefaultFile.in(Path.of(""), console).orElse(null);
     }
     return switch (read(console)) {
       case ConfigResult.Valid valid -> {
-        useLog(valid.config().log(), most);
+        useLog(valid.config().log(), maxLevel);
         yield valid.config();
       }
       case ConfigResult.Faulty faulty -> throw refusal(faulty.problems(), console);
@@ -81,7 +81,7 @@ public class ConfigFileOptions extends LogOptions {
   private CommandFailure refusal(List<ConfigProblem> problems, Console console) {
     Path from = file();
     if (from == null) {
-      return CommandFailure.faults(
+      return CommandFailure.configErrors(
           new ConfigReader(console.environment()).hasPipelineInVariables()
               ? "the environment variables"
               : "the environment variables (this folder has no millrace.yaml; -f FILE names another file)",
@@ -93,7 +93,7 @@ public class ConfigFileOptions extends LogOptions {
           "MR-CONFIG",
           "found an address in place of a configuration file; `millrace init SOURCE TARGET` writes a file for two addresses");
     }
-    return CommandFailure.faults(from.toString(), problems);
+    return CommandFailure.configErrors(from.toString(), problems);
   }
 
   /** Returns the named pipeline, or all if the name is null. */

@@ -12,14 +12,14 @@ public final class ConfigOptions extends ConfigFileOptions {
       paramLabel = "FILE",
       arity = "0..1",
       description = {"Configuration file in YAML, the same as --file. Default: see there."})
-  @Nullable Path bare;
+  @Nullable Path positional;
 
   @Override
   @Nullable Path file() {
-    if (bare != null && file != null) {
+    if (positional != null && file != null) {
       throw CommandFailure.usage(
-          "give one configuration file, not two: found " + bare + " and --file " + file);
+          "give one configuration file, not two: found " + positional + " and --file " + file);
     }
-    return bare == null ? file : bare;
+    return positional == null ? file : positional;
   }
 }

@@ -3,7 +3,7 @@ package dev.millrace.cli.common;
 import dev.millrace.model.Failure;
 import java.util.Set;
 
-/** The exit codes of all commands. The constants that begin with L are their help texts. */
+/** The exit codes of all commands. The constants that begin with HELP are their help texts. */
 public final class ExitCode {
   public static final int OK = 0;
 
@@ -25,18 +25,18 @@ public final class ExitCode {
   /** A server that was needed cannot be reached. */
   public static final int UNREACHABLE = 4;
 
-  public static final String L0 = "0:success";
-  public static final String L1 = "1:failed";
-  public static final String L2 = "2:wrong arguments or configuration";
-  public static final String L3 = "3:refused because the pipeline is running";
-  public static final String L3_MEMORY = "3:out of memory";
-  public static final String L4 = "4:cannot connect to a server";
-  public static final String L1_ASKED =
+  public static final String HELP_OK = "0:success";
+  public static final String HELP_FAILED = "1:failed";
+  public static final String HELP_USAGE = "2:wrong arguments or configuration";
+  public static final String HELP_RUNNING = "3:refused because the pipeline is running";
+  public static final String HELP_OUT_OF_MEMORY = "3:out of memory";
+  public static final String HELP_UNREACHABLE = "4:cannot connect to a server";
+  public static final String HELP_REQUEST_REFUSED =
       "1:the running instance refused; the error message has the reason";
-  public static final String L2_ASKED =
+  public static final String HELP_REQUEST_USAGE =
       "2:wrong arguments, configuration or token; or no access to the token file";
-  public static final String L4_ASKED = "4:no running instance answers";
-  public static final String L130 =
+  public static final String HELP_NO_INSTANCE = "4:no running instance answers";
+  public static final String HELP_SIGNAL =
       "130, 143:stopped by Ctrl-C (SIGINT) or SIGTERM after an orderly shutdown";
 
   private static final Set<String> USAGE_CODES =

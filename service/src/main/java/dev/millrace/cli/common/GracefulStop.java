@@ -9,11 +9,11 @@ import java.util.concurrent.TimeUnit;
  * and exits with code 0.
  */
 public final class GracefulStop implements AutoCloseable {
-  private static final long PATIENCE_SECONDS = 10;
+  private static final long TIMEOUT_SECONDS = 10;
 
   private final CountDownLatch done = new CountDownLatch(1);
   private final Thread hook;
-  private volatile boolean asked;
+  private volatile boolean requested;
 
   private GracefulStop(Runnable stop) {
     hook = new Thread(() -> end(stop), "millrace-stop");
@@ -26,12 +26,12 @@ public final class GracefulStop implements AutoCloseable {
   }
 
   private void end(Runnable stop) {
-    asked = true;
-    StopDeadline.start(Duration.ofSeconds(2 * PATIENCE_SECONDS));
+    requested = true;
+    StopDeadline.start(Duration.ofSeconds(2 * TIMEOUT_SECONDS));
     stop.run();
     int code = ExitCode.FAILED;
     try {
-      code = done.await(PATIENCE_SECONDS, TimeUnit.SECONDS) ? ExitCode.OK : ExitCode.FAILED;
+      code = done.await(TIMEOUT_SECONDS, TimeUnit.SECONDS) ? ExitCode.OK : ExitCode.FAILED;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
@@ -40,8 +40,8 @@ public final class GracefulStop implements AutoCloseable {
   }
 
   /** Whether a signal has arrived. */
-  public boolean isAsked() {
-    return asked;
+  public boolean isRequested() {
+    return requested;
   }
 
   /** Call this after the command's final output. */

@@ -15,7 +15,7 @@ public final class HeapTrimmer {
   private static final Duration CHECK_EVERY = Duration.ofMillis(500);
 
   /** The heap may hold this multiple of the live data, so that full collections stay rare. */
-  private static final int ROOM = 3;
+  private static final int GROWTH_FACTOR = 3;
 
   private final LongSupplier usedBytes;
   private final Runnable fullCollection;
@@ -53,7 +53,7 @@ public final class HeapTrimmer {
   void step() {
     if (usedBytes.getAsLong() > limitBytes) {
       fullCollection.run();
-      limitBytes = Math.max(initialBytes, ROOM * usedBytes.getAsLong());
+      limitBytes = Math.max(initialBytes, GROWTH_FACTOR * usedBytes.getAsLong());
     }
   }
 }

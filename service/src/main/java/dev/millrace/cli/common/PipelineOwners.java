@@ -10,15 +10,15 @@ import java.util.function.Predicate;
 
 /** Asks the instance that is stored as a pipeline's owner whether it still runs the pipeline. */
 public final class PipelineOwners {
-  private static final Set<String> OVER = Set.of("stopped", "ended");
+  private static final Set<String> FINAL_STATES = Set.of("stopped", "ended");
 
-  private final HttpConfig own;
+  private final HttpConfig http;
 
   /**
-   * @param own the caller's HTTP settings, which decide which certificates it trusts
+   * @param http the caller's HTTP settings, which decide which certificates it trusts
    */
-  public PipelineOwners(HttpConfig own) {
-    this.own = own;
+  public PipelineOwners(HttpConfig http) {
+    this.http = http;
   }
 
   /** Returns the owner if the same process still answers at its stored address. */
@@ -27,7 +27,7 @@ public final class PipelineOwners {
         .owner()
         .filter(owner -> !owner.address().isEmpty())
         .filter(owner ->
-            RunningInstance.patient(owner.address(), own)
+            RunningInstance.patient(owner.address(), http)
                 .id()
                 .filter(owner.instance()::equals)
                 .isPresent());
@@ -35,18 +35,18 @@ public final class PipelineOwners {
 
   /** Whether the owner reports the pipeline as stopped or ended. */
   public boolean isOver(Owner owner, String pipeline) {
-    return RunningInstance.patient(owner.address(), own)
+    return RunningInstance.patient(owner.address(), http)
         .pipelines()
         .filter(all ->
             all.values().stream()
                 .filter(one -> one.path("name").asString("").equals(pipeline))
-                .anyMatch(one -> OVER.contains(one.path("state").asString(""))))
+                .anyMatch(one -> FINAL_STATES.contains(one.path("state").asString(""))))
         .isPresent();
   }
 
   /** Whether the owner answers and has not stopped the pipeline. */
   public boolean isMoving(Stored stored, String pipeline) {
-    return answersWithout(stored, pipeline, OVER::contains);
+    return answersWithout(stored, pipeline, FINAL_STATES::contains);
   }
 
   /** Whether the owner answers, and reports no other state than "running" for the pipeline. */
@@ -56,7 +56,7 @@ public final class PipelineOwners {
 
   private boolean answersWithout(Stored stored, String pipeline, Predicate<String> state) {
     return running(stored)
-        .flatMap(owner -> RunningInstance.patient(owner.address(), own).pipelines())
+        .flatMap(owner -> RunningInstance.patient(owner.address(), http).pipelines())
         .filter(all ->
             all.values().stream()
                 .filter(one -> one.path("name").asString("").equals(pipeline))

@@ -14,7 +14,12 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "collections",
     description = "Adds collections to a running pipeline, or removes them.",
-    exitCodeList = {ExitCode.L0, ExitCode.L1_ASKED, ExitCode.L2_ASKED, ExitCode.L4_ASKED},
+    exitCodeList = {
+      ExitCode.HELP_OK,
+      ExitCode.HELP_REQUEST_REFUSED,
+      ExitCode.HELP_REQUEST_USAGE,
+      ExitCode.HELP_NO_INSTANCE
+    },
     footer = {
       "",
       "Millrace stores the change, so it survives a restart. `millrace status` shows where it differs from the configuration file. `millrace reload` discards it and applies the file.",
@@ -35,7 +40,12 @@ public final class CollectionsCommand extends CommandGroup {
         "Adds collections to a running pipeline and delivers their existing documents.",
         "When the snapshot completes, Millrace DELETES rows and documents in the target that do not exist in the source. Streaming continues meanwhile. The next commit point waits for the snapshot."
       },
-      exitCodeList = {ExitCode.L0, ExitCode.L1_ASKED, ExitCode.L2_ASKED, ExitCode.L4_ASKED},
+      exitCodeList = {
+        ExitCode.HELP_OK,
+        ExitCode.HELP_REQUEST_REFUSED,
+        ExitCode.HELP_REQUEST_USAGE,
+        ExitCode.HELP_NO_INSTANCE
+      },
       footer = {
         "",
         RequestCommand.FOOTER,
@@ -68,7 +78,12 @@ public final class CollectionsCommand extends CommandGroup {
         "Stops replicating collections; their data in the target stays.",
         "Later commit points do not include them."
       },
-      exitCodeList = {ExitCode.L0, ExitCode.L1_ASKED, ExitCode.L2_ASKED, ExitCode.L4_ASKED},
+      exitCodeList = {
+        ExitCode.HELP_OK,
+        ExitCode.HELP_REQUEST_REFUSED,
+        ExitCode.HELP_REQUEST_USAGE,
+        ExitCode.HELP_NO_INSTANCE
+      },
       footer = {
         "",
         RequestCommand.FOOTER,

@@ -10,7 +10,12 @@ import picocli.CommandLine.Command;
       "Pauses the snapshot of collections; streaming continues.",
       "The next commit point waits until you run `millrace resume`."
     },
-    exitCodeList = {ExitCode.L0, ExitCode.L1_ASKED, ExitCode.L2_ASKED, ExitCode.L4_ASKED},
+    exitCodeList = {
+      ExitCode.HELP_OK,
+      ExitCode.HELP_REQUEST_REFUSED,
+      ExitCode.HELP_REQUEST_USAGE,
+      ExitCode.HELP_NO_INSTANCE
+    },
     footer = {
       "",
       RequestCommand.FOOTER,

@@ -15,10 +15,10 @@ import picocli.CommandLine.Command;
       "Restarts the pipelines whose settings changed; the others continue. Starts new pipelines and stops removed ones. Discards the changes of `collections add` and `collections remove`."
     },
     exitCodeList = {
-      ExitCode.L0,
+      ExitCode.HELP_OK,
       "1:refused: the change requires a restart of Millrace; nothing was changed",
-      ExitCode.L2_ASKED,
-      ExitCode.L4_ASKED
+      ExitCode.HELP_REQUEST_USAGE,
+      ExitCode.HELP_NO_INSTANCE
     },
     footer = {
       "",

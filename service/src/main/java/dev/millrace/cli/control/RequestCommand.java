@@ -29,16 +29,17 @@ public abstract class RequestCommand implements Callable<Integer> {
   private final Console console;
   private final String action;
   @Mixin private final ConfigFileOptions options;
-  @Mixin private final PipelineOption which;
+  @Mixin private final PipelineOption pipelineOption;
 
   /**
    * @param action the last segment of the API path
    */
-  RequestCommand(Console console, String action, ConfigFileOptions options, PipelineOption which) {
+  RequestCommand(
+      Console console, String action, ConfigFileOptions options, PipelineOption pipelineOption) {
     this.console = console;
     this.action = action;
     this.options = options;
-    this.which = which;
+    this.pipelineOption = pipelineOption;
   }
 
   abstract Map<String, List<String>> body();
@@ -62,8 +63,9 @@ public abstract class RequestCommand implements Callable<Integer> {
   public Integer call() {
     body().values().forEach(names -> names.forEach(RequestCommand::refuseAddress));
     MillraceConfig config = options.load(console, LogConfig.Level.WARN);
-    String path = path(config, which.pipeline());
-    Response response = InstanceRequests.ask(config, path, prepare(config, which.pipeline()));
+    String path = path(config, pipelineOption.pipeline());
+    Response response =
+        InstanceRequests.ask(config, path, prepare(config, pipelineOption.pipeline()));
     console.out().println(response.message());
     return isForFollowers() && !askFollowers(config, path) ? ExitCode.FAILED : ExitCode.OK;
   }

@@ -22,10 +22,10 @@ import picocli.CommandLine.Parameters;
       "Other pipelines continue. The pipeline uses the configuration file as it is now. If it is `retrying`, it tries again at once."
     },
     exitCodeList = {
-      ExitCode.L0,
+      ExitCode.HELP_OK,
       "1:the pipeline stopped again, or the instance refused",
-      ExitCode.L2_ASKED,
-      ExitCode.L4_ASKED
+      ExitCode.HELP_REQUEST_USAGE,
+      ExitCode.HELP_NO_INSTANCE
     },
     footer = {
       "",
@@ -37,7 +37,7 @@ import picocli.CommandLine.Parameters;
 public final class RestartCommand implements Callable<Integer> {
   private final Console console;
   @Mixin private ConfigFileOptions options = new ConfigFileOptions();
-  @Mixin private PipelineOption.One which = new PipelineOption.One();
+  @Mixin private PipelineOption.One pipelineOption = new PipelineOption.One();
 
   @Parameters(
       paramLabel = "PIPELINE",
@@ -53,12 +53,12 @@ public final class RestartCommand implements Callable<Integer> {
   public Integer call() {
     List<String> names = options.takeFileFrom(arguments);
     MillraceConfig config = options.load(console, LogConfig.Level.WARN);
-    List<PipelineConfig> those = new ArrayList<>();
-    names.forEach(name -> those.add(ConfigFileOptions.one(config, name)));
-    if (names.isEmpty() || which.pipeline() != null) {
-      those.add(ConfigFileOptions.one(config, which.pipeline()));
+    List<PipelineConfig> selected = new ArrayList<>();
+    names.forEach(name -> selected.add(ConfigFileOptions.one(config, name)));
+    if (names.isEmpty() || pipelineOption.pipeline() != null) {
+      selected.add(ConfigFileOptions.one(config, pipelineOption.pipeline()));
     }
-    for (PipelineConfig pipeline : those) {
+    for (PipelineConfig pipeline : selected) {
       String path = InstanceRequests.path(pipeline, "restart");
       console.out().println(InstanceRequests.ask(config, path, Map.of()).message());
     }

@@ -7,7 +7,12 @@ import picocli.CommandLine.Command;
 @Command(
     name = "resume",
     description = "Resumes snapshots that `millrace pause` stopped.",
-    exitCodeList = {ExitCode.L0, ExitCode.L1_ASKED, ExitCode.L2_ASKED, ExitCode.L4_ASKED},
+    exitCodeList = {
+      ExitCode.HELP_OK,
+      ExitCode.HELP_REQUEST_REFUSED,
+      ExitCode.HELP_REQUEST_USAGE,
+      ExitCode.HELP_NO_INSTANCE
+    },
     footer = {
       "",
       RequestCommand.FOOTER,

@@ -19,7 +19,12 @@ import picocli.CommandLine.Option;
       "Takes a new snapshot of collections, and deletes rows whose documents no longer exist.",
       "Streaming continues meanwhile. The next commit point waits for the snapshot."
     },
-    exitCodeList = {ExitCode.L0, ExitCode.L1_ASKED, ExitCode.L2_ASKED, ExitCode.L4_ASKED},
+    exitCodeList = {
+      ExitCode.HELP_OK,
+      ExitCode.HELP_REQUEST_REFUSED,
+      ExitCode.HELP_REQUEST_USAGE,
+      ExitCode.HELP_NO_INSTANCE
+    },
     footer = {
       "",
       RequestCommand.FOOTER,

@@ -35,7 +35,7 @@ import picocli.CommandLine.Option;
       "2:wrong arguments",
       "3:another process runs this pipeline; or out of memory",
       "4:lost the connection to a server",
-      ExitCode.L130
+      ExitCode.HELP_SIGNAL
     },
     footer = {
       "",
@@ -115,7 +115,7 @@ public final class CopyCommand implements Callable<Integer> {
       int exitCode = report(summary.gaps());
       return follow ? follow(pipeline) : exitCode;
     } finally {
-      forget(onSignal);
+      removeHook(onSignal);
     }
   }
 
@@ -171,7 +171,7 @@ public final class CopyCommand implements Callable<Integer> {
     console.err().println("Stopped. To continue, run the same command again.");
   }
 
-  private static void forget(Thread hook) {
+  private static void removeHook(Thread hook) {
     try {
       Runtime.getRuntime().removeShutdownHook(hook);
     } catch (IllegalStateException shuttingDown) {

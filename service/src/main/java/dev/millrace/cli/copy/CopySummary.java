@@ -47,7 +47,7 @@ record CopySummary(
         .collections()
         .forEach((name, copy) -> {
           if (copy.status() == CollectionCopy.Status.DONE) {
-            byName.put(name, List.of(name.collection(), "", "", fateOf(name)));
+            byName.put(name, List.of(name.collection(), "", "", whyAbsent(name)));
           }
         });
     view.collections().forEach(it -> byName.put(it.namespace(), row(it)));
@@ -63,7 +63,7 @@ record CopySummary(
     new MissingValueReport(missingValues).lines().forEach(out::println);
   }
 
-  private String fateOf(Namespace name) {
+  private String whyAbsent(Namespace name) {
     CollectionCopy now = after.collections().get(name);
     return now != null && now.status() == CollectionCopy.Status.LEFT
         ? "left out: its data stays in the target"

@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
       "Writes a configuration file for a source and a target.",
       "The file continues what `millrace copy` began with the same arguments. It refers to an environment variable for each value that contains a password. This command connects to no server, and replaces no file."
     },
-    exitCodeList = {ExitCode.L0, "2:wrong arguments, or the file exists or cannot be written"},
+    exitCodeList = {ExitCode.HELP_OK, "2:wrong arguments, or the file exists or cannot be written"},
     footer = {"", "Example:", "  ./millrace init \"$MONGO_URI\" shop.db"})
 public final class InitCommand implements Callable<Integer> {
   private final Console console;

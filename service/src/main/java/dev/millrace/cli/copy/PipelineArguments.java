@@ -117,7 +117,7 @@ final class PipelineArguments {
     return switch (draft.read()) {
       case ConfigResult.Valid valid -> valid.config();
       case ConfigResult.Faulty faulty ->
-          throw CommandFailure.faults(
+          throw CommandFailure.configErrors(
               "the arguments",
               faulty.problems().stream().map(PipelineArguments::asArgument).toList());
     };

@@ -14,12 +14,12 @@ import java.util.function.Consumer;
 final class BlockedWrites {
   private final Cutover cutover;
   private final PipelineConfig pipeline;
-  private final Consumer<String> say;
+  private final Consumer<String> print;
 
-  BlockedWrites(Cutover cutover, PipelineConfig pipeline, Consumer<String> say) {
+  BlockedWrites(Cutover cutover, PipelineConfig pipeline, Consumer<String> print) {
     this.cutover = cutover;
     this.pipeline = pipeline;
-    this.say = say;
+    this.print = print;
   }
 
   /**
@@ -39,14 +39,14 @@ final class BlockedWrites {
       steps.run();
       return;
     }
-    say.accept(
+    print.accept(
         "Blocking writes to ALL databases of the source. Users with the role `root` or `restore` can still write. To undo this, run in the source: "
             + block.undo());
     try {
       block.set(true);
       steps.run();
     } finally {
-      say.accept(
+      print.accept(
           undoUnlessEnded(block)
               ? "The source accepts writes again, because the pipeline has not ended."
               : "The source still blocks writes, also those of the way back. To undo this, run in the source: "
@@ -82,7 +82,7 @@ final class BlockedWrites {
       }
     } catch (MillraceException e) {
       // Only print this error, so that it does not hide the result of the cut-over.
-      say.accept(e.failure().message());
+      print.accept(e.failure().message());
     }
     return false;
   }

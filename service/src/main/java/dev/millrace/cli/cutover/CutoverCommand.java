@@ -30,7 +30,7 @@ import picocli.CommandLine.Option;
       "0:applications can use the target; with --dry-run, nothing prevents the cut-over",
       "1:the source is still written to, or the target is not complete",
       "2:wrong arguments or configuration; or this target cannot replace the source",
-      ExitCode.L4
+      ExitCode.HELP_UNREACHABLE
     },
     footer = {
       "",
@@ -43,7 +43,7 @@ public final class CutoverCommand implements Callable<Integer> {
   private final Console console;
 
   @Mixin private ConfigOptions options = new ConfigOptions();
-  @Mixin private PipelineOption which = new PipelineOption.One();
+  @Mixin private PipelineOption pipelineOption = new PipelineOption.One();
 
   @Option(
       names = "--dry-run",
@@ -100,7 +100,7 @@ public final class CutoverCommand implements Callable<Integer> {
             ignoreLateWrites,
             compareAll);
     MillraceConfig config = options.load(console, LogConfig.Level.WARN);
-    PipelineConfig pipeline = ConfigFileOptions.one(config, which.pipeline());
+    PipelineConfig pipeline = ConfigFileOptions.one(config, pipelineOption.pipeline());
     Comparison.obstacle(pipeline)
         .ifPresent(why -> {
           throw CommandFailure.usage(why);

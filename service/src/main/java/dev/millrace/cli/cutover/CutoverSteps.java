@@ -43,10 +43,10 @@ final class CutoverSteps implements AutoCloseable {
 
   /**
    * @param quiet how long the source must be without writes
-   * @param patience how long to wait for the last change
+   * @param timeout how long to wait for the last change
    * @param compareAll whether to ignore earlier comparisons
    */
-  record Choices(Duration quiet, Duration patience, boolean ignoreLateWrites, boolean compareAll) {}
+  record Choices(Duration quiet, Duration timeout, boolean ignoreLateWrites, boolean compareAll) {}
 
   CutoverSteps(Wiring wiring, PipelineConfig pipeline, Choices choices, Console console) {
     this.wiring = wiring;
@@ -120,7 +120,7 @@ final class CutoverSteps implements AutoCloseable {
         switch (cutover.stage()) {
           case Cutover.Stage.Replicating replicating -> finish(end());
           case Cutover.Stage.Ended ended -> {
-            say("The pipeline has ended in an earlier cut-over, which continues.");
+            print("The pipeline has ended in an earlier cut-over, which continues.");
             yield finish(ended.last());
           }
           case Cutover.Stage.Complete complete -> withoutLateWrites(complete);
@@ -129,7 +129,7 @@ final class CutoverSteps implements AutoCloseable {
 
   private Cutover.Stage.Complete withoutLateWrites(Cutover.Stage.Complete complete) {
     if (!choices.ignoreLateWrites()) {
-      LateWrites.demandNone(cutover, this::writes, this::say);
+      LateWrites.requireNoWrites(cutover, this::writes, this::print);
     }
     return complete;
   }
@@ -139,33 +139,34 @@ final class CutoverSteps implements AutoCloseable {
    * the source.
    */
   private Checkpoint end() {
-    say("1/6 Checking that writes have stopped");
-    Checkpoint quiet = demandNone(watch());
-    say("2/6 Waiting for the last change");
+    print("1/6 Checking that writes have stopped");
+    Checkpoint quiet = requireNoWrites(watch());
+    print("2/6 Waiting for the last change");
     try (LastChanges last =
         new LastChanges(wiring, pipeline, store(), cutover, writes(), this::detail)) {
-      last.await(choices.patience(), () -> demandNone(writes().since(quiet)));
+      last.await(choices.timeout(), () -> requireNoWrites(writes().since(quiet)));
     }
-    say("3/6 Building missing indexes and views, and copying time series");
-    demandNo(
+    print("3/6 Building missing indexes and views, and copying time series");
+    requireNoProblems(
         cutover.prepare(this::detail),
         CutoverCodes.INCOMPLETE,
         "the target cannot get all definitions");
-    say("4/6 Comparing documents");
+    print("4/6 Comparing documents");
     List<String> differences = differences(documents().once(choices.compareAll()));
     // Report writes before differences, because they may be the cause.
-    Checkpoint last = demandNone(since(quiet));
-    demandNo(differences, CutoverCodes.INCOMPLETE, "the target differs from the source");
-    say("5/6 Ending the pipeline");
+    Checkpoint last = requireNoWrites(since(quiet));
+    requireNoProblems(differences, CutoverCodes.INCOMPLETE, "the target differs from the source");
+    print("5/6 Ending the pipeline");
     cutover.end(last);
     return last;
   }
 
   private Cutover.Stage.Complete finish(Checkpoint last) {
-    say("6/6 Turning on what was held back, and comparing definitions");
-    demandNoLateWrites(last);
-    demandNo(cutover.turnOn(this::detail), CutoverCodes.UNFINISHED, "the target lacks definitions");
-    demandNoLateWrites(last);
+    print("6/6 Turning on what was held back, and comparing definitions");
+    requireNoLateWrites(last);
+    requireNoProblems(
+        cutover.turnOn(this::detail), CutoverCodes.UNFINISHED, "the target lacks definitions");
+    requireNoLateWrites(last);
     return cutover.complete();
   }
 
@@ -180,22 +181,22 @@ final class CutoverSteps implements AutoCloseable {
         return;
       }
       case Cutover.Stage.Ended ended -> {
-        say("The pipeline has ended in an earlier cut-over, which is not complete.");
+        print("The pipeline has ended in an earlier cut-over, which is not complete.");
         if (!choices.ignoreLateWrites()
-            && since(ended.last()) instanceof SourceWrites.Seen.Some(String what)) {
+            && since(ended.last()) instanceof SourceWrites.Result.Some(String what)) {
           problems.add("the source was written to after the pipeline ended: " + what);
         }
       }
       case Cutover.Stage.Replicating replicating -> {
-        say("Checking that writes have stopped");
-        if (watch() instanceof SourceWrites.Seen.Some(String what)) {
+        print("Checking that writes have stopped");
+        if (watch() instanceof SourceWrites.Result.Some(String what)) {
           problems.add("writes have not stopped: " + what);
         } else {
           new LastChanges(wiring, pipeline, store(), cutover, writes(), this::detail)
               .undelivered()
               .ifPresent(problems::add);
         }
-        say("Comparing documents");
+        print("Comparing documents");
         compared = documents().catchingUp(choices.compareAll());
         problems.addAll(differences(compared));
       }
@@ -203,54 +204,56 @@ final class CutoverSteps implements AutoCloseable {
     long begun = System.nanoTime();
     Cutover.Review review = cutover.review();
     Duration reviewing = Duration.ofNanos(System.nanoTime() - begun);
-    say(
+    print(
         review.steps().isEmpty()
             ? "The target has all definitions."
             : "The cut-over would do this in the target:");
     review.steps().forEach(this::detail);
-    review.notes().forEach(this::say);
+    review.notes().forEach(this::print);
     problems.addAll(review.problems());
     problems.addAll(cutover.rehearse());
     if (compared != null) {
       new StopForecast(choices.quiet(), reviewing, compared, cutover.estimates())
           .lines()
-          .forEach(this::say);
+          .forEach(this::print);
     }
     String code =
         stage instanceof Cutover.Stage.Ended ? CutoverCodes.UNFINISHED : CutoverCodes.INCOMPLETE;
-    demandNo(problems, code, "the cut-over would fail at present");
-    say("Nothing prevents the cut-over. This dry run has changed none of your collections.");
+    requireNoProblems(problems, code, "the cut-over would fail at present");
+    print("Nothing prevents the cut-over. This dry run has changed none of your collections.");
   }
 
-  private SourceWrites.Seen watch() {
+  private SourceWrites.Result watch() {
     Map<Namespace, Long> before = cutover.countUnstreamed();
-    SourceWrites.Seen seen = writes().during(choices.quiet(), checkpoint());
+    SourceWrites.Result result = writes().during(choices.quiet(), checkpoint());
     Map<Namespace, Long> after = new TreeMap<>(cutover.countUnstreamed());
     after.entrySet().removeAll(before.entrySet());
-    return orChanged(seen, after.keySet());
+    return orChanged(result, after.keySet());
   }
 
-  private SourceWrites.Seen since(Checkpoint position) {
+  private SourceWrites.Result since(Checkpoint position) {
     return orChanged(writes().since(position), cutover.changedSincePrepared());
   }
 
-  private static SourceWrites.Seen orChanged(SourceWrites.Seen seen, Set<Namespace> unstreamed) {
+  private static SourceWrites.Result orChanged(
+      SourceWrites.Result result, Set<Namespace> unstreamed) {
     return unstreamed.isEmpty()
-        ? seen
-        : new SourceWrites.Seen.Some(
+        ? result
+        : new SourceWrites.Result.Some(
             "the number of documents has changed in " + new TreeSet<>(unstreamed));
   }
 
-  private static Checkpoint demandNone(SourceWrites.Seen seen) {
-    return switch (seen) {
-      case SourceWrites.Seen.None none -> none.through();
-      case SourceWrites.Seen.Some some ->
+  private static Checkpoint requireNoWrites(SourceWrites.Result result) {
+    return switch (result) {
+      case SourceWrites.Result.None none -> none.through();
+      case SourceWrites.Result.Some some ->
           throw failure(CutoverCodes.WRITES, "writes have not stopped", List.of(some.what()));
     };
   }
 
-  private void demandNoLateWrites(Checkpoint last) {
-    if (!choices.ignoreLateWrites() && since(last) instanceof SourceWrites.Seen.Some(String what)) {
+  private void requireNoLateWrites(Checkpoint last) {
+    if (!choices.ignoreLateWrites()
+        && since(last) instanceof SourceWrites.Result.Some(String what)) {
       throw failure(
           CutoverCodes.LATE_WRITES,
           "the target may lack writes that the source got after the pipeline ended",
@@ -267,23 +270,23 @@ final class CutoverSteps implements AutoCloseable {
   }
 
   private void report(Cutover.Stage.Complete complete) {
-    complete.notes().forEach(this::say);
-    say(
+    complete.notes().forEach(this::print);
+    print(
         "The cut-over of pipeline %s is complete. Applications can use the target."
             .formatted(pipeline.name()));
     complete
         .wayBack()
         .ifPresentOrElse(
             text -> {
-              say("The configuration for the way back follows on stdout.");
+              print("The configuration for the way back follows on stdout.");
               console.out().print(text);
             },
             () ->
-                say(
+                print(
                     "There is no way back, because the target does not have the source's documents unchanged."));
   }
 
-  private static void demandNo(List<String> problems, String code, String summary) {
+  private static void requireNoProblems(List<String> problems, String code, String summary) {
     if (!problems.isEmpty()) {
       throw failure(code, summary, problems);
     }
@@ -296,12 +299,12 @@ final class CutoverSteps implements AutoCloseable {
     return new CommandFailure(ExitCode.FAILED, code, String.join(System.lineSeparator(), lines));
   }
 
-  private void say(String line) {
+  private void print(String line) {
     console.err().println(line);
   }
 
   private void detail(String line) {
-    say("    " + line);
+    print("    " + line);
   }
 
   @Override

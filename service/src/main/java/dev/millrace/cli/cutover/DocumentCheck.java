@@ -28,7 +28,7 @@ final class DocumentCheck {
   private static final Duration RECHECK = Duration.ofMinutes(1);
 
   /** A dry run stops repeating the comparison once a round takes no longer than this. */
-  private static final Duration SHORT = Duration.ofSeconds(5);
+  private static final Duration SHORT_ROUND = Duration.ofSeconds(5);
 
   private final Wiring wiring;
   private final PipelineConfig pipeline;
@@ -76,7 +76,7 @@ final class DocumentCheck {
    */
   Round once(boolean all) {
     try (VerifyProgress progress = new VerifyProgress(pipeline.name(), err)) {
-      return shown(round(all, progress));
+      return printDifferences(round(all, progress));
     }
   }
 
@@ -87,13 +87,15 @@ final class DocumentCheck {
   Round catchingUp(boolean all) {
     try (VerifyProgress progress = new VerifyProgress(pipeline.name(), err)) {
       Round last = round(all, progress);
-      boolean gains = last.hasReadUnchanged() || last.time().compareTo(SHORT) > 0;
-      while (gains && last.result().stored()) {
+      boolean shouldRepeat = last.hasReadUnchanged() || last.time().compareTo(SHORT_ROUND) > 0;
+      while (shouldRepeat && last.result().stored()) {
         Duration before = last.time();
         last = round(false, progress);
-        gains = last.time().compareTo(SHORT) > 0 && last.time().compareTo(before.dividedBy(2)) < 0;
+        shouldRepeat =
+            last.time().compareTo(SHORT_ROUND) > 0
+                && last.time().compareTo(before.dividedBy(2)) < 0;
       }
-      return shown(last);
+      return printDifferences(last);
     }
   }
 
@@ -124,7 +126,7 @@ final class DocumentCheck {
     }
   }
 
-  private Round shown(Round round) {
+  private Round printDifferences(Round round) {
     new VerifyReport(pipeline.name(), round.result().findings(), System.nanoTime()).examples(err);
     return round;
   }

@@ -27,7 +27,7 @@ final class LastChanges implements AutoCloseable {
   private static final Duration POLL = Duration.ofMillis(300);
 
   /** How long to wait while the pipeline retries dead letters and suspended collections. */
-  private static final Duration FOR_RETRIES = Duration.ofSeconds(30);
+  private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(30);
 
   private final Wiring wiring;
   private final PipelineConfig pipeline;
@@ -35,7 +35,7 @@ final class LastChanges implements AutoCloseable {
   private final Cutover cutover;
   private final SourceWrites writes;
   private final Consumer<String> progress;
-  private @Nullable Supervisor own;
+  private @Nullable Supervisor localPipeline;
 
   LastChanges(
       Wiring wiring,
@@ -53,15 +53,16 @@ final class LastChanges implements AutoCloseable {
   }
 
   /**
-   * @param stillQuiet throws if the source was written to
+   * @param requireNoWrites throws if the source was written to
    * @throws CommandFailure if the time is over, or if dead letters or suspensions stay
    */
-  void await(Duration most, Runnable stillQuiet) {
+  void await(Duration timeout, Runnable requireNoWrites) {
     long begun = System.nanoTime();
     String shown = "";
     while (true) {
       Stored stored = store.read().orElseThrow(CutoverSteps::neverRan);
-      if (own == null && !new PipelineOwners(wiring.http()).isMoving(stored, pipeline.name())) {
+      if (localPipeline == null
+          && !new PipelineOwners(wiring.http()).isMoving(stored, pipeline.name())) {
         start();
         continue;
       }
@@ -72,13 +73,13 @@ final class LastChanges implements AutoCloseable {
       if (lag.isEmpty()) {
         return;
       }
-      stillQuiet.run();
+      requireNoWrites.run();
       Duration waited = Duration.ofNanos(System.nanoTime() - begun);
-      boolean isOver = waited.compareTo(most) >= 0;
-      if (!gaps.isEmpty() && (isOver || waited.compareTo(FOR_RETRIES) >= 0)) {
+      boolean hasTimedOut = waited.compareTo(timeout) >= 0;
+      if (!gaps.isEmpty() && (hasTimedOut || waited.compareTo(RETRY_TIMEOUT) >= 0)) {
         throw CutoverSteps.failure(CutoverCodes.INCOMPLETE, "the target lacks documents", gaps);
       }
-      if (isOver) {
+      if (hasTimedOut) {
         throw CutoverSteps.failure(
             CutoverCodes.BEHIND, "the target has not caught up in time", List.of(lag.get()));
       }
@@ -116,13 +117,13 @@ final class LastChanges implements AutoCloseable {
             wiring.plan(pipeline),
             new SoloLeadership(),
             new CheckpointStore.Owner(UUID.randomUUID().toString(), ""));
-    own = started;
+    localPipeline = started;
     started.start();
     started.begun().join();
   }
 
   private Optional<String> lag(Checkpoint checkpoint) {
-    Supervisor running = own;
+    Supervisor running = localPipeline;
     switch (running == null ? null : running.state()) {
       // An instance that this command cannot reach has taken the pipeline back.
       case PipelineState.Stopped(Failure.Fenced fenced) -> {}
@@ -150,15 +151,15 @@ final class LastChanges implements AutoCloseable {
           "the pipeline is still dropping, renaming or deleting old documents of "
               + unfinished.getFirst());
     }
-    return writes.since(checkpoint) instanceof SourceWrites.Seen.Some(String what)
+    return writes.since(checkpoint) instanceof SourceWrites.Result.Some(String what)
         ? Optional.of("not delivered yet: " + what)
         : Optional.empty();
   }
 
   @Override
   public void close() {
-    if (own != null) {
-      own.close();
+    if (localPipeline != null) {
+      localPipeline.close();
     }
   }
 }

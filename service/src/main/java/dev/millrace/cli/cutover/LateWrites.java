@@ -21,17 +21,18 @@ final class LateWrites {
    *
    * @throws CommandFailure if it finds a write
    */
-  static void demandNone(Cutover cutover, Supplier<SourceWrites> writes, Consumer<String> say) {
+  static void requireNoWrites(
+      Cutover cutover, Supplier<SourceWrites> writes, Consumer<String> print) {
     try {
       cutover
           .completion()
           .ifPresentOrElse(
-              it -> demandNone(it, writes.get(), say),
+              it -> requireNoWrites(it, writes.get(), print),
               () ->
-                  say.accept(
+                  print.accept(
                       NOT_CHECKED + "the cut-over, because its record is of an older version"));
     } catch (MillraceException e) {
-      say.accept(
+      print.accept(
           NOT_CHECKED
               + "the cut-over: "
               + (e.failure() instanceof Failure.PositionLost
@@ -40,10 +41,10 @@ final class LateWrites {
     }
   }
 
-  private static void demandNone(
-      Cutover.Completion completion, SourceWrites writes, Consumer<String> say) {
+  private static void requireNoWrites(
+      Cutover.Completion completion, SourceWrites writes, Consumer<String> print) {
     List<String> found = new ArrayList<>();
-    if (writes.after(completion) instanceof SourceWrites.Seen.Some(String what)) {
+    if (writes.after(completion) instanceof SourceWrites.Result.Some(String what)) {
       found.add(what);
     }
     completion.grown().forEach(it -> found.add("the number of documents has grown in " + it));
@@ -56,7 +57,7 @@ final class LateWrites {
     completion
         .wayBackSince()
         .ifPresent(time ->
-            say.accept(
+            print.accept(
                 NOT_CHECKED
                     + "the way back started at %s. To find them, run `millrace verify` with its file"
                         .formatted(ClusterTime.iso(time))));

@@ -33,7 +33,7 @@ final class SourceWrites {
    * How long to wait for open transactions, which may belong to applications that use other
    * databases of the source.
    */
-  private static final Duration FOR_TRANSACTIONS = Duration.ofSeconds(5);
+  private static final Duration TRANSACTION_TIMEOUT = Duration.ofSeconds(5);
 
   private final SourceOpener opener;
   private final CopySource clock;
@@ -45,16 +45,16 @@ final class SourceWrites {
     this.cutover = cutover;
   }
 
-  sealed interface Seen {
+  sealed interface Result {
     /**
      * @param through where a later search can continue
      */
-    record None(Checkpoint through) implements Seen {}
+    record None(Checkpoint through) implements Result {}
 
     /**
      * @param what a sentence about the first write, or about why writes cannot be ruled out
      */
-    record Some(String what) implements Seen {}
+    record Some(String what) implements Result {}
   }
 
   /**
@@ -62,7 +62,7 @@ final class SourceWrites {
    *
    * @param pipeline the pipeline's checkpoint, which the result copies with a new position
    */
-  Seen during(Duration time, Checkpoint pipeline) {
+  Result during(Duration time, Checkpoint pipeline) {
     try (Source source =
         opener.open(Optional.empty(), new StartFrom.Now(), pipeline.copy().edits())) {
       return untilPresent(source, pipeline, time, this::isExpiry);
@@ -70,12 +70,12 @@ final class SourceWrites {
   }
 
   /** Searches from the checkpoint to the present. */
-  Seen since(Checkpoint from) {
+  Result since(Checkpoint from) {
     try (Source source = opener.open(Optional.of(from), new StartFrom.Now(), from.copy().edits())) {
       return untilPresent(source, from, Duration.ZERO, this::isExpiry);
     } catch (MillraceException e) {
       if (e.failure() instanceof Failure.PositionLost) {
-        return new Seen.Some(
+        return new Result.Some(
             "the oplog no longer has the changes since "
                 + ClusterTime.iso(from.position().clusterTime()));
       }
@@ -89,7 +89,7 @@ final class SourceWrites {
    *
    * @throws MillraceException {@code PositionLost} if the oplog does not reach back to the cut-over
    */
-  Seen after(Cutover.Completion completion) {
+  Result after(Cutover.Completion completion) {
     Checkpoint from = completion.last();
     // Accept every delete in a collection with a TTL. Applications now change the target, so it no
     // longer shows whether the document had expired.
@@ -108,30 +108,30 @@ final class SourceWrites {
     }
   }
 
-  private Seen untilPresent(
+  private Result untilPresent(
       Source source, Checkpoint pipeline, Duration atLeast, Predicate<Change.Streamed> harmless) {
     long end = System.nanoTime() + atLeast.toNanos();
-    Seen seen = new Seen.None(pipeline.at(source.opened()));
+    Result result = new Result.None(pipeline.at(source.opened()));
     if (atLeast.isPositive()) {
-      seen =
+      result =
           read(
               source,
               pipeline.at(source.opened()),
               harmless,
               batch -> System.nanoTime() - end >= 0);
     }
-    if (!(seen instanceof Seen.None(Checkpoint through))) {
-      return seen;
+    if (!(result instanceof Result.None(Checkpoint through))) {
+      return result;
     }
     // Check open transactions first and the stream second, so that none commits unnoticed.
-    Optional<Seen> open = lastingTransaction().map(Seen.Some::new);
-    Seen rest = read(source, through, harmless, passed(clock.now()));
-    return rest instanceof Seen.None ? open.orElse(rest) : rest;
+    Optional<Result> open = lastingTransaction().map(Result.Some::new);
+    Result rest = read(source, through, harmless, passed(clock.now()));
+    return rest instanceof Result.None ? open.orElse(rest) : rest;
   }
 
   /** Waits for the transactions that are open at present, and describes one that stays open. */
   private Optional<String> lastingTransaction() {
-    long end = System.nanoTime() + FOR_TRANSACTIONS.toNanos();
+    long end = System.nanoTime() + TRANSACTION_TIMEOUT.toNanos();
     Map<String, String> open = new TreeMap<>(cutover.openTransactions());
     while (!open.isEmpty() && System.nanoTime() - end < 0) {
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS));
@@ -144,7 +144,7 @@ final class SourceWrites {
     return batch -> ClusterTime.isAfter(batch.frontier(), time);
   }
 
-  private static Seen read(
+  private static Result read(
       Source source,
       Checkpoint from,
       Predicate<Change.Streamed> harmless,
@@ -155,7 +155,7 @@ final class SourceWrites {
       for (Iterator<Change.Streamed> changes = batch.changes(); changes.hasNext(); ) {
         Change.Streamed change = changes.next();
         if (!harmless.test(change)) {
-          return new Seen.Some(
+          return new Result.Some(
               "%s was changed at %s (%s)"
                   .formatted(
                       change.namespace(),
@@ -165,7 +165,7 @@ final class SourceWrites {
       }
       through = Objects.requireNonNullElse(batch.through(), through);
       if (isLast.test(batch)) {
-        return new Seen.None(from.at(through));
+        return new Result.None(from.at(through));
       }
     }
   }

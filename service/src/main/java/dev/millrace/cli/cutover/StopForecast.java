@@ -29,7 +29,7 @@ record StopForecast(
    */
   private static final long CHANGED_PER_SECOND = 5_000;
 
-  private static final int MOST_LINES = 10;
+  private static final int MAX_LINES = 10;
 
   List<String> lines() {
     List<Estimate> parts = new ArrayList<>(steps);
@@ -44,8 +44,8 @@ record StopForecast(
                 : "comparing changed documents",
             documents.time()));
     parts.sort(Comparator.comparing(Estimate::time).reversed().thenComparing(Estimate::what));
-    if (parts.size() > MOST_LINES) {
-      List<Estimate> rest = parts.subList(MOST_LINES - 1, parts.size());
+    if (parts.size() > MAX_LINES) {
+      List<Estimate> rest = parts.subList(MAX_LINES - 1, parts.size());
       Estimate together = new Estimate("%,d shorter steps".formatted(rest.size()), sum(rest));
       rest.clear();
       parts.add(together);

@@ -60,7 +60,7 @@ final class DeadLetterSelection {
    * Requires either a selection or {@code --all}, so that no command changes all dead letters by
    * accident.
    */
-  void demand(boolean all) {
+  void requireSelectionOrAll(boolean all) {
     if (all == isAny()) {
       throw CommandFailure.usage(
           all

@@ -12,7 +12,12 @@ import picocli.CommandLine.Command;
       "Lists, shows, replays or discards dead letters: documents that the target rejected.",
       "Millrace removes a dead letter itself when the target accepts a newer version of the document, or when the document is deleted."
     },
-    exitCodeList = {ExitCode.L0, ExitCode.L1, ExitCode.L2, ExitCode.L4},
+    exitCodeList = {
+      ExitCode.HELP_OK,
+      ExitCode.HELP_FAILED,
+      ExitCode.HELP_USAGE,
+      ExitCode.HELP_UNREACHABLE
+    },
     footer = {
       "",
       "`replay` requires a running instance. The other commands connect to the target directly.",

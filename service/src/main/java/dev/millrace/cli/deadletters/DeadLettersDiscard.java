@@ -27,12 +27,17 @@ import picocli.CommandLine.Option;
       "Deletes dead letters permanently; the target does not receive their documents.",
       "The next change of a document delivers it again."
     },
-    exitCodeList = {ExitCode.L0, ExitCode.L1, ExitCode.L2, ExitCode.L4},
+    exitCodeList = {
+      ExitCode.HELP_OK,
+      ExitCode.HELP_FAILED,
+      ExitCode.HELP_USAGE,
+      ExitCode.HELP_UNREACHABLE
+    },
     footer = {"", "Example:", "  ./millrace deadletters discard --id 42 -f millrace.yaml"})
 final class DeadLettersDiscard implements Callable<Integer> {
   private final Console console;
   @Mixin private ConfigFileOptions options = new ConfigFileOptions();
-  @Mixin private PipelineOption which = new PipelineOption.One();
+  @Mixin private PipelineOption pipelineOption = new PipelineOption.One();
   @Mixin private DeadLetterSelection selection = new DeadLetterSelection();
 
   @Option(
@@ -53,12 +58,12 @@ final class DeadLettersDiscard implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    selection.demand(all);
+    selection.requireSelectionOrAll(all);
     MillraceConfig config = options.load(console, LogConfig.Level.WARN);
-    PipelineConfig pipeline = ConfigFileOptions.one(config, which.pipeline());
-    DeadLetterFilter some = selection.of(pipeline);
-    try (DeadLetterStore box = new Wiring(config).letters(pipeline)) {
-      long count = box.count(some);
+    PipelineConfig pipeline = ConfigFileOptions.one(config, pipelineOption.pipeline());
+    DeadLetterFilter filter = selection.of(pipeline);
+    try (DeadLetterStore store = new Wiring(config).letters(pipeline)) {
+      long count = store.count(filter);
       if (count == 0 && !all) {
         throw selection.none(pipeline);
       }
@@ -75,21 +80,21 @@ final class DeadLettersDiscard implements Callable<Integer> {
             "this permanently deletes %s: add --yes to confirm"
                 .formatted(DeadLetterText.counted(count)));
       }
-      console.out().println("%,d discarded".formatted(discard(box, some)));
+      console.out().println("%,d discarded".formatted(discard(store, filter)));
     }
     return ExitCode.OK;
   }
 
-  private static long discard(DeadLetterStore box, DeadLetterFilter some) {
-    Optional<DeadLetterId> place = Optional.empty();
+  private static long discard(DeadLetterStore store, DeadLetterFilter filter) {
+    Optional<DeadLetterId> cursor = Optional.empty();
     long removed = 0;
     while (true) {
-      List<DeadLetter> page = box.page(some, place, DeadLetterStore.PAGE);
-      removed += box.discard(page);
+      List<DeadLetter> page = store.page(filter, cursor, DeadLetterStore.PAGE);
+      removed += store.discard(page);
       if (page.size() < DeadLetterStore.PAGE) {
         return removed;
       }
-      place = Optional.of(page.getLast().address());
+      cursor = Optional.of(page.getLast().address());
     }
   }
 }

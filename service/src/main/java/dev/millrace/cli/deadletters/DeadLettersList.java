@@ -28,12 +28,17 @@ import tools.jackson.databind.json.JsonMapper;
 @Command(
     name = "list",
     description = "Lists the dead letters of a pipeline, sorted by collection and id.",
-    exitCodeList = {ExitCode.L0, ExitCode.L1, ExitCode.L2, ExitCode.L4},
+    exitCodeList = {
+      ExitCode.HELP_OK,
+      ExitCode.HELP_FAILED,
+      ExitCode.HELP_USAGE,
+      ExitCode.HELP_UNREACHABLE
+    },
     footer = {"", "Example:", "  ./millrace deadletters list --collection users -f millrace.yaml"})
 final class DeadLettersList implements Callable<Integer> {
   private final Console console;
   @Mixin private ConfigFileOptions options = new ConfigFileOptions();
-  @Mixin private PipelineOption which = new PipelineOption.One();
+  @Mixin private PipelineOption pipelineOption = new PipelineOption.One();
   @Mixin private DeadLetterSelection selection = new DeadLetterSelection();
 
   @Option(
@@ -69,24 +74,24 @@ final class DeadLettersList implements Callable<Integer> {
           "--limit: found %d; expected a number of dead letters, or 0 for all".formatted(limit));
     }
     MillraceConfig config = options.load(console, LogConfig.Level.WARN);
-    PipelineConfig pipeline = ConfigFileOptions.one(config, which.pipeline());
-    try (DeadLetterStore box = new Wiring(config).letters(pipeline)) {
-      print(box, selection.of(pipeline));
+    PipelineConfig pipeline = ConfigFileOptions.one(config, pipelineOption.pipeline());
+    try (DeadLetterStore store = new Wiring(config).letters(pipeline)) {
+      print(store, selection.of(pipeline));
     }
     return ExitCode.OK;
   }
 
-  private void print(DeadLetterStore box, DeadLetterFilter some) {
-    Optional<DeadLetterId> place = Optional.ofNullable(after).map(DeadLettersList::place);
+  private void print(DeadLetterStore store, DeadLetterFilter filter) {
+    Optional<DeadLetterId> cursor = Optional.ofNullable(after).map(DeadLettersList::parseCursor);
     long left = limit == 0 ? Long.MAX_VALUE : limit;
     List<DeadLetter> all = new ArrayList<>();
     boolean more = true;
     while (more && left > 0) {
       int size = (int) Math.min(left, DeadLetterStore.PAGE);
-      List<DeadLetter> page = box.page(some, place, size);
+      List<DeadLetter> page = store.page(filter, cursor, size);
       left -= page.size();
       more = page.size() == size;
-      place = page.isEmpty() ? place : Optional.of(page.getLast().address());
+      cursor = page.isEmpty() ? cursor : Optional.of(page.getLast().address());
       if (json) {
         page.forEach(letter ->
             console
@@ -97,11 +102,11 @@ final class DeadLettersList implements Callable<Integer> {
       }
     }
     if (!json) {
-      summary(all, box.count(some), more ? place : Optional.empty());
+      summary(all, store.count(filter), more ? cursor : Optional.empty());
     }
   }
 
-  private static DeadLetterId place(String text) {
+  private static DeadLetterId parseCursor(String text) {
     return DeadLetterId.parse(text)
         .orElseThrow(() ->
             CommandFailure.usage(
@@ -109,7 +114,7 @@ final class DeadLettersList implements Callable<Integer> {
                     .formatted(text)));
   }
 
-  private void summary(List<DeadLetter> letters, long count, Optional<DeadLetterId> place) {
+  private void summary(List<DeadLetter> letters, long count, Optional<DeadLetterId> cursor) {
     if (!letters.isEmpty()) {
       Table.print(DeadLetterText.table(letters), console.out());
     }
@@ -117,7 +122,7 @@ final class DeadLettersList implements Callable<Integer> {
       console
           .out()
           .println("showing %,d of %s".formatted(letters.size(), DeadLetterText.counted(count)));
-      place.ifPresent(last ->
+      cursor.ifPresent(last ->
           console
               .out()
               .println(

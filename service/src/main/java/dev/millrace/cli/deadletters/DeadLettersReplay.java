@@ -29,10 +29,10 @@ import tools.jackson.databind.JsonNode;
       "It never overwrites newer changes. Prints which documents the target still rejects, and why."
     },
     exitCodeList = {
-      ExitCode.L0,
+      ExitCode.HELP_OK,
       "1:the target still rejects a document or is too slow, or the running instance refused",
-      ExitCode.L2_ASKED,
-      ExitCode.L4_ASKED
+      ExitCode.HELP_REQUEST_USAGE,
+      ExitCode.HELP_NO_INSTANCE
     },
     footer = {
       "",
@@ -47,7 +47,7 @@ final class DeadLettersReplay implements Callable<Integer> {
 
   private final Console console;
   @Mixin private ConfigFileOptions options = new ConfigFileOptions();
-  @Mixin private PipelineOption which = new PipelineOption.One();
+  @Mixin private PipelineOption pipelineOption = new PipelineOption.One();
   @Mixin private DeadLetterSelection selection = new DeadLetterSelection();
 
   @Option(
@@ -61,9 +61,9 @@ final class DeadLettersReplay implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    selection.demand(all);
+    selection.requireSelectionOrAll(all);
     MillraceConfig config = options.load(console, LogConfig.Level.WARN);
-    PipelineConfig pipeline = ConfigFileOptions.one(config, which.pipeline());
+    PipelineConfig pipeline = ConfigFileOptions.one(config, pipelineOption.pipeline());
     String path = InstanceRequests.path(pipeline, "deadletters/replay");
     Map<String, Object> body = selection.body();
     body.put("limit", DeadLetterStore.PAGE);
@@ -94,7 +94,7 @@ final class DeadLettersReplay implements Callable<Integer> {
     if (tally.replayed == 0 && !all) {
       throw selection.none(pipeline);
     }
-    int exitCode = tally.response();
+    int exitCode = tally.printSummary();
     if (exitCode != ExitCode.OK && pipeline.keptRows().any()) {
       console
           .out()
@@ -108,15 +108,15 @@ final class DeadLettersReplay implements Callable<Integer> {
   /** Adds up the results of all replay requests. */
   private final class Tally {
     private long replayed;
-    private long ended;
+    private long accepted;
     private long unknown;
     private final List<List<String>> remaining = new ArrayList<>();
 
-    void add(JsonNode portion) {
-      replayed += portion.path("replayed").asLong(0);
-      ended += portion.path("ended").asLong(0);
-      unknown += portion.path("unknown").asLong(0);
-      for (JsonNode letter : portion.path("letters").values()) {
+    void add(JsonNode page) {
+      replayed += page.path("replayed").asLong(0);
+      accepted += page.path("ended").asLong(0);
+      unknown += page.path("unknown").asLong(0);
+      for (JsonNode letter : page.path("letters").values()) {
         if (remaining.size() < SHOWN) {
           remaining.add(
               DeadLetterText.row(
@@ -129,15 +129,15 @@ final class DeadLettersReplay implements Callable<Integer> {
       }
     }
 
-    int response() {
-      long left = replayed - ended;
+    int printSummary() {
+      long left = replayed - accepted;
       console
           .out()
           .println(
               replayed == 0
                   ? "no dead letters"
                   : "%,d replayed: %,d accepted, %,d still rejected"
-                      .formatted(replayed, ended, left));
+                      .formatted(replayed, accepted, left));
       if (unknown > 0) {
         console
             .out()

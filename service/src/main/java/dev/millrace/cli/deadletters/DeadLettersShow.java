@@ -22,7 +22,12 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "show",
     description = "Shows a dead letter with its document.",
-    exitCodeList = {ExitCode.L0, ExitCode.L1, ExitCode.L2, ExitCode.L4},
+    exitCodeList = {
+      ExitCode.HELP_OK,
+      ExitCode.HELP_FAILED,
+      ExitCode.HELP_USAGE,
+      ExitCode.HELP_UNREACHABLE
+    },
     footer = {
       "",
       "Example:",
@@ -31,11 +36,11 @@ import picocli.CommandLine.Parameters;
     })
 final class DeadLettersShow implements Callable<Integer> {
   /** The maximum to show: several collections can have the same id. */
-  private static final int MOST = 100;
+  private static final int MAX_SHOWN = 100;
 
   private final Console console;
   @Mixin private ConfigFileOptions options = new ConfigFileOptions();
-  @Mixin private PipelineOption which = new PipelineOption.One();
+  @Mixin private PipelineOption pipelineOption = new PipelineOption.One();
   @Mixin private DeadLetterSelection selection = new DeadLetterSelection();
 
   @Parameters(
@@ -44,7 +49,7 @@ final class DeadLettersShow implements Callable<Integer> {
       description = {
         "Id of the dead letter, as printed by `millrace deadletters list`; the same as --id. Required without --id."
       })
-  private @Nullable String bare;
+  private @Nullable String positional;
 
   DeadLettersShow(Console console) {
     this.console = console;
@@ -52,20 +57,20 @@ final class DeadLettersShow implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    if ((bare == null) == (selection.id == null)) {
+    if ((positional == null) == (selection.id == null)) {
       throw CommandFailure.usage(
           "name one dead letter by the ID that `millrace deadletters list` prints");
     }
-    selection.id = bare == null ? selection.id : bare;
+    selection.id = positional == null ? selection.id : positional;
     MillraceConfig config = options.load(console, LogConfig.Level.WARN);
-    PipelineConfig pipeline = ConfigFileOptions.one(config, which.pipeline());
-    try (DeadLetterStore box = new Wiring(config).letters(pipeline)) {
-      List<DeadLetter> letters = box.page(selection.of(pipeline), Optional.empty(), MOST);
+    PipelineConfig pipeline = ConfigFileOptions.one(config, pipelineOption.pipeline());
+    try (DeadLetterStore store = new Wiring(config).letters(pipeline)) {
+      List<DeadLetter> letters = store.page(selection.of(pipeline), Optional.empty(), MAX_SHOWN);
       if (letters.isEmpty()) {
         throw selection.none(pipeline);
       }
       for (DeadLetter letter : letters) {
-        print(box.find(letter.address()).orElse(letter));
+        print(store.find(letter.address()).orElse(letter));
       }
     }
     return ExitCode.OK;

@@ -24,7 +24,12 @@ import picocli.CommandLine.Option;
 @Command(
     name = "conformance",
     description = "Tests whether a MongoDB deployment behaves as Millrace requires.",
-    exitCodeList = {ExitCode.L0, ExitCode.L1, ExitCode.L2, ExitCode.L4},
+    exitCodeList = {
+      ExitCode.HELP_OK,
+      ExitCode.HELP_FAILED,
+      ExitCode.HELP_USAGE,
+      ExitCode.HELP_UNREACHABLE
+    },
     footer = {"", "Example:", "  ./millrace conformance retryable-writes"})
 public final class ConformanceCommand extends CommandGroup {
   private static final int NODES = 3;
@@ -47,7 +52,7 @@ public final class ConformanceCommand extends CommandGroup {
         "0:all tests passed",
         "1:a test failed, or no test ran",
         "2:wrong arguments, or the deployment must not be used for tests",
-        ExitCode.L4
+        ExitCode.HELP_UNREACHABLE
       },
       footer = {"", "Example:", "  ./millrace conformance retryable-writes --only bulkWrite"})
   int retryableWrites(

@@ -33,8 +33,8 @@ import picocli.CommandLine.Option;
     exitCodeList = {
       "0:done, or stopped by Ctrl-C (SIGINT) or SIGTERM",
       "1:MongoDB refused a write, or its replica set is not initiated",
-      ExitCode.L2,
-      ExitCode.L4
+      ExitCode.HELP_USAGE,
+      ExitCode.HELP_UNREACHABLE
     },
     footer = {
       "",
@@ -51,10 +51,10 @@ import picocli.CommandLine.Option;
       "  ./millrace db-workload --documents 100000 --rate 0"
     })
 public final class DbWorkloadCommand implements Callable<Integer> {
-  private static final int MOST_BYTES = 15 << 20;
-  private static final int MOST_ALIVE = 10_000;
+  private static final int MAX_BYTES = 15 << 20;
+  private static final int MAX_KEPT_DOCUMENTS = 10_000;
   // Limits the collection's size, so that an endless run does not fill the disk.
-  private static final long MOST_BYTES_ALIVE = 1L << 30;
+  private static final long MAX_KEPT_BYTES = 1L << 30;
 
   private final Console console;
 
@@ -138,14 +138,14 @@ public final class DbWorkloadCommand implements Callable<Integer> {
 
   private void run(CollectionWorkload workload, CollectionAddress address)
       throws InterruptedException {
-    console.err().println("writing to " + address.namespace() + how(workload));
+    console.err().println("writing to " + address.namespace() + describeRun(workload));
     WorkloadLine line = new WorkloadLine(workload, address.namespace(), console.err());
     try (GracefulStop end = GracefulStop.with(workload::stop)) {
       try {
         line.showUntil(workload.start());
       } catch (ExecutionException e) {
         // Stopping may have interrupted the last write; that is no error.
-        if (!end.isAsked()) {
+        if (!end.isRequested()) {
           throw failed(e);
         }
       }
@@ -154,7 +154,7 @@ public final class DbWorkloadCommand implements Callable<Integer> {
     }
   }
 
-  private String how(CollectionWorkload workload) {
+  private String describeRun(CollectionWorkload workload) {
     String from =
         workload.first() == 0 ? "" : ", continuing after document " + (workload.first() - 1);
     return " with seed " + seed + from + (documents == null ? "; press Ctrl-C to stop" : "");
@@ -174,7 +174,7 @@ public final class DbWorkloadCommand implements Callable<Integer> {
     }
     int bytes =
         Values.bytes(documentSize)
-            .filter(size -> size <= MOST_BYTES)
+            .filter(size -> size <= MAX_BYTES)
             .orElseThrow(() ->
                 CommandFailure.usage(
                     "--document-size: found %2$s; expected %1$s, at most 15MiB"
@@ -185,7 +185,7 @@ public final class DbWorkloadCommand implements Callable<Integer> {
         rate,
         documents == null ? 0 : documents,
         bytes,
-        Math.clamp(MOST_BYTES_ALIVE / bytes, 10, MOST_ALIVE),
+        Math.clamp(MAX_KEPT_BYTES / bytes, 10, MAX_KEPT_DOCUMENTS),
         edgeCases);
   }
 
@@ -196,12 +196,12 @@ public final class DbWorkloadCommand implements Callable<Integer> {
                 CollectionAddress.URL, Optional.ofNullable(url),
                 CollectionAddress.DATABASE, Optional.ofNullable(database),
                 CollectionAddress.COLLECTION, Optional.ofNullable(collection)));
-    List<ConfigProblem> faults = CollectionAddress.faults(variables);
-    if (!faults.isEmpty()) {
+    List<ConfigProblem> problems = CollectionAddress.faults(variables);
+    if (!problems.isEmpty()) {
       throw new CommandFailure(
           ExitCode.USAGE,
           "MR-CONFIG",
-          faults.stream().map(ConfigProblem::toString).collect(Collectors.joining("; "))
+          problems.stream().map(ConfigProblem::toString).collect(Collectors.joining("; "))
               + "; or use --mongodb-url, --database and --collection");
     }
     return CollectionAddress.of(variables);

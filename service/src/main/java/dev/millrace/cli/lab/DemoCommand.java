@@ -44,15 +44,15 @@ import picocli.CommandLine.Option;
       "Starts MongoDB and the target in a temporary folder (downloading them if necessary), and replicates a small shop while its customers place orders. Ctrl-C shows the best sellers from the target, stops the servers and removes their data."
     },
     exitCodeList = {
-      ExitCode.L0,
+      ExitCode.HELP_OK,
       "1:with --exit: source and target differ, or the pipeline failed",
-      ExitCode.L2,
+      ExitCode.HELP_USAGE,
       "4:cannot find, download or connect to a server"
     },
     footer = {"", "Example:", "  ./millrace demo --documents 5000 --exit"})
 public final class DemoCommand implements Callable<Integer> {
   /** Limited, because each shard needs at least one process with its own cache. */
-  private static final int MOST_SHARDS = 9;
+  private static final int MAX_SHARDS = 9;
 
   private final Console console;
   private final DemoTargets targets = new DemoTargets();
@@ -241,14 +241,14 @@ public final class DemoCommand implements Callable<Integer> {
     if (instances != 1 && (instances < 3 || instances > 9)) {
       throw CommandFailure.usage("--instances: found " + instances + "; expected 1, or 3 to 9");
     }
-    demand(
+    requireSink(
         instances == 1 || target.address().isPresent(),
         "--instances",
         targets.names(type -> type.address().isPresent()));
     try (OrderlyEnd end = OrderlyEnd.open();
         DemoServers servers = servers(target)) {
       if (onlyWaits()) {
-        return waitBeside(servers);
+        return printAddressesAndWait(servers);
       }
       return run(servers, end);
     } catch (ServerUnavailable e) {
@@ -274,12 +274,12 @@ public final class DemoCommand implements Callable<Integer> {
       other
           .address()
           .filter(addresses::containsKey)
-          .ifPresent(it -> demand(other.equals(target), it.name(), other.name()));
+          .ifPresent(it -> requireSink(other.equals(target), it.name(), other.name()));
     }
     return target;
   }
 
-  private static void demand(boolean goesTogether, String option, String kind) {
+  private static void requireSink(boolean goesTogether, String option, String kind) {
     if (!goesTogether) {
       throw CommandFailure.usage("%s requires --sink %s".formatted(option, kind));
     }
@@ -289,9 +289,9 @@ public final class DemoCommand implements Callable<Integer> {
     if (shards == null) {
       return 0;
     }
-    if (shards < 1 || shards > MOST_SHARDS) {
+    if (shards < 1 || shards > MAX_SHARDS) {
       throw CommandFailure.usage(
-          "--shards: found %d; expected 1 to %d".formatted(shards, MOST_SHARDS));
+          "--shards: found %d; expected 1 to %d".formatted(shards, MAX_SHARDS));
     }
     if (mongoUri != null || standalone || uninitiated) {
       throw CommandFailure.usage(
@@ -331,7 +331,7 @@ public final class DemoCommand implements Callable<Integer> {
   }
 
   /** Prints the servers' addresses as shell variables, and waits until the process is stopped. */
-  private int waitBeside(DemoServers servers) throws InterruptedException {
+  private int printAddressesAndWait(DemoServers servers) throws InterruptedException {
     servers.exports().forEach(console.out()::println);
     console.out().flush();
     console.err().println("the servers are running; Ctrl-C stops them and removes their data");
@@ -352,7 +352,7 @@ public final class DemoCommand implements Callable<Integer> {
     try (Demo demo = new Demo(servers, work, console.err())) {
       end.onSignal(demo::stop);
       demo.preload();
-      if (demo.isStopped() || !relay(servers, demo)) {
+      if (demo.isStopped() || !replicate(servers, demo)) {
         if (demo.isStopped()) {
           demo.showExample();
         }
@@ -367,27 +367,27 @@ public final class DemoCommand implements Callable<Integer> {
     }
   }
 
-  private boolean relay(DemoServers servers, Demo demo) throws InterruptedException {
+  private boolean replicate(DemoServers servers, Demo demo) throws InterruptedException {
     if (instances > 1) {
-      return relayByOneOfSeveral(servers, demo);
+      return runInCluster(servers, demo);
     }
-    return kill > 0 ? relayBeside(servers, demo) : relayHere(servers, demo);
+    return kill > 0 ? runInChildProcess(servers, demo) : runInThisProcess(servers, demo);
   }
 
-  private boolean relayHere(DemoServers servers, Demo demo) throws InterruptedException {
+  private boolean runInThisProcess(DemoServers servers, Demo demo) throws InterruptedException {
     try (RunningProgram running = RunningProgram.start(servers.file(1).at(httpPort).config())) {
       return demo.relay(WatchedPipeline.of(running.supervisors().getFirst(), running.url()));
     }
   }
 
-  private boolean relayBeside(DemoServers servers, Demo demo) throws InterruptedException {
+  private boolean runInChildProcess(DemoServers servers, Demo demo) throws InterruptedException {
     int port = httpPort == 0 ? Ports.free() : httpPort;
     try (PipelineProcess relay = PipelineProcess.start(servers.file(1), port)) {
       return demo.relay(relay);
     }
   }
 
-  private boolean relayByOneOfSeveral(DemoServers servers, Demo demo) throws InterruptedException {
+  private boolean runInCluster(DemoServers servers, Demo demo) throws InterruptedException {
     try (PipelineProcesses relays =
         PipelineProcesses.start(servers.file(instances), instances, httpPort)) {
       return demo.relay(relays);

@@ -20,11 +20,13 @@ public class LogOptions {
   /**
    * Applies the log settings, overridden by these options.
    *
-   * @param most the most verbose level that the configuration may choose
+   * @param maxLevel the most verbose level that the configuration may choose
    */
-  public final void useLog(LogConfig log, LogConfig.Level most) {
+  public final void useLog(LogConfig log, LogConfig.Level maxLevel) {
     LogConfig.Level level =
-        verbose ? LogConfig.Level.DEBUG : log.level().compareTo(most) < 0 ? log.level() : most;
+        verbose
+            ? LogConfig.Level.DEBUG
+            : log.level().compareTo(maxLevel) < 0 ? log.level() : maxLevel;
     LogSetup.use(new LogConfig(logJson ? LogConfig.Format.JSON : log.format(), level));
   }
 }

@@ -9,7 +9,13 @@ import picocli.CommandLine.Command;
 @Command(
     name = "position",
     description = "Shows or changes the resume position of a pipeline.",
-    exitCodeList = {ExitCode.L0, ExitCode.L1, ExitCode.L2, ExitCode.L3, ExitCode.L4},
+    exitCodeList = {
+      ExitCode.HELP_OK,
+      ExitCode.HELP_FAILED,
+      ExitCode.HELP_USAGE,
+      ExitCode.HELP_RUNNING,
+      ExitCode.HELP_UNREACHABLE
+    },
     footer = {
       "",
       "Stop the pipeline before you change its position.",

@@ -36,11 +36,11 @@ import picocli.CommandLine.Option;
     },
     customSynopsis = "millrace position set (--now | --time=TIME | --token=TOKEN) [OPTIONS] [FILE]",
     exitCodeList = {
-      ExitCode.L0,
+      ExitCode.HELP_OK,
       "1:MongoDB no longer has this position in its oplog, or refuses",
-      ExitCode.L2,
-      ExitCode.L3,
-      ExitCode.L4
+      ExitCode.HELP_USAGE,
+      ExitCode.HELP_RUNNING,
+      ExitCode.HELP_UNREACHABLE
     },
     footer = {
       "",
@@ -50,7 +50,7 @@ import picocli.CommandLine.Option;
 final class PositionSet implements Callable<Integer> {
   private final Console console;
   @Mixin private ConfigOptions options = new ConfigOptions();
-  @Mixin private PipelineOption which = new PipelineOption.One();
+  @Mixin private PipelineOption pipelineOption = new PipelineOption.One();
 
   @ArgGroup(exclusive = true, multiplicity = "1")
   private Target target = new Target();
@@ -107,7 +107,7 @@ final class PositionSet implements Callable<Integer> {
   public Integer call() {
     StartFrom start = target.start();
     MillraceConfig config = options.load(console, LogConfig.Level.WARN);
-    PipelineConfig pipeline = ConfigFileOptions.one(config, which.pipeline());
+    PipelineConfig pipeline = ConfigFileOptions.one(config, pipelineOption.pipeline());
     try (StoppedPipeline stopped = StoppedPipeline.open(new Wiring(config), pipeline);
         Source source =
             new Wiring(config)
@@ -115,7 +115,7 @@ final class PositionSet implements Callable<Integer> {
                 .open(Optional.empty(), start, CopyState.Edits.NONE)) {
       Position position =
           start instanceof StartFrom.After after ? after.position() : source.opened();
-      Begun begun = stopped.take();
+      Begun begun = stopped.takeTerm();
       stopped.move(begun, begun.checkpoint(), position, source, console);
     }
     return ExitCode.OK;

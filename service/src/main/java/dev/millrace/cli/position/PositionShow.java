@@ -23,12 +23,12 @@ import picocli.CommandLine.Mixin;
 @Command(
     name = "show",
     description = "Shows the stored resume position of one pipeline, or of all.",
-    exitCodeList = {ExitCode.L0, ExitCode.L2, ExitCode.L4},
+    exitCodeList = {ExitCode.HELP_OK, ExitCode.HELP_USAGE, ExitCode.HELP_UNREACHABLE},
     footer = {"", "Example:", "  ./millrace position show millrace.yaml"})
 final class PositionShow implements Callable<Integer> {
   private final Console console;
   @Mixin private ConfigOptions options = new ConfigOptions();
-  @Mixin private PipelineOption which = new PipelineOption.Any();
+  @Mixin private PipelineOption pipelineOption = new PipelineOption.Any();
 
   PositionShow(Console console) {
     this.console = console;
@@ -38,9 +38,9 @@ final class PositionShow implements Callable<Integer> {
   public Integer call() {
     MillraceConfig config = options.load(console, LogConfig.Level.WARN);
     List<PipelineConfig> shown =
-        which.pipeline() == null
+        pipelineOption.pipeline() == null
             ? config.pipelines()
-            : List.of(ConfigFileOptions.one(config, which.pipeline()));
+            : List.of(ConfigFileOptions.one(config, pipelineOption.pipeline()));
     for (PipelineConfig pipeline : shown) {
       try (CheckpointStore store = new Wiring(config).store(pipeline)) {
         print(pipeline, store.read(), new PipelineOwners(config.http()));

@@ -33,18 +33,18 @@ import picocli.CommandLine.Mixin;
       "Use it for a change that the target always rejects. Prints which change was skipped. A later update of the same document delivers the whole document."
     },
     exitCodeList = {
-      ExitCode.L0,
+      ExitCode.HELP_OK,
       "1:the pipeline has no stored position, or no change follows it",
-      ExitCode.L2,
-      ExitCode.L3,
-      ExitCode.L4
+      ExitCode.HELP_USAGE,
+      ExitCode.HELP_RUNNING,
+      ExitCode.HELP_UNREACHABLE
     },
     footer = {"", "Example:", "  ./millrace position skip millrace.yaml"})
 final class PositionSkip implements Callable<Integer> {
 
   private final Console console;
   @Mixin private ConfigOptions options = new ConfigOptions();
-  @Mixin private PipelineOption which = new PipelineOption.One();
+  @Mixin private PipelineOption pipelineOption = new PipelineOption.One();
 
   PositionSkip(Console console) {
     this.console = console;
@@ -53,10 +53,10 @@ final class PositionSkip implements Callable<Integer> {
   @Override
   public Integer call() {
     MillraceConfig config = options.load(console, LogConfig.Level.WARN);
-    PipelineConfig pipeline = ConfigFileOptions.one(config, which.pipeline());
+    PipelineConfig pipeline = ConfigFileOptions.one(config, pipelineOption.pipeline());
     try (StoppedPipeline stopped = StoppedPipeline.open(new Wiring(config), pipeline)) {
-      Begun begun = stopped.take();
-      Optional<Checkpoint> from = stopped.next(begun);
+      Begun begun = stopped.takeTerm();
+      Optional<Checkpoint> from = stopped.fenceTarget(begun);
       if (from.isEmpty()) {
         throw new CommandFailure(
             ExitCode.FAILED,

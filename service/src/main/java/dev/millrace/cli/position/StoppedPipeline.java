@@ -62,7 +62,7 @@ public final class StoppedPipeline implements AutoCloseable {
   }
 
   /** Takes a new term, as a start of the pipeline does. */
-  public Begun take() {
+  public Begun takeTerm() {
     return store.begin(new Owner(UUID.randomUUID().toString(), ""));
   }
 
@@ -75,7 +75,7 @@ public final class StoppedPipeline implements AutoCloseable {
    * Fences the target and returns the checkpoint that a start would resume from. After a kill, the
    * target's checkpoint may be later than the stored one.
    */
-  Optional<Checkpoint> next(Begun begun) {
+  Optional<Checkpoint> fenceTarget(Begun begun) {
     try (Sink sink = wiring.sink(pipeline)) {
       return sink.fence(begun.term(), begun.checkpoint());
     }
@@ -86,8 +86,12 @@ public final class StoppedPipeline implements AutoCloseable {
    * target's mark, so that a recreated target is accepted.
    */
   void move(
-      Begun begun, Optional<Checkpoint> was, Position position, Source source, Console console) {
-    String old = was.map(c -> PositionText.describe(c.position())).orElse("none");
+      Begun begun,
+      Optional<Checkpoint> previous,
+      Position position,
+      Source source,
+      Console console) {
+    String old = previous.map(c -> PositionText.describe(c.position())).orElse("none");
     store.save(
         new Checkpoint(
             position,
@@ -95,8 +99,8 @@ public final class StoppedPipeline implements AutoCloseable {
             source.deployment(),
             source.scope(),
             "",
-            was.map(Checkpoint::copy).orElse(CopyState.NONE),
-            was.map(Checkpoint::settings).orElse("")));
+            previous.map(Checkpoint::copy).orElse(CopyState.NONE),
+            previous.map(Checkpoint::settings).orElse("")));
     store.release(begun.term());
     LOG.info("pipeline {}: position set from {} to {}", pipeline.name(), old, position);
     console.out().println("pipeline    " + pipeline.name());

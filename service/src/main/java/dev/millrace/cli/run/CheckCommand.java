@@ -22,13 +22,13 @@ import picocli.CommandLine.Option;
     exitCodeList = {
       "0:`run` can start; there may be warnings",
       "1:at least one check found an error",
-      ExitCode.L2
+      ExitCode.HELP_USAGE
     },
     footer = {"", "Example:", "  ./millrace check millrace.yaml"})
 public final class CheckCommand implements Callable<Integer> {
   private final Console console;
   @Mixin private ConfigOptions options = new ConfigOptions();
-  @Mixin private PipelineOption which = new PipelineOption.Any();
+  @Mixin private PipelineOption pipelineOption = new PipelineOption.Any();
 
   @Option(
       names = "--initiate",
@@ -44,9 +44,9 @@ public final class CheckCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     MillraceConfig config = options.load(console, LogConfig.Level.ERROR);
-    List<PipelineConfig> pipelines = ConfigOptions.selected(config, which.pipeline());
+    List<PipelineConfig> pipelines = ConfigOptions.selected(config, pipelineOption.pipeline());
     Checks checks = new Checks(config);
-    boolean fault = print("http", List.of(checks.http()));
+    boolean hasError = print("http", List.of(checks.http()));
     print("config", config.warnings());
     HeapSize.problem(config.pipelines()).ifPresent(it -> print("memory", List.of(it)));
     for (PipelineConfig pipeline : pipelines) {
@@ -55,14 +55,14 @@ public final class CheckCommand implements Callable<Integer> {
         checks.initiate(pipeline, line -> console.out().println("  " + line));
       }
       Checks.SourceCheck source = checks.source(pipeline);
-      fault |= print("source", source.findings());
+      hasError |= print("source", source.findings());
       print("config", source.changesOf(pipeline).warnings());
-      fault |= print("target", checks.sink(pipeline, source));
+      hasError |= print("target", checks.sink(pipeline, source));
     }
     console
         .out()
-        .println(fault ? "not ready: fix the errors above, then check again" : "ready to run");
-    return fault ? ExitCode.FAILED : ExitCode.OK;
+        .println(hasError ? "not ready: fix the errors above, then check again" : "ready to run");
+    return hasError ? ExitCode.FAILED : ExitCode.OK;
   }
 
   private boolean print(String part, List<Finding> findings) {

@@ -89,7 +89,7 @@ final class LoginRotation implements AutoCloseable {
    * password change, so the pipeline may keep working while health checks and background work fail.
    * This method connects only if a file differs from the login in use.
    */
-  void look() {
+  void checkLogins() {
 
     for (Server server : Server.values()) {
       PipelineConfig old = pipeline.inUse();
@@ -140,7 +140,7 @@ final class LoginRotation implements AutoCloseable {
         TimeUnit.NANOSECONDS.sleep(
             Math.clamp(PAUSE_FACTOR * took, SHORTEST_PAUSE_NANOS, LONGEST_PAUSE_NANOS));
         long began = System.nanoTime();
-        look();
+        checkLogins();
         took = System.nanoTime() - began;
       } catch (InterruptedException e) {
         return;

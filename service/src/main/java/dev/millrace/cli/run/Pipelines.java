@@ -48,7 +48,7 @@ final class Pipelines implements Reloader.PipelineControl {
   private final Map<String, MemoryShare> shares = new HashMap<>();
   private final Consumer<List<PipelineConfig>> whenChanged;
   private final List<Supervisor> supervisors = new CopyOnWriteArrayList<>();
-  private final List<PipelineHandle> watched = new CopyOnWriteArrayList<>();
+  private final List<PipelineHandle> handles = new CopyOnWriteArrayList<>();
   private final Map<String, WiredPipeline> wired = new ConcurrentHashMap<>();
   private final Map<String, ScanLimiter> limiters = new ConcurrentHashMap<>();
 
@@ -79,8 +79,8 @@ final class Pipelines implements Reloader.PipelineControl {
   }
 
   /** A live list of the pipelines for the HTTP API. */
-  List<PipelineHandle> watched() {
-    return watched;
+  List<PipelineHandle> handles() {
+    return handles;
   }
 
   @Override
@@ -90,10 +90,10 @@ final class Pipelines implements Reloader.PipelineControl {
       change.complete(null);
       change = new CompletableFuture<>();
     }
-    List<Supervisor> those =
+    List<Supervisor> selected =
         supervisors.stream().filter(one -> names.contains(one.name())).toList();
-    stopAll(those);
-    return those.stream()
+    stopAll(selected);
+    return selected.stream()
         .filter(one ->
             one.state() instanceof PipelineState.Ended
                 || one.state() instanceof PipelineState.Stopped)
@@ -102,9 +102,9 @@ final class Pipelines implements Reloader.PipelineControl {
   }
 
   /** Stops the pipelines in parallel, because each may use its whole timeout. */
-  private void stopAll(List<Supervisor> those) {
+  private void stopAll(List<Supervisor> selected) {
     List<Thread> stops = new ArrayList<>();
-    for (Supervisor one : those) {
+    for (Supervisor one : selected) {
       wired(one.name()).ifPresent(it -> stops.addAll(it.stop()));
     }
     for (Thread stop : stops) {
@@ -145,14 +145,14 @@ final class Pipelines implements Reloader.PipelineControl {
             this::announce);
     wired.put(name, pipeline);
     Supervisor next = pipeline.supervisor();
-    PipelineHandle shown = pipeline.handle();
+    PipelineHandle handle = pipeline.handle();
     if (before.isPresent()) {
       int at = supervisors.indexOf(before.get());
       supervisors.set(at, next);
-      watched.set(at, shown);
+      handles.set(at, handle);
     } else {
       supervisors.add(next);
-      watched.add(shown);
+      handles.add(handle);
     }
     long eventsAtStart = next.metrics().events();
     BooleanSupplier isAboutToWrite =
@@ -208,7 +208,7 @@ final class Pipelines implements Reloader.PipelineControl {
     wired.remove(name);
     limiters.remove(name);
     supervisors.removeIf(one -> one.name().equals(name));
-    watched.removeIf(one -> one.name().equals(name));
+    handles.removeIf(one -> one.name().equals(name));
     leaveBudget(name);
   }
 
@@ -235,7 +235,7 @@ final class Pipelines implements Reloader.PipelineControl {
   }
 
   private List<PipelineConfig> configs() {
-    return watched.stream().map(PipelineHandle::config).toList();
+    return handles.stream().map(PipelineHandle::config).toList();
   }
 
   @Override
@@ -249,7 +249,7 @@ final class Pipelines implements Reloader.PipelineControl {
 
   /** The longest time limit that a pipeline has for its stop. */
   Duration stopWithin() {
-    return watched.stream()
+    return handles.stream()
         .map(one -> one.config().limits().stopWithin())
         .max(Comparator.naturalOrder())
         .orElse(Duration.ZERO);

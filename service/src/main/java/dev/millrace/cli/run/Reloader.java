@@ -110,7 +110,7 @@ final class Reloader implements Reload {
     if (only.isEmpty()) {
       refuseWhatNeedsARestart(next);
     }
-    return later(() -> apply(next, name -> only.isEmpty() || only.get().equals(name)));
+    return onReloadThread(() -> apply(next, name -> only.isEmpty() || only.get().equals(name)));
   }
 
   private void refuseWhatNeedsARestart(MillraceConfig next) {
@@ -147,7 +147,7 @@ final class Reloader implements Reload {
                     "MR-PIPELINE",
                     "the configuration has no pipeline %s any more; `millrace reload` removes it"
                         .formatted(name)));
-    return later(() -> {
+    return onReloadThread(() -> {
       Map<String, CompletableFuture<PipelineState>> started =
           replace(next, List.of(config), Set.of());
       CompletableFuture<PipelineState> state = started.get(name);
@@ -174,7 +174,7 @@ final class Reloader implements Reload {
         null);
   }
 
-  private CompletableFuture<String> later(Supplier<CompletableFuture<String>> work) {
+  private CompletableFuture<String> onReloadThread(Supplier<CompletableFuture<String>> work) {
     return CompletableFuture.supplyAsync(work, thread).thenCompose(Function.identity());
   }
 
@@ -192,30 +192,30 @@ final class Reloader implements Reload {
     };
   }
 
-  private CompletableFuture<String> apply(MillraceConfig next, Predicate<String> meant) {
+  private CompletableFuture<String> apply(MillraceConfig next, Predicate<String> isSelected) {
     applied.replaceAll(
         (name, last) -> new Applied(control.inUse(name).orElse(last.config()), last.own()));
     List<PipelineConfig> wanted =
-        next.pipelines().stream().filter(pipeline -> meant.test(pipeline.name())).toList();
+        next.pipelines().stream().filter(pipeline -> isSelected.test(pipeline.name())).toList();
     List<PipelineConfig> changed =
         wanted.stream().filter(pipeline -> isChanged(pipeline, next.own())).toList();
     Set<String> known = Set.copyOf(applied.keySet());
-    Set<String> removed = known.stream().filter(meant).collect(Collectors.toSet());
+    Set<String> removed = known.stream().filter(isSelected).collect(Collectors.toSet());
     wanted.forEach(pipeline -> removed.remove(pipeline.name()));
     Map<String, CompletableFuture<PipelineState>> started =
         changed.isEmpty() && removed.isEmpty() ? Map.of() : replace(next, changed, removed);
 
-    List<CompletableFuture<String>> told = new ArrayList<>();
+    List<CompletableFuture<String>> results = new ArrayList<>();
     for (PipelineConfig pipeline : wanted) {
       String name = pipeline.name();
       if (!changed.contains(pipeline)) {
         String what = applyLimit(pipeline) ? " uses the changed scan_limit" : " has no changes";
-        told.add(withoutEdits(name).thenApply(v -> name + what));
+        results.add(withoutEdits(name).thenApply(v -> name + what));
       } else if (!started.containsKey(name)) {
-        told.add(CompletableFuture.failedFuture(stillStopping(name)));
+        results.add(CompletableFuture.failedFuture(stillStopping(name)));
       } else {
         String what = known.contains(name) ? " uses the changed settings" : " was added";
-        told.add(
+        results.add(
             started
                 .get(name)
                 .thenCompose(state ->
@@ -228,12 +228,12 @@ final class Reloader implements Reload {
     removed.stream()
         .sorted()
         .map(name -> CompletableFuture.completedFuture(name + " was removed"))
-        .forEach(told::add);
-    return CompletableFuture.allOf(told.toArray(CompletableFuture<?>[]::new))
+        .forEach(results::add);
+    return CompletableFuture.allOf(results.toArray(CompletableFuture<?>[]::new))
         .thenApply(v -> {
           String sentence =
               "applied the configuration: "
-                  + told.stream().map(CompletableFuture::join).collect(Collectors.joining(", "));
+                  + results.stream().map(CompletableFuture::join).collect(Collectors.joining(", "));
           LOG.info("reload: {}", sentence);
           return sentence;
         });

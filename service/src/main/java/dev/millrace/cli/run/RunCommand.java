@@ -30,9 +30,9 @@ import picocli.CommandLine.Mixin;
     exitCodeList = {
       "0:every pipeline has `snapshot: only`, and all snapshots are complete",
       "1:a pipeline failed, and every pipeline has `snapshot: only` or writes to stdout",
-      ExitCode.L2,
-      ExitCode.L3_MEMORY,
-      ExitCode.L130
+      ExitCode.HELP_USAGE,
+      ExitCode.HELP_OUT_OF_MEMORY,
+      ExitCode.HELP_SIGNAL
     })
 public final class RunCommand implements Callable<Integer> {
   private static final List<String> VARIABLES_BEFORE =
@@ -75,7 +75,7 @@ public final class RunCommand implements Callable<Integer> {
 
   private final Console console;
   @Mixin private ConfigOptions options = new ConfigOptions();
-  @Mixin private PipelineOption which = new PipelineOption.Any();
+  @Mixin private PipelineOption pipelineOption = new PipelineOption.Any();
 
   private RunCommand(Console console) {
     this.console = console;
@@ -100,7 +100,7 @@ public final class RunCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     MillraceConfig config = options.load(console, LogConfig.Level.TRACE);
-    PipelineSelection selection = new PipelineSelection(which.pipeline());
+    PipelineSelection selection = new PipelineSelection(pipelineOption.pipeline());
     return run(selection.atStart(config), () -> selection.atReload(options.read(console)), console);
   }
 

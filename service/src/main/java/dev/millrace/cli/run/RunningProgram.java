@@ -118,7 +118,7 @@ public final class RunningProgram implements AutoCloseable {
         new ControlOptions(
             config.http().currentToken(),
             new Reloader(config, configReader, pipelines),
-            ControlOptions.PATIENCE,
+            ControlOptions.DEFAULT_TIMEOUT,
             new BackgroundVerifications(config, pipelines::limiter, budget),
             // The folder's name has the port, so that instances on one machine do not share files.
             state.map(folder -> folder.resolve("http-" + config.http().port())),
@@ -130,7 +130,7 @@ public final class RunningProgram implements AutoCloseable {
           try {
             server.complete(
                 ControlServer.start(
-                    listener, instance, pipelines.watched(), wiring.probes(), control));
+                    listener, instance, pipelines.handles(), wiring.probes(), control));
           } catch (RuntimeException e) {
             LOG.error("MR-HTTP: the HTTP server failed to start; the pipelines continue", e);
             server.completeExceptionally(e);

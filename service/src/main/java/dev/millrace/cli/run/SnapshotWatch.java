@@ -47,11 +47,11 @@ final class SnapshotWatch implements AutoCloseable {
                 ? ProgressBars.on(console.err(), LineEncoder::lines)
                 : new ProgressLines(LOG::info));
     watch.thread.scheduleWithFixedDelay(
-        watch::look, EVERY_MILLIS, EVERY_MILLIS, TimeUnit.MILLISECONDS);
+        watch::refresh, EVERY_MILLIS, EVERY_MILLIS, TimeUnit.MILLISECONDS);
     return watch;
   }
 
-  private void look() {
+  private void refresh() {
     try {
       Map<String, CopyView> views = new LinkedHashMap<>();
       for (Supervisor pipeline : pipelines) {

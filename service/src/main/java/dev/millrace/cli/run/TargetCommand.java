@@ -43,7 +43,8 @@ public final class TargetCommand implements Callable<Integer> {
         yield RunCommand.run(config, () -> command.read(console.environment()), console);
       }
       case ConfigResult.Faulty faulty ->
-          throw CommandFailure.faults("the environment variables and options", faulty.problems());
+          throw CommandFailure.configErrors(
+              "the environment variables and options", faulty.problems());
     };
   }
 }

@@ -103,20 +103,22 @@ final class SnapshotStatus {
 
   private List<String> differences(JsonNode pipeline) {
     List<String> lines = new ArrayList<>();
-    Optional<PipelineConfig> mine =
+    Optional<PipelineConfig> configured =
         config.pipelines().stream()
             .filter(p -> p.name().equals(pipeline.path("name").asString("")))
             .findFirst();
     JsonNode edits = pipeline.path("copy").path("edits");
-    if (mine.isPresent()) {
-      List<String> patterns = mine.get().source().patterns();
+    if (configured.isPresent()) {
+      List<String> patterns = configured.get().source().patterns();
       Predicate<String> inFile =
           name ->
               (patterns.isEmpty() || NamePattern.matchesAny(patterns, name))
-                  && !mine.get().source().excludes(name);
-      told("added while running", edits.path("added"), inFile.negate(), "not in the file", lines);
-      told("removed while running", edits.path("removed"), inFile, "still in the file", lines);
-      String follows = mine.get().source().summary();
+                  && !configured.get().source().excludes(name);
+      addDifference(
+          "added while running", edits.path("added"), inFile.negate(), "not in the file", lines);
+      addDifference(
+          "removed while running", edits.path("removed"), inFile, "still in the file", lines);
+      String follows = configured.get().source().summary();
       if (!follows.equals(pipeline.path("source").asString(follows))) {
         lines.add("the file has changed to %s; %s".formatted(follows, RELOAD));
       }
@@ -129,11 +131,11 @@ final class SnapshotStatus {
     return lines;
   }
 
-  private static void told(
+  private static void addDifference(
       String what, JsonNode names, Predicate<String> differs, String how, List<String> lines) {
-    List<String> those = texts(names).stream().filter(differs).toList();
-    if (!those.isEmpty()) {
-      lines.add("%s: %s (%s; %s)".formatted(what, String.join(", ", those), how, RELOAD));
+    List<String> selected = texts(names).stream().filter(differs).toList();
+    if (!selected.isEmpty()) {
+      lines.add("%s: %s (%s; %s)".formatted(what, String.join(", ", selected), how, RELOAD));
     }
   }
 

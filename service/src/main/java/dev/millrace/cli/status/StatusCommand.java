@@ -33,14 +33,14 @@ import tools.jackson.databind.node.ObjectNode;
     exitCodeList = {
       "0:every pipeline is running",
       "1:a pipeline is not running, or no instance answers",
-      ExitCode.L2,
-      ExitCode.L4
+      ExitCode.HELP_USAGE,
+      ExitCode.HELP_UNREACHABLE
     },
     footer = {"", "Example:", "  ./millrace status millrace.yaml"})
 public final class StatusCommand implements Callable<Integer> {
   private final Console console;
   @Mixin private ConfigOptions options = new ConfigOptions();
-  @Mixin private PipelineOption which = new PipelineOption.Any();
+  @Mixin private PipelineOption pipelineOption = new PipelineOption.Any();
 
   @Option(
       names = "--json",
@@ -54,12 +54,12 @@ public final class StatusCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     MillraceConfig config = options.load(console, LogConfig.Level.WARN);
-    List<PipelineConfig> selected = ConfigOptions.selected(config, which.pipeline());
+    List<PipelineConfig> selected = ConfigOptions.selected(config, pipelineOption.pipeline());
     RunningInstance instance = RunningInstance.of(config.http()).leading();
     Optional<JsonNode> answer = instance.pipelines();
     List<JsonNode> live =
         answer.stream().flatMap(all -> all.values().stream()).filter(this::isSelected).toList();
-    if (answer.isEmpty() || (live.isEmpty() && which.pipeline() != null)) {
+    if (answer.isEmpty() || (live.isEmpty() && pipelineOption.pipeline() != null)) {
       if (!json) {
         console.out().println(whyStored(instance, answer.isPresent()) + ". Stored state:");
       }
@@ -84,7 +84,8 @@ public final class StatusCommand implements Callable<Integer> {
   }
 
   private boolean isSelected(JsonNode pipeline) {
-    return which.pipeline() == null || pipeline.path("name").asString("").equals(which.pipeline());
+    return pipelineOption.pipeline() == null
+        || pipeline.path("name").asString("").equals(pipelineOption.pipeline());
   }
 
   private void printOverview(List<JsonNode> pipelines) {

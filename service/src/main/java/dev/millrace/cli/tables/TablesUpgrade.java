@@ -35,7 +35,12 @@ import picocli.CommandLine.Option;
       "Changes the tables of a stopped pipeline to the names and columns that its configuration asks for.",
       "Tables that have only `id` and `document` get a column for each field, from the documents in the tables. Columns with another type than in `types` change it; the next start then takes a new snapshot of the collection. After an interruption, run the command again."
     },
-    exitCodeList = {ExitCode.L0, ExitCode.L2, ExitCode.L3, ExitCode.L4},
+    exitCodeList = {
+      ExitCode.HELP_OK,
+      ExitCode.HELP_USAGE,
+      ExitCode.HELP_RUNNING,
+      ExitCode.HELP_UNREACHABLE
+    },
     footer = {"", "Example:", "  ./millrace tables upgrade --dry-run millrace.yaml"})
 final class TablesUpgrade implements Callable<Integer> {
   /** Assumed speed for the estimate in advance. Progress lines use the measured speed. */
@@ -46,7 +51,7 @@ final class TablesUpgrade implements Callable<Integer> {
 
   private final Console console;
   @Mixin private ConfigOptions options = new ConfigOptions();
-  @Mixin private PipelineOption which = new PipelineOption.One();
+  @Mixin private PipelineOption pipelineOption = new PipelineOption.One();
 
   @Option(
       names = "--dry-run",
@@ -68,7 +73,7 @@ final class TablesUpgrade implements Callable<Integer> {
   @Override
   public Integer call() {
     MillraceConfig config = options.load(console, LogConfig.Level.WARN);
-    PipelineConfig pipeline = ConfigFileOptions.one(config, which.pipeline());
+    PipelineConfig pipeline = ConfigFileOptions.one(config, pipelineOption.pipeline());
     Wiring wiring = new Wiring(config);
     Map<Namespace, Map<String, ColumnType>> types =
         Retyping.resolve(retyped, wiring, pipeline, console.err());
@@ -98,7 +103,7 @@ final class TablesUpgrade implements Callable<Integer> {
         return ExitCode.OK;
       }
       try (StoppedPipeline stopped = StoppedPipeline.open(wiring, pipeline)) {
-        Begun begun = stopped.take();
+        Begun begun = stopped.takeTerm();
         for (Part part : parts) {
           upgrade(upgrade, begun.term(), part);
         }

@@ -27,7 +27,7 @@ record AdvertisedAddress(String host, int port) {
 
   static AdvertisedAddress of(ClusterConfig config) {
     if (config.address().isEmpty()) {
-      return new AdvertisedAddress(towards(config.registry().uri().reveal()), 0);
+      return new AdvertisedAddress(localAddressTowards(config.registry().uri().reveal()), 0);
     }
     // The configuration reader has validated the address. An IPv6 address is in brackets.
     Matcher address = ADDRESS.matcher(config.address().get());
@@ -36,7 +36,7 @@ record AdvertisedAddress(String host, int port) {
         : new AdvertisedAddress(config.address().get(), 0);
   }
 
-  private static String towards(String uri) {
+  private static String localAddressTowards(String uri) {
     try (DatagramSocket socket = new DatagramSocket()) {
       ServerAddress server = new ServerAddress(ConnectionStrings.parse(uri).getHosts().getFirst());
       // Connecting a UDP socket sends nothing; it only selects the route and the local address.

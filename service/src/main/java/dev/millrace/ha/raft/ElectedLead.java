@@ -13,15 +13,15 @@ import java.util.function.Supplier;
 
 /**
  * The leadership of an elected instance. A confirmation by the majority is a lease for the duration
- * {@code certain}. No other leader can be elected in that time, because the instances that
- * confirmed do not vote for one.
+ * {@code lease}. No other leader can be elected in that time, because the instances that confirmed
+ * do not vote for one.
  */
 final class ElectedLead implements Lead {
   private static final long ASK_AGAIN_MILLIS = 500;
 
   private final Supplier<CompletableFuture<?>> majority;
   private final Runnable leave;
-  private final long certainNanos;
+  private final long leaseNanos;
   private final List<Runnable> actions = new ArrayList<>();
   private volatile boolean lost;
 
@@ -35,13 +35,13 @@ final class ElectedLead implements Lead {
    * @param majority asks whether this instance is still the leader; completes normally if a
    *     majority confirms it
    * @param leave hands the leadership over to another instance
-   * @param certain how long after such a request no other leader can be elected
+   * @param lease how long after such a request no other leader can be elected
    */
-  ElectedLead(Supplier<CompletableFuture<?>> majority, Runnable leave, Duration certain) {
+  ElectedLead(Supplier<CompletableFuture<?>> majority, Runnable leave, Duration lease) {
     this.majority = majority;
     this.leave = leave;
-    this.certainNanos = certain.toNanos();
-    this.confirmedAt = System.nanoTime() - certainNanos;
+    this.leaseNanos = lease.toNanos();
+    this.confirmedAt = System.nanoTime() - leaseNanos;
   }
 
   @Override
@@ -51,27 +51,27 @@ final class ElectedLead implements Lead {
 
   @Override
   public void confirm() {
-    while (lost || System.nanoTime() - confirmedAt >= certainNanos) {
+    while (lost || System.nanoTime() - confirmedAt >= leaseNanos) {
       if (lost) {
         throw Failure.fenced("this instance is no longer the leader");
       }
-      ask();
+      requestConfirmation();
     }
   }
 
   @Override
   public boolean prevails() {
-    while (!lost && !ask()) {
+    while (!lost && !requestConfirmation()) {
       // Repeat until a majority confirms, or this instance learns that it is not the leader.
     }
     return !lost;
   }
 
-  private boolean ask() {
-    long asked = System.nanoTime();
+  private boolean requestConfirmation() {
+    long requestedAt = System.nanoTime();
     try {
       majority.get().get(ASK_AGAIN_MILLIS, TimeUnit.MILLISECONDS);
-      confirmedAt = asked;
+      confirmedAt = requestedAt;
       return true;
     } catch (TimeoutException e) {
       return false;
@@ -112,12 +112,12 @@ final class ElectedLead implements Lead {
 
   /** Marks the leadership as lost, and notifies the listeners. Further calls do nothing. */
   void lose() {
-    List<Runnable> told;
+    List<Runnable> listeners;
     synchronized (actions) {
       lost = true;
-      told = List.copyOf(actions);
+      listeners = List.copyOf(actions);
       actions.clear();
     }
-    told.forEach(Runnable::run);
+    listeners.forEach(Runnable::run);
   }
 }

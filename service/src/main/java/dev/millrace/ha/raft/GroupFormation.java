@@ -28,8 +28,8 @@ record GroupFormation(int size, Duration replaceAfter) {
     /** Form a new group. {@code members} maps each instance's id to its address. */
     record Form(Map<String, String> members) implements Next {}
 
-    /** An instance must wait before it can join. {@code words} explains why. */
-    record Wait(String words) implements Next {}
+    /** An instance must wait before it can join. {@code reason} explains why. */
+    record Wait(String reason) implements Next {}
   }
 
   /**
@@ -48,19 +48,19 @@ record GroupFormation(int size, Duration replaceAfter) {
                   .formatted(waiting.size(), size));
     }
     Group group = roster.group().get();
-    Map<String, String> moved = moved(group, roster);
+    Map<String, String> moved = withCurrentAddresses(group, roster);
     if (!moved.equals(group.members())) {
       return new Next.Form(moved);
     }
     if (waiting.isEmpty()) {
       return new Next.Settled();
     }
-    Instant judged = later(steadySince, waiting.getFirst().since());
-    return admit(roster, moved, waiting, judged);
+    Instant countFrom = later(steadySince, waiting.getFirst().since());
+    return admit(roster, moved, waiting, countFrom);
   }
 
   /** Returns the members with their current addresses, which a restart can have changed. */
-  private static Map<String, String> moved(Group group, Roster roster) {
+  private static Map<String, String> withCurrentAddresses(Group group, Roster roster) {
     Map<String, String> members = new LinkedHashMap<>(group.members());
     members.replaceAll((id, address) -> {
       Instance registered = roster.instances().get(id);
@@ -70,13 +70,13 @@ record GroupFormation(int size, Duration replaceAfter) {
   }
 
   private Next admit(
-      Roster roster, Map<String, String> members, List<Instance> waiting, Instant judged) {
-    List<String> absent = silent(roster, members, judged, Roster.FRESH);
-    boolean elects = absent.size() <= (members.size() - 1) / 2;
+      Roster roster, Map<String, String> members, List<Instance> waiting, Instant countFrom) {
+    List<String> absent = silent(roster, members, countFrom, Roster.FRESH);
+    boolean hasMajority = absent.size() <= (members.size() - 1) / 2;
     // A group without a majority cannot work, so replace its silent members without waiting.
-    List<String> leaving = elects ? silent(roster, members, judged, replaceAfter) : absent;
-    int places = size - members.size() + leaving.size();
-    if (places <= 0) {
+    List<String> leaving = hasMajority ? silent(roster, members, countFrom, replaceAfter) : absent;
+    int vacancies = size - members.size() + leaving.size();
+    if (vacancies <= 0) {
       return new Next.Wait(
           absent.isEmpty()
               ? "the cluster already has %d instances; this instance replaces the next one that fails"
@@ -86,37 +86,37 @@ record GroupFormation(int size, Duration replaceAfter) {
     }
     Map<String, String> next = new LinkedHashMap<>(members);
     next.keySet().removeAll(leaving);
-    waiting.stream().limit(places).forEach(one -> next.put(one.id(), one.raft()));
+    waiting.stream().limit(vacancies).forEach(one -> next.put(one.id(), one.raft()));
     // Silent members keep the places that no new instance needs, because they may return.
     for (String id : leaving) {
       if (next.size() < members.size()) {
         next.put(id, members.get(id));
       }
     }
-    long there = next.keySet().stream().filter(id -> !absent.contains(id)).count();
-    return there > next.size() / 2
+    long responding = next.keySet().stream().filter(id -> !absent.contains(id)).count();
+    return responding > next.size() / 2
         ? new Next.Form(next)
         : new Next.Wait(
-            "%d of %d instances respond: too few to elect a leader".formatted(there, size));
+            "%d of %d instances respond: too few to elect a leader".formatted(responding, size));
   }
 
   /** Returns the members that have been silent for at least this long. */
   private List<String> silent(
-      Roster roster, Map<String, String> members, Instant judged, Duration atLeast) {
+      Roster roster, Map<String, String> members, Instant countFrom, Duration atLeast) {
     return members.keySet().stream()
-        .filter(id -> silence(roster, id, judged).compareTo(atLeast) >= 0)
+        .filter(id -> silence(roster, id, countFrom).compareTo(atLeast) >= 0)
         .toList();
   }
 
   /**
-   * Returns how long a member has been silent. Time before {@code judged} does not count, because
-   * no heartbeat was expected then.
+   * Returns how long a member has been silent. Time before {@code countFrom} does not count,
+   * because no heartbeat was expected then.
    */
-  private Duration silence(Roster roster, String id, Instant judged) {
+  private Duration silence(Roster roster, String id, Instant countFrom) {
     Instance registered = roster.instances().get(id);
     return registered == null
         ? replaceAfter.plus(Roster.FRESH)
-        : Duration.between(later(registered.seen(), judged), roster.now());
+        : Duration.between(later(registered.seen(), countFrom), roster.now());
   }
 
   private static Instant later(Instant a, Instant b) {

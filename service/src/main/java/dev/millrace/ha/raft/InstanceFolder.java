@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * configured path each lock the first free numbered subfolder.
  */
 final class InstanceFolder implements AutoCloseable {
-  private static final int MOST = 100;
+  private static final int MAX_INSTANCES = 100;
 
   private final Path path;
   private final FileChannel lock;
@@ -34,18 +34,18 @@ final class InstanceFolder implements AutoCloseable {
    *
    * @throws dev.millrace.model.MillraceException {@code MR-CLUSTER-LOG} if none can be written
    */
-  static InstanceFolder below(Path path) {
+  static InstanceFolder lockIn(Path path) {
     try {
-      for (int n = 1; n <= MOST; n++) {
+      for (int n = 1; n <= MAX_INSTANCES; n++) {
         Path folder = path.resolve(Integer.toString(n));
         Files.createDirectories(folder);
-        demandKnown(folder);
+        requireKnownFormat(folder);
         FileChannel lock = lock(folder.resolve("lock"));
         if (lock != null) {
           return new InstanceFolder(folder, lock, id(folder.resolve("id")));
         }
       }
-      throw new IOException(MOST + " instances already use this directory");
+      throw new IOException(MAX_INSTANCES + " instances already use this directory");
     } catch (IOException e) {
       throw Failure.fatal(
           "MR-CLUSTER-LOG",
@@ -74,7 +74,7 @@ final class InstanceFolder implements AutoCloseable {
    * Rejects a folder that has a newer format. The first format has no file named {@code format};
    * later ones store their number in it.
    */
-  private static void demandKnown(Path folder) throws IOException {
+  private static void requireKnownFormat(Path folder) throws IOException {
     Path file = folder.resolve("format");
     if (Files.exists(file)) {
       int format = Integer.parseInt(Files.readString(file).strip());

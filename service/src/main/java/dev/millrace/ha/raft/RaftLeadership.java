@@ -27,13 +27,13 @@ import org.slf4j.LoggerFactory;
  */
 public final class RaftLeadership implements Leadership {
   private static final Logger LOG = LoggerFactory.getLogger(RaftLeadership.class);
-  private static final long LOOK_MILLIS = 1_000;
-  private static final long LOOK_SOON_MILLIS = 200;
+  private static final long POLL_MILLIS = 1_000;
+  private static final long JOINING_POLL_MILLIS = 200;
 
   private final ClusterConfig config;
   private final String http;
   private final GroupFormation formation;
-  private final InstanceFolder home;
+  private final InstanceFolder folder;
   private final RosterStore store;
   private final Thread thread;
   private final Object monitor = new Object();
@@ -45,21 +45,21 @@ public final class RaftLeadership implements Leadership {
   private boolean closing;
   private volatile String waiting = "connecting to the checkpoint database";
   private volatile Optional<Roster> roster = Optional.empty();
-  private volatile @Nullable Voter voter;
+  private volatile @Nullable RaftNode node;
 
   /** The address that this instance advertises to the others. */
   private String address = "";
 
   private boolean registered;
-  private boolean refused;
+  private boolean isStoreUnavailable;
   private @Nullable Instant steadySince;
 
   private RaftLeadership(
-      ClusterConfig config, String http, InstanceFolder home, RosterStore store) {
+      ClusterConfig config, String http, InstanceFolder folder, RosterStore store) {
     this.config = config;
     this.http = http;
     this.formation = new GroupFormation(config.size(), config.replaceAfter());
-    this.home = home;
+    this.folder = folder;
     this.store = store;
     this.thread = Thread.ofPlatform().daemon().name("millrace-cluster").unstarted(this::run);
   }
@@ -72,8 +72,8 @@ public final class RaftLeadership implements Leadership {
    * @throws MillraceException if the folder for the Raft log cannot be written
    */
   public static RaftLeadership join(ClusterConfig config, RosterStore store, String http) {
-    InstanceFolder home = InstanceFolder.below(config.log().resolve(config.name()));
-    RaftLeadership leadership = new RaftLeadership(config, http, home, store);
+    InstanceFolder folder = InstanceFolder.lockIn(config.log().resolve(config.name()));
+    RaftLeadership leadership = new RaftLeadership(config, http, folder, store);
     leadership.thread.start();
     return leadership;
   }
@@ -81,10 +81,10 @@ public final class RaftLeadership implements Leadership {
   private void run() {
     try {
       while (!isClosing()) {
-        boolean settled = look();
+        boolean settled = pollRoster();
         synchronized (monitor) {
           if (!closing) {
-            monitor.wait(settled ? LOOK_MILLIS : LOOK_SOON_MILLIS);
+            monitor.wait(settled ? POLL_MILLIS : JOINING_POLL_MILLIS);
           }
         }
       }
@@ -119,12 +119,12 @@ public final class RaftLeadership implements Leadership {
    *
    * @return false if this instance is waiting to join, and should read again soon
    */
-  private boolean look() {
+  private boolean pollRoster() {
     try {
       Optional<Roster> found = store.read();
-      Voter elects = voter(found);
-      if (needsWord(found)) {
-        store.seen(home.id(), address, http, !registered);
+      RaftNode current = node(found);
+      if (needsHeartbeat(found)) {
+        store.seen(folder.id(), address, http, !registered);
         registered = true;
         found = store.read();
       }
@@ -137,16 +137,16 @@ public final class RaftLeadership implements Leadership {
         now = store.read().orElseThrow();
       }
       roster = Optional.of(now);
-      elects.follow(now.group().filter(it -> it.members().containsKey(home.id())));
-      say(
-          next instanceof GroupFormation.Next.Wait wait && !now.isMember(home.id())
-              ? wait.words()
+      current.follow(now.group().filter(it -> it.members().containsKey(folder.id())));
+      setWaitingReason(
+          next instanceof GroupFormation.Next.Wait wait && !now.isMember(folder.id())
+              ? wait.reason()
               : "");
-      if (refused) {
+      if (isStoreUnavailable) {
         LOG.info("cluster {}: the checkpoint database responds again", config.name());
-        refused = false;
+        isStoreUnavailable = false;
       }
-      return now.isMember(home.id());
+      return now.isMember(folder.id());
     } catch (MillraceException e) {
       if (!(e.failure() instanceof Failure.Transient)) {
         throw e;
@@ -161,64 +161,67 @@ public final class RaftLeadership implements Leadership {
   /** Notes a temporary error. The leader keeps its role while the database is unavailable. */
   private void postpone(Exception e) {
     steadySince = null;
-    if (!refused) {
+    if (!isStoreUnavailable) {
       LOG.warn("cluster {}: {}", config.name(), e.getMessage());
-      refused = true;
+      isStoreUnavailable = true;
     }
   }
 
-  private void say(String words) {
-    if (!words.isEmpty() && !words.equals(waiting)) {
-      LOG.info("cluster {}: this instance waits: {}", config.name(), words);
+  private void setWaitingReason(String reason) {
+    if (!reason.isEmpty() && !reason.equals(waiting)) {
+      LOG.info("cluster {}: this instance waits: {}", config.name(), reason);
     }
-    waiting = words;
+    waiting = reason;
   }
 
   /**
    * Whether this instance must register or write a heartbeat. Heartbeats are needed only while an
    * instance is waiting to join.
    */
-  private boolean needsWord(Optional<Roster> found) {
+  private boolean needsHeartbeat(Optional<Roster> found) {
     if (!registered || found.isEmpty()) {
       return true;
     }
-    Roster.Instance known = found.get().instances().get(home.id());
-    boolean asked = found.get().group().isEmpty() || !found.get().waiting().isEmpty();
+    Roster.Instance known = found.get().instances().get(folder.id());
+    boolean isAnyJoining = found.get().group().isEmpty() || !found.get().waiting().isEmpty();
     boolean stale =
-        known != null && known.seen().plusMillis(LOOK_MILLIS).isBefore(found.get().now());
-    return known == null || (stale && (asked || !found.get().isMember(home.id())));
+        known != null && known.seen().plusMillis(POLL_MILLIS).isBefore(found.get().now());
+    return known == null || (stale && (isAnyJoining || !found.get().isMember(folder.id())));
   }
 
   /** Starts the Raft server at the first call, if possible on the port that the others know. */
-  private Voter voter(Optional<Roster> found) {
-    Voter started = voter;
+  private RaftNode node(Optional<Roster> found) {
+    RaftNode started = node;
     if (started != null) {
       return started;
     }
     AdvertisedAddress advertised = AdvertisedAddress.of(config);
-    int port = config.port() > 0 ? config.port() : advertised.portBefore(found, home.id());
-    Voter next;
+    int port = config.port() > 0 ? config.port() : advertised.portBefore(found, folder.id());
+    RaftNode next;
     try {
-      next = Voter.start(home, advertised.listenOn(), port, config.tls(), this::told);
+      next =
+          RaftNode.start(
+              folder, advertised.listenOn(), port, config.tls(), this::onLeadershipChange);
     } catch (MillraceException e) {
       if (port == config.port()) {
         throw e;
       }
-      next = Voter.start(home, advertised.listenOn(), 0, config.tls(), this::told);
+      next =
+          RaftNode.start(folder, advertised.listenOn(), 0, config.tls(), this::onLeadershipChange);
     }
-    voter = next;
+    node = next;
     address = advertised.with(next.port());
     LOG.info(
         "cluster {}: this instance is {}, at {}, {}",
         config.name(),
-        home.id(),
+        folder.id(),
         address,
         config.tls().isPresent() ? "with TLS" : "without TLS");
     return next;
   }
 
   /** Called on Raft's threads when this instance wins or loses the leadership. */
-  private void told(Optional<ElectedLead> won) {
+  private void onLeadershipChange(Optional<ElectedLead> won) {
     LOG.info(
         "cluster {}: this instance is {} the leader",
         config.name(),
@@ -248,14 +251,14 @@ public final class RaftLeadership implements Leadership {
 
   @Override
   public String waitingFor() {
-    String words = waiting;
-    if (!words.isEmpty()) {
-      return words;
+    String reason = waiting;
+    if (!reason.isEmpty()) {
+      return reason;
     }
     return view()
         .leading()
         .map(leader ->
-            leader.id().equals(home.id())
+            leader.id().equals(folder.id())
                 ? "this instance is the new leader"
                 : "instance %s is the leader, at %s/"
                     .formatted(leader.id(), RunningInstance.url(leader.http())))
@@ -268,14 +271,15 @@ public final class RaftLeadership implements Leadership {
   }
 
   private ClusterView view() {
-    Voter elects = voter;
-    Voter.Standing standing = elects == null ? Voter.Standing.NONE : elects.standing();
+    RaftNode current = node;
+    RaftNode.ElectionState electionState =
+        current == null ? RaftNode.ElectionState.NONE : current.electionState();
     List<Member> members = new ArrayList<>();
     roster.ifPresent(now -> {
       Map<String, String> electing = now.group().map(Roster.Group::members).orElse(Map.of());
       electing.forEach((id, at) -> {
         Roster.Instance known = now.instances().get(id);
-        boolean leads = standing.leader().equals(Optional.of(id));
+        boolean leads = electionState.leader().equals(Optional.of(id));
         members.add(
             new Member(
                 id, at, known == null ? "" : known.http(), leads ? Role.LEADER : Role.FOLLOWER));
@@ -286,10 +290,10 @@ public final class RaftLeadership implements Leadership {
     return new ClusterView(
         config.name(),
         config.size(),
-        home.id(),
-        standing.leader(),
-        standing.term(),
-        standing.logPosition(),
+        folder.id(),
+        electionState.leader(),
+        electionState.term(),
+        electionState.logPosition(),
         waiting,
         members);
   }
@@ -306,12 +310,12 @@ public final class RaftLeadership implements Leadership {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    Voter elects = voter;
-    if (elects != null) {
-      elects.handOver();
-      elects.close();
+    RaftNode current = node;
+    if (current != null) {
+      current.handOver();
+      current.close();
     }
     store.close();
-    home.close();
+    folder.close();
   }
 }

@@ -61,7 +61,8 @@ class RequestCommandTest {
             new Instance("me", "1.2.3", Instant.EPOCH, listener.address()),
             List.of(pipeline),
             Map.of(),
-            new ControlOptions(Optional.of(new Secret(TOKEN)), reload, ControlOptions.PATIENCE));
+            new ControlOptions(
+                Optional.of(new Secret(TOKEN)), reload, ControlOptions.DEFAULT_TIMEOUT));
     file = configuration("orders, users", "token: " + TOKEN);
   }
 
@@ -222,7 +223,8 @@ class RequestCommandTest {
         new Instance(id, "1.2.3", Instant.EPOCH, at.address(), () -> Optional.of(view)),
         List.of(pipeline),
         Map.of(),
-        new ControlOptions(Optional.of(new Secret(TOKEN)), reloads, ControlOptions.PATIENCE));
+        new ControlOptions(
+            Optional.of(new Secret(TOKEN)), reloads, ControlOptions.DEFAULT_TIMEOUT));
   }
 
   @Test

@@ -71,7 +71,7 @@ class LoginRotationTest {
 
   @Test
   void doesNotEvenTryTheNewLoginWhileTheOldOneWorks() {
-    rotation.look();
+    rotation.checkLogins();
     assertThat(inUse).isSameAs(old);
     assertThat(probed).containsExactly(old);
   }
@@ -79,20 +79,20 @@ class LoginRotationTest {
   @Test
   void keepsTheLoginThroughAnOutageAndItsEnd() {
     accepts = any -> probed.size() > 3;
-    rotation.look();
+    rotation.checkLogins();
     rotation.failed("MR-ICEBERG-UNAVAILABLE");
     rotation.failed("MR-SOURCE-CREDENTIALS");
-    rotation.look();
+    rotation.checkLogins();
     assertThat(inUse).isSameAs(old);
   }
 
   @Test
   void changesWhenOnlyTheNewLoginWorksAndThenStopsProbing() {
     accepts = it -> !it.equals(old);
-    rotation.look();
+    rotation.checkLogins();
     assertThat(inUse).isNotEqualTo(old);
     probed.clear();
-    rotation.look();
+    rotation.checkLogins();
     assertThat(probed).isEmpty();
   }
 
@@ -108,7 +108,7 @@ class LoginRotationTest {
       })
   void changesAfterARefusalThatNoProbeShows(String code) {
     errors.add(code);
-    rotation.look();
+    rotation.checkLogins();
     assertThat(inUse).isNotEqualTo(old);
     assertThat(RefusedLogins.isOfFile(code, old)).isTrue();
   }

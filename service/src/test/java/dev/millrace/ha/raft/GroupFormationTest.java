@@ -57,7 +57,7 @@ class GroupFormationTest {
 
   private static void waits(Next next, String why) {
     assertThat(next)
-        .isInstanceOfSatisfying(Next.Wait.class, wait -> assertThat(wait.words()).contains(why));
+        .isInstanceOfSatisfying(Next.Wait.class, wait -> assertThat(wait.reason()).contains(why));
   }
 
   @Test

@@ -13,7 +13,7 @@ class InstanceFolderTest {
   @TempDir Path folder;
 
   private String id() {
-    try (InstanceFolder home = InstanceFolder.below(folder)) {
+    try (InstanceFolder home = InstanceFolder.lockIn(folder)) {
       return home.id();
     }
   }

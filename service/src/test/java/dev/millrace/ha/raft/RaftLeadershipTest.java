@@ -317,7 +317,7 @@ class RaftLeadershipTest {
     all.removeLast().close();
     all.removeLast().close();
     await().until(() -> view(all.getFirst()).leader().isEmpty());
-    try (InstanceFolder home = InstanceFolder.below(homes.get(1).resolve(cluster))) {
+    try (InstanceFolder home = InstanceFolder.lockIn(homes.get(1).resolve(cluster))) {
       FileUtils.deleteFully(home.log());
     }
 

@@ -11,16 +11,16 @@ import java.util.Optional;
  * The route that shows the audit. As for dead letters, reading {@code _id}s needs no token. Field
  * names count as document content, so {@code DocumentGuard} protects them.
  */
-final class AuditPaths {
+final class AuditRoutes {
   private static final int NOT_FOUND = 404;
-  private static final int USUAL = 100;
-  private static final int MOST = 10_000;
+  private static final int DEFAULT_LIMIT = 100;
+  private static final int MAX_LIMIT = 10_000;
 
-  private final List<PipelineHandle> watched;
+  private final List<PipelineHandle> pipelines;
   private final DocumentGuard guard;
 
-  AuditPaths(List<PipelineHandle> watched, DocumentGuard guard) {
-    this.watched = watched;
+  AuditRoutes(List<PipelineHandle> pipelines, DocumentGuard guard) {
+    this.pipelines = pipelines;
     this.guard = guard;
   }
 
@@ -30,9 +30,9 @@ final class AuditPaths {
 
   private void audit(Context context) {
     String name = context.pathParam("name");
-    Optional<PipelineHandle> pipeline = PipelineHandle.named(watched, name);
+    Optional<PipelineHandle> pipeline = PipelineHandle.named(pipelines, name);
     if (pipeline.isEmpty()) {
-      Json.answer(context, ChangeAnswer.noPipeline(name));
+      Json.answer(context, ApiResponse.noPipeline(name));
       return;
     }
     pipeline
@@ -45,14 +45,14 @@ final class AuditPaths {
                     new AuditViews(audit, Instant.now())
                         .details(
                             Objects.requireNonNullElse(context.queryParam("search"), ""),
-                            PagePaths.number(context, "limit", USUAL, MOST),
+                            PageRoutes.number(context, "limit", DEFAULT_LIMIT, MAX_LIMIT),
                             guard.refusal(context).isEmpty())),
             () ->
                 Json.answer(
                     context,
-                    new ChangeAnswer(
+                    new ApiResponse(
                         NOT_FOUND,
-                        RequestBody.FAULT,
+                        RequestBody.CODE,
                         "pipeline %s has no audit: add `audit: true` to it, and run `millrace reload`"
                             .formatted(name))));
   }

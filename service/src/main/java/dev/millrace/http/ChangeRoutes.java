@@ -15,17 +15,17 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** The routes that change a pipeline. A waiting request blocks no thread. */
-final class ChangePaths {
+final class ChangeRoutes {
   private static final String COLLECTIONS = "collections";
   private static final String KEEP_ROWS = "keep_rows";
 
-  private final List<PipelineHandle> watched;
+  private final List<PipelineHandle> pipelines;
   private final ControlOptions control;
   private final WriteGuard guard;
   private final SlowRequests requests;
 
-  ChangePaths(List<PipelineHandle> watched, ControlOptions control, SlowRequests requests) {
-    this.watched = watched;
+  ChangeRoutes(List<PipelineHandle> pipelines, ControlOptions control, SlowRequests requests) {
+    this.pipelines = pipelines;
     this.control = control;
     this.requests = requests;
     this.guard = new WriteGuard(control);
@@ -40,13 +40,13 @@ final class ChangePaths {
               Json.answer(context, refusal);
               context.skipRemainingHandlers();
             }));
-    new AccessPaths(control).addTo(routes);
+    new AccessRoutes(control).addTo(routes);
     String one = "/api/pipelines/{name}/";
-    routes.post(one + COLLECTIONS, c -> ask(c, ChangePaths::addOrRemove));
-    routes.post(one + "snapshot", c -> ask(c, ChangePaths::snapshot));
-    routes.post(one + "pause", c -> ask(c, some(CopyRequest.Pause::new)));
-    routes.post(one + "resume", c -> ask(c, some(CopyRequest.Resume::new)));
-    routes.post(one + "renew", c -> ask(c, ChangePaths::renew));
+    routes.post(one + COLLECTIONS, c -> submit(c, ChangeRoutes::addOrRemove));
+    routes.post(one + "snapshot", c -> submit(c, ChangeRoutes::snapshot));
+    routes.post(one + "pause", c -> submit(c, forCollections(CopyRequest.Pause::new)));
+    routes.post(one + "resume", c -> submit(c, forCollections(CopyRequest.Resume::new)));
+    routes.post(one + "renew", c -> submit(c, ChangeRoutes::renew));
     routes.post(
         one + "verify",
         c ->
@@ -65,7 +65,7 @@ final class ChangePaths {
   private static CopyRequest addOrRemove(Context context, PipelineHandle pipeline) {
     RequestBody body = body(context, pipeline, Set.of("add", "remove"));
     if (body.has("add") == body.has("remove")) {
-      throw RequestBody.fault("expected either add or remove");
+      throw RequestBody.badRequest("expected either add or remove");
     }
     Optional<String> database = pipeline.config().source().database();
     CopyRequest request =
@@ -75,11 +75,11 @@ final class ChangePaths {
             : new CopyRequest.Remove(
                 CollectionNames.withAndWithoutDatabase(body.names("remove", false), database));
     if (request.names().isEmpty()) {
-      throw RequestBody.fault("expected at least one collection name");
+      throw RequestBody.badRequest("expected at least one collection name");
     }
     for (String name : request.names()) {
       if (request instanceof CopyRequest.Add && pipeline.config().source().excludes(name)) {
-        throw RequestBody.fault(
+        throw RequestBody.badRequest(
             "%s cannot be added, because `source.exclude` matches it: change that setting, then run `millrace reload`"
                 .formatted(name));
       }
@@ -98,7 +98,7 @@ final class ChangePaths {
   }
 
   /** Builds a request for the collections that the body names, or for all if it names none. */
-  private static BiFunction<Context, PipelineHandle, CopyRequest> some(
+  private static BiFunction<Context, PipelineHandle, CopyRequest> forCollections(
       Function<List<String>, CopyRequest> request) {
     return (context, pipeline) ->
         request.apply(body(context, pipeline, Set.of(COLLECTIONS)).names(COLLECTIONS, false));
@@ -109,7 +109,7 @@ final class ChangePaths {
     return new RequestBody(BodyLimit.text(context), keys, deployment);
   }
 
-  private void ask(Context context, BiFunction<Context, PipelineHandle, CopyRequest> request) {
+  private void submit(Context context, BiFunction<Context, PipelineHandle, CopyRequest> request) {
     onPipeline(
         context,
         pipeline -> {
@@ -130,15 +130,15 @@ final class ChangePaths {
   private void onPipeline(
       Context context, Function<PipelineHandle, CompletableFuture<String>> work) {
     String name = context.pathParam("name");
-    Optional<PipelineHandle> pipeline = PipelineHandle.named(watched, name);
+    Optional<PipelineHandle> pipeline = PipelineHandle.named(pipelines, name);
     if (pipeline.isEmpty()) {
-      Json.answer(context, ChangeAnswer.noPipeline(name));
+      Json.answer(context, ApiResponse.noPipeline(name));
       return;
     }
     answer(context, () -> work.apply(pipeline.get()));
   }
 
   private void answer(Context context, Supplier<CompletableFuture<String>> work) {
-    requests.answer(context, () -> work.get().thenApply(ChangeAnswer::done));
+    requests.answer(context, () -> work.get().thenApply(ApiResponse::done));
   }
 }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /** A ring buffer of one pipeline's metrics, with one slot for each time step. Not thread-safe. */
-final class FigureSeries {
+final class ChartSeries {
   private static final long UNUSED = -1;
 
   private final int stepSeconds;
@@ -23,19 +23,19 @@ final class FigureSeries {
   private final long[] deadLetters;
   private final long[] memory;
 
-  static FigureSeries minutes() {
-    return new FigureSeries(1, 301);
+  static ChartSeries minutes() {
+    return new ChartSeries(1, 301);
   }
 
-  static FigureSeries hour() {
-    return new FigureSeries(10, 361);
+  static ChartSeries hour() {
+    return new ChartSeries(10, 361);
   }
 
-  static FigureSeries day() {
-    return new FigureSeries(300, 289);
+  static ChartSeries day() {
+    return new ChartSeries(300, 289);
   }
 
-  private FigureSeries(int stepSeconds, int length) {
+  private ChartSeries(int stepSeconds, int length) {
     this.stepSeconds = stepSeconds;
     this.length = length;
     this.steps = new long[length];
@@ -53,15 +53,15 @@ final class FigureSeries {
    * @param lagSeconds negative if unknown
    * @param deadLetters negative if unknown
    */
-  record Figures(long changes, long lagSeconds, long deadLetters, long memoryBytes) {}
+  record Sample(long changes, long lagSeconds, long deadLetters, long memoryBytes) {}
 
   /** Adds a sample. A time step keeps the sum of the changes, and the maximum of other values. */
-  void add(long second, Figures figures) {
+  void add(long second, Sample sample) {
     int slot = slot(second / stepSeconds);
-    changes[slot] += figures.changes();
-    lag[slot] = Math.max(lag[slot], figures.lagSeconds());
-    deadLetters[slot] = Math.max(deadLetters[slot], figures.deadLetters());
-    memory[slot] = Math.max(memory[slot], figures.memoryBytes());
+    changes[slot] += sample.changes();
+    lag[slot] = Math.max(lag[slot], sample.lagSeconds());
+    deadLetters[slot] = Math.max(deadLetters[slot], sample.deadLetters());
+    memory[slot] = Math.max(memory[slot], sample.memoryBytes());
   }
 
   private int slot(long step) {

@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
  * The routes for platforms that treat all instances alike. One shows when a rolling update may
  * continue. The other forwards to the leader, so that its page works behind a load balancer.
  */
-final class ClusterPaths implements AutoCloseable {
+final class ClusterRoutes implements AutoCloseable {
   private static final String LEADER = "/leader";
   static final String RELAYED = "Millrace-Relayed";
   private static final Pattern THIS_MACHINE =
@@ -39,7 +39,7 @@ final class ClusterPaths implements AutoCloseable {
   private final boolean isOnLoopback;
   private final InstanceRelay relay;
 
-  ClusterPaths(Instance instance, Listener listener) {
+  ClusterRoutes(Instance instance, Listener listener) {
     this.instance = instance;
     this.isOnLoopback = listener.isOnLoopback();
     this.relay = new InstanceRelay(listener.config());
@@ -53,7 +53,7 @@ final class ClusterPaths implements AutoCloseable {
   }
 
   private void joined(Context context) {
-    boolean hasJoined = instance.cluster().get().map(ClusterPaths::hasJoined).orElse(true);
+    boolean hasJoined = instance.cluster().get().map(ClusterRoutes::hasJoined).orElse(true);
     context.status(hasJoined ? HttpStatus.OK : HttpStatus.SERVICE_UNAVAILABLE);
     Json.answer(context, Map.of("status", hasJoined ? "UP" : "DOWN"));
   }
@@ -91,7 +91,7 @@ final class ClusterPaths implements AutoCloseable {
       String message =
           "the address or a header has an invalid character: percent-encode the address";
       Json.answer(
-          context, new ChangeAnswer(HttpStatus.BAD_REQUEST.getCode(), RequestBody.FAULT, message));
+          context, new ApiResponse(HttpStatus.BAD_REQUEST.getCode(), RequestBody.CODE, message));
     }
   }
 
@@ -154,9 +154,9 @@ final class ClusterPaths implements AutoCloseable {
     context.status(response.statusCode()).result(response.body());
   }
 
-  private static ChangeAnswer unreachable(URI address, Throwable error) {
+  private static ApiResponse unreachable(URI address, Throwable error) {
     Throwable cause = Objects.requireNonNullElse(error.getCause(), error);
-    return new ChangeAnswer(
+    return new ApiResponse(
         HttpStatus.BAD_GATEWAY.getCode(),
         "MR-NOT-RUNNING",
         "the leader at %s does not answer (%s): repeat the request, or run `millrace cluster status`"

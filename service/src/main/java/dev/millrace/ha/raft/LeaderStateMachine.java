@@ -9,11 +9,11 @@ import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
 
 /** The Raft state machine. It has no data, and only reports changes of the leader. */
-final class Ballot extends BaseStateMachine {
+final class LeaderStateMachine extends BaseStateMachine {
   private final Runnable won;
   private final Runnable lost;
 
-  Ballot(Runnable won, Runnable lost) {
+  LeaderStateMachine(Runnable won, Runnable lost) {
     this.won = won;
     this.lost = lost;
   }

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-class ClusterPathsTest {
+class ClusterRoutesTest {
   private final List<AutoCloseable> opened = new ArrayList<>();
   private final HttpClient client = HttpClient.newHttpClient();
   private volatile Optional<ClusterView> cluster = Optional.empty();
@@ -38,7 +38,9 @@ class ClusterPathsTest {
             List.of(),
             Map.of(),
             new ControlOptions(
-                Optional.of(new Secret("token")), new FakeReload(), ControlOptions.PATIENCE)));
+                Optional.of(new Secret("token")),
+                new FakeReload(),
+                ControlOptions.DEFAULT_TIMEOUT)));
     return listener;
   }
 

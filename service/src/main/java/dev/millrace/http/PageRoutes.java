@@ -11,16 +11,16 @@ import java.util.concurrent.Executors;
 import java.util.function.BiConsumer;
 
 /** The routes for a pipeline's details on the web page: collections, charts and verification. */
-final class PagePaths implements AutoCloseable {
-  private static final int BAD = 400;
-  private static final int MOST = 1_000;
-  private static final int USUAL = 100;
+final class PageRoutes implements AutoCloseable {
+  private static final int BAD_REQUEST = 400;
+  private static final int MAX_LIMIT = 1_000;
+  private static final int DEFAULT_LIMIT = 100;
 
   /** A target that hangs delays the list of collections no longer than this. */
   private static final Duration COUNTED_WITHIN = Duration.ofSeconds(2);
 
-  private final List<PipelineHandle> watched;
-  private final FigureHistory figures;
+  private final List<PipelineHandle> pipelines;
+  private final ChartHistory charts;
   private final Verifications verifications;
 
   /** Uses at most one thread for each pipeline, so a hanging target blocks no other. */
@@ -31,9 +31,9 @@ final class PagePaths implements AutoCloseable {
   private final DeadLetterCounts deadLetters =
       new DeadLetterCounts(threads, System::nanoTime, COUNTED_WITHIN);
 
-  PagePaths(List<PipelineHandle> watched, FigureHistory figures, Verifications verifications) {
-    this.watched = watched;
-    this.figures = figures;
+  PageRoutes(List<PipelineHandle> pipelines, ChartHistory charts, Verifications verifications) {
+    this.pipelines = pipelines;
+    this.charts = charts;
     this.verifications = verifications;
   }
 
@@ -46,10 +46,10 @@ final class PagePaths implements AutoCloseable {
 
   private void on(Context context, BiConsumer<Context, PipelineHandle> answer) {
     String name = context.pathParam("name");
-    PipelineHandle.named(watched, name)
+    PipelineHandle.named(pipelines, name)
         .ifPresentOrElse(
             pipeline -> answer.accept(context, pipeline),
-            () -> Json.answer(context, ChangeAnswer.noPipeline(name)));
+            () -> Json.answer(context, ApiResponse.noPipeline(name)));
   }
 
   private void verification(Context context, PipelineHandle pipeline) {
@@ -57,7 +57,7 @@ final class PagePaths implements AutoCloseable {
   }
 
   private void figures(Context context, PipelineHandle pipeline) {
-    Object view = figures.view(pipeline, text(context, "span", "hour"), Instant.now());
+    Object view = charts.view(pipeline, text(context, "span", "hour"), Instant.now());
     if (view == null) {
       refuse(context, "span: expected minutes, hour or day");
     } else {
@@ -74,7 +74,7 @@ final class PagePaths implements AutoCloseable {
     }
     String search = text(context, "search", "");
     int from = number(context, "from", 0, Integer.MAX_VALUE);
-    int limit = number(context, "limit", USUAL, MOST);
+    int limit = number(context, "limit", DEFAULT_LIMIT, MAX_LIMIT);
     context.future(() ->
         deadLetters
             .of(pipeline)
@@ -84,19 +84,19 @@ final class PagePaths implements AutoCloseable {
   }
 
   private static void refuse(Context context, String message) {
-    Json.answer(context, new ChangeAnswer(BAD, RequestBody.FAULT, message));
+    Json.answer(context, new ApiResponse(BAD_REQUEST, RequestBody.CODE, message));
   }
 
-  private static String text(Context context, String key, String usual) {
-    return Optional.ofNullable(context.queryParam(key)).orElse(usual);
+  private static String text(Context context, String key, String defaultValue) {
+    return Optional.ofNullable(context.queryParam(key)).orElse(defaultValue);
   }
 
-  static int number(Context context, String key, int usual, int most) {
+  static int number(Context context, String key, int defaultValue, int max) {
     try {
       String text = context.queryParam(key);
-      return text == null ? usual : Math.clamp(Long.parseLong(text), 0, most);
+      return text == null ? defaultValue : Math.clamp(Long.parseLong(text), 0, max);
     } catch (NumberFormatException e) {
-      return usual;
+      return defaultValue;
     }
   }
 

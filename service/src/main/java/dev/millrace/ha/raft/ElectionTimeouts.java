@@ -10,33 +10,33 @@ import java.util.Deque;
  * one leader after another, and no pipeline would run. So the timeout grows if elections are
  * frequent or fail, and shrinks again after a stable period. Not thread-safe.
  */
-final class ElectionPatience {
+final class ElectionTimeouts {
   private static final Duration SHORTEST = Duration.ofMillis(150);
   private static final Duration LONGEST = Duration.ofMillis(300);
 
   /** Limits the timeout to 2.4 s, so that a failover still takes only seconds. */
-  private static final int MOST_FACTOR = 8;
+  private static final int MAX_FACTOR = 8;
 
-  /** This many elections during {@code WITHIN} indicate overload, not failed leaders. */
+  /** This many elections during {@code WINDOW} indicate overload, not failed leaders. */
   private static final int TOO_MANY_ELECTIONS = 5;
 
-  private static final Duration WITHIN = Duration.ofSeconds(15);
+  private static final Duration WINDOW = Duration.ofSeconds(15);
 
   /** The timeout grows after this time without a leader. A normal election takes under a second. */
-  private static final Duration UNDECIDED = Duration.ofSeconds(5);
+  private static final Duration MAX_TIME_WITHOUT_LEADER = Duration.ofSeconds(5);
 
-  private static final Duration CALM = Duration.ofMinutes(10);
+  private static final Duration STABLE_PERIOD = Duration.ofMinutes(10);
 
-  private record Seen(long term, long nanos) {}
+  private record Observation(long term, long nanos) {}
 
-  private final Deque<Seen> recent = new ArrayDeque<>();
+  private final Deque<Observation> recent = new ArrayDeque<>();
   private int factor = 1;
 
   /** When the last election was noticed, or the factor changed. */
-  private long unrestAt;
+  private long lastChangeAt;
 
   /** When a leader was last known, or the factor changed. */
-  private long ledAt;
+  private long leaderSeenAt;
 
   /** The factor by which the minimum and maximum timeouts are multiplied. */
   int factor() {
@@ -57,28 +57,31 @@ final class ElectionPatience {
    * Records the current election state, and adapts the timeouts.
    *
    * @param term the number of the last election; elections without a result are not counted
-   * @param isLed whether a leader is known
+   * @param hasLeader whether a leader is known
    * @param nanos the current {@link System#nanoTime}
    * @return whether the timeouts have changed
    */
-  boolean changesAt(long term, boolean isLed, long nanos) {
+  boolean update(long term, boolean hasLeader, long nanos) {
     if (recent.isEmpty() || recent.getLast().term() != term) {
-      unrestAt = nanos;
+      lastChangeAt = nanos;
     }
-    if (recent.isEmpty() || isLed) {
-      ledAt = nanos;
+    if (recent.isEmpty() || hasLeader) {
+      leaderSeenAt = nanos;
     }
-    recent.addLast(new Seen(term, nanos));
-    while (nanos - recent.getFirst().nanos() > WITHIN.toNanos()) {
+    recent.addLast(new Observation(term, nanos));
+    while (nanos - recent.getFirst().nanos() > WINDOW.toNanos()) {
       recent.removeFirst();
     }
     boolean isUnsettled =
         term - recent.getFirst().term() >= TOO_MANY_ELECTIONS
-            || nanos - ledAt >= UNDECIDED.toNanos();
-    if (isUnsettled && factor < MOST_FACTOR) {
-      return becomes(factor * 2, nanos);
+            || nanos - leaderSeenAt >= MAX_TIME_WITHOUT_LEADER.toNanos();
+    if (isUnsettled && factor < MAX_FACTOR) {
+      return setFactor(factor * 2, nanos);
     }
-    return factor > 1 && isLed && nanos - unrestAt > CALM.toNanos() && becomes(factor / 2, nanos);
+    return factor > 1
+        && hasLeader
+        && nanos - lastChangeAt > STABLE_PERIOD.toNanos()
+        && setFactor(factor / 2, nanos);
   }
 
   /** Forgets the recent elections, because this instance has left its Raft group. */
@@ -86,9 +89,9 @@ final class ElectionPatience {
     recent.clear();
   }
 
-  private boolean becomes(int next, long nanos) {
+  private boolean setFactor(int next, long nanos) {
     factor = next;
-    unrestAt = nanos;
+    lastChangeAt = nanos;
     recent.clear();
     return true;
   }

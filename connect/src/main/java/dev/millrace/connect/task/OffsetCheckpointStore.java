@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  * Stores a pipeline's checkpoint in the offsets of Kafka Connect. It reads the checkpoint only at
  * the first start. After that, the {@link RecordQueue} has the newest one.
  */
-final class OffsetPositions implements CheckpointStore, SchemaStore {
+final class OffsetCheckpointStore implements CheckpointStore, SchemaStore {
   private static final String SCHEMA = "schema";
   private static final String FIELDS = "fields";
 
@@ -60,7 +60,7 @@ final class OffsetPositions implements CheckpointStore, SchemaStore {
    * @param task the task's number
    * @param source the plan's source, limited to {@code scope}
    */
-  OffsetPositions(
+  OffsetCheckpointStore(
       int task,
       CapturePlan plan,
       PipelineScope scope,
@@ -100,38 +100,39 @@ final class OffsetPositions implements CheckpointStore, SchemaStore {
 
   private void load(RangeOffsets range, String text, CopySource reader) {
     Resumption found = range.resumption(text);
-    begin(found, run -> range.first(run, found, reader.now()));
+    begin(found, run -> range.initialEntries(run, found, reader.now()));
   }
 
   private void load(TaskCollections collections, String text, CopySource reader) {
-    Pointer.OfOthers others = others();
-    Set<Namespace> names = names(collections, reader, others);
+    Pointer.CatchAll catchAll = readCatchAll();
+    Set<Namespace> names = names(collections, reader, catchAll);
     Map<Namespace, Pointer> pointers = pointers(names);
     readSchemas(names);
     Set<String> runs = new HashSet<>();
     pointers.values().forEach(each -> runs.add(each.run()));
-    if (others != null) {
-      runs.add(others.pointer().run());
+    if (catchAll != null) {
+      runs.add(catchAll.pointer().run());
     }
     Resumption stored =
         Resumption.of(
             new Resumption.Stored(
                 names,
-                collections.followsOthers(),
+                collections.isCatchAll(),
                 text,
                 pointers,
-                others,
+                catchAll,
                 RunEntries.read(offsets, runs)));
-    boolean isFirst = stored.checkpoint().isEmpty() && pointers.isEmpty() && others == null;
+    boolean isFirst = stored.checkpoint().isEmpty() && pointers.isEmpty() && catchAll == null;
     Resumption found = isFirst ? ofPredecessor(text, reader).orElse(stored) : stored;
-    begin(found, run -> entries(collections, run, found, names, others, reader.now()));
+    begin(found, run -> entries(collections, run, found, names, catchAll, reader.now()));
   }
 
-  private Pointer.@Nullable OfOthers others() {
-    Pointer.OfOthers stored = Pointer.ofOthers(offsets.offset(Pointer.partition(Pointer.OTHERS)));
+  private Pointer.@Nullable CatchAll readCatchAll() {
+    Pointer.CatchAll stored =
+        Pointer.parseCatchAll(offsets.offset(Pointer.partition(Pointer.CATCH_ALL)));
     return stored == null
         ? null
-        : new Pointer.OfOthers(stored.pointer(), plan.storedScope().apply(stored.scope()));
+        : new Pointer.CatchAll(stored.pointer(), plan.storedScope().apply(stored.scope()));
   }
 
   /**
@@ -151,15 +152,15 @@ final class OffsetPositions implements CheckpointStore, SchemaStore {
    * events may not have been delivered yet.
    */
   private Set<Namespace> names(
-      TaskCollections collections, CopySource reader, Pointer.@Nullable OfOthers others) {
-    if (!collections.followsOthers()) {
+      TaskCollections collections, CopySource reader, Pointer.@Nullable CatchAll catchAll) {
+    if (!collections.isCatchAll()) {
       return collections.names();
     }
     Set<Namespace> names = new HashSet<>(reader.existing());
     names.addAll(TaskNames.read(offsets));
-    if (others != null) {
-      names.addAll(others.separate());
-      String run = others.pointer().run();
+    if (catchAll != null) {
+      names.addAll(catchAll.excluded());
+      String run = catchAll.pointer().run();
       RunEntries.read(offsets, Set.of(run))
           .values()
           .forEach(each -> names.addAll(each.delivered().each().keySet()));
@@ -172,7 +173,7 @@ final class OffsetPositions implements CheckpointStore, SchemaStore {
     List<Map<String, String>> partitions = new ArrayList<>();
     for (Namespace name : names) {
       partitions.add(Pointer.partition(name));
-      partitions.add(Pointer.partitionOfLeft(name));
+      partitions.add(Pointer.movedPartition(name));
     }
     Map<Map<String, String>, Map<String, Object>> found = offsets.offsets(partitions);
     Map<Namespace, Pointer> pointers = new HashMap<>();
@@ -180,7 +181,7 @@ final class OffsetPositions implements CheckpointStore, SchemaStore {
       Pointer pointer =
           Pointer.later(
               Pointer.of(found.get(Pointer.partition(name))),
-              Pointer.of(found.get(Pointer.partitionOfLeft(name))));
+              Pointer.of(found.get(Pointer.movedPartition(name))));
       if (pointer != null) {
         pointers.put(name, pointer);
       }
@@ -223,8 +224,8 @@ final class OffsetPositions implements CheckpointStore, SchemaStore {
         .list(reader.now())
         .collections()
         .forEach((name, entry) -> {
-          if (entry instanceof CopySource.Entry.Copyable there) {
-            copied.put(name, CollectionCopy.empty(there.uuid(), Generation.NONE));
+          if (entry instanceof CopySource.Entry.Copyable copyable) {
+            copied.put(name, CollectionCopy.empty(copyable.uuid(), Generation.NONE));
           }
         });
     CopyState none = CopyState.NEW;
@@ -237,26 +238,26 @@ final class OffsetPositions implements CheckpointStore, SchemaStore {
       String run,
       Resumption found,
       Set<Namespace> names,
-      Pointer.@Nullable OfOthers before,
+      Pointer.@Nullable CatchAll before,
       long now) {
     Pointer pointer = new Pointer(run, now);
-    List<Entry> entries = new ArrayList<>(RunEntries.first(run, found.delivered()));
-    Set<Namespace> named = collections.followsOthers() ? found.again() : names;
+    List<Entry> entries = new ArrayList<>(RunEntries.initialEntries(run, found.delivered()));
+    Set<Namespace> named = collections.isCatchAll() ? found.snapshotRequests() : names;
     for (Namespace name : new TreeSet<>(named)) {
       entries.add(new Entry(Pointer.partition(name), pointer.offset()));
     }
-    if (!collections.followsOthers()) {
+    if (!collections.isCatchAll()) {
       entries.add(TaskNames.of(task, named, before, offsets));
     } else {
       for (Namespace name : new TreeSet<>(collections.names())) {
         if (before != null && before.scope().includes(name)) {
-          entries.add(new Entry(Pointer.partitionOfLeft(name), before.pointer().offset()));
+          entries.add(new Entry(Pointer.movedPartition(name), before.pointer().offset()));
         }
       }
       entries.add(
           new Entry(
-              Pointer.partition(Pointer.OTHERS),
-              new Pointer.OfOthers(pointer, source.scope()).offset()));
+              Pointer.partition(Pointer.CATCH_ALL),
+              new Pointer.CatchAll(pointer, source.scope()).offset()));
     }
     return entries;
   }
@@ -268,7 +269,7 @@ final class OffsetPositions implements CheckpointStore, SchemaStore {
 
   @Override
   public Optional<BsonTimestamp> save(Checkpoint checkpoint) {
-    queue.moved(checkpoint);
+    queue.advance(checkpoint);
     return Optional.empty();
   }
 

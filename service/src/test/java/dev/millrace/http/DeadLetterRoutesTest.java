@@ -50,7 +50,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Dead letters over HTTP, of a pipeline that has nothing behind it. */
-class DeadLetterPathsTest {
+class DeadLetterRoutesTest {
   private static final String TOKEN = "hunter2-hunter2";
   private static final Comparator<DeadLetter> ORDER =
       Comparator.comparing(DeadLetter::namespace).thenComparing(DeadLetter::id);

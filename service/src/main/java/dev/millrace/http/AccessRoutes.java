@@ -12,12 +12,12 @@ import java.util.Map;
 import java.util.Optional;
 
 /** The routes at which commands and the web page learn which token they need, and test theirs. */
-record AccessPaths(ControlOptions control) {
+record AccessRoutes(ControlOptions control) {
   void addTo(RoutesConfig routes) {
     routes.get(TokenProof.PATH, context -> Json.answer(context, view(context)));
     // As for every POST, WriteGuard has checked the token.
     routes.post(
-        TokenProof.PATH, context -> Json.answer(context, ChangeAnswer.done("the token is right")));
+        TokenProof.PATH, context -> Json.answer(context, ApiResponse.done("the token is right")));
   }
 
   private Map<String, String> view(Context context) throws UnknownHostException {

@@ -12,52 +12,52 @@ import java.util.concurrent.CompletionException;
  *
  * @param code the error code; empty on success
  */
-record ChangeAnswer(int status, String code, String message) {
+record ApiResponse(int status, String code, String message) {
   private static final int DONE = 200;
   private static final int ACCEPTED = 202;
-  private static final int BAD = 400;
+  private static final int BAD_REQUEST = 400;
   private static final int NOT_FOUND = 404;
   private static final int CONFLICT = 409;
-  private static final int FAULT = 500;
+  private static final int INTERNAL_ERROR = 500;
   private static final int UNAVAILABLE = 503;
 
   /** The error codes that mean a mistake of the client (status 400). */
-  private static final Set<String> ASKERS =
-      Set.of(RequestBody.FAULT, "MR-CONFIG", "MR-COLLECTION-UNKNOWN");
+  private static final Set<String> CLIENT_ERRORS =
+      Set.of(RequestBody.CODE, "MR-CONFIG", "MR-COLLECTION-UNKNOWN");
 
-  static ChangeAnswer done(String message) {
-    return new ChangeAnswer(DONE, "", message);
+  static ApiResponse done(String message) {
+    return new ApiResponse(DONE, "", message);
   }
 
-  static ChangeAnswer accepted() {
-    return new ChangeAnswer(
+  static ApiResponse accepted() {
+    return new ApiResponse(
         ACCEPTED,
         "",
         "accepted, but not saved yet: `millrace status` shows when it takes effect; if Millrace stops before that, repeat the request");
   }
 
-  static ChangeAnswer notReadYet() {
-    return new ChangeAnswer(ACCEPTED, "", "the target has not answered yet: repeat the request");
+  static ApiResponse notReadYet() {
+    return new ApiResponse(ACCEPTED, "", "the target has not answered yet: repeat the request");
   }
 
-  static ChangeAnswer noRequest() {
-    return new ChangeAnswer(
+  static ApiResponse noRequest() {
+    return new ApiResponse(
         NOT_FOUND,
-        RequestBody.FAULT,
+        RequestBody.CODE,
         "this instance does not know the request, for example because it was restarted: send the request again");
   }
 
-  static ChangeAnswer noPipeline(String name) {
-    return new ChangeAnswer(NOT_FOUND, "MR-PIPELINE", "there is no pipeline named " + name);
+  static ApiResponse noPipeline(String name) {
+    return new ApiResponse(NOT_FOUND, "MR-PIPELINE", "there is no pipeline named " + name);
   }
 
-  static ChangeAnswer of(Throwable thrown) {
+  static ApiResponse of(Throwable thrown) {
     Throwable cause =
         thrown instanceof CompletionException && thrown.getCause() != null
             ? thrown.getCause()
             : thrown;
     if (!(cause instanceof MillraceException failed)) {
-      return new ChangeAnswer(FAULT, "MR-INTERNAL", "internal error in Millrace: " + cause);
+      return new ApiResponse(INTERNAL_ERROR, "MR-INTERNAL", "internal error in Millrace: " + cause);
     }
     Failure failure = failed.failure();
     int status =
@@ -67,9 +67,9 @@ record ChangeAnswer(int status, String code, String message) {
           case Failure.PositionLost p -> CONFLICT;
           case Failure.Fenced f -> CONFLICT;
           case Failure.Outdated o -> CONFLICT;
-          case Failure.Fatal f -> ASKERS.contains(f.code()) ? BAD : CONFLICT;
+          case Failure.Fatal f -> CLIENT_ERRORS.contains(f.code()) ? BAD_REQUEST : CONFLICT;
         };
-    return new ChangeAnswer(status, failure.code(), failure.message());
+    return new ApiResponse(status, failure.code(), failure.message());
   }
 
   Map<String, String> view() {

@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.json.JsonMapper;
 
-class ChangePathsTest {
+class ChangeRoutesTest {
   private static final String TOKEN = "hunter2-hunter2";
 
   private final FakePipeline pipeline = new FakePipeline("p", "orders", "users");
@@ -222,7 +222,7 @@ class ChangePathsTest {
     String awaited = waitPath(ask("snapshot", "{}"));
     String abandoned = waitPath(ask("snapshot", "{}"));
     post(awaited, "", "Bearer " + TOKEN);
-    for (int i = 1; i < SlowRequests.MOST_KEPT; i++) {
+    for (int i = 1; i < SlowRequests.MAX_KEPT; i++) {
       ask("snapshot", "{}");
     }
     pipeline.answer.complete(null);
@@ -305,7 +305,7 @@ class ChangePathsTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void refusesALargeBodyInWordsWithOrWithoutItsLength(boolean chunked) throws Exception {
-    int bytes = BodyLimit.MOST_BYTES + 1;
+    int bytes = BodyLimit.MAX_BYTES + 1;
     String rest =
         chunked
             ? "Transfer-Encoding: chunked\r\n\r\n%x\r\n%s\r\n0\r\n\r\n"

@@ -48,17 +48,17 @@ import org.slf4j.LoggerFactory;
  * Takes part in the elections of one Raft group at a time, with Apache Ratis. The Raft log contains
  * only elections, so losing it loses no data.
  */
-final class Voter implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(Voter.class);
+final class RaftNode implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(RaftNode.class);
 
   /**
    * The lease for which Ratis confirms a leader without asking the majority again, as a fraction of
    * the shortest possible election timeout.
    */
-  private static final double ANSWERED_FROM_MEMORY = 0.5;
+  private static final double RATIS_LEASE_RATIO = 0.5;
 
   /** Millrace's own lease: the rest of the shortest timeout, less a margin for clock drift. */
-  private static final Duration CERTAIN = Duration.ofMillis(60);
+  private static final Duration LEASE = Duration.ofMillis(60);
 
   private static final Duration HAND_OVER = Duration.ofSeconds(3);
 
@@ -66,13 +66,13 @@ final class Voter implements AutoCloseable {
    * A leader that has lost its majority becomes a candidate again after this time, because it may
    * be the only instance that can win.
    */
-  private static final Duration STANDS_AGAIN = Duration.ofSeconds(1);
+  private static final Duration STEP_DOWN_WAIT = Duration.ofSeconds(1);
 
   /**
    * After this many checks without a leader, this instance reconnects to the others. An election
    * takes one or two checks, or more on a busy machine.
    */
-  private static final int MOST_LEADERLESS = 5;
+  private static final int MAX_LEADERLESS_CHECKS = 5;
 
   /**
    * How long a new leader may take to replicate its first log entry. Even a busy machine needs only
@@ -81,20 +81,20 @@ final class Voter implements AutoCloseable {
   private static final Duration READY_WITHIN = Duration.ofSeconds(4);
 
   /** After this many checks without a working leader, this instance discards its Raft log. */
-  private static final int MOST_STALLED = 15;
+  private static final int MAX_STALLED_CHECKS = 15;
 
   /** A leader retries an unreachable follower every 100 ms, without limit. */
-  private static final String REACHES_AGAIN = "100ms," + Integer.MAX_VALUE;
+  private static final String APPEND_RETRY_POLICY = "100ms," + Integer.MAX_VALUE;
 
   /**
    * The logger on which gRPC reports details about this machine. This reference keeps it, and so
    * its level, from being garbage collected.
    */
-  private static final java.util.logging.Logger CHATTER =
+  private static final java.util.logging.Logger GRPC_LOGGER =
       java.util.logging.Logger.getLogger("org.apache.ratis.thirdparty.io.grpc");
 
   static {
-    CHATTER.setLevel(java.util.logging.Level.SEVERE);
+    GRPC_LOGGER.setLevel(java.util.logging.Level.SEVERE);
     // Newer JDKs print a warning if Netty uses sun.misc.Unsafe.
     System.setProperty("org.apache.ratis.thirdparty.io.netty.noUnsafe", "true");
     // Otherwise Ratis exits the process if it cannot listen, or if any thread has an uncaught
@@ -109,16 +109,16 @@ final class Voter implements AutoCloseable {
   private final RaftProperties properties;
   private final Parameters parameters;
   private final RaftPeerId self;
-  private final ClientId asker = ClientId.randomId();
+  private final ClientId clientId = ClientId.randomId();
   private final AtomicLong calls = new AtomicLong();
-  private final Consumer<Optional<ElectedLead>> told;
-  private final ElectionPatience patience = new ElectionPatience();
+  private final Consumer<Optional<ElectedLead>> listener;
+  private final ElectionTimeouts timeouts = new ElectionTimeouts();
   private @Nullable ElectedLead lead;
   private volatile @Nullable RaftGroupId group;
   private volatile RaftServer server;
 
   /** Whether the Raft server has been in a group, and so may have cached its addresses. */
-  private boolean acquainted;
+  private boolean hasCachedPeers;
 
   /** The number of consecutive checks that found no leader. */
   private int leaderless;
@@ -126,25 +126,25 @@ final class Voter implements AutoCloseable {
   /** The number of consecutive checks at which no log entry of a current leader was applied. */
   private int stalled;
 
-  /** Whether the running Raft server has other timeouts than {@link #patience} requires. */
-  private boolean waitsOtherwise;
+  /** Whether the running Raft server has other timeouts than {@link #timeouts} requires. */
+  private boolean timeoutsChanged;
 
   /** Since when this instance has been elected but not ready, as {@link System#nanoTime}. */
   private @Nullable Long unreadySince;
 
-  private Voter(
-      InstanceFolder home,
+  private RaftNode(
+      InstanceFolder folder,
       String host,
       int port,
       Parameters parameters,
-      Consumer<Optional<ElectedLead>> told) {
-    this.log = home.log();
+      Consumer<Optional<ElectedLead>> listener) {
+    this.log = folder.log();
     this.host = host;
-    this.properties = keptIn(properties(), log);
+    this.properties = withStorage(properties(), log);
     this.parameters = parameters;
-    this.self = RaftPeerId.valueOf(home.id());
-    this.told = told;
-    this.server = listening(port);
+    this.self = RaftPeerId.valueOf(folder.id());
+    this.listener = listener;
+    this.server = startServer(port);
   }
 
   /**
@@ -152,16 +152,16 @@ final class Voter implements AutoCloseable {
    *
    * @param host an address of this machine
    * @param port 0 for a free port
-   * @param told receives the leadership when it is won, and empty when it is lost; called on the
-   *     server's threads
+   * @param listener receives the leadership when it is won, and empty when it is lost; called on
+   *     the server's threads
    * @throws dev.millrace.model.MillraceException {@code MR-CLUSTER-PORT} if it cannot listen
    */
-  static Voter start(
-      InstanceFolder home,
+  static RaftNode start(
+      InstanceFolder folder,
       String host,
       int port,
       Optional<ClusterConfig.Tls> tls,
-      Consumer<Optional<ElectedLead>> told) {
+      Consumer<Optional<ElectedLead>> listener) {
     Parameters parameters = new Parameters();
     tls.ifPresent(it ->
         GrpcConfigKeys.TLS.setConf(
@@ -174,14 +174,14 @@ final class Voter implements AutoCloseable {
                 .setTrustCertificates(new TlsConf.CertificatesConf(it.authority().toFile()))
                 .setMutualTls(true)
                 .build()));
-    return new Voter(home, host, port, parameters, told);
+    return new RaftNode(folder, host, port, parameters, listener);
   }
 
-  private RaftServer listening(int port) {
-    RaftServerConfigKeys.Rpc.setTimeoutMin(properties, of(patience.shortest()));
-    RaftServerConfigKeys.Rpc.setTimeoutMax(properties, of(patience.longest()));
+  private RaftServer startServer(int port) {
+    RaftServerConfigKeys.Rpc.setTimeoutMin(properties, of(timeouts.shortest()));
+    RaftServerConfigKeys.Rpc.setTimeoutMax(properties, of(timeouts.longest()));
     RaftServerConfigKeys.Read.setLeaderLeaseTimeoutRatio(
-        properties, ANSWERED_FROM_MEMORY / patience.factor());
+        properties, RATIS_LEASE_RATIO / timeouts.factor());
     GrpcConfigKeys.Server.setHost(properties, host);
     GrpcConfigKeys.Server.setPort(properties, port);
     RaftServer next = null;
@@ -189,7 +189,7 @@ final class Voter implements AutoCloseable {
       next =
           RaftServer.newBuilder()
               .setServerId(self)
-              .setStateMachineRegistry(of -> new Ballot(() -> won(of), this::lost))
+              .setStateMachineRegistry(of -> new LeaderStateMachine(() -> won(of), this::lost))
               .setProperties(properties)
               .setParameters(parameters)
               .setOption(RaftStorage.StartupOption.RECOVER)
@@ -220,8 +220,8 @@ final class Voter implements AutoCloseable {
     RaftServerConfigKeys.Read.setLeaderLeaseEnabled(properties, true);
     // Ratis shuts down permanently after a longer JVM pause. A sleeping laptop exceeds the default.
     RaftServerConfigKeys.setCloseThreshold(properties, of(Duration.ofDays(3_650)));
-    RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, of(STANDS_AGAIN));
-    RaftServerConfigKeys.Log.Appender.setRetryPolicy(properties, REACHES_AGAIN);
+    RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, of(STEP_DOWN_WAIT));
+    RaftServerConfigKeys.Log.Appender.setRetryPolicy(properties, APPEND_RETRY_POLICY);
     // If appends are chained, one failure fails all later ones, until the server restarts.
     RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, false);
     // Without this metadata, a restarted instance knows of no commit, and so accepts the vote of an
@@ -234,7 +234,7 @@ final class Voter implements AutoCloseable {
     return properties;
   }
 
-  private static RaftProperties keptIn(RaftProperties properties, Path log) {
+  private static RaftProperties withStorage(RaftProperties properties, Path log) {
     RaftServerConfigKeys.setStorageDir(properties, List.of(log.toFile()));
     RaftServerConfigKeys.setRemovedGroupsDir(properties, log.resolve("removed").toFile());
     return properties;
@@ -256,31 +256,32 @@ final class Voter implements AutoCloseable {
    */
   void follow(Optional<Group> next) throws IOException {
     Optional<RaftGroupId> wanted = next.map(it -> RaftGroupId.valueOf(it.id()));
-    boolean there = false;
+    boolean isJoined = false;
     for (RaftGroupId one : server.getGroupIds()) {
-      acquainted = true;
+      hasCachedPeers = true;
       if (wanted.equals(Optional.of(one)) && knowsMembers(one) && !mustDiscardLog(one)) {
-        there = true;
+        isJoined = true;
       } else {
         lost();
-        done(GroupManagementRequest.newRemove(asker, self, call(), one, true, false));
+        manageGroup(
+            GroupManagementRequest.newRemove(clientId, self, nextCallId(), one, true, false));
       }
     }
-    if (next.isPresent() && !there) {
-      if (acquainted) {
+    if (next.isPresent() && !isJoined) {
+      if (hasCachedPeers) {
         // Restart the server, or it would keep using the members' old addresses.
-        listenAnew();
+        restartServer();
       }
       // Delete unreadable files that a killed process may have left for this group.
       FileUtils.deleteFully(log.resolve(next.get().id().toString()));
-      done(GroupManagementRequest.newAdd(asker, self, call(), groupOf(next.get())));
+      manageGroup(GroupManagementRequest.newAdd(clientId, self, nextCallId(), groupOf(next.get())));
     }
     group = wanted.orElse(null);
-    adaptPatience();
-    leaderless = standing().leader().isEmpty() ? leaderless + 1 : 0;
-    if (leaderless == MOST_LEADERLESS) {
+    adaptTimeouts();
+    leaderless = electionState().leader().isEmpty() ? leaderless + 1 : 0;
+    if (leaderless == MAX_LEADERLESS_CHECKS) {
       leaderless = 0;
-      next.ifPresent(this::connectAnew);
+      next.ifPresent(this::reconnectPeers);
     }
     repeatStalledElection();
   }
@@ -289,21 +290,22 @@ final class Voter implements AutoCloseable {
    * Restarts the Raft server if the election timeouts have changed, because Ratis reads them only
    * at its start. A leader postpones this until it is no longer the leader.
    */
-  private void adaptPatience() {
-    Standing standing = standing();
-    if (standing.equals(Standing.NONE)) {
-      patience.forget();
+  private void adaptTimeouts() {
+    ElectionState electionState = electionState();
+    if (electionState.equals(ElectionState.NONE)) {
+      timeouts.forget();
     } else {
-      waitsOtherwise |=
-          patience.changesAt(standing.term(), standing.leader().isPresent(), System.nanoTime());
+      timeoutsChanged |=
+          timeouts.update(
+              electionState.term(), electionState.leader().isPresent(), System.nanoTime());
     }
-    if (waitsOtherwise && !isLeading()) {
-      waitsOtherwise = false;
+    if (timeoutsChanged && !isLeading()) {
+      timeoutsChanged = false;
       LOG.info(
           "cluster: this instance waits up to {} ms for the leader from now on, because the instances {}",
-          patience.longest().toMillis(),
-          patience.factor() > 1 ? "are too slow to elect a lasting leader" : "are fast again");
-      listenAnew();
+          timeouts.longest().toMillis(),
+          timeouts.factor() > 1 ? "are too slow to elect a lasting leader" : "are fast again");
+      restartServer();
     }
   }
 
@@ -322,14 +324,14 @@ final class Voter implements AutoCloseable {
       LOG.info(
           "cluster: the other instances did not receive the result of the election; repeating it");
       lost();
-      listenAnew();
+      restartServer();
     }
   }
 
-  private void listenAnew() {
+  private void restartServer() {
     int port = port();
     close(server);
-    server = listening(port);
+    server = startServer(port);
   }
 
   /**
@@ -338,12 +340,12 @@ final class Voter implements AutoCloseable {
    * starts an election.
    */
   private boolean isUnready() {
-    RaftGroupId in = group;
-    if (in == null) {
+    RaftGroupId groupId = group;
+    if (groupId == null) {
       return false;
     }
     try {
-      DivisionInfo info = server.getDivision(in).getInfo();
+      DivisionInfo info = server.getDivision(groupId).getInfo();
       return info.isLeader() && !info.isLeaderReady();
     } catch (IOException | IllegalStateException e) {
       LOG.debug("not in the group in this moment", e);
@@ -355,7 +357,7 @@ final class Voter implements AutoCloseable {
    * Reconnects to the other members. A connection to an unreachable member backs off for up to two
    * minutes, even if the member has returned. A new connection tries at once.
    */
-  private void connectAnew(Group to) {
+  private void reconnectPeers(Group to) {
     for (String id : to.members().keySet()) {
       RaftPeerId other = RaftPeerId.valueOf(id);
       if (!other.equals(self)) {
@@ -368,8 +370,8 @@ final class Voter implements AutoCloseable {
   }
 
   /** Whether Ratis knows the members. It loses them if it is killed before the first election. */
-  private boolean knowsMembers(RaftGroupId in) throws IOException {
-    return server.getDivision(in).getRaftConf().getPeer(self) != null;
+  private boolean knowsMembers(RaftGroupId groupId) throws IOException {
+    return server.getDivision(groupId).getRaftConf().getPeer(self) != null;
   }
 
   /**
@@ -379,15 +381,15 @@ final class Voter implements AutoCloseable {
    * that instance cannot win either. So a majority in which one log is lost elects no leader until
    * all its logs are empty. Discarding also repairs a follower that cannot append to its log.
    */
-  private boolean mustDiscardLog(RaftGroupId in) throws IOException {
-    RaftServer.Division division = server.getDivision(in);
+  private boolean mustDiscardLog(RaftGroupId groupId) throws IOException {
+    RaftServer.Division division = server.getDivision(groupId);
     TermIndex applied = division.getStateMachine().getLastAppliedTermIndex();
     boolean isStalled =
         division.getInfo().getLeaderId() == null
             ? division.getRaftLog().getLastEntryTermIndex() != null
             : applied == null || applied.getTerm() != division.getInfo().getCurrentTerm();
     stalled = isStalled ? stalled + 1 : 0;
-    if (stalled < MOST_STALLED) {
+    if (stalled < MAX_STALLED_CHECKS) {
       return false;
     }
     stalled = 0;
@@ -403,40 +405,40 @@ final class Voter implements AutoCloseable {
             .toList());
   }
 
-  private void done(GroupManagementRequest request) throws IOException {
+  private void manageGroup(GroupManagementRequest request) throws IOException {
     RaftClientReply reply = server.groupManagement(request);
     if (!reply.isSuccess()) {
       throw new IOException("the request was rejected: " + request, reply.getException());
     }
   }
 
-  private long call() {
+  private long nextCallId() {
     return calls.incrementAndGet();
   }
 
-  private synchronized void won(RaftGroupId in) {
-    ElectedLead next = new ElectedLead(() -> confirmed(in), this::handOver, CERTAIN);
+  private synchronized void won(RaftGroupId groupId) {
+    ElectedLead next = new ElectedLead(() -> confirmed(groupId), this::handOver, LEASE);
     lead = next;
-    told.accept(Optional.of(next));
+    listener.accept(Optional.of(next));
   }
 
   private synchronized void lost() {
     ElectedLead last = lead;
     if (last != null) {
       lead = null;
-      told.accept(Optional.empty());
+      listener.accept(Optional.empty());
       last.lose();
     }
   }
 
   /** Sends a linearizable read, to confirm that a majority still follows this leader. */
-  private CompletableFuture<?> confirmed(RaftGroupId in) {
+  private CompletableFuture<?> confirmed(RaftGroupId groupId) {
     RaftClientRequest read =
         RaftClientRequest.newBuilder()
-            .setClientId(asker)
+            .setClientId(clientId)
             .setServerId(self)
-            .setGroupId(in)
-            .setCallId(call())
+            .setGroupId(groupId)
+            .setCallId(nextCallId())
             .setMessage(Message.EMPTY)
             .setType(RaftClientRequest.readRequestType())
             .build();
@@ -458,25 +460,25 @@ final class Voter implements AutoCloseable {
    *
    * @param leader empty if no leader is known
    */
-  record Standing(Optional<String> leader, long term, long logPosition) {
-    static final Standing NONE = new Standing(Optional.empty(), 0, 0);
+  record ElectionState(Optional<String> leader, long term, long logPosition) {
+    static final ElectionState NONE = new ElectionState(Optional.empty(), 0, 0);
   }
 
-  Standing standing() {
-    RaftGroupId in = group;
-    if (in == null) {
-      return Standing.NONE;
+  ElectionState electionState() {
+    RaftGroupId groupId = group;
+    if (groupId == null) {
+      return ElectionState.NONE;
     }
     try {
-      DivisionInfo info = server.getDivision(in).getInfo();
+      DivisionInfo info = server.getDivision(groupId).getInfo();
       RaftPeerId leader = info.getLeaderId();
-      return new Standing(
+      return new ElectionState(
           Optional.ofNullable(leader).map(RaftPeerId::toString),
           info.getCurrentTerm(),
           info.getLastAppliedIndex());
     } catch (IOException | IllegalStateException e) {
       LOG.debug("not in the group in this moment", e);
-      return Standing.NONE;
+      return ElectionState.NONE;
     }
   }
 
@@ -485,13 +487,13 @@ final class Voter implements AutoCloseable {
    * The order is round-robin, so that every instance gets a turn if the pipelines keep failing.
    */
   void handOver() {
-    RaftGroupId in = group;
-    if (in == null || !standing().leader().equals(Optional.of(self.toString()))) {
+    RaftGroupId groupId = group;
+    if (groupId == null || !electionState().leader().equals(Optional.of(self.toString()))) {
       return;
     }
     try {
-      for (RaftPeerId other : inTurn(in)) {
-        if (takes(other, in)) {
+      for (RaftPeerId other : successors(groupId)) {
+        if (transferLeadership(other, groupId)) {
           LOG.info("cluster: instance {} is the new leader", other);
           return;
         }
@@ -502,10 +504,10 @@ final class Voter implements AutoCloseable {
   }
 
   /** Returns the other members in round-robin order, starting after this instance. */
-  private List<RaftPeerId> inTurn(RaftGroupId in) throws IOException {
+  private List<RaftPeerId> successors(RaftGroupId groupId) throws IOException {
     List<RaftPeerId> all =
         new ArrayList<>(
-            server.getDivision(in).getRaftConf().getCurrentPeers().stream()
+            server.getDivision(groupId).getRaftConf().getCurrentPeers().stream()
                 .map(RaftPeer::getId)
                 .sorted(Comparator.comparing(RaftPeerId::toString))
                 .toList());
@@ -513,11 +515,12 @@ final class Voter implements AutoCloseable {
     return all.subList(1, all.size());
   }
 
-  private boolean takes(RaftPeerId other, RaftGroupId in) {
+  private boolean transferLeadership(RaftPeerId other, RaftGroupId groupId) {
     try {
       return server
           .transferLeadership(
-              new TransferLeadershipRequest(asker, self, in, call(), other, HAND_OVER.toMillis()))
+              new TransferLeadershipRequest(
+                  clientId, self, groupId, nextCallId(), other, HAND_OVER.toMillis()))
           .isSuccess();
     } catch (IOException e) {
       LOG.debug("instance {} does not take over the leadership", other, e);

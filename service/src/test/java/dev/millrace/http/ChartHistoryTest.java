@@ -22,7 +22,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** The same figures as metrics, in the API and in the charts. */
-class FiguresTest {
+class ChartHistoryTest {
   private static final Instant NOW = Instant.ofEpochSecond(1_800_000_000);
   private final FakePipeline pipeline = new FakePipeline("p");
 
@@ -45,11 +45,11 @@ class FiguresTest {
 
   /** The newest value of a chart, as a process that starts later shows it. */
   private JsonNode chart(String name, Path folder) {
-    FigureHistory before = new FigureHistory(List.of(pipeline), Optional.of(folder));
-    before.look(NOW);
+    ChartHistory before = new ChartHistory(List.of(pipeline), Optional.of(folder));
+    before.sample(NOW);
     before.save(NOW.plusSeconds(1));
     Object view =
-        new FigureHistory(List.of(pipeline), Optional.of(folder))
+        new ChartHistory(List.of(pipeline), Optional.of(folder))
             .view(pipeline, "minutes", NOW.plusSeconds(1));
     JsonNode values = JsonMapper.shared().valueToTree(view).get(name);
     return values.get(values.size() - 1);

@@ -23,22 +23,22 @@ import org.jspecify.annotations.Nullable;
  * The routes for dead letters. Queries of the target run on a small separate thread pool, so that a
  * hanging target blocks no other route. Each request opens and closes the dead letter store.
  */
-final class DeadLetterPaths implements AutoCloseable {
+final class DeadLetterRoutes implements AutoCloseable {
   private static final int NOT_FOUND = 404;
-  private static final int USUAL_PAGE = 100;
+  private static final int DEFAULT_LIMIT = 100;
   private static final int THREADS = 2;
   private static final Set<String> KEYS = Set.of("collection", "id", "all", "after", "limit");
 
-  private final List<PipelineHandle> watched;
+  private final List<PipelineHandle> pipelines;
   private final SlowRequests requests;
   private final DocumentGuard guard;
   private final ExecutorService threads =
       Executors.newFixedThreadPool(
           THREADS, Thread.ofPlatform().daemon().name("millrace-letters-", 1).factory());
 
-  DeadLetterPaths(List<PipelineHandle> watched, SlowRequests requests, DocumentGuard guard) {
+  DeadLetterRoutes(List<PipelineHandle> pipelines, SlowRequests requests, DocumentGuard guard) {
     this.guard = guard;
-    this.watched = watched;
+    this.pipelines = pipelines;
     this.requests = requests;
   }
 
@@ -51,16 +51,17 @@ final class DeadLetterPaths implements AutoCloseable {
   }
 
   private CompletableFuture<Object> list(Context context, PipelineHandle pipeline) {
-    DeadLetterRequest request = DeadLetterRequest.ofQuery(context, pipeline.config(), USUAL_PAGE);
+    DeadLetterRequest request =
+        DeadLetterRequest.ofQuery(context, pipeline.config(), DEFAULT_LIMIT);
     if ("newest".equals(context.queryParam("order"))) {
       // Omit the count: the web page polls this, and in a stream, counting reads every dead letter.
-      return onLetters(pipeline, box -> DeadLetterViews.newest(box.newest(request.limit())));
+      return withStore(pipeline, store -> DeadLetterViews.newest(store.newest(request.limit())));
     }
-    return onLetters(
+    return withStore(
         pipeline,
-        box -> {
-          long count = box.count(request.which());
-          List<DeadLetter> letters = box.page(request.which(), request.after(), request.limit());
+        store -> {
+          long count = store.count(request.filter());
+          List<DeadLetter> letters = store.page(request.filter(), request.after(), request.limit());
           boolean isEnd = letters.size() < request.limit();
           return DeadLetterViews.page(
               count, letters, isEnd ? Optional.empty() : Optional.of(letters.getLast().address()));
@@ -69,25 +70,25 @@ final class DeadLetterPaths implements AutoCloseable {
 
   /** Returns one dead letter, with its document if the target stores that. */
   private CompletableFuture<Object> document(Context context, PipelineHandle pipeline) {
-    Optional<ChangeAnswer> refusal = guard.refusal(context);
+    Optional<ApiResponse> refusal = guard.refusal(context);
     if (refusal.isPresent()) {
       return CompletableFuture.completedFuture(refusal.get());
     }
-    DeadLetterFilter which =
-        DeadLetterRequest.ofQuery(context, pipeline.config(), USUAL_PAGE).which();
-    if (which.collections().isEmpty() || which.id().isEmpty()) {
-      throw RequestBody.fault("expected collection and id");
+    DeadLetterFilter filter =
+        DeadLetterRequest.ofQuery(context, pipeline.config(), DEFAULT_LIMIT).filter();
+    if (filter.collections().isEmpty() || filter.id().isEmpty()) {
+      throw RequestBody.badRequest("expected collection and id");
     }
-    String id = which.id().get();
-    return onLetters(
+    String id = filter.id().get();
+    return withStore(
         pipeline,
-        box ->
-            which.collections().stream()
-                .flatMap(collection -> box.find(new DeadLetterId(collection, id)).stream())
+        store ->
+            filter.collections().stream()
+                .flatMap(collection -> store.find(new DeadLetterId(collection, id)).stream())
                 .findFirst()
                 .<Object>map(DeadLetterViews::of)
                 .orElseGet(() ->
-                    new ChangeAnswer(
+                    new ApiResponse(
                         NOT_FOUND, "MR-REQUEST", "there is no dead letter of this document")));
   }
 
@@ -99,18 +100,18 @@ final class DeadLetterPaths implements AutoCloseable {
             (namespace, ids) -> pipeline.request(new CopyRequest.Renew(namespace, ids)),
             threads);
     return replay
-        .portion(request.which(), request.after(), request.limit())
+        .portion(request.filter(), request.after(), request.limit())
         .thenApply(DeadLetterViews::replayed);
   }
 
   private CompletableFuture<Object> discard(Context context, PipelineHandle pipeline) {
     DeadLetterRequest request = request(context, pipeline);
-    return onLetters(
+    return withStore(
         pipeline,
-        box -> {
-          List<DeadLetter> letters = box.page(request.which(), request.after(), request.limit());
+        store -> {
+          List<DeadLetter> letters = store.page(request.filter(), request.after(), request.limit());
           Map<String, @Nullable Object> view = new LinkedHashMap<>();
-          view.put("discarded", box.discard(letters));
+          view.put("discarded", store.discard(letters));
           view.put(
               "next",
               letters.size() < request.limit() ? null : letters.getLast().address().toText());
@@ -127,14 +128,14 @@ final class DeadLetterPaths implements AutoCloseable {
   /** An operation on an open dead letter store. */
   @FunctionalInterface
   private interface Work {
-    Object on(DeadLetterStore box);
+    Object on(DeadLetterStore store);
   }
 
-  private CompletableFuture<Object> onLetters(PipelineHandle pipeline, Work work) {
+  private CompletableFuture<Object> withStore(PipelineHandle pipeline, Work work) {
     return CompletableFuture.supplyAsync(
         () -> {
-          try (DeadLetterStore box = pipeline.letters()) {
-            return work.on(box);
+          try (DeadLetterStore store = pipeline.letters()) {
+            return work.on(store);
           }
         },
         threads);
@@ -143,9 +144,9 @@ final class DeadLetterPaths implements AutoCloseable {
   private void on(
       Context context, BiFunction<Context, PipelineHandle, CompletableFuture<Object>> work) {
     String name = context.pathParam("name");
-    Optional<PipelineHandle> pipeline = PipelineHandle.named(watched, name);
+    Optional<PipelineHandle> pipeline = PipelineHandle.named(pipelines, name);
     if (pipeline.isEmpty()) {
-      Json.answer(context, ChangeAnswer.noPipeline(name));
+      Json.answer(context, ApiResponse.noPipeline(name));
       return;
     }
     requests.answer(context, () -> work.apply(context, pipeline.get()));

@@ -1,6 +1,6 @@
 package dev.millrace.http;
 
-import dev.millrace.http.FigureSeries.Figures;
+import dev.millrace.http.ChartSeries.Sample;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -28,9 +28,9 @@ import tools.jackson.databind.json.JsonMapper;
  * Records each pipeline's metrics over the last minutes, hour and day, for the charts of the web
  * page. If there is a state folder, a file for each pipeline keeps them across restarts.
  */
-final class FigureHistory implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(FigureHistory.class);
-  private static final int LOOKS_BETWEEN_SAVES = 60;
+final class ChartHistory implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(ChartHistory.class);
+  private static final int SAMPLES_BETWEEN_SAVES = 60;
   private static final int SECOND_MILLIS = 1_000;
 
   /**
@@ -39,25 +39,25 @@ final class FigureHistory implements AutoCloseable {
    */
   private static final int LONGEST_DELAY_SECONDS = 10;
 
-  private final List<PipelineHandle> watched;
+  private final List<PipelineHandle> pipelines;
   private final Optional<Path> folder;
-  private final Map<String, Pipeline> pipelines = new HashMap<>();
+  private final Map<String, Pipeline> histories = new HashMap<>();
   private final ScheduledExecutorService thread =
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().daemon().name("millrace-figures").factory());
 
-  private int looks;
+  private int sampleCount;
 
   /** The history of one pipeline. */
   private static final class Pipeline {
-    private final Map<String, FigureSeries> spans = new LinkedHashMap<>();
+    private final Map<String, ChartSeries> spans = new LinkedHashMap<>();
     private long changes = -1;
-    private long lookedAtSecond;
+    private long sampledAtSecond;
 
     Pipeline() {
-      spans.put("minutes", FigureSeries.minutes());
-      spans.put("hour", FigureSeries.hour());
-      spans.put("day", FigureSeries.day());
+      spans.put("minutes", ChartSeries.minutes());
+      spans.put("hour", ChartSeries.hour());
+      spans.put("day", ChartSeries.day());
     }
 
     /**
@@ -65,11 +65,11 @@ final class FigureHistory implements AutoCloseable {
      *
      * @param now the sample, with the total number of changes since the pipeline's start
      */
-    void record(long second, Figures now) {
+    void record(long second, Sample now) {
       long left = changes < 0 ? 0 : Math.max(0, now.changes() - changes);
-      long seconds = changes < 0 ? 1 : Math.max(1, second - lookedAtSecond);
+      long seconds = changes < 0 ? 1 : Math.max(1, second - sampledAtSecond);
       changes = now.changes();
-      lookedAtSecond = second;
+      sampledAtSecond = second;
       if (seconds > LONGEST_DELAY_SECONDS) {
         left /= seconds;
         seconds = 1;
@@ -77,10 +77,10 @@ final class FigureHistory implements AutoCloseable {
       for (; seconds > 0; seconds--) {
         long share = left / seconds;
         left -= share;
-        for (FigureSeries span : spans.values()) {
+        for (ChartSeries span : spans.values()) {
           span.add(
               second - seconds + 1,
-              new Figures(share, now.lagSeconds(), now.deadLetters(), now.memoryBytes()));
+              new Sample(share, now.lagSeconds(), now.deadLetters(), now.memoryBytes()));
         }
       }
     }
@@ -89,21 +89,21 @@ final class FigureHistory implements AutoCloseable {
   /**
    * @param folder the folder for the files; empty to keep the history only in memory
    */
-  FigureHistory(List<PipelineHandle> watched, Optional<Path> folder) {
-    this.watched = watched;
+  ChartHistory(List<PipelineHandle> pipelines, Optional<Path> folder) {
+    this.pipelines = pipelines;
     this.folder = folder;
   }
 
   /** Samples in the middle of each second, so that a small delay does not skip a second. */
   void start() {
     long first = Math.floorMod(SECOND_MILLIS / 2 - System.currentTimeMillis(), SECOND_MILLIS);
-    thread.scheduleAtFixedRate(this::safely, first, SECOND_MILLIS, TimeUnit.MILLISECONDS);
+    thread.scheduleAtFixedRate(this::sampleAndSave, first, SECOND_MILLIS, TimeUnit.MILLISECONDS);
   }
 
-  private void safely() {
+  private void sampleAndSave() {
     try {
-      look(Instant.now());
-      if (++looks % LOOKS_BETWEEN_SAVES == 0) {
+      sample(Instant.now());
+      if (++sampleCount % SAMPLES_BETWEEN_SAVES == 0) {
         save(Instant.now());
       }
     } catch (RuntimeException e) {
@@ -112,13 +112,13 @@ final class FigureHistory implements AutoCloseable {
   }
 
   /** Takes a sample of each pipeline. */
-  synchronized void look(Instant now) {
+  synchronized void sample(Instant now) {
     long memory = ProcessMemory.bytes();
-    for (PipelineHandle one : watched) {
+    for (PipelineHandle one : pipelines) {
       pipeline(one)
           .record(
               now.getEpochSecond(),
-              new Figures(
+              new Sample(
                   one.metrics().events(),
                   one.metrics().lagSeconds(),
                   one.ifRunning(one::deadLetters),
@@ -127,7 +127,7 @@ final class FigureHistory implements AutoCloseable {
   }
 
   private Pipeline pipeline(PipelineHandle one) {
-    return pipelines.computeIfAbsent(one.name(), name -> restored(one));
+    return histories.computeIfAbsent(one.name(), name -> restored(one));
   }
 
   private Pipeline restored(PipelineHandle one) {
@@ -159,7 +159,7 @@ final class FigureHistory implements AutoCloseable {
 
   /** Returns the chart data for "minutes", "hour" or "day"; null for any other span. */
   synchronized @Nullable Object view(PipelineHandle one, String span, Instant now) {
-    FigureSeries series = pipeline(one).spans.get(span);
+    ChartSeries series = pipeline(one).spans.get(span);
     return series == null ? null : series.view(now.getEpochSecond());
   }
 
@@ -167,7 +167,7 @@ final class FigureHistory implements AutoCloseable {
     if (folder.isEmpty()) {
       return;
     }
-    for (PipelineHandle one : watched) {
+    for (PipelineHandle one : pipelines) {
       Map<String, Object> view = new LinkedHashMap<>();
       pipeline(one).spans.forEach((name, span) -> view.put(name, span.view(now.getEpochSecond())));
       Path file = file(folder.get(), one);

@@ -6,8 +6,8 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-class ElectionPatienceTest {
-  private final ElectionPatience patience = new ElectionPatience();
+class ElectionTimeoutsTest {
+  private final ElectionTimeouts timeouts = new ElectionTimeouts();
   private long now = Long.MAX_VALUE - TimeUnit.SECONDS.toNanos(5);
   private long term = 1;
 
@@ -19,7 +19,7 @@ class ElectionPatienceTest {
   private boolean look(int elections, boolean isLed) {
     now += TimeUnit.SECONDS.toNanos(1);
     term += elections;
-    return patience.changesAt(term, isLed, now);
+    return timeouts.update(term, isLed, now);
   }
 
   private void unrest() {
@@ -34,20 +34,20 @@ class ElectionPatienceTest {
     for (int i = 0; i < 3_600; i++) {
       assertThat(look(i % 6 == 0 ? 1 : 0)).isFalse();
     }
-    assertThat(patience.shortest()).isEqualTo(Duration.ofMillis(150));
-    assertThat(patience.longest()).isEqualTo(Duration.ofMillis(300));
+    assertThat(timeouts.shortest()).isEqualTo(Duration.ofMillis(150));
+    assertThat(timeouts.longest()).isEqualTo(Duration.ofMillis(300));
   }
 
   @Test
   void growsToALimitWhileNoLeaderLasts() {
     unrest();
-    assertThat(patience.longest()).isEqualTo(Duration.ofMillis(600));
+    assertThat(timeouts.longest()).isEqualTo(Duration.ofMillis(600));
     unrest();
     unrest();
     for (int i = 0; i < 100; i++) {
       assertThat(look(2)).isFalse();
     }
-    assertThat(patience.longest()).isEqualTo(Duration.ofMillis(2_400));
+    assertThat(timeouts.longest()).isEqualTo(Duration.ofMillis(2_400));
   }
 
   @Test
@@ -59,7 +59,7 @@ class ElectionPatienceTest {
       changes += look(0) ? 1 : 0;
     }
     assertThat(changes).isEqualTo(2);
-    assertThat(patience.factor()).isEqualTo(1);
+    assertThat(timeouts.factor()).isEqualTo(1);
   }
 
   @Test
@@ -69,14 +69,14 @@ class ElectionPatienceTest {
       looks++;
     }
     assertThat(looks).isEqualTo(6);
-    assertThat(patience.factor()).isEqualTo(2);
+    assertThat(timeouts.factor()).isEqualTo(2);
   }
 
   /** A new instance sees the present number, not how it came about. */
   @Test
   void countsOnlyElectionsThatItSaw() {
     look(0);
-    patience.forget();
+    timeouts.forget();
     term = 1_000;
     assertThat(look(0)).isFalse();
     assertThat(look(1)).isFalse();
