@@ -81,7 +81,9 @@ public record CapturePlan(
   }
 
   /**
-   * @param everyMillis 0 for the default interval
+   * The settings of heartbeats: records whose only purpose is to make the worker store an offset.
+   *
+   * @param everyMillis the interval; 0 for the default
    */
   public record Heartbeat(String topic, long everyMillis, WorkerSettings worker) {
     /** Reads the transform and converter settings from the connector's configuration. */
@@ -105,7 +107,7 @@ public record CapturePlan(
         keys.scanLimit());
   }
 
-  /** Tests the transforms on a heartbeat. Fails as {@link Heartbeats#Heartbeats} does. */
+  /** Creates the factory of heartbeat records. Throws if the user's transforms would drop them. */
   public Heartbeats heartbeats() {
     List<String> patterns = source.scope().patterns();
     List<String> topics =

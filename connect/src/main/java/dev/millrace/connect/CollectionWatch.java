@@ -78,8 +78,8 @@ final class CollectionWatch implements AutoCloseable {
     Pointer.CatchAll catchAll =
         Pointer.parseCatchAll(offsets.offset(Pointer.partition(Pointer.CATCH_ALL)));
     if (catchAll == null && isReplacing(offsets)) {
-      // The replaced connector has one offset for all collections, so start with one task. A later
-      // check adds tasks if the load requires them.
+      // The replaced connector has one offset for all collections, so start with one task. The
+      // periodic rebalancing adds tasks later if the load requires them.
       return one;
     }
     Map<Namespace, Long> sizes = new HashMap<>();
@@ -139,7 +139,7 @@ final class CollectionWatch implements AutoCloseable {
     return plan.predecessor().filter(it -> offsets.offset(it.partition()) != null).isPresent();
   }
 
-  /** Reconstructs the previous assignment: collections that point to the same run shared a task. */
+  /** Reconstructs from the stored offsets which collections shared a task. */
   private List<Set<Namespace>> groups(OffsetStorageReader offsets, Pointer.CatchAll catchAll) {
     Set<Namespace> names = new HashSet<>(catchAll.excluded());
     names.removeAll(divided.names());

@@ -20,7 +20,10 @@ public final class MillraceSourceTask extends SourceTask {
 
   private volatile @Nullable TaskPipelines pipelines;
 
-  /** Thrown by {@link #poll}: the worker only logs what {@link #commitRecord} throws. */
+  /**
+   * The error message about a lost heartbeat. The next {@link #poll} throws it, because the worker
+   * only logs what {@link #commitRecord} throws.
+   */
   private volatile @Nullable String problem;
 
   @Override

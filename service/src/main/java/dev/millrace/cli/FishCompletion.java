@@ -47,7 +47,9 @@ final class FishCompletion {
     }
   }
 
-  /** Ends a line with the first sentence of the description. */
+  /**
+   * Returns fish's {@code -d} option with the first sentence of a description, and a line break.
+   */
   private static String described(String... description) {
     String sentence = String.join(" ", description).replaceFirst("\\.( .*)?$", "");
     return " -d '" + sentence.replace("\\", "\\\\").replace("'", "\\'") + "'\n";

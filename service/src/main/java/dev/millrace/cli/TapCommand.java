@@ -83,8 +83,8 @@ final class TapCommand implements Callable<Integer> {
   private static final Logger LOG = LoggerFactory.getLogger(TapCommand.class);
 
   /**
-   * The environment variable that selects the {@link Tap.SessionPolicy}, for {@code
-   * repro/session-timeout}.
+   * The environment variable with which the script {@code repro/session-timeout} chooses what the
+   * tap does about expiring MongoDB sessions; see {@link Tap.SessionPolicy}.
    */
   static final String SESSION_POLICY_VARIABLE = "MILLRACE_TAP_LIVES";
 

@@ -35,8 +35,9 @@ record AccessRoutes(ControlOptions control) {
     String challenge = context.queryParam("challenge");
     InetAddress own = InetAddress.getByName(context.req().getLocalAddr());
     InetAddress peer = InetAddress.getByName(context.req().getRemoteAddr());
-    // Give the proof only to local callers. Another machine may share the token's folder, but its
-    // commands must not send the token over the network.
+    // The proof shows a command that this process wrote the token file, so that it may send the
+    // token. Only local callers get it: another machine may share the folder, but must not send the
+    // token over the network.
     if (challenge != null && (peer.isLoopbackAddress() || peer.equals(own))) {
       InetSocketAddress called = new InetSocketAddress(own, context.req().getLocalPort());
       view.put("proof", TokenProof.of(generated.orElseThrow().token(), challenge, called));

@@ -18,8 +18,9 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * The routes for platforms that treat all instances alike. One shows when a rolling update may
- * continue. The other forwards to the leader, so that its page works behind a load balancer.
+ * The routes for Kubernetes and load balancers, which do not know the leader. {@code
+ * /health/joined} shows when a rolling update may continue. {@code /leader/} forwards requests to
+ * the leader.
  */
 final class ClusterRoutes implements AutoCloseable {
   private static final String LEADER = "/leader";

@@ -24,7 +24,7 @@ public record ControlOptions(
     Verifications verifications,
     Optional<Path> state,
     Optional<GeneratedToken> generated) {
-  /** The default wait: about as long as a user accepts a command that prints nothing. */
+  /** How long a response waits by default: about as long as users accept a silent command. */
   public static final Duration DEFAULT_TIMEOUT = RunningInstance.REQUEST_TAKES;
 
   /** Creates options whose token never changes. */

@@ -82,7 +82,7 @@ final class CopyMetrics {
     return time == ClusterTime.NONE ? Double.NaN : ClusterTime.seconds(time);
   }
 
-  /** Call it before the metrics are read. */
+  /** Rebuilds the gauges of all collections. Call it before each scrape. */
   synchronized void refresh() {
     List<MultiGauge.Row<?>> rows = new ArrayList<>();
     List<MultiGauge.Row<?>> estimates = new ArrayList<>();

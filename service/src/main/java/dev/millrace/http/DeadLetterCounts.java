@@ -34,12 +34,14 @@ final class DeadLetterCounts {
   private final LongSupplier nanos;
   private final Duration timeout;
 
-  /** Weak, because a reload removes pipelines. */
+  /** The keys are weak, so that a pipeline that a reload removes can be garbage collected. */
   private final Map<PipelineHandle, Attempt> attempts = new WeakHashMap<>();
 
   /**
-   * @param total the pipeline's number of dead letters when the count began
+   * A finished count.
+   *
    * @param counts empty if the target did not answer
+   * @param total the pipeline's number of dead letters when the count began
    */
   private record Result(Optional<Map<Namespace, Long>> counts, long total, long began, long ended) {
     boolean isOutdated(long totalNow, long now) {
@@ -49,6 +51,8 @@ final class DeadLetterCounts {
   }
 
   /**
+   * A count that is running or has finished.
+   *
    * @param before the previous counts, which are returned if the result is late
    */
   private record Attempt(CompletableFuture<Result> result, Optional<Map<Namespace, Long>> before) {}

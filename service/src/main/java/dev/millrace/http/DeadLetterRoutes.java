@@ -54,7 +54,8 @@ final class DeadLetterRoutes implements AutoCloseable {
     DeadLetterRequest request =
         DeadLetterRequest.ofQuery(context, pipeline.config(), DEFAULT_LIMIT);
     if ("newest".equals(context.queryParam("order"))) {
-      // Omit the count: the web page polls this, and in a stream, counting reads every dead letter.
+      // Omit the total. The web page polls this route, and a target that keeps dead letters as
+      // messages must read them all to count them.
       return withStore(pipeline, store -> DeadLetterViews.newest(store.newest(request.limit())));
     }
     return withStore(

@@ -53,8 +53,8 @@ final class Https {
   }
 
   /**
-   * Rejects a request without TLS. A script would follow a redirect, and keep sending its token in
-   * clear text first.
+   * Rejects a request without TLS. It does not redirect to HTTPS, because a script would follow
+   * silently and keep sending its token in clear text first.
    */
   static void refusePlain(Context request) {
     if (request.req().getAttribute(EndPoint.SslSessionData.ATTRIBUTE) == null) {

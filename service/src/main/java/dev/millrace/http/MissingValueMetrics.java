@@ -6,7 +6,10 @@ import io.micrometer.core.instrument.Tags;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The metric of values that columns lack. Only fields with missing values have a time series. */
+/**
+ * The metric that counts values which exist in MongoDB but not in their field's column, for example
+ * because they have another type. Only fields with such values have a time series.
+ */
 final class MissingValueMetrics {
   private final List<PipelineHandle> pipelines;
   private final MultiGauge gauge;
@@ -19,7 +22,7 @@ final class MissingValueMetrics {
             .register(registry);
   }
 
-  /** Call it before the metrics are read. */
+  /** Rebuilds the gauges of all fields. Call it before each scrape. */
   synchronized void refresh() {
     List<MultiGauge.Row<?>> rows = new ArrayList<>();
     for (PipelineHandle one : pipelines) {

@@ -51,7 +51,9 @@ final class PageFiles {
     }
   }
 
-  /** A WebJar has its version in the path. */
+  /**
+   * Returns the resource folder of the chart library, whose path contains the library's version.
+   */
   private static String chartFolder() throws IOException {
     String described = "/META-INF/maven/org.webjars.npm/uplot/pom.properties";
     try (InputStream in = PageFiles.class.getResourceAsStream(described)) {

@@ -56,7 +56,7 @@ public interface PipelineHandle {
     return 0;
   }
 
-  /** The values that columns lack, by collection and field. */
+  /** Counts the values that exist in MongoDB but not in their column, by collection and field. */
   default Map<Namespace, Map<String, Long>> missingValues() {
     return Map.of();
   }
@@ -73,7 +73,7 @@ public interface PipelineHandle {
 
   CopyView copy();
 
-  /** Whether {@link #copy} is empty only because this instance has not read the progress. */
+  /** Whether the snapshot progress is unknown, because this instance has not read it yet. */
   default boolean isCopyUnknown() {
     return config().copy().isOn()
         && !(state() instanceof PipelineState.Running)
@@ -92,7 +92,7 @@ public interface PipelineHandle {
    */
   DeadLetterStore letters();
 
-  /** As {@link Supervisor#request}. */
+  /** Sends a request to the running pipeline; see {@link Supervisor#request}. */
   CompletableFuture<Void> request(CopyRequest request);
 
   default String name() {

@@ -174,7 +174,10 @@ final class RequestBody {
     return levels > 0 && inner.stream().allMatch(each -> fits(each, levels - 1));
   }
 
-  /** Returns the error for a bad request. Cuts a long message in the middle, where the quote is. */
+  /**
+   * Returns the error for a bad request. A long message is cut in the middle, because that is where
+   * it quotes the client's input.
+   */
   static MillraceException badRequest(String sentence) {
     int half = MAX_MESSAGE_CHARACTERS / 2;
     return Failure.fatal(

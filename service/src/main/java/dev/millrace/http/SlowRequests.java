@@ -74,7 +74,8 @@ final class SlowRequests {
 
   private void answerUnfinished(Context context, String id, CompletableFuture<Object> work) {
     if (!context.method().equals(HandlerType.POST)) {
-      // Keep no result of a read. Reads need no token, and must not evict the results of changes.
+      // Do not keep the result of a GET. Anyone can send these without a token, and could push the
+      // results of POST requests out of the limited store.
       Json.answer(context, ApiResponse.notReadYet());
       return;
     }

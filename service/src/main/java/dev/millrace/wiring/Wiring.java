@@ -173,7 +173,11 @@ public final class Wiring {
     return new MongoSourceOpener(deliveryOptions(pipeline));
   }
 
-  /** Returns the pipeline's scope with these edits, in the form that checkpoints store. */
+  /**
+   * Returns the text by which checkpoints identify what the pipeline replicates.
+   *
+   * @param edits the collections that commands have added or removed
+   */
   public String scope(PipelineConfig pipeline, CopyState.Edits edits) {
     return sourceOptions(pipeline).scopeOf(edits);
   }

@@ -93,7 +93,8 @@ public record EventMatch(Set<Operation> operations, List<String> collections, Bs
    */
   public Function<Namespace, BsonDocument> inserts() {
     EventQuery query = new EventQuery(events);
-    // Fails at once, instead of in the middle of a snapshot.
+    // Translate the query once for a dummy collection, so that an unsupported condition fails now
+    // and not in the middle of a snapshot.
     query.ofDocuments(new Namespace("any", "any"));
     return name ->
         passes(Operation.INSERT, name) ? query.ofDocuments(name) : EventRules.NO_DOCUMENT;

@@ -85,7 +85,10 @@ record EventQuery(BsonDocument query) {
     return FieldCondition.holds(condition, value) ? ALL : NONE;
   }
 
-  /** Replaces each field condition, and simplifies the parts that become always true or false. */
+  /**
+   * Rewrites a query: passes each condition on a field through {@code field}, and removes the parts
+   * that become always true or always false.
+   */
   private static BsonDocument reduce(
       BsonDocument query, BiFunction<String, BsonValue, BsonDocument> field) {
     List<BsonDocument> parts = new ArrayList<>();

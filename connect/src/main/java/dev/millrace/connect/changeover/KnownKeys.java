@@ -201,7 +201,7 @@ public final class KnownKeys {
   }
 
   private record Choice(List<String> values) implements ConfigDef.Validator {
-    /** Any letter case is valid, but the readers of a value know one spelling. */
+    /** Returns the value in its declared letter case, so that callers can compare it exactly. */
     String asListed(String text) {
       return values.stream().filter(text.strip()::equalsIgnoreCase).findFirst().orElse(text);
     }

@@ -117,7 +117,9 @@ final class FieldRules {
   }
 
   /**
-   * @param newName null leaves the field out
+   * One excluded or renamed field.
+   *
+   * @param newName null if the field is excluded
    */
   private record Rule(Pattern collections, List<String> path, @Nullable String newName) {
     boolean covers(List<String> other) {

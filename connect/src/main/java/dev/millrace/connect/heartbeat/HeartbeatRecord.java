@@ -26,15 +26,18 @@ final class HeartbeatRecord extends SourceRecord {
   enum Shape {
     /** The heartbeat's real key and value. */
     OWN,
-    /** For transforms of fields. Without a schema, no field counts as unknown. */
+    /**
+     * An empty map without a schema, for transforms that work on fields. They cannot reject a field
+     * as unknown if there is no schema.
+     */
     EMPTY_MAP,
-    /** For transforms of schemas. */
+    /** An empty struct, for transforms that require a schema. */
     EMPTY_STRUCT,
-    /** For transforms that convert the whole key or value. */
+    /** The number 0, for transforms that convert the whole key or value. */
     NUMBER
   }
 
-  /** The result of the next transform; null lets transforms change this record. */
+  /** What {@link #newRecord} returns instead of a transform's result; null to keep that result. */
   private final @Nullable HeartbeatRecord next;
 
   private final String destination;
@@ -62,7 +65,10 @@ final class HeartbeatRecord extends SourceRecord {
   }
 
   /**
-   * @param shapes the input for each transform whose result is ignored, in order
+   * Creates a heartbeat that stores an offset entry.
+   *
+   * @param shapes the placeholder to show to each transform, in order; empty to let the transforms
+   *     change the real heartbeat
    */
   static HeartbeatRecord of(
       Entry entry,
@@ -101,7 +107,7 @@ final class HeartbeatRecord extends SourceRecord {
     return destination;
   }
 
-  /** Whether it ignores the result of the next transform. */
+  /** Whether this is a placeholder, which discards the changes that a transform makes to it. */
   boolean ignoresNext() {
     return next != null;
   }

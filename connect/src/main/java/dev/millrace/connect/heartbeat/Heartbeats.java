@@ -117,19 +117,21 @@ public final class Heartbeats {
   }
 
   /**
-   * Ignores separators and letter case, because a router that changes only these mixes no topics.
+   * Makes topic names comparable that differ only in separators and letter case. A transform that
+   * changes only these still keeps heartbeats in a topic of their own.
    */
   private static String normalized(String topic) {
     return topic.replace('.', '_').replace('-', '_').toLowerCase(Locale.ROOT);
   }
 
   /**
-   * Finds the shapes that let a heartbeat pass all transforms, from the last transform to the
-   * first. If a transform returns its input, the next one sees the same shape. If it creates a new
-   * record, any shape can follow.
+   * Chooses for each transform a placeholder ({@link Shape}) that it neither drops nor fails on.
+   * The search runs backwards, because a transform that returns its input unchanged passes its
+   * placeholder on, so the next transform must accept that one too.
    */
   private List<Shape> shapesFor(List<Step> steps) {
-    // Maps each input shape that passes the remaining transforms to the shapes to prepare for them.
+    // Key: a placeholder that the remaining transforms accept as their input. Value: the whole
+    // sequence of placeholders to show to them.
     Map<Shape, List<Shape>> passing = Map.of(Shape.OWN, List.of());
     for (Step step : steps.reversed()) {
       Map<Shape, List<Shape>> before = new EnumMap<>(Shape.class);

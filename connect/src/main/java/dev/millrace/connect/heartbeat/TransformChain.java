@@ -74,7 +74,10 @@ final class TransformChain implements AutoCloseable {
     return steps;
   }
 
-  /** The class loader that a worker gives to a plugin also finds the classes of other plugins. */
+  /**
+   * Instantiates and configures a transform or predicate. This works across plugins, because the
+   * worker's class loader for one plugin also finds the classes of the others.
+   */
   private <T extends Configurable> T create(Class<T> kind, Map<String, String> config)
       throws ReflectiveOperationException {
     Class<?> type = getClass().getClassLoader().loadClass(config.getOrDefault("type", "").strip());

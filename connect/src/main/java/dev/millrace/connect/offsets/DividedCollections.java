@@ -64,9 +64,9 @@ public record DividedCollections(Map<Namespace, List<BsonValue>> boundaries) {
   }
 
   /**
-   * Returns the divisions that apply: the stored ones, plus those of this object whose collections
-   * no task has read undivided. The offsets that the current tasks store do not change the result,
-   * so all tasks agree whenever they start.
+   * Returns the collections that tasks must treat as divided. These are the ones that the offsets
+   * record as divided, plus the ones proposed in this object that no task has read as a whole. All
+   * current tasks get the same result, whenever they start.
    */
   public DividedCollections effective(OffsetStorageReader offsets) {
     DividedCollections stored = read(offsets);
@@ -76,7 +76,10 @@ public record DividedCollections(Map<Namespace, List<BsonValue>> boundaries) {
     return stored.and(new DividedCollections(added));
   }
 
-  /** Returns the collections that a task has read undivided, so their ranges have no positions. */
+  /**
+   * Returns those collections that a task has already read as a whole. They cannot be divided,
+   * because their ranges would have no resume positions.
+   */
   public static Set<Namespace> readUndivided(Set<Namespace> names, OffsetStorageReader offsets) {
     Set<Namespace> found = new HashSet<>();
     if (names.isEmpty()) {

@@ -15,12 +15,13 @@ import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An offset that names the run that holds a collection's resume position. A task writes it once,
- * when its run begins.
+ * An offset that leads from a collection to the {@link Run} that holds its resume position. A run
+ * is the work of one task on one set of collections. The task writes the pointer once, when its run
+ * begins.
  *
  * @param run the run's id; empty if the user has requested a new snapshot
- * @param since the cluster time at which the run began, as the server's 64 bits. If a collection
- *     has two pointers, the later one applies
+ * @param since the 64-bit cluster time at which the run began. If a collection has two pointers,
+ *     the later one applies
  */
 public record Pointer(String run, long since) {
   /** The name that represents all collections that are not assigned to a task by name. */

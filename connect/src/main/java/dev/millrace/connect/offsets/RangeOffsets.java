@@ -10,12 +10,12 @@ import org.apache.kafka.connect.storage.OffsetStorageReader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The offsets of one range of a divided collection. A range keeps its own run when it moves to
- * another task, so its positions are never merged.
+ * The offsets of one {@code _id} range of a collection that several tasks share. A range keeps its
+ * own resume position when it moves to another task.
  *
- * <p>A request for a new snapshot applies to the whole collection, and each range must act on it
- * exactly once, whenever its task starts. So the first range that stores an offset gives the
- * request a time: later than all existing runs, and earlier than all future runs.
+ * <p>A user's request for a new snapshot applies to the whole collection, and each range must act
+ * on it exactly once, whenever its task starts. So the first range that sees the request stamps it
+ * with a time. A range takes the snapshot if its stored {@link Run} began before that time.
  */
 public final class RangeOffsets {
   static final String RANGE = "range";

@@ -41,9 +41,9 @@ public final class ResumedOpener implements SourceOpener {
   }
 
   /**
-   * Shortens the text that identifies a scope. Every offset contains it, so the collection names,
-   * which can be thousands, are hashed. A prefix up to the first space describes the documents, and
-   * stays as it is.
+   * Shortens the text that identifies what a pipeline follows, because every offset contains it.
+   * The collection names, which can be thousands, are replaced by a hash. The prefix that
+   * identifies filter and projection stays, so that a change of these is still detected.
    */
   public static String scope(String fullScope) {
     int names = fullScope.substring(0, Math.max(0, fullScope.indexOf('/'))).indexOf(' ') + 1;

@@ -28,8 +28,8 @@ public record Run(Checkpoint checkpoint, DeliveredChanges delivered) {
   }
 
   /**
-   * Whether the run has listed its collections for snapshots. A collection without snapshot
-   * progress was then streamed from its first change, and needs no snapshot.
+   * Whether the run has determined which collections need a snapshot. If so, a collection without
+   * snapshot progress was created later and streamed from its first change, so it needs none.
    */
   boolean hasListedCollections() {
     return checkpoint.copy().active() && checkpoint.copy().listed();

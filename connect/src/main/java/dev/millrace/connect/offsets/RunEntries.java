@@ -127,7 +127,10 @@ public final class RunEntries {
   }
 
   /**
-   * @param snapshots large snapshot progress in one entry, as older versions stored it
+   * Reads a checkpoint whose snapshot progress is not divided into pages.
+   *
+   * @param snapshots the separate entry in which older versions stored large progress; null if
+   *     there is none
    */
   private static Checkpoint checkpoint(
       Map<String, Object> position, @Nullable Map<String, Object> snapshots) {

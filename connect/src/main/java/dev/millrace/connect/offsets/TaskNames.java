@@ -19,7 +19,7 @@ public final class TaskNames {
   static final String TASK = "task";
   private static final String COLLECTIONS = "collections";
 
-  /** More tasks than any connector has. */
+  /** The task numbers to look up. Offsets cannot be listed, so this exceeds any real task count. */
   private static final int MAX_TASKS = 500;
 
   private TaskNames() {}

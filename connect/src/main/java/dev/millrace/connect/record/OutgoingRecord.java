@@ -21,7 +21,7 @@ public record OutgoingRecord(
     @Nullable Long timestamp,
     Headers headers) {
   public OutgoingRecord {
-    // Connect does not copy them, and a transformation may add to them.
+    // Copy the headers: records can share one instance, and a transform may add to it.
     headers = headers.duplicate();
   }
 

@@ -35,7 +35,10 @@ public interface RecordFormat {
    */
   void write(Change change, Consumer<OutgoingRecord> records);
 
-  /** As {@link dev.millrace.sink.Sink#needsOrderedSnapshots}. */
+  /**
+   * Whether snapshots must keep the order of documents; see {@link
+   * dev.millrace.sink.Sink#needsOrderedSnapshots}.
+   */
   default boolean needsOrderedSnapshots() {
     return false;
   }

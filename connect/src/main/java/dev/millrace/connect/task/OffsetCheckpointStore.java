@@ -136,7 +136,9 @@ final class OffsetCheckpointStore implements CheckpointStore, SchemaStore {
   }
 
   /**
-   * @param first returns the entries to store for a new run, given the run's id
+   * Tells the queue where the pipeline resumes.
+   *
+   * @param first returns the offset entries to store if a new run begins, given the run's id
    */
   private void begin(Resumption found, Function<String, List<Entry>> first) {
     String run = found.run().orElseGet(() -> UUID.randomUUID().toString());

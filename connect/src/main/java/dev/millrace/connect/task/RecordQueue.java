@@ -113,7 +113,8 @@ final class RecordQueue {
       return;
     }
     if (stored == null) {
-      // Records before the last one need an offset, and the start position is the only safe one.
+      // All records of a batch but the last carry the previous batch's offset. The first batch has
+      // no previous one, so store the start position first.
       batches.add(new Batch(heartbeats(), 0));
     }
     Entry before = Objects.requireNonNull(stored);
@@ -151,8 +152,8 @@ final class RecordQueue {
   }
 
   /**
-   * Returns one heartbeat for each entry to store. The worker may store only the first few, so
-   * pointers come after the position that they refer to.
+   * Returns one heartbeat for each pending offset entry. The worker may crash after the first few,
+   * so the resume position comes before the entries that refer to it.
    */
   private List<SourceRecord> heartbeats() {
     Checkpoint checkpoint = Objects.requireNonNull(last);
@@ -224,7 +225,8 @@ final class RecordQueue {
       records.addAll(batches.remove().records());
     }
     if (heartbeats.mayDropRecords()) {
-      // Otherwise a restart would repeat the batch whose last record was dropped.
+      // A transform may drop the record that carries the batch's offset. Repeat the offset in a
+      // heartbeat, or a restart would deliver the batch again.
       records.add(
           heartbeats.of(Objects.requireNonNull(stored), Objects.requireNonNull(last).position()));
     }

@@ -30,7 +30,7 @@ public final class ClassArchiveRenewal {
     this.writesArchive = !Files.exists(archive);
   }
 
-  /** Only a {@code main} method may call this. */
+  /** Checks the archive when the JVM exits. Call it only from a {@code main} method. */
   public static void install() {
     String archive = System.getProperty(ARCHIVE);
     if (archive != null) {

@@ -44,7 +44,7 @@ public final class GracefulStop implements AutoCloseable {
     return requested;
   }
 
-  /** Call this after the command's final output. */
+  /** Lets the process exit if a signal has arrived, so call it after the command's last output. */
   @Override
   public void close() {
     try {

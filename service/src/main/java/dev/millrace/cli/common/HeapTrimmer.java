@@ -29,7 +29,10 @@ public final class HeapTrimmer {
     this.limitBytes = initialBytes;
   }
 
-  /** Only a {@code main} method may call this. */
+  /**
+   * Starts the trimming thread if the launcher asks for it. Call it only from a {@code main}
+   * method.
+   */
   public static void install() {
     if (Boolean.getBoolean(ENABLED)) {
       Runtime jvm = Runtime.getRuntime();

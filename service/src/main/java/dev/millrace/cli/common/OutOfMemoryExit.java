@@ -38,7 +38,7 @@ public final class OutOfMemoryExit {
     return ("MR-OUT-OF-MEMORY: Millrace ends, because " + reason + "\n").getBytes(UTF_8);
   }
 
-  /** Only a {@code main} method may call this. */
+  /** Installs the handlers for the whole JVM. Call it only from a {@code main} method. */
   public static void install() {
     // Load now what the exit needs, because the first use of a class or a string constant allocates
     // memory. Adding a hook loads the JDK class that halt needs.

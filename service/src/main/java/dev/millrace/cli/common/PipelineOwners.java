@@ -49,7 +49,7 @@ public final class PipelineOwners {
     return answersWithout(stored, pipeline, FINAL_STATES::contains);
   }
 
-  /** Whether the owner answers, and reports no other state than "running" for the pipeline. */
+  /** Whether the owner answers, and its pipeline is not starting, retrying, waiting or stopped. */
   public boolean isDelivering(Stored stored, String pipeline) {
     return answersWithout(stored, pipeline, state -> !state.equals("running"));
   }

@@ -33,7 +33,10 @@ import java.util.stream.Collectors;
  * Runs the checks of {@code millrace check}, and the stricter ones of {@code copy}. Moves no data.
  */
 final class CopyCheck {
-  /** Warnings that the summary or the log repeats, or that matter only to a permanent service. */
+  /**
+   * Codes of warnings that {@code copy} does not print. Its summary or log reports the same, or
+   * they matter only to a permanent service.
+   */
   private static final Set<String> NOT_SHOWN =
       Set.of(
           "MR-SOURCE-NO-STREAM", "MR-HISTORY-LOST", "MR-SOURCE-DIRECT", "MR-SOURCE-OPLOG-UNKNOWN");
@@ -167,7 +170,8 @@ final class CopyCheck {
   }
 
   /**
-   * Returns the part of a scope before the first slash: the rules for documents, and the database.
+   * Returns the part of a checkpoint's scope that identifies the database, filter, projection and
+   * private fields. It ends at the first slash.
    */
   private static String documentsOf(String scope) {
     return scope.split("/", 2)[0];
@@ -184,8 +188,9 @@ final class CopyCheck {
   }
 
   /**
-   * Whether the scope omits operations that remove rows. This covers checkpoints without {@link
-   * CopyState#keptBy}. A scope ends with a list of operations, unless it includes all of them.
+   * Whether a checkpoint's scope shows that the pipeline ignored deletes or drops. Older
+   * checkpoints record this nowhere else. The scope ends with the list of replicated operations,
+   * unless all are replicated.
    */
   private static boolean omitsRemovals(String scope) {
     List<String> parts = List.of(scope.split("/", -1));

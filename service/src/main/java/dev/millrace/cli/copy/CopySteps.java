@@ -46,8 +46,8 @@ final class CopySteps {
   CopySummary run(CopyCheck.Passed checked, boolean overwrite, Consumer<String> warn) {
     watch.ask(pipeline::catchUp);
     Set<Namespace> needSnapshot = new TreeSet<>(checked.needSnapshot());
-    // Compare settings only after the pipeline has started, because only a start finds a checkpoint
-    // that is stored in a stream. The pipeline logs which settings have changed.
+    // Compare with the stored settings only after the start. Some targets, such as NATS, keep the
+    // checkpoint in their messages, where only a starting pipeline reads it.
     Set<Namespace> outdated = new SettingChanges(stored(), config.lastingSettings()).needSnapshot();
     if (overwrite) {
       needSnapshot.addAll(outdated);
@@ -84,8 +84,8 @@ final class CopySteps {
   }
 
   /**
-   * Counts the values that columns lack. It also queries the tables, because the sink may know only
-   * the rows of this run.
+   * Counts the values that exist in MongoDB but not in their columns. It also queries the tables,
+   * because the running pipeline may know only the rows of this run.
    */
   private Map<Namespace, Map<String, Long>> missingValues(CopyView view) {
     MissingValues missing = new MissingValues();

@@ -49,7 +49,10 @@ final class CopyWatch implements AutoCloseable {
   /** A count that changes whenever the copy comes closer to its end. */
   private long progress;
 
-  /** Whether the copy only waits for postponed table changes. New rows then are not progress. */
+  /**
+   * Whether only postponed changes of table definitions remain. Delivered rows then do not count as
+   * progress.
+   */
   private boolean awaitsTables;
 
   /** The time of the first error since the last progress, in nanoseconds; null without one. */
@@ -102,7 +105,10 @@ final class CopyWatch implements AutoCloseable {
     }
   }
 
-  /** Waits until the target has added all postponed columns. After the copy, no process would. */
+  /**
+   * Waits until the target has added the columns that it had to postpone. Once this command has
+   * exited, no process is left to add them.
+   */
   void awaitPostponedChanges() {
     awaitsTables = true;
     for (List<Finding> left = pipeline.postponedChanges();

@@ -28,8 +28,8 @@ final class BlockedWrites {
    * @param dryRun if true, checks that writes can be blocked, but does not block them
    */
   void around(Runnable steps, boolean dryRun) {
-    // After a complete cut-over, the reverse pipeline ("way back") or applications may write to the
-    // source.
+    // Block nothing after a complete cut-over. Applications, or the pipeline that replicates back
+    // from the target, may then need to write to the source.
     if (cutover.stage() instanceof Cutover.Stage.Complete) {
       steps.run();
       return;

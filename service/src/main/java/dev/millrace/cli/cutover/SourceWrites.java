@@ -47,12 +47,16 @@ final class SourceWrites {
 
   sealed interface Result {
     /**
-     * @param through where a later search can continue
+     * No write was found.
+     *
+     * @param through the position up to which the stream was searched
      */
     record None(Checkpoint through) implements Result {}
 
     /**
-     * @param what a sentence about the first write, or about why writes cannot be ruled out
+     * A write was found, or cannot be ruled out.
+     *
+     * @param what a sentence for the user that describes it
      */
     record Some(String what) implements Result {}
   }

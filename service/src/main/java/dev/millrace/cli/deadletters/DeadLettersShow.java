@@ -35,7 +35,7 @@ import picocli.CommandLine.Parameters;
       "  ./millrace deadletters show 42 -f millrace.yaml"
     })
 final class DeadLettersShow implements Callable<Integer> {
-  /** The maximum to show: several collections can have the same id. */
+  /** Limits the output, because one id can match a dead letter in each collection. */
   private static final int MAX_SHOWN = 100;
 
   private final Console console;

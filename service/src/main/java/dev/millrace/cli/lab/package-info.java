@@ -1,2 +1,5 @@
-/** Commands for trying and testing. No other package of the service may use the lab. */
+/**
+ * Commands for trying and testing. Only this package may use the module {@code lab}, which starts
+ * temporary servers.
+ */
 package dev.millrace.cli.lab;

@@ -18,8 +18,8 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
   private static final String OWN = "dev.millrace";
 
   /**
-   * Libraries for elections and some targets. They log each of their own retries as an error with a
-   * stack trace.
+   * The logger prefix of Apache libraries such as Ratis and Kafka. They log each of their own
+   * retries as an error with a stack trace.
    */
   private static final String NOISY_LIBRARIES = "org.apache";
 

@@ -82,8 +82,8 @@ public final class StoppedPipeline implements AutoCloseable {
   }
 
   /**
-   * Stores the position with this source's scope, and prints the old and new one. It clears the
-   * target's mark, so that a recreated target is accepted.
+   * Stores a new resume position, and prints the old and the new one. The new checkpoint omits the
+   * value that identifies the target, so that the next start also accepts a recreated target.
    */
   void move(
       Begun begun,

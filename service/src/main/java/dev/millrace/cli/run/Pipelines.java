@@ -39,7 +39,10 @@ import java.util.stream.Collectors;
 final class Pipelines implements Reloader.PipelineControl {
   private static final long FIRST_WRITE_SECONDS = 2;
 
-  /** The maximum number of waits for a first write. Together they must fit into an HTTP request. */
+  /**
+   * How often a restart may extend its wait for the pipeline's first write. The total must stay
+   * below the timeout of the HTTP request that asked for the restart.
+   */
   private static final int FIRST_WRITE_WAITS = 12;
 
   private final Leadership leadership;

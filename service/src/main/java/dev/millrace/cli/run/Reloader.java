@@ -52,6 +52,8 @@ final class Reloader implements Reload {
           Thread.ofPlatform().daemon().name("millrace-reload").factory());
 
   /**
+   * The settings with which a pipeline was started.
+   *
    * @param own the collections that Millrace itself writes to, and therefore does not replicate
    */
   private record Applied(PipelineConfig config, Set<Namespace> own) {}
@@ -59,8 +61,8 @@ final class Reloader implements Reload {
   /** Stops and starts pipelines. Called by one thread. */
   interface PipelineControl {
     /**
-     * Stops these pipelines, and waits until they have stopped or time out. The process does not
-     * exit because of them before {@link #changed}.
+     * Stops these pipelines, and waits until they have stopped or time out. Until {@link #changed}
+     * is called, the process stays up even if no pipeline is left.
      *
      * @return the pipelines that have stopped
      */

@@ -81,7 +81,7 @@ public final class RunCommand implements Callable<Integer> {
     this.console = console;
   }
 
-  /** The command, whose help lists the variables of the default profile too. */
+  /** Builds the command. Its help also lists the environment variables of the default target. */
   public static CommandLine line(Console console) {
     CommandLine line = new CommandLine(new RunCommand(console));
     List<String> footer = new ArrayList<>(VARIABLES_BEFORE);

@@ -111,7 +111,7 @@ public final class RunningProgram implements AutoCloseable {
               server.thenAccept(it -> it.probe(new Wiring(config.with(inUse.get())).probes()));
             });
     pipelines.startAll(config.pipelines(), wiring);
-    // The launcher sets the folder.
+    // The launcher script passes the folder for the token file and the chart data.
     Optional<Path> state = Optional.ofNullable(System.getProperty("millrace.state")).map(Path::of);
     Optional<GeneratedToken> token = generateToken(config.http(), state, listener);
     ControlOptions control =

@@ -12,9 +12,9 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
 /**
- * The leadership of an elected instance. A confirmation by the majority is a lease for the duration
- * {@code lease}. No other leader can be elected in that time, because the instances that confirmed
- * do not vote for one.
+ * The leadership of an elected instance. Each confirmation by the majority grants a short lease. No
+ * other leader can be elected during the lease, because the instances that confirmed do not vote
+ * for one.
  */
 final class ElectedLead implements Lead {
   private static final long ASK_AGAIN_MILLIS = 500;

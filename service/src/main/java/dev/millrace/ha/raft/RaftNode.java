@@ -52,12 +52,15 @@ final class RaftNode implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RaftNode.class);
 
   /**
-   * The lease for which Ratis confirms a leader without asking the majority again, as a fraction of
-   * the shortest possible election timeout.
+   * For how long Ratis confirms a leader without asking the majority again, as a fraction of the
+   * shortest election timeout.
    */
   private static final double RATIS_LEASE_RATIO = 0.5;
 
-  /** Millrace's own lease: the rest of the shortest timeout, less a margin for clock drift. */
+  /**
+   * For how long Millrace trusts a confirmation by Ratis. Together with Ratis's own lease and a
+   * margin for clock drift, it must fit into the shortest election timeout.
+   */
   private static final Duration LEASE = Duration.ofMillis(60);
 
   private static final Duration HAND_OVER = Duration.ofSeconds(3);
@@ -69,8 +72,8 @@ final class RaftNode implements AutoCloseable {
   private static final Duration STEP_DOWN_WAIT = Duration.ofSeconds(1);
 
   /**
-   * After this many checks without a leader, this instance reconnects to the others. An election
-   * takes one or two checks, or more on a busy machine.
+   * After this many checks (about one a second) without a leader, this instance reconnects to the
+   * others. An election takes one or two checks, or more on a busy machine.
    */
   private static final int MAX_LEADERLESS_CHECKS = 5;
 
@@ -123,7 +126,9 @@ final class RaftNode implements AutoCloseable {
   /** The number of consecutive checks that found no leader. */
   private int leaderless;
 
-  /** The number of consecutive checks at which no log entry of a current leader was applied. */
+  /**
+   * The number of consecutive checks that found no working leader although the Raft log is in use.
+   */
   private int stalled;
 
   /** Whether the running Raft server has other timeouts than {@link #timeouts} requires. */
@@ -224,8 +229,8 @@ final class RaftNode implements AutoCloseable {
     RaftServerConfigKeys.Log.Appender.setRetryPolicy(properties, APPEND_RETRY_POLICY);
     // If appends are chained, one failure fails all later ones, until the server restarts.
     RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, false);
-    // Without this metadata, a restarted instance knows of no commit, and so accepts the vote of an
-    // instance whose log is empty.
+    // Do not store the commit index. A restarted candidate that knew of commits would ignore the
+    // votes of instances whose log is empty.
     RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, false);
     RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SizeInBytes.valueOf("1MB"));
     RaftServerConfigKeys.Log.setPreallocatedSize(properties, SizeInBytes.valueOf("16KB"));
