@@ -40,7 +40,7 @@ final class SkipReport {
               "they need a nats-server before 2.12.1: set NATS_SERVER_OLD"),
           new Expected("no promtool", "they need promtool: put it on PATH, or run apt-get update"),
           new Expected("no PgBouncer", "they need PgBouncer: install pgbouncer"),
-          new Expected("^PageTest: .*hasBrowser", "they need a browser: install chromium"));
+          new Expected("hasBrowser", "they need a browser: install chromium"));
 
   private static final Expected WITHOUT_SERVERS =
       new Expected("servers=skip|property .servers", "they need servers: leave out -Dservers=skip");

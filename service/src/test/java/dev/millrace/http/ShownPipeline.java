@@ -1,0 +1,134 @@
+package dev.millrace.http;
+
+import dev.millrace.config.PipelineConfig;
+import dev.millrace.deadletters.DeadLetter;
+import dev.millrace.deadletters.DeadLetterFilter;
+import dev.millrace.deadletters.DeadLetterId;
+import dev.millrace.deadletters.DeadLetterStore;
+import dev.millrace.engine.CopyRequest;
+import dev.millrace.engine.CopyView;
+import dev.millrace.engine.PipelineMetrics;
+import dev.millrace.engine.PipelineState;
+import dev.millrace.model.Failure;
+import dev.millrace.model.Namespace;
+import dev.millrace.model.Term;
+import dev.millrace.verify.audit.AuditView;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Predicate;
+
+/** A pipeline whose state a test sets, for the web page to show. */
+final class ShownPipeline implements PipelineHandle {
+  private final PipelineConfig config;
+  private final PipelineMetrics metrics = new PipelineMetrics();
+  final List<DeadLetter> letters = new CopyOnWriteArrayList<>();
+  volatile PipelineState state = new PipelineState.Running(new Term(1));
+  volatile Optional<Failure> silence = Optional.empty();
+  volatile CopyView copy = CopyView.NONE;
+  volatile Optional<AuditView> audit = Optional.empty();
+  volatile Map<Namespace, Map<String, Long>> missingValues = Map.of();
+  volatile Predicate<DeadLetter> accepts = any -> true;
+
+  ShownPipeline(String name) {
+    config = FakePipeline.config(name, List.of());
+  }
+
+  @Override
+  public PipelineConfig config() {
+    return config;
+  }
+
+  @Override
+  public PipelineState state() {
+    return state;
+  }
+
+  @Override
+  public Instant since() {
+    return Instant.now().minusSeconds(300);
+  }
+
+  @Override
+  public Optional<Failure> silence() {
+    return silence;
+  }
+
+  @Override
+  public PipelineMetrics metrics() {
+    return metrics;
+  }
+
+  @Override
+  public long queueBytes() {
+    return 0;
+  }
+
+  @Override
+  public Map<Namespace, Map<String, Long>> missingValues() {
+    return missingValues;
+  }
+
+  @Override
+  public long deadLetters() {
+    return letters.size();
+  }
+
+  @Override
+  public CopyView copy() {
+    return copy;
+  }
+
+  @Override
+  public Optional<AuditView> audit() {
+    return audit;
+  }
+
+  @Override
+  public DeadLetterStore letters() {
+    return new Letters(letters);
+  }
+
+  /** Any request is a replay. */
+  @Override
+  public CompletableFuture<Void> request(CopyRequest request) {
+    letters.removeIf(accepts);
+    return CompletableFuture.completedFuture(null);
+  }
+
+  private record Letters(List<DeadLetter> all) implements DeadLetterStore {
+    @Override
+    public long count(DeadLetterFilter which) {
+      return all.stream().filter(it -> which.has(it.address())).count();
+    }
+
+    @Override
+    public List<DeadLetter> page(DeadLetterFilter which, Optional<DeadLetterId> after, int limit) {
+      return after.isPresent()
+          ? List.of()
+          : all.stream().filter(it -> which.has(it.address())).toList();
+    }
+
+    @Override
+    public List<DeadLetter> newest(int limit) {
+      return all;
+    }
+
+    @Override
+    public Optional<DeadLetter> find(DeadLetterId address) {
+      return all.stream().filter(it -> it.address().equals(address)).findFirst();
+    }
+
+    @Override
+    public int discard(List<DeadLetter> letters) {
+      all.removeAll(letters);
+      return letters.size();
+    }
+
+    @Override
+    public void close() {}
+  }
+}
