@@ -2,6 +2,11 @@ package dev.millrace.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.networknt.schema.Schema;
+import com.networknt.schema.SchemaRegistry;
+import com.networknt.schema.dialect.Dialect;
+import com.networknt.schema.dialect.Dialects;
+import com.networknt.schema.keyword.DisallowUnknownKeywordFactory;
 import dev.millrace.config.ConfigReader;
 import dev.millrace.config.ConfigResult;
 import dev.millrace.docs.Repository;
@@ -26,7 +31,12 @@ import tools.jackson.dataformat.yaml.YAMLMapper;
 class SchemaCommandTest {
   private static final JsonNode SCHEMA =
       JsonMapper.shared().readTree(Ran.of(List.of("schema")).out());
-  private static final SchemaValidator VALIDATOR = new SchemaValidator(SCHEMA);
+  private static final Schema VALIDATOR =
+      SchemaRegistry.withDialect(
+              Dialect.builder(Dialects.getDraft7())
+                  .unknownKeywordFactory(DisallowUnknownKeywordFactory.getInstance())
+                  .build())
+          .getSchema(SCHEMA);
   private static final Pattern BLOCK = Pattern.compile("(?s)```yaml\n(.*?)```");
   private static final Pattern SECRET_FILE =
       Pattern.compile("(\\w+): \\{file: (\"[^\"]*\"|[^}]*)}");
@@ -69,7 +79,7 @@ class SchemaCommandTest {
   @ParameterizedTest
   @MethodSource("manual")
   void acceptsTheConfigurationsOfTheManual(String yaml) {
-    assertThat(VALIDATOR.accepts(completed(yaml))).as(yaml).isTrue();
+    assertThat(VALIDATOR.validate(completed(yaml))).as(yaml).isEmpty();
   }
 
   @ParameterizedTest
@@ -120,7 +130,7 @@ class SchemaCommandTest {
       })
   void acceptsWhatTheReadersAccept(String yaml) throws IOException {
     assertThat(read(completed(yaml))).isInstanceOf(ConfigResult.Valid.class);
-    assertThat(VALIDATOR.accepts(completed(yaml))).as(yaml).isTrue();
+    assertThat(VALIDATOR.validate(completed(yaml))).as(yaml).isEmpty();
   }
 
   @ParameterizedTest
@@ -150,7 +160,7 @@ class SchemaCommandTest {
       })
   void refusesMistakesAsTheReadersDo(String yaml) throws IOException {
     assertThat(read(completed(yaml))).isInstanceOf(ConfigResult.Faulty.class);
-    assertThat(VALIDATOR.accepts(completed(yaml))).as(yaml).isFalse();
+    assertThat(VALIDATOR.validate(completed(yaml))).as(yaml).isNotEmpty();
   }
 
   @Test
