@@ -18,7 +18,7 @@ public final class ClusterCodes implements CodeSection {
         new Code(
             "MR-CLUSTER-LOG",
             Reaction.REFUSES,
-            "The folder `RAFT_LOG_PATH` cannot be written.",
+            "The folder `RAFT_LOG_PATH` cannot be written, or is damaged.",
             "Name another folder."),
         new Code(
             "MR-CLUSTER-PORT",

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -77,14 +78,25 @@ final class InstanceFolder implements AutoCloseable {
   private static void requireKnownFormat(Path folder) throws IOException {
     Path file = folder.resolve("format");
     if (Files.exists(file)) {
-      int format = Integer.parseInt(Files.readString(file).strip());
-      Format.demand("the folder " + folder, format, Format.FIRST);
+      String format = textOf(file);
+      if (!format.matches("[0-9]{1,9}")) {
+        throw Failure.fatal(
+            "MR-CLUSTER-LOG",
+            "the file %s is damaged, because it contains no format number: delete the folder %s, which holds only an instance's id and votes"
+                .formatted(file, folder));
+      }
+      Format.demand("the folder " + folder, Integer.parseInt(format), Format.FIRST);
     }
+  }
+
+  /** Reads a file as Latin-1, in which damaged bytes cause no decoding error. */
+  private static String textOf(Path file) throws IOException {
+    return Files.readString(file, StandardCharsets.ISO_8859_1).strip();
   }
 
   private static String id(Path file) throws IOException {
     if (Files.exists(file)) {
-      String id = Files.readString(file).strip();
+      String id = textOf(file);
       if (id.matches("[0-9a-f]{8}")) {
         return id;
       }

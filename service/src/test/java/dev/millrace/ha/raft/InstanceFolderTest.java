@@ -1,5 +1,6 @@
 package dev.millrace.ha.raft;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -8,6 +9,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class InstanceFolderTest {
   @TempDir Path folder;
@@ -28,5 +31,20 @@ class InstanceFolderTest {
     id();
     Files.writeString(folder.resolve("1/format"), "2\n");
     assertThatThrownBy(this::id).hasMessageContaining("MR-STATE-NEWER");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "two", "99999999999", "\0\0", "ÿ"})
+  void namesADamagedFormatFile(String content) throws IOException {
+    id();
+    Path file = Files.writeString(folder.resolve("1/format"), content, ISO_8859_1);
+    assertThatThrownBy(this::id).hasMessageContainingAll("MR-CLUSTER-LOG", file + " is damaged");
+  }
+
+  @Test
+  void replacesADamagedId() throws IOException {
+    id();
+    Files.write(folder.resolve("1/id"), new byte[] {-1, -2});
+    assertThat(id()).matches("[0-9a-f]{8}").isEqualTo(id());
   }
 }
