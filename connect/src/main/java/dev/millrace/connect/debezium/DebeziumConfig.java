@@ -273,13 +273,19 @@ public final class DebeziumConfig {
         values.text(PREFIX),
         documents,
         json.equals("legacy") ? JsonText.RELAXED : documents,
-        values.parsed(
-            EXCLUDED_FIELDS,
-            excluded -> FieldRules.of(list(values, EXCLUDED_FIELDS), list(values, RENAMED_FIELDS))),
+        fieldRules(values),
         values.is(TOMBSTONES),
         list(values, SKIPPED),
         match,
         headers(values));
+  }
+
+  /** Parses the exclusions alone first, so that an error names the key that has it. */
+  private static FieldRules fieldRules(Values values) {
+    List<String> excluded = list(values, EXCLUDED_FIELDS);
+    List<String> renamed = list(values, RENAMED_FIELDS);
+    values.parsed(EXCLUDED_FIELDS, text -> FieldRules.of(excluded, List.of()));
+    return values.parsed(RENAMED_FIELDS, text -> FieldRules.of(excluded, renamed));
   }
 
   private static List<String> list(Values values, String key) {

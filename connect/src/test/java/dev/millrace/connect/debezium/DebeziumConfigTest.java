@@ -141,6 +141,8 @@ class DebeziumConfigTest {
         "topic.naming.strategy | my.Strategy | RegexRouter",
         "mongodb.ssl.truststore | file | KAFKA_OPTS",
         "field.exclude.list | shop.items | database.collection.field",
+        "field.renames | shop.items.a | field:newName",
+        "field.renames | shop.items:b | database.collection.field",
         "cursor.oversize.handling.mode | skip | split",
       })
   void refusesWhatItCannotHonor(String key, String value, String instead) {
