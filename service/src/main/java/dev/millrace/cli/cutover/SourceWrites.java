@@ -18,7 +18,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 
@@ -27,7 +26,10 @@ import java.util.function.Predicate;
  * transaction that stays open counts as a write.
  */
 final class SourceWrites {
-  private static final long POLL_MILLIS = 100;
+  /** Each search ends with one empty poll while the applications are stopped, so keep it short. */
+  private static final long POLL_MILLIS = 20;
+
+  private static final Duration TRANSACTION_POLL = Duration.ofMillis(100);
 
   /**
    * How long to wait for open transactions, which may belong to applications that use other
@@ -138,7 +140,7 @@ final class SourceWrites {
     long end = System.nanoTime() + TRANSACTION_TIMEOUT.toNanos();
     Map<String, String> open = new TreeMap<>(cutover.openTransactions());
     while (!open.isEmpty() && System.nanoTime() - end < 0) {
-      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS));
+      LockSupport.parkNanos(TRANSACTION_POLL.toNanos());
       open.keySet().retainAll(cutover.openTransactions().keySet());
     }
     return open.values().stream().findFirst();
