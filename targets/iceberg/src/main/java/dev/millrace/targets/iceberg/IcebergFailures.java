@@ -235,13 +235,22 @@ final class IcebergFailures {
   String reason(RuntimeException e) {
     StringJoiner all = new StringJoiner(": ");
     causes(e)
-        .map(it -> Objects.requireNonNullElse(it.getMessage(), it.getClass().getSimpleName()))
+        .map(IcebergFailures::message)
         .map(it -> settings.redact(it).lines().findFirst().orElse(""))
         .filter(it -> !all.toString().contains(it))
         .forEachOrdered(all::add);
     return all.length() <= LONGEST_REASON
         ? all.toString()
         : all.toString().substring(0, LONGEST_REASON) + "…";
+  }
+
+  private static String message(Throwable e) {
+    // The library's words read like a task for the user.
+    if (e instanceof CommitFailedException
+        && "Table metadata refresh is required".equals(e.getMessage())) {
+      return "another commit, or a repeated request, reached the table while Millrace was changing its columns. The next attempt loads the table again";
+    }
+    return Objects.requireNonNullElse(e.getMessage(), e.getClass().getSimpleName());
   }
 
   private static Stream<Throwable> causes(Throwable e) {

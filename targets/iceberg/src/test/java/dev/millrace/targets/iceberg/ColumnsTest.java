@@ -198,4 +198,14 @@ class ColumnsTest extends LakeFixture {
     assertThat(Snapshots.files(lake.table("orders"))).hasSize(2);
     assertThat(lake.column("orders", "deleted_at")).hasSize(50).doesNotContainNull();
   }
+
+  @Test
+  void explainsAConflictWhileAColumnIsAdded() {
+    start("");
+    commit(put(ORDERS, 1, "a"));
+    rest.beforeCommitOf("orders", () -> RestServer.Fate.SERVED_BUT_REPORTED_AS_CONFLICT);
+    assertThatThrownBy(() -> commit(put("{_id: 2, note: 'n'}")))
+        .hasMessageContainingAll("MR-ICEBERG-UNAVAILABLE", "table orders", "another commit")
+        .hasMessageNotContaining("refresh");
+  }
 }
