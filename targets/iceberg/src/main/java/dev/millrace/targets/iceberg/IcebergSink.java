@@ -39,6 +39,12 @@ final class IcebergSink implements BufferingSink, TableSink, SuspendingSink, Rec
 
   private static final Duration STALLED_AFTER = Duration.ofSeconds(10);
 
+  /**
+   * After a reconnect, changes have waited already, so the first interval is this many times
+   * shorter.
+   */
+  private static final int SPEEDUP_AFTER_RECONNECT = 10;
+
   private final IcebergTarget target;
   private final Lake lake;
   private final LakeWriter writer;
@@ -49,6 +55,7 @@ final class IcebergSink implements BufferingSink, TableSink, SuspendingSink, Rec
   private final Thread thread;
   private volatile boolean closed;
   private volatile boolean hasSentBatch;
+  private volatile boolean isRecovering;
 
   /** After an error, the writer's state is undefined until the next fence. */
   private volatile @Nullable MillraceException failure;
@@ -67,7 +74,8 @@ final class IcebergSink implements BufferingSink, TableSink, SuspendingSink, Rec
         writer) {
       while (!closed) {
         Runnable task =
-            tasks.poll(Math.max(1_000, commitInterval().toMillis()), TimeUnit.MILLISECONDS);
+            tasks.poll(
+                Math.max(1_000, target.lake().commitInterval().toMillis()), TimeUnit.MILLISECONDS);
         if (task != null) {
           task.run();
         } else {
@@ -134,6 +142,8 @@ final class IcebergSink implements BufferingSink, TableSink, SuspendingSink, Rec
   @Override
   public Optional<Checkpoint> fence(Term term, Optional<Checkpoint> stored) {
     tasks.add(() -> failure = null);
+    // Only a reconnect finds a checkpoint of its own term.
+    isRecovering = stored.filter(it -> it.term().equals(term)).isPresent();
     return resultOf(submit(() -> writer.fence(term, stored)));
   }
 
@@ -156,13 +166,14 @@ final class IcebergSink implements BufferingSink, TableSink, SuspendingSink, Rec
   @Override
   public Checkpoint commit() {
     Checkpoint committed = resultOf(submit(writer::commit));
+    isRecovering = false;
     maintain();
     return committed;
   }
 
   @Override
   public Duration commitInterval() {
-    return target.lake().commitInterval();
+    return target.lake().commitInterval().dividedBy(isRecovering ? SPEEDUP_AFTER_RECONNECT : 1);
   }
 
   @Override

@@ -397,4 +397,16 @@ class IcebergCommitTest extends LakeFixture {
     commit(put(ORDERS, 1, "a"));
     assertThat(lake.values("orders")).containsExactly("1 a");
   }
+
+  @Test
+  void commitsSoonAfterAReconnect() {
+    start("");
+    Optional<Checkpoint> stored = Optional.of(commit(put(ORDERS, 1, "a")));
+    sink.fence(term, stored);
+    assertThat(sink.sink().commitInterval()).hasMinutes(6);
+    stored = Optional.of(commit(put(ORDERS, 1, "b")));
+    assertThat(sink.sink().commitInterval()).hasHours(1);
+    sink.fence(term.next(), stored);
+    assertThat(sink.sink().commitInterval()).as("in a new term").hasHours(1);
+  }
 }
