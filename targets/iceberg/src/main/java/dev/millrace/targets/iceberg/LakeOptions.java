@@ -130,13 +130,23 @@ record LakeOptions(
           "a limit, although `maintenance` is false",
           "only one of the two, because Millrace erases values during its maintenance");
     } else if (options.timeToErase().filter(it -> !it.isPositive()).isPresent()) {
+      // At the shortest limit, the default of a quarter equals one interval.
+      Duration waits =
+          options
+              .commitInterval()
+              .multipliedBy(INTERVALS_TO_ERASE)
+              .plus(settings.find(KEEP_SNAPSHOTS).orElse(options.commitInterval()));
       settings.fault(
           ERASE_WITHIN,
           "a time that is too short",
-          "more than `keep_snapshots` plus %d times `commit_interval`"
-              .formatted(INTERVALS_TO_ERASE));
+          "at least %s, or a shorter `commit_interval` or `keep_snapshots`"
+              .formatted(nextValueAbove(waits)));
     }
     return options;
+  }
+
+  private static String nextValueAbove(Duration time) {
+    return time.toMinutes() < 10 ? (time.toSeconds() + 1) + "s" : (time.toMinutes() + 1) + "m";
   }
 
   /** The part of {@code erase_within} that is not spent waiting for commits and readers. */

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class LakeOptionsTest {
   @TempDir Path folder;
@@ -39,7 +40,9 @@ class LakeOptionsTest {
       value = {
         "erase_within: 7d, maintenance: false | only one of the two",
         "erase_within: 1h, keep_snapshots: 1h | too short",
-        "erase_within: 0s | too short"
+        "erase_within: 0s | too short",
+        "erase_within: 1m | at least 121s",
+        "erase_within: 1h, keep_snapshots: 1h | at least 62m"
       })
   void refusesALimitThatItCannotKeep(String settings, String words) {
     assertThat(configure(settings)).asString().contains(words);
@@ -55,5 +58,11 @@ class LakeOptionsTest {
 
   private ConfigResult configure(String settings) {
     return TestLake.configure(folder, "warehouse: w, " + settings);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"erase_within: 121s", "erase_within: 62m, keep_snapshots: 1h"})
+  void acceptsTheLimitThatItProposes(String settings) {
+    assertThat(configure(settings)).isInstanceOf(ConfigResult.Valid.class);
   }
 }
