@@ -1,33 +1,32 @@
 package dev.millrace.targets.iceberg;
 
+import dev.millrace.sink.internal.Escalation;
+import dev.millrace.sink.internal.TimeLimit;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * How long a connection waits for an answer. Only such a limit frees a thread that waits for S3 or
- * JDBC. After it was reached, the next connections to that catalog wait twice as long, so a slow
- * request succeeds in the end.
+ * How long one connection waits for an answer. Only such a limit frees a thread that waits for S3
+ * or JDBC.
+ *
+ * @param shared by all connections to the catalog, because a checkpoint store has no {@link
+ *     Escalation} that outlives it
  */
-record AnswerLimit(String catalog, Duration duration) {
-  private static final Duration FIRST = Duration.ofMinutes(1);
-  private static final Duration REMEMBERED_FOR = Duration.ofMinutes(30);
-  private static final Map<String, Raised> RAISED = new ConcurrentHashMap<>();
+record AnswerLimit(TimeLimit shared, Duration duration) {
+  private static final Duration USUAL = Duration.ofMinutes(1);
+  private static final Map<String, TimeLimit> BY_CATALOG = new ConcurrentHashMap<>();
 
-  private record Raised(Duration duration, Instant until) {}
-
-  static AnswerLimit of(String catalog, Instant now) {
-    Raised raised = RAISED.get(catalog);
-    return new AnswerLimit(
-        catalog, raised == null || now.isAfter(raised.until()) ? FIRST : raised.duration());
+  static AnswerLimit of(String catalog) {
+    TimeLimit shared =
+        BY_CATALOG.computeIfAbsent(catalog, any -> new Escalation().timeLimit(USUAL));
+    return new AnswerLimit(shared, shared.next());
   }
 
-  void reached(Instant now) {
-    // An older connection with a shorter limit must not lower it.
-    if (duration.compareTo(of(catalog, now).duration()) >= 0) {
-      Duration next = duration.multipliedBy(2);
-      RAISED.put(catalog, new Raised(next, now.plus(next).plus(REMEMBERED_FOR)));
+  void reached() {
+    // An older connection with a shorter limit must not lower the shared one.
+    if (duration.compareTo(shared.next()) >= 0) {
+      shared.exceeded(duration);
     }
   }
 }

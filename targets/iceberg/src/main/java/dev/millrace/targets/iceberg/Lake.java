@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -62,7 +61,7 @@ final class Lake implements AutoCloseable {
     this.namespace = org.apache.iceberg.catalog.Namespace.of(settings.namespace().split("\\."));
     this.failures = new IcebergFailures(settings);
     this.storage = new StorageClients(settings);
-    this.limit = AnswerLimit.of(settings.describe(), Instant.now());
+    this.limit = AnswerLimit.of(settings.describe());
   }
 
   /** Only writers have caches. A comparison must see the files that readers see. */
@@ -114,7 +113,7 @@ final class Lake implements AutoCloseable {
 
   private RuntimeException failed(RuntimeException e) {
     if (IcebergFailures.isTimeout(e)) {
-      limit.reached(Instant.now());
+      limit.reached();
     }
     return failures.of(e);
   }

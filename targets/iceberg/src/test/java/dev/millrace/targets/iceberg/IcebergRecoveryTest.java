@@ -12,8 +12,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.iceberg.io.InputFile;
@@ -166,13 +164,11 @@ class IcebergRecoveryTest extends LakeFixture {
   }
 
   @Test
-  void waitsLongerAfterEachTimeoutAndForgetsThatLater() {
-    Instant now = Instant.EPOCH;
-    AnswerLimit first = AnswerLimit.of(rest.uri(), now);
-    first.reached(now);
-    AnswerLimit.of(rest.uri(), now).reached(now);
-    first.reached(now);
-    assertThat(AnswerLimit.of(rest.uri(), now).duration()).hasMinutes(4);
-    assertThat(AnswerLimit.of(rest.uri(), now.plus(Duration.ofHours(1)))).isEqualTo(first);
+  void waitsLongerAfterEachTimeout() {
+    AnswerLimit first = AnswerLimit.of(rest.uri());
+    first.reached();
+    AnswerLimit.of(rest.uri()).reached();
+    first.reached();
+    assertThat(AnswerLimit.of(rest.uri()).duration()).hasMinutes(4);
   }
 }
