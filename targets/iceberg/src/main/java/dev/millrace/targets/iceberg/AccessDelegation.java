@@ -17,7 +17,7 @@ import org.apache.iceberg.rest.responses.ErrorResponse;
  */
 final class AccessDelegation {
   private static final String HEADER = "X-Iceberg-Access-Delegation";
-  private static final List<String> REQUESTS =
+  private static final List<String> HEADER_VALUES =
       List.of("vended-credentials,remote-signing", "vended-credentials");
   private static final Pattern REFUSAL = Pattern.compile("(?i)delegation|vend(ed|ing)");
   private static final Pattern USERS_CHOICE =
@@ -29,7 +29,10 @@ final class AccessDelegation {
 
   private final boolean hasAccess;
 
-  /** By path, because privileges differ from table to table. */
+  /**
+   * How many header values the catalog has refused, by request path: privileges differ from table
+   * to table.
+   */
   private final Map<String, Integer> refusals = new ConcurrentHashMap<>();
 
   AccessDelegation(CatalogSettings settings) {
@@ -41,15 +44,20 @@ final class AccessDelegation {
                 .anyMatch(USERS_CHOICE.asMatchPredicate());
   }
 
-  /** How many of the requests are ruled out. */
+  /**
+   * The index of the header value to send for this path. Past the last value, no header is sent.
+   */
   int level(String path) {
-    return hasAccess ? REQUESTS.size() : refusals.getOrDefault(path, 0);
+    return hasAccess ? HEADER_VALUES.size() : refusals.getOrDefault(path, 0);
   }
 
-  /** Returns whether this answer refuses what was asked at that level, and then asks for less. */
+  /**
+   * Returns whether the catalog refuses the header value of this level. If so, the next request
+   * uses the next level.
+   */
   boolean lowerAfter(ErrorResponse answer, String path, int asked) {
     boolean isRefusal =
-        asked < REQUESTS.size()
+        asked < HEADER_VALUES.size()
             && (answer.code() == 400 || answer.code() == 403)
             && REFUSAL.matcher(String.valueOf(answer.message())).find();
     if (isRefusal) {
@@ -58,7 +66,7 @@ final class AccessDelegation {
     return isRefusal;
   }
 
-  /** Asking for less has not helped, so the next request asks for all again. */
+  /** Forgets the refusals for a path, after a request has failed even with less delegation. */
   void reset(String path) {
     refusals.remove(path);
   }
@@ -80,12 +88,14 @@ final class AccessDelegation {
 
   private HTTPRequest withHeader(HTTPRequest request) {
     int asked = level(request.path());
-    return asked >= REQUESTS.size()
+    return asked >= HEADER_VALUES.size()
         ? request
         : ImmutableHTTPRequest.builder()
             .from(request)
             .headers(
-                request.headers().putIfAbsent(HTTPHeaders.of(Map.of(HEADER, REQUESTS.get(asked)))))
+                request
+                    .headers()
+                    .putIfAbsent(HTTPHeaders.of(Map.of(HEADER, HEADER_VALUES.get(asked)))))
             .build();
   }
 }

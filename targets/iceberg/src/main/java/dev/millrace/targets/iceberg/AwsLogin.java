@@ -22,7 +22,7 @@ public final class AwsLogin implements AwsCredentialsProvider {
   private static final String ROLE_FACTORY = "org.apache.iceberg.aws.AssumeRoleAwsClientFactory";
   private static final Map<Map<String, String>, AwsLogin> LOGINS = new ConcurrentHashMap<>();
 
-  /** Hidden, because clients close a source that can be closed. */
+  /** Wrapped, because an AWS client would close this shared provider when the client closes. */
   private final AwsCredentialsProvider source;
 
   private AwsLogin(Map<String, String> login) {

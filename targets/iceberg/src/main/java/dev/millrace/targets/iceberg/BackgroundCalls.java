@@ -29,7 +29,7 @@ final class BackgroundCalls implements AutoCloseable {
     }
   }
 
-  /** After the limit, the work continues alone. */
+  /** Runs work on another thread, and waits for it up to the limit. The work is not cancelled. */
   static void awaitAtMost(Duration limit, Runnable work) {
     try {
       start(work).join(limit);

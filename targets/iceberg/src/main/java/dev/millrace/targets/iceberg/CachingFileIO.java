@@ -119,7 +119,7 @@ record CachingFileIO(DelegateFileIO inner, FileCache cache) implements DelegateF
       return stored.exists();
     }
 
-    /** Parquet puts it into its messages. */
+    /** Parquet names the file by this text in its error messages. */
     @Override
     public String toString() {
       return location();

@@ -25,9 +25,10 @@ import org.apache.iceberg.rest.responses.ErrorResponse;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Repeats the refused requests of a REST catalog, renews an expired login, and recognizes answers
- * that are about no table. The library's exceptions lack the status and the body for that. It is a
- * proxy, because the client's interface has a method for each combination of arguments.
+ * Repeats the refused requests of a REST catalog, renews an expired login, and recognizes errors
+ * that come from overload or a gateway. The library's exceptions lack the status and the body for
+ * that. It is a proxy, because the client's interface has a method for each combination of
+ * arguments.
  */
 final class CatalogClient implements InvocationHandler {
   private final RESTClient inner;
@@ -132,7 +133,7 @@ final class CatalogClient implements InvocationHandler {
     return method.getName().equals("postForm");
   }
 
-  /** The session's token, if a credential can replace it. */
+  /** The session's OAuth2 token; empty if there is no credential with which to get a new one. */
   private Optional<String> token() {
     return session instanceof OAuth2Util.AuthSession login && login.credential() != null
         ? Optional.ofNullable(login.token())
@@ -193,14 +194,14 @@ final class CatalogClient implements InvocationHandler {
       if (Set.of(405, 406, 501).contains(answer.code())) {
         throw new NotOfferedException(describe(answer));
       }
-      boolean passes = IcebergFailures.passes(answer, !method.getName().equals("head"));
+      boolean isTransient = IcebergFailures.isTransient(answer, !method.getName().equals("head"));
       // After a 5xx, the request may have been executed. A commit has conditions, but a drop or a
       // rename has none. The library has repeated a read already.
       mayRepeat =
           answer.code() >= 500
               ? Arrays.stream(arguments).anyMatch(UpdateTableRequest.class::isInstance)
-              : passes || (answer.code() != 404 && answer.code() != 409);
-      if (passes) {
+              : isTransient || (answer.code() != 404 && answer.code() != 409);
+      if (isTransient) {
         throw new UnavailableException(answer.code(), describe(answer));
       }
     }

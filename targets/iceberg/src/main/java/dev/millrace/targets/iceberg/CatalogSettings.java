@@ -181,7 +181,7 @@ record CatalogSettings(Connection connection, String warehouse, String namespace
         : Optional.empty();
   }
 
-  /** Names the place in messages. */
+  /** Names the namespace and the catalog for messages, without secrets. */
   String describe() {
     if (connection.kind() == Kind.GLUE) {
       return "database %s of AWS Glue".formatted(namespace);

@@ -7,10 +7,10 @@ import java.util.Optional;
  * refusals, which also works behind a gateway.
  */
 enum CatalogVendor {
-  /** By its own API, or by its REST endpoint. */
+  /** AWS Glue, reached through its own API or its REST endpoint. */
   GLUE("[a-z0-9_-]+", "one name of lower-case letters, digits, _ and -, as AWS Glue requires"),
 
-  /** By its own REST endpoint, or by that of Glue. */
+  /** Amazon S3 Tables, reached through its own REST endpoint or that of Glue. */
   S3_TABLES(
       "(?!aws|_)[a-z0-9_]+",
       "one name of lower-case letters, digits and _ that begins with neither _ nor aws, as S3 Tables requires"),

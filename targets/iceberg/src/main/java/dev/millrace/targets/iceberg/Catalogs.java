@@ -82,7 +82,9 @@ final class Catalogs {
     };
   }
 
-  /** The library loads such a class itself, with the properties as the user wrote them. */
+  /**
+   * Whether {@code io-impl} names a class that Millrace does not know. The library then loads it.
+   */
   private static boolean hasCustomFileIO(CatalogSettings settings) {
     return settings
         .connection()

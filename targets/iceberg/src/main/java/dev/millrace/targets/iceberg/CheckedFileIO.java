@@ -15,7 +15,7 @@ import org.apache.iceberg.io.SeekableInputStream;
  */
 record CheckedFileIO(DelegateFileIO inner, Runnable progress) implements DelegateFileIO {
 
-  /** Only a custom {@code io-impl} may lack the interface. */
+  /** Wraps the storage, unless it is a custom {@code io-impl} that is no {@link DelegateFileIO}. */
   static FileIO around(FileIO storage, Runnable progress) {
     return storage instanceof DelegateFileIO it ? new CheckedFileIO(it, progress) : storage;
   }
@@ -82,7 +82,7 @@ record CheckedFileIO(DelegateFileIO inner, Runnable progress) implements Delegat
       return inner.exists();
     }
 
-    /** Parquet puts it into its messages. */
+    /** Parquet names the file by this text in its error messages. */
     @Override
     public String toString() {
       return location();

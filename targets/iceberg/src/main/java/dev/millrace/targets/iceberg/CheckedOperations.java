@@ -57,7 +57,7 @@ record CheckedOperations(
   public void commit(TableMetadata base, TableMetadata next) {
     Snapshot snapshot = next.currentSnapshot();
     if (snapshot == null || base.snapshot(snapshot.snapshotId()) != null) {
-      // It adds no files.
+      // A commit without a new snapshot has no files to protect.
       inner.commit(base, next);
       return;
     }
@@ -89,7 +89,7 @@ record CheckedOperations(
     return refreshes ? reload() : current();
   }
 
-  /** In an outdated answer, the files of the newest snapshots would look unused. */
+  /** Loads the table, and rejects a stale answer, in which the newest files would look unused. */
   private TableMetadata reload() {
     long known = inner.current().lastSequenceNumber();
     TableMetadata found = inner.refresh();

@@ -45,7 +45,9 @@ final class Cleanup {
 
   private Cleanup() {}
 
-  /** Users forbid it if other tables share the files. */
+  /**
+   * Whether files may be deleted. Users set {@code gc.enabled} to false if other tables share them.
+   */
   static boolean isAllowed(Table table) {
     return PropertyUtil.propertyAsBoolean(table.properties(), TableProperties.GC_ENABLED, true);
   }
@@ -91,8 +93,8 @@ final class Cleanup {
   }
 
   /**
-   * A manifest lists removed files too, with the lowest and highest value of each column. Without
-   * this, it stays until a commit happens to merge it.
+   * Rewrites the manifests that list removed files, because these entries still have the lowest and
+   * highest value of each column.
    */
   static void forgetRemovedFiles(Table table) {
     Snapshot current = table.currentSnapshot();
@@ -108,13 +110,14 @@ final class Cleanup {
   }
 
   private static <T extends SnapshotUpdate<T>> void commitSameRows(Table table, T update) {
-    WorkerPool.runs(TableLabel.withSameRows(update, table))
+    CallingThread.runs(TableLabel.withSameRows(update, table))
         .validateWith(Snapshots.directlyAfter(Snapshots.currentId(table)))
         .commit();
   }
 
   /**
-   * Finds the unused files itself, because one Puffin file holds the vectors of many data files.
+   * Expires snapshots and deletes their unused files. The library's cleanup is not used, because
+   * one Puffin file holds the deletion vectors of many data files.
    */
   static void expire(Table table, long olderThanMillis, int retained) {
     if (!isAllowed(table)) {
@@ -192,7 +195,7 @@ final class Cleanup {
         || (hasOwnFolder(table) && location.matches(".*/metadata/[^/]+\\.(avro|metadata\\.json)"));
   }
 
-  /** Only its entries show whose manifest it is, if other tables may share the folder. */
+  /** Whether a manifest lists a file of this table. Other tables may share the folder. */
   private static boolean listsOwnFile(Table table, String manifest) {
     try (InputStream file = table.io().newInputFile(manifest).newStream();
         DataFileStream<GenericRecord> entries =

@@ -47,7 +47,10 @@ final class CollectionTable {
   private String settings;
   private List<String> privatePaths;
 
-  /** The name after the next commit, unless the rows wait to replace others. */
+  /**
+   * The name that readers use. The table gets it at the next commit, unless {@link #replaces} is
+   * set.
+   */
   private String name;
 
   /** The name in the catalog; null if the table does not exist yet. */
@@ -56,7 +59,7 @@ final class CollectionTable {
   /** See {@link Contents.Entry#replaces}. */
   private Contents.@Nullable Entry replaces;
 
-  /** The metadata of hundreds of tables may not fit the heap. */
+  /** A soft reference, because the metadata of hundreds of tables may not fit the heap. */
   private SoftReference<Table> loaded = new SoftReference<>(null);
 
   private boolean changed;
@@ -64,7 +67,10 @@ final class CollectionTable {
   private boolean beginsSnapshot;
   private String sweep = "";
 
-  /** Whether the next rows are the first of a table or of a snapshot, so that the sample counts. */
+  /**
+   * Whether the next rows are the first of a table or a snapshot. The fields in a sample of the
+   * collection then get columns too.
+   */
   private boolean expectsFirstRows;
 
   CollectionTable(Context context, Contents.Entry entry) {
@@ -130,7 +136,10 @@ final class CollectionTable {
         replaces);
   }
 
-  /** Keeps the rows under their temporary name, if they have one; empty ends that. */
+  /**
+   * Makes this table keep its temporary name while readers use the old table. With no old table,
+   * the next commit gives it its final name.
+   */
   void waitToReplace(Optional<Contents.Entry> old) {
     boolean hasWaited = replaces != null;
     replaces = storedName == null || IcebergNames.isTemporary(storedName) ? old.orElse(null) : null;
@@ -173,7 +182,10 @@ final class CollectionTable {
     changed = true;
   }
 
-  /** Accepts the table as it is, or its absence, because the snapshot replaces all rows. */
+  /**
+   * Begins a snapshot. A missing or changed table is no error here, because the snapshot replaces
+   * all rows.
+   */
   void beginSnapshot(boolean keepsRows) {
     Optional<Table> table =
         stored()
@@ -184,7 +196,7 @@ final class CollectionTable {
                     .filter(found ->
                         TableLabel.ID.of(found).equals(id) || isOfCollection(it.name(), found)));
     if (table.isPresent()) {
-      // It differs if the state was rolled back to before a refill.
+      // The id differs if the state was rolled back to before a refill.
       id = TableLabel.ID.of(table.get());
       context.schemas().dropOutdatedColumns(table.get(), collection, keepsRows);
     } else if (storedName != null) {
@@ -231,7 +243,7 @@ final class CollectionTable {
     }
   }
 
-  /** By field. */
+  /** How many values of each field did not fit their column. */
   Map<String, Long> missingValues() {
     return gaps.counts();
   }
@@ -248,7 +260,7 @@ final class CollectionTable {
     hasReviewedColumns = true;
   }
 
-  /** Call it directly after a commit. */
+  /** Updates {@link #missingValues}. Call it directly after a commit. */
   void countMissingValues() {
     if (gaps.canDifferAt(commit)) {
       stored()
@@ -266,7 +278,7 @@ final class CollectionTable {
     Table table = table();
     addColumns(table, rows);
     context.schemas().partition(table, collection);
-    RowFormat format = new RowFormat(table, gaps::addUnheldNumber);
+    RowFormat format = new RowFormat(table, gaps::addMismatchedNumber);
     files.write(
         table,
         format,

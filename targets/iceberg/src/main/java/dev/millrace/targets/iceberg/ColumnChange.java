@@ -19,11 +19,11 @@ record ColumnChange(RowFormat.Column column, RowFormat.Column next, String name,
   /**
    * The type that the value of a row probably had in MongoDB; see {@link StoredDocument#cell}.
    *
-   * @param isHeld whether the present column has the value
+   * @param isInColumn whether the present column has the value
    */
-  ColumnType likelyType(boolean isHeld) {
+  ColumnType likelyType(boolean isInColumn) {
     ColumnType present = column.type();
-    if (isHeld) {
+    if (isInColumn) {
       return present.accepts(next.type()) ? next.type() : present;
     }
     return present != next.type() && present.accepts(next.type()) ? ColumnType.TEXT : next.type();

@@ -19,7 +19,7 @@ final class ColumnGaps {
   private final Mismatches stored = new Mismatches();
 
   /** The numbers since the last count that did not fit their number columns, by field. */
-  private final Map<String, NumberSurvey> unheld = new TreeMap<>();
+  private final Map<String, NumberSurvey> mismatchedNumbers = new TreeMap<>();
 
   /** All values since the last count that did not fit. */
   private long written;
@@ -31,8 +31,8 @@ final class ColumnGaps {
     this.context = context;
   }
 
-  void addUnheldNumber(String field, Object number) {
-    unheld.computeIfAbsent(field, any -> new NumberSurvey()).add(number);
+  void addMismatchedNumber(String field, Object number) {
+    mismatchedNumbers.computeIfAbsent(field, any -> new NumberSurvey()).add(number);
   }
 
   void addWritten(long mismatches) {
@@ -42,12 +42,12 @@ final class ColumnGaps {
   /** See {@link PendingCommit.TableChange#widerTypes}. */
   Map<String, List<String>> widerTypes() {
     Map<String, List<String>> types = new TreeMap<>();
-    unheld.forEach((field, numbers) ->
+    mismatchedNumbers.forEach((field, numbers) ->
         types.put(field, numbers.ranking().stream().map(Type::toString).toList()));
     return types;
   }
 
-  /** By field, as of the last count. */
+  /** The number of missing values of each field, as of the last count. */
   Map<String, Long> counts() {
     return counts;
   }
@@ -83,14 +83,14 @@ final class ColumnGaps {
     count(collection, table);
     RowFormat format = new RowFormat(table);
     for (RowFormat.Column column : format.columns()) {
-      NumberSurvey numbers = unheld.get(column.field());
+      NumberSurvey numbers = mismatchedNumbers.get(column.field());
       if (numbers != null && format.exists(column)) {
-        written -= numbers.heldBy(table.schema().findType(column.id()));
+        written -= numbers.countFitting(table.schema().findType(column.id()));
       }
     }
     context.mismatches().add(written);
     written = 0;
-    unheld.clear();
+    mismatchedNumbers.clear();
   }
 
   private String advice(Namespace collection, Table table, RowFormat.Column column) {
@@ -106,7 +106,7 @@ final class ColumnGaps {
       return "If they are numbers, stop the pipeline and run `millrace tables upgrade`, which widens the column. "
           + retyping;
     }
-    return unheld.containsKey(column.field())
+    return mismatchedNumbers.containsKey(column.field())
         ? "No type of Iceberg holds all numbers of this field exactly"
         : retyping;
   }

@@ -106,7 +106,7 @@ final class ColumnRewrite {
     }
     long base = Snapshots.currentId(table);
     RowDelta delta =
-        WorkerPool.runs(transaction.newRowDelta())
+        CallingThread.runs(transaction.newRowDelta())
             .validateFromSnapshot(base)
             .validateWith(Snapshots.directlyAfter(base));
     for (FileScanTask task : files) {
@@ -117,7 +117,7 @@ final class ColumnRewrite {
         delta.addRows(written);
       }
     }
-    // The label vouches for the rows, so it must not cover a snapshot of another program.
+    // Copy the label: after another program's snapshot it is empty, so the rows are still checked.
     String label = TableLabel.COMMIT.key();
     delta.set(label, table.currentSnapshot().summary().getOrDefault(label, "")).commit();
   }
@@ -202,10 +202,10 @@ final class ColumnRewrite {
             .toList());
     for (ColumnChange change : replaced) {
       String field = change.column().field();
-      Object held = old.getField(before.schema().findColumnName(change.column().id()));
+      Object stored = old.getField(before.schema().findColumnName(change.column().id()));
       // Other NULLs stay: the document of a kept row can have the clear value of a private field.
-      if (mismatches.removeIf(field::equals) || held != null) {
-        Object value = value(change, held);
+      if (mismatches.removeIf(field::equals) || stored != null) {
+        Object value = value(change, stored);
         row.setField(change.name(), value);
         if (value == null) {
           mismatches.add(field);
@@ -217,13 +217,13 @@ final class ColumnRewrite {
         TableShape.MISMATCHES, mismatches.isEmpty() ? null : FieldValues.array(mismatches));
   }
 
-  private @Nullable Object value(ColumnChange change, @Nullable Object held) {
+  private @Nullable Object value(ColumnChange change, @Nullable Object stored) {
     ColumnType type = change.next().type();
     return document
-        .cell(change.column().field(), change.likelyType(held != null))
+        .cell(change.column().field(), change.likelyType(stored != null))
         .map(type::fitted)
         // A kept row can have its document in the JSON format of earlier settings.
-        .or(() -> Optional.ofNullable(type == change.column().type() ? held : null))
+        .or(() -> Optional.ofNullable(type == change.column().type() ? stored : null))
         .map(it -> IcebergValues.stored(change.type(), it))
         .orElse(null);
   }

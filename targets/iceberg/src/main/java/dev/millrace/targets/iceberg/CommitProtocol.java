@@ -27,7 +27,7 @@ final class CommitProtocol {
   private String mark = "";
 
   /** The dead letters as of the last commit, to recognize those that a user has discarded since. */
-  private List<Contents.Rejected> knownLetters = List.of();
+  private List<Contents.Rejected> knownDeadLetters = List.of();
 
   private List<PendingCommit.Rename> lastRenames = List.of();
 
@@ -38,8 +38,8 @@ final class CommitProtocol {
   }
 
   /**
-   * Rejects all earlier writers, and completes the commit that one of them has left. It stays
-   * pending if a table rejects it and it was decided without snapshots.
+   * Fences all earlier writers, and completes the commit that one of them has left pending. With
+   * {@code snapshot: never}, that commit stays pending if a table rejects it.
    */
   LakeState fence(Term next) {
     lake.forgetTables();
@@ -67,7 +67,7 @@ final class CommitProtocol {
     LakeState decided =
         state.update(it -> {
           requireFence(it);
-          PendingCommit pending = commit.without(discarded(knownLetters, it.contents()));
+          PendingCommit pending = commit.without(discarded(knownDeadLetters, it.contents()));
           return pending.touchesTables()
               ? it.with(it.contents(), pending)
               : completed(it, pending.contents(), Checkpoint.ofJson(pending.checkpoint()));
@@ -101,7 +101,7 @@ final class CommitProtocol {
                     checkpoint);
           });
     }
-    knownLetters = result.contents().deadLetters();
+    knownDeadLetters = result.contents().deadLetters();
     mark = result.parsedCheckpoint().map(Checkpoint::mark).orElse("");
     return result;
   }

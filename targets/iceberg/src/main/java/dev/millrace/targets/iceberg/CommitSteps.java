@@ -49,8 +49,9 @@ final class CommitSteps {
   }
 
   Contents apply() {
-    // Files must join the table whose columns they have. Readers need not see kept rows marked as
-    // deleted, so that waits until those have left their table.
+    // Data files are added before a rename or refill, because they have the old table's column ids.
+    // Kept rows are marked as deleted afterwards, in their copy, so that readers do not see that
+    // step.
     Map<Boolean, List<PendingCommit.TableChange>> afterMoves =
         commit.changes().stream()
             .collect(
@@ -94,7 +95,7 @@ final class CommitSteps {
   }
 
   private void leftBehind(String table, RuntimeException e) {
-    if (TableErrors.concernsAll(e)) {
+    if (TableErrors.concernsAllTables(e)) {
       throw e;
     }
     LOG.warn(
@@ -104,7 +105,10 @@ final class CommitSteps {
         lake.failures().reason(e));
   }
 
-  /** The new snapshot fills the table that the rows were meant for, or creates it. */
+  /**
+   * Suspends the collection after a failed rename. Its next snapshot fills or creates the table
+   * with the new name.
+   */
   private void notMoved(PendingCommit.Rename step, RuntimeException e) {
     Namespace collection = step.collection();
     suspend(collection, step.to(), e);

@@ -28,8 +28,8 @@ final class Compaction {
   private static final int MERGE_FACTOR = 4;
 
   private static final long SMALLEST_CLASS_BYTES = 512 << 10;
-  private static final double MOST_DELETED_SHARE = 0.2;
-  private static final int MOST_FILES = 200;
+  private static final double MAX_DELETED_SHARE = 0.2;
+  private static final int MAX_FILES = 200;
 
   private Compaction() {}
 
@@ -64,7 +64,7 @@ final class Compaction {
     }
     long base = Snapshots.currentId(table);
     RewriteFiles rewrite =
-        WorkerPool.runs(TableLabel.withSameRows(table.newRewrite(), table))
+        CallingThread.runs(TableLabel.withSameRows(table.newRewrite(), table))
             .validateFromSnapshot(base)
             .validateWith(Snapshots.directlyAfter(base));
     do {
@@ -90,7 +90,7 @@ final class Compaction {
             .collect(Collectors.groupingBy(Compaction::sizeClass));
     return classes.values().stream()
         .flatMap(files ->
-            new BinPacking.ListPacker<FileScanTask>(ParquetFiles.FULL_BYTES, 1, false, MOST_FILES)
+            new BinPacking.ListPacker<FileScanTask>(ParquetFiles.FULL_BYTES, 1, false, MAX_FILES)
                 .pack(files, Compaction::liveBytes).stream())
         .filter(group ->
             group.size() >= MERGE_FACTOR || group.stream().anyMatch(Compaction::hasManyDeletes))
@@ -110,7 +110,7 @@ final class Compaction {
   }
 
   private static boolean hasManyDeletes(FileScanTask task) {
-    return deletedShare(task) >= MOST_DELETED_SHARE;
+    return deletedShare(task) >= MAX_DELETED_SHARE;
   }
 
   private static double deletedShare(FileScanTask task) {

@@ -20,7 +20,9 @@ final class DeadLetters
 
   private final Map<DeadLetterId, Contents.Rejected> open = new LinkedHashMap<>();
 
-  /** The argument for the methods of {@link DeadLetterRules}. */
+  /**
+   * The current dead letters, which the methods of {@link DeadLetterRules} take as their storage.
+   */
   Map<DeadLetterId, Contents.Rejected> open() {
     return open;
   }

@@ -40,7 +40,7 @@ final class DeleteFiles {
     }
     RoaringBitmap positions = new RoaringBitmap();
     if (!task.deletes().isEmpty()) {
-      new BaseDeleteLoader(table.io()::newInputFile, WorkerPool.THREADS)
+      new BaseDeleteLoader(table.io()::newInputFile, CallingThread.EXECUTOR)
           .loadPositionDeletes(task.deletes(), task.file().location())
           .forEach(position -> positions.add(Math.toIntExact(position)));
     }

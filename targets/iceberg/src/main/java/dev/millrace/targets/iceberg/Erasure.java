@@ -42,10 +42,15 @@ final class Erasure {
 
   private Instant listingDue = Instant.MIN;
 
-  /** It leaves files with later sequence numbers to the next pass, and so ends on a busy table. */
+  /**
+   * A running pass. It skips files newer than {@code lastSequence}, so that it ends on a busy table
+   * too.
+   */
   private record Pass(Instant began, long lastSequence) {}
 
-  /** Only {@link TableLabel#ERASED} survives a restart. The rest is then due at once. */
+  /**
+   * When each kind of work is due for one table. A restart keeps only the time of the last pass.
+   */
   private static final class Progress {
     String tableId = "";
     Instant visitDue = Instant.MIN;
@@ -72,7 +77,7 @@ final class Erasure {
     this.visitEvery = passEvery.dividedBy(4);
   }
 
-  /** Takes one turn. No commit may be pending. */
+  /** Erases what is due, within a time budget. No commit may be pending. */
   void run(List<CollectionTable> tables) {
     Instant now = clock.instant();
     BooleanSupplier hasTime = () -> clock.instant().isBefore(now.plus(budget));
@@ -103,7 +108,8 @@ final class Erasure {
     try {
       return lake.find(name).filter(it -> lake.isOwn(name, it));
     } catch (RuntimeException e) {
-      if (TableErrors.concernsAll(e) || tables.stream().anyMatch(it -> it.name().equals(name))) {
+      if (TableErrors.concernsAllTables(e)
+          || tables.stream().anyMatch(it -> it.name().equals(name))) {
         throw e;
       }
       return Optional.empty();

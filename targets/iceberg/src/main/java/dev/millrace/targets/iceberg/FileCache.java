@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * outdated. All caches of the process share one limit. Thread-safe.
  */
 final class FileCache {
-  private static final long MOST_BYTES = Math.min(32L << 20, Runtime.getRuntime().maxMemory() / 16);
+  private static final long MAX_BYTES = Math.min(32L << 20, Runtime.getRuntime().maxMemory() / 16);
 
   /** The least recently used comes first. It is also the lock. */
   private static final LinkedHashMap<Key, byte[]> FILES = new LinkedHashMap<>(16, 0.75f, true);
@@ -32,7 +32,7 @@ final class FileCache {
       take(location);
       FILES.put(new Key(this, location), content);
       bytes += content.length;
-      while (bytes > MOST_BYTES) {
+      while (bytes > MAX_BYTES) {
         remove(FILES.firstEntry().getKey());
       }
     }

@@ -31,8 +31,8 @@ import software.amazon.awssdk.services.s3.model.NoSuchBucketException;
 /** Translates the exceptions of Iceberg, JDBC and AWS. An unknown one is retried. */
 final class IcebergFailures {
   private static final String STORAGE = "MR-ICEBERG-STORAGE";
-  private static final int LONGEST_REASON = 600;
-  private static final int MOST_CAUSES = 10;
+  private static final int MAX_REASON_LENGTH = 600;
+  private static final int MAX_CAUSES = 10;
 
   /** AWS Glue throttles with status 400, so only the words show it. */
   private static final Pattern THROTTLING =
@@ -124,8 +124,8 @@ final class IcebergFailures {
   }
 
   /**
-   * What an error shows that has ended the work on a collection's table. Only what Millrace has
-   * read counts against the table: even a 403 can come from a login that has expired.
+   * Classifies an error in the work on a collection's table. A refused request does not prove that
+   * the table is the cause: even a 403 can come from an expired login.
    */
   static Diagnosis diagnose(RuntimeException e, Namespace collection) {
     if (causes(e).anyMatch(IcebergFailures::isOverload) || isConflict(e)) {
@@ -140,11 +140,11 @@ final class IcebergFailures {
   }
 
   /**
-   * Whether an answer to a REST request is about no table.
+   * Whether a REST error comes from overload or a gateway, and so says nothing about a table.
    *
    * @param hasBody whether the catalog would name the type of the error, unlike a gateway
    */
-  static boolean passes(ErrorResponse answer, boolean hasBody) {
+  static boolean isTransient(ErrorResponse answer, boolean hasBody) {
     return switch (answer.code()) {
       case 408, 419, 429, 502, 503, 504 -> true;
       case 404 -> hasBody && answer.type() == null;
@@ -168,7 +168,7 @@ final class IcebergFailures {
     return causes(e).anyMatch(SocketTimeoutException.class::isInstance);
   }
 
-  /** The catalog has said so in its answer, or in its list of endpoints. */
+  /** Whether the catalog lacks the operation, according to its answer or its list of endpoints. */
   static boolean isNotOffered(RuntimeException e) {
     return e instanceof CatalogClient.NotOfferedException
         || (e instanceof UnsupportedOperationException
@@ -181,7 +181,10 @@ final class IcebergFailures {
             && (aws.isThrottlingException() || aws.statusCode() >= 500));
   }
 
-  /** A JDBC catalog has all tables in one of its own, so its errors concern them all. */
+  /**
+   * Whether the error concerns the connection. Each SQL error does, because a JDBC catalog lists
+   * all Iceberg tables in one SQL table.
+   */
   private static boolean isDisconnection(Throwable e) {
     boolean isOfOneFile =
         e instanceof AccessDeniedException
@@ -204,7 +207,10 @@ final class IcebergFailures {
             .formatted(table, reason(e));
   }
 
-  /** Parquet has no exception of its own for a missing footer. An I/O error below can pass. */
+  /**
+   * Parquet reports a missing footer only by its message. A decoding error that an I/O error caused
+   * is no damage.
+   */
   private static boolean isDamagedFile(RuntimeException e) {
     return String.valueOf(e.getMessage()).contains("is not a Parquet file")
         || causes(e).anyMatch(InvalidAvroMagicException.class::isInstance)
@@ -239,9 +245,9 @@ final class IcebergFailures {
         .map(it -> settings.redact(it).lines().findFirst().orElse(""))
         .filter(it -> !all.toString().contains(it))
         .forEachOrdered(all::add);
-    return all.length() <= LONGEST_REASON
+    return all.length() <= MAX_REASON_LENGTH
         ? all.toString()
-        : all.toString().substring(0, LONGEST_REASON) + "…";
+        : all.toString().substring(0, MAX_REASON_LENGTH) + "…";
   }
 
   private static String message(Throwable e) {
@@ -255,7 +261,7 @@ final class IcebergFailures {
 
   private static Stream<Throwable> causes(Throwable e) {
     List<Throwable> causes = new ArrayList<>();
-    for (Throwable each = e; each != null && causes.size() < MOST_CAUSES; each = each.getCause()) {
+    for (Throwable each = e; each != null && causes.size() < MAX_CAUSES; each = each.getCause()) {
       causes.add(each);
     }
     return causes.stream();

@@ -15,10 +15,10 @@ import org.apache.iceberg.MetadataColumns;
 /** Names of tables and columns that readers accept: letters, digits and underscores. */
 record IcebergNames(CatalogVendor vendor) implements ColumnNames {
   /** Begins the names of the tables that belong to no collection. */
-  static final String OWN = "millrace_";
+  static final String RESERVED_PREFIX = "millrace_";
 
   /** A table's name is part of a folder's, which has room for 255 bytes. */
-  private static final int LONGEST_TABLE = 60;
+  private static final int MAX_TABLE_LENGTH = 60;
 
   private static final Pattern OTHER_CHARACTER =
       Pattern.compile("[^\\p{L}\\p{Nd}_]|[^\\x{0}-\\x{FFFF}]");
@@ -26,16 +26,16 @@ record IcebergNames(CatalogVendor vendor) implements ColumnNames {
   /** In lower case, because several catalogs and readers find no other tables. */
   static String table(String wanted) {
     String name = OTHER_CHARACTER.matcher(wanted.toLowerCase(Locale.ROOT)).replaceAll("_");
-    return name.length() <= LONGEST_TABLE
+    return name.length() <= MAX_TABLE_LENGTH
         ? name
-        : name.substring(0, LONGEST_TABLE - 9) + "_" + hash(wanted);
+        : name.substring(0, MAX_TABLE_LENGTH - 9) + "_" + hash(wanted);
   }
 
   /** Returns a name for a collection's table that no other collection of the pipeline has. */
   String table(TableName template, Namespace collection, Predicate<String> isTaken) {
     String wanted = template.of(collection);
     return Stream.of(accepted(wanted), accepted(collection.database() + "_" + wanted))
-        .filter(it -> !it.startsWith(OWN) && !isTaken.test(it))
+        .filter(it -> !it.startsWith(RESERVED_PREFIX) && !isTaken.test(it))
         .findFirst()
         .orElseGet(() -> accepted(wanted) + "_" + hash(collection.toString()));
   }
@@ -60,12 +60,15 @@ record IcebergNames(CatalogVendor vendor) implements ColumnNames {
    */
   static String ownTable(String purpose, String pipeline) {
     String name = table(pipeline);
-    return OWN + purpose + "_" + (name.equals(pipeline) ? name : name + "_" + hash(pipeline));
+    return RESERVED_PREFIX
+        + purpose
+        + "_"
+        + (name.equals(pipeline) ? name : name + "_" + hash(pipeline));
   }
 
   /** The name of a table whose rows will move to another name. */
   static String temporary(String tableId) {
-    return OWN + "new_" + tableId;
+    return RESERVED_PREFIX + "new_" + tableId;
   }
 
   static boolean isTemporary(String table) {

@@ -105,8 +105,8 @@ final class IcebergTableView implements TableView {
   }
 
   /**
-   * The index would hide that a file was deleted after it was read, as by a bucket's lifecycle
-   * rule.
+   * Checks that all files exist. The index reads a file once, and would miss its later deletion by
+   * a bucket's lifecycle rule.
    */
   private static void requireFiles(Table table) {
     Snapshots.files(table).values().stream()
@@ -209,13 +209,13 @@ final class IcebergTableView implements TableView {
   }
 
   @Override
-  public List<String> keys(Namespace namespace, @Nullable String after, int most) {
-    return query(namespace, it -> it.index().ids(after, most)).orElse(List.of());
+  public List<String> keys(Namespace namespace, @Nullable String after, int limit) {
+    return query(namespace, it -> it.index().ids(after, limit)).orElse(List.of());
   }
 
   @Override
-  public OptionalLong count(Namespace namespace, long most) {
-    return OptionalLong.of(query(namespace, it -> it.index().count(most)).orElse(0L));
+  public OptionalLong count(Namespace namespace, long limit) {
+    return OptionalLong.of(query(namespace, it -> it.index().count(limit)).orElse(0L));
   }
 
   @Override

@@ -133,7 +133,7 @@ final class IcebergUpgrade implements TableUpgrade {
     if (changes.isEmpty()) {
       return;
     }
-    boolean needsNoSnapshot = planner.explain(changes, entry.settings());
+    boolean needsNoSnapshot = planner.areOnlyDifference(changes, entry.settings());
     Transaction transaction = table.newTransaction();
     new ColumnRewrite(transaction, target.json()).apply(changes);
     // A pipeline that has started meanwhile writes files with the old columns.
@@ -156,7 +156,10 @@ final class IcebergUpgrade implements TableUpgrade {
         .filter(name -> contents.tables().stream().noneMatch(it -> it.name().equals(name)));
   }
 
-  /** It is a commit like the pipeline's own, so the next start completes an interrupted one. */
+  /**
+   * Renames the table through the {@link CommitProtocol}, so the next start completes an
+   * interrupted rename.
+   */
   private void rename(LakeState state, Contents.Entry entry, String name) {
     if (lake.find(name).filter(it -> !VacantTables.isVacant(lake, name, it)).isPresent()) {
       throw TableException.foreign(name);

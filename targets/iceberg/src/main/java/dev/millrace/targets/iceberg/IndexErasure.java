@@ -34,7 +34,10 @@ record IndexErasure(Instant now, Duration every) {
     });
   }
 
-  /** A file that is locked stays due. */
+  /**
+   * Rewrites an index without its unused space. A locked index is skipped, and tried again at the
+   * next turn.
+   */
   void erase(Path file, boolean keepsRows) {
     Properties options = new Properties();
     options.setProperty("busy_timeout", "0");

@@ -28,7 +28,7 @@ import org.sqlite.SQLiteErrorCode;
  */
 final class IndexFile implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(IndexFile.class);
-  private static final int MOST_FILES = 100;
+  private static final int MAX_FILES = 100;
   static final List<String> SETUP =
       List.of(
           "PRAGMA locking_mode = EXCLUSIVE",
@@ -89,7 +89,7 @@ final class IndexFile implements AutoCloseable {
         return opened;
       } catch (SQLException e) {
         opened.close();
-        if (e.getErrorCode() != SQLiteErrorCode.SQLITE_BUSY.code || slot == MOST_FILES) {
+        if (e.getErrorCode() != SQLiteErrorCode.SQLITE_BUSY.code || slot == MAX_FILES) {
           throw e;
         }
       }

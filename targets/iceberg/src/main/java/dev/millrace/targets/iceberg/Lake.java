@@ -64,7 +64,10 @@ final class Lake implements AutoCloseable {
     this.limit = AnswerLimit.of(settings.describe());
   }
 
-  /** Only writers have caches. A comparison must see the files that readers see. */
+  /**
+   * Opens a connection that caches tables and small files. {@code verify} must not use one, because
+   * it must see what readers see.
+   */
   static Lake forWriting(CatalogSettings settings, String pipeline) {
     return new Lake(settings, pipeline, true);
   }
@@ -94,7 +97,9 @@ final class Lake implements AutoCloseable {
     return Duration.ofNanos(System.nanoTime() - progressAtNanos);
   }
 
-  /** Also ends the work of a thread that has outlived its connection. */
+  /**
+   * Records progress. Throws if the connection is closed, which stops threads that still use it.
+   */
   private void progressed() {
     requireOpen();
     progressAtNanos = System.nanoTime();
@@ -227,7 +232,10 @@ final class Lake implements AutoCloseable {
     cachedFiles.clear();
   }
 
-  /** The name counts too, because a user's copy of a table has its properties. */
+  /**
+   * Whether this pipeline created the table. The name is checked too, because a user's copy of a
+   * table has the same properties.
+   */
   boolean isOwn(String name, Table table) {
     return TableLabel.PIPELINE.of(table).equals(pipeline) && TableLabel.NAME.of(table).equals(name);
   }

@@ -37,7 +37,7 @@ record LakeOptions(
           .orElse(3, "3; with Glue 2");
 
   /** Far below the age at which an uncommitted file counts as an orphan. */
-  private static final Duration LONGEST_INTERVAL = Duration.ofHours(1);
+  private static final Duration MAX_INTERVAL = Duration.ofHours(1);
 
   private static final Setting<Duration> COMMIT_INTERVAL =
       Setting.value(
@@ -45,7 +45,7 @@ record LakeOptions(
               "how long a change waits for its commit, at most `1h`.",
               text ->
                   Values.duration(text)
-                      .filter(it -> it.isPositive() && it.compareTo(LONGEST_INTERVAL) <= 0),
+                      .filter(it -> it.isPositive() && it.compareTo(MAX_INTERVAL) <= 0),
               "a duration such as 30s or 5m, above 0 and at most 1h")
           .orElse(Duration.ofSeconds(30), "30s");
 

@@ -35,8 +35,8 @@ final class LakeWriter implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LakeWriter.class);
 
   // A commit lists its deletes and files in the state table, which is written from memory.
-  private static final long MOST_DELETE_BYTES = 4L << 20;
-  private static final int MOST_FILES = 2_000;
+  private static final long MAX_DELETE_BYTES = 4L << 20;
+  private static final int MAX_FILES = 2_000;
 
   private final IcebergTarget target;
   private final Lake lake;
@@ -54,7 +54,9 @@ final class LakeWriter implements AutoCloseable {
   private DataMark mark = DataMark.of(Optional.empty());
   private @Nullable CommitPoint commitPoint;
 
-  /** That of the last batch, or of the start; null at the pipeline's first start. */
+  /**
+   * The checkpoint of the last batch, or the one that was resumed from; null if there is neither.
+   */
   private @Nullable Checkpoint checkpoint;
 
   private boolean hasReviewedSettings;
@@ -117,7 +119,7 @@ final class LakeWriter implements AutoCloseable {
           this::requireIntact,
           this::failed);
       lake.forgetTables();
-      // The next start would find the same, so the engine may know it before it is stored.
+      // Report the suspensions before they are stored: a restart would find the same ones.
       suspensions.restore(suspensions.all());
     }
     return resumed;
@@ -189,8 +191,8 @@ final class LakeWriter implements AutoCloseable {
     memory.limit(all);
     requireRepairable();
     if (documentBytes >= target.lake().commitBytes()
-        || deleteBytes >= MOST_DELETE_BYTES
-        || all.stream().mapToInt(it -> it.files().finishedFiles()).sum() >= MOST_FILES) {
+        || deleteBytes >= MAX_DELETE_BYTES
+        || all.stream().mapToInt(it -> it.files().finishedFiles()).sum() >= MAX_FILES) {
       needsCommit = true;
     }
   }
@@ -280,7 +282,7 @@ final class LakeWriter implements AutoCloseable {
   Checkpoint commit() {
     String id = IcebergNames.randomId();
     lake.forgetTables();
-    tables.follow(checkpoint().copy(), suspensions::contains);
+    tables.adaptToSnapshots(checkpoint().copy(), suspensions::contains);
     List<PendingCommit.TableChange> changes = prepare(id);
     requireRepairable();
     mark = mark.next();
@@ -319,7 +321,7 @@ final class LakeWriter implements AutoCloseable {
     return changed.stream().flatMap(it -> Stream.ofNullable(prepared.get(it))).toList();
   }
 
-  /** A count that fails must not hold up delivery. It stays due. */
+  /** Counts missing values. An error only causes a warning, and the count is repeated later. */
   private void tryToCount(CollectionTable table, Runnable count) {
     try {
       count.run();

@@ -55,7 +55,7 @@ public final class LocalFileIO implements DelegateFileIO {
     Unchecked.get(() -> Files.deleteIfExists(path(location)));
   }
 
-  /** Without this, the library deletes on its default pool: see {@link WorkerPool}. */
+  /** Without this, the library deletes on its default pool: see {@link CallingThread}. */
   @Override
   public void deleteFiles(Iterable<String> locations) {
     locations.forEach(this::deleteFile);

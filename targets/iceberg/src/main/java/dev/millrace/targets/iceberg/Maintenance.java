@@ -19,7 +19,7 @@ import org.apache.iceberg.Table;
  * files. Delivery waits meanwhile, so each turn has a time budget.
  */
 final class Maintenance {
-  private static final Duration LEAST_BUDGET = Duration.ofSeconds(1);
+  private static final Duration MIN_BUDGET = Duration.ofSeconds(1);
   private static final Duration ORPHANS_EVERY = Duration.ofHours(6);
 
   private final LakeOptions options;
@@ -27,7 +27,7 @@ final class Maintenance {
   private final Warnings warnings;
   private final InstantSource clock;
 
-  /** By the ids of the tables. */
+  /** The last visits, by table id. */
   private final Map<String, Visit> visits = new HashMap<>();
 
   private Instant stateOrphansDue = Instant.MIN;
@@ -81,7 +81,7 @@ final class Maintenance {
   }
 
   static Duration budget(LakeOptions options) {
-    return LEAST_BUDGET.plus(options.commitInterval().dividedBy(4));
+    return MIN_BUDGET.plus(options.commitInterval().dividedBy(4));
   }
 
   private Visit lastVisit(CollectionTable table) {

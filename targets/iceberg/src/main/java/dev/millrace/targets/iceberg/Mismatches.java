@@ -18,7 +18,10 @@ import org.roaringbitmap.RoaringBitmap;
 
 /** Reads the column {@code _mismatches} of one table: the fields whose values its columns lack. */
 final class Mismatches {
-  /** Data files never change, so each is read once. By location, then by field. */
+  /**
+   * The rows that list a field, by file and then by field. Data files never change, so each is read
+   * once.
+   */
   private final Map<String, Map<String, RoaringBitmap>> positions = new HashMap<>();
 
   /** The fields that a row lists; none if another program has damaged the list. */
@@ -45,7 +48,7 @@ final class Mismatches {
     Unchecked.forEach(
         table
             .newScan()
-            .planWith(WorkerPool.THREADS)
+            .planWith(CallingThread.EXECUTOR)
             .includeColumnStats(List.of(TableShape.MISMATCHES))
             .planFiles(),
         task -> {

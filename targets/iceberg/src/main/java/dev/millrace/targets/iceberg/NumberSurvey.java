@@ -16,7 +16,7 @@ import org.bson.types.Decimal128;
 
 /** Finds the Iceberg types that hold the numbers of one field. No type holds all of BSON's. */
 final class NumberSurvey {
-  private static final int MOST_DIGITS = 38;
+  private static final int MAX_DIGITS = 38;
   private static final Type LONG = Types.LongType.get();
   private static final Type DOUBLE = Types.DoubleType.get();
 
@@ -24,13 +24,13 @@ final class NumberSurvey {
   private static final List<Type> TYPES =
       Stream.concat(
               Stream.of(LONG, DOUBLE),
-              IntStream.concat(IntStream.of(9, 18, 27), IntStream.rangeClosed(0, MOST_DIGITS))
+              IntStream.concat(IntStream.of(9, 18, 27), IntStream.rangeClosed(0, MAX_DIGITS))
                   .distinct()
-                  .<Type>mapToObj(scale -> Types.DecimalType.of(MOST_DIGITS, scale)))
+                  .<Type>mapToObj(scale -> Types.DecimalType.of(MAX_DIGITS, scale)))
           .toList();
 
   /** How many numbers each type holds. */
-  private final long[] held = new long[TYPES.size()];
+  private final long[] countsByType = new long[TYPES.size()];
 
   private boolean hasDoubles;
   private boolean hasDecimals;
@@ -41,13 +41,13 @@ final class NumberSurvey {
     hasDoubles |= number instanceof Double;
     hasDecimals |= number instanceof Decimal128;
     Predicate<Type> holds = IcebergValues.holders(number);
-    for (int i = 0; i < held.length; i++) {
-      held[i] += holds.test(TYPES.get(i)) ? 1 : 0;
+    for (int i = 0; i < countsByType.length; i++) {
+      countsByType[i] += holds.test(TYPES.get(i)) ? 1 : 0;
     }
   }
 
-  long heldBy(Type type) {
-    return TYPES.contains(type) ? held[TYPES.indexOf(type)] : 0;
+  long countFitting(Type type) {
+    return TYPES.contains(type) ? countsByType[TYPES.indexOf(type)] : 0;
   }
 
   /** The type for a new column. */
@@ -58,9 +58,9 @@ final class NumberSurvey {
   /** The types that hold any of the numbers; first those that hold the most. */
   List<Type> ranking() {
     return TYPES.stream()
-        .filter(it -> heldBy(it) > 0)
+        .filter(it -> countFitting(it) > 0)
         .sorted(
-            Comparator.comparingLong((Type it) -> -heldBy(it))
+            Comparator.comparingLong((Type it) -> -countFitting(it))
                 .thenComparing(it -> !computesAlike(it)))
         .toList();
   }

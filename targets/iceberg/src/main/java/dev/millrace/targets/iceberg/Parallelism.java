@@ -11,7 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * and each minute adds one again.
  */
 record Parallelism(String catalog) {
-  static final int MOST = Math.clamp(Runtime.getRuntime().maxMemory() / (24 << 20), 2, 16);
+  static final int MAX = Math.clamp(Runtime.getRuntime().maxMemory() / (24 << 20), 2, 16);
 
   private static final Map<String, Lowered> LOWERED = new ConcurrentHashMap<>();
 
@@ -20,8 +20,8 @@ record Parallelism(String catalog) {
   int at(Instant now) {
     Lowered last = LOWERED.get(catalog);
     return last == null
-        ? MOST
-        : Math.clamp(last.to() + Duration.between(last.at(), now).toMinutes(), 1, MOST);
+        ? MAX
+        : Math.clamp(last.to() + Duration.between(last.at(), now).toMinutes(), 1, MAX);
   }
 
   void halve(Instant now) {

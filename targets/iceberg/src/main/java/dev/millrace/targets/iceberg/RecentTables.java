@@ -12,9 +12,9 @@ import org.apache.iceberg.Table;
  */
 final class RecentTables {
   /** A table carries the storage keys that the catalog has sent with it, and those expire. */
-  private static final long LONGEST_NANOS = TimeUnit.MINUTES.toNanos(2);
+  private static final long MAX_AGE_NANOS = TimeUnit.MINUTES.toNanos(2);
 
-  /** The metadata of hundreds of tables may not fit the heap. */
+  /** Has a soft reference, because the metadata of hundreds of tables may not fit the heap. */
   private record Loaded(SoftReference<Table> table, long atNanos) {}
 
   private final Map<String, Loaded> tables = new ConcurrentHashMap<>();
@@ -25,7 +25,7 @@ final class RecentTables {
 
   Optional<Table> get(String name) {
     return Optional.ofNullable(tables.get(name))
-        .filter(it -> System.nanoTime() - it.atNanos() < LONGEST_NANOS)
+        .filter(it -> System.nanoTime() - it.atNanos() < MAX_AGE_NANOS)
         .map(it -> it.table().get());
   }
 

@@ -48,7 +48,7 @@ final class Refill {
       new SchemaEvolution(target, warnings).partition(transaction.table(), step.collection());
     }
     OverwriteFiles overwrite =
-        WorkerPool.runs(TableLabel.withSameRows(transaction.newOverwrite(), source))
+        CallingThread.runs(TableLabel.withSameRows(transaction.newOverwrite(), source))
             .overwriteByRowFilter(Expressions.alwaysTrue())
             .validateWith(Snapshots.directlyAfter(base));
     try (DataFileSequence files = new DataFileSequence()) {

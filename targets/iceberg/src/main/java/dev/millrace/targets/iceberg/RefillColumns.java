@@ -26,16 +26,16 @@ import org.apache.iceberg.types.Types;
 final class RefillColumns {
   private final Transaction transaction;
   private final Table source;
-  private final RowFormat theirs;
-  private final RowFormat ours;
+  private final RowFormat sourceFormat;
+  private final RowFormat targetFormat;
   private final FieldRules rules;
 
   RefillColumns(Transaction transaction, Table source, FieldRules rules) {
     this.transaction = transaction;
     this.source = source;
     this.rules = rules;
-    this.theirs = new RowFormat(source);
-    this.ours = new RowFormat(transaction.table());
+    this.sourceFormat = new RowFormat(source);
+    this.targetFormat = new RowFormat(transaction.table());
   }
 
   /**
@@ -47,20 +47,22 @@ final class RefillColumns {
    */
   Map<Integer, Integer> apply(boolean hasOtherColumns) {
     Map<String, RowFormat.Column> arriving = new LinkedHashMap<>();
-    theirs.columns().forEach(it -> arriving.put(it.field(), it));
+    sourceFormat.columns().forEach(it -> arriving.put(it.field(), it));
     boolean hasRoom =
-        Stream.concat(ours.columns().stream(), theirs.columns().stream())
+        Stream.concat(targetFormat.columns().stream(), sourceFormat.columns().stream())
                 .map(RowFormat.Column::field)
                 .distinct()
                 .count()
             <= rules.maxColumns();
     List<RowFormat.Column> kept =
-        ours.columns().stream()
+        targetFormat.columns().stream()
             .filter(it ->
                 arriving.containsKey(it.field()) ? canStay(it, arriving.get(it.field())) : hasRoom)
             .toList();
     List<RowFormat.Column> removed =
-        ours.columns().stream().filter(it -> ours.exists(it) && !kept.contains(it)).toList();
+        targetFormat.columns().stream()
+            .filter(it -> targetFormat.exists(it) && !kept.contains(it))
+            .toList();
     remove(transaction, removed.stream().map(RowFormat.Column::id).toList());
 
     Map<Integer, Integer> copied = new HashMap<>();
@@ -80,7 +82,7 @@ final class RefillColumns {
           RowFormat.OWN_COLUMNS.findField(other.name()) != null
               || other.name().equals(RowFormat.DELETED_AT);
       if ((isOwn || hasOtherColumns)
-          && theirs.columns().stream().noneMatch(it -> it.id() == other.fieldId())) {
+          && sourceFormat.columns().stream().noneMatch(it -> it.id() == other.fieldId())) {
         copied.put(findOrAdd(other, columns), other.fieldId());
       }
     }
@@ -95,20 +97,21 @@ final class RefillColumns {
     return column.type() == other.type()
         && column.map() == other.map()
         && Objects.equals(
-            ours.schema().findType(column.id()), theirs.schema().findType(other.id()));
+            targetFormat.schema().findType(column.id()),
+            sourceFormat.schema().findType(other.id()));
   }
 
   /** A column of doubles does not become {@code long} because tonight's numbers are whole. */
   private boolean canStay(RowFormat.Column column, RowFormat.Column other) {
-    if (!theirs.exists(other) || !ours.exists(column)) {
-      return ours.exists(column);
+    if (!sourceFormat.exists(other) || !targetFormat.exists(column)) {
+      return targetFormat.exists(column);
     }
     return isAlike(column, other)
         || (column.type() == ColumnType.NUMBER
             && other.type() == ColumnType.NUMBER
             && column.settings().equals(other.settings())
             && NumberSurvey.firstHoldingAll(
-                    List.of(ours.schema().findType(column.id())), source, other.id())
+                    List.of(targetFormat.schema().findType(column.id())), source, other.id())
                 .isPresent());
   }
 
@@ -118,12 +121,12 @@ final class RefillColumns {
     Set<String> taken = new HashSet<>(SchemaEvolution.takenNames(transaction.table()));
     Map<Integer, String> names = new HashMap<>();
     UpdateSchema update = transaction.updateSchema();
-    for (RowFormat.Column column : columns.stream().filter(theirs::exists).toList()) {
-      Types.NestedField field = theirs.schema().findField(column.id());
+    for (RowFormat.Column column : columns.stream().filter(sourceFormat::exists).toList()) {
+      Types.NestedField field = sourceFormat.schema().findField(column.id());
       Types.NestedField model =
           removed.stream()
               .filter(it -> it.field().equals(column.field()))
-              .map(it -> ours.schema().findField(it.id()))
+              .map(it -> targetFormat.schema().findField(it.id()))
               .findFirst()
               .orElse(field);
       String name = freeName(model.name(), taken);

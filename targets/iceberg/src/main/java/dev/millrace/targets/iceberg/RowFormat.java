@@ -89,9 +89,9 @@ final class RowFormat {
   }
 
   /**
-   * @param unheld receives each number that the number column of its field cannot hold
+   * @param mismatchedNumbers receives each number that the number column of its field cannot hold
    */
-  RowFormat(Table table, BiConsumer<String, Object> unheld) {
+  RowFormat(Table table, BiConsumer<String, Object> mismatchedNumbers) {
     requireOwnColumns(table);
     schema = table.schema();
     spec = table.spec();
@@ -112,12 +112,12 @@ final class RowFormat {
     values =
         new FieldValues(
             (column, value) -> {
-              Object held =
+              Object converted =
                   IcebergValues.stored(Objects.requireNonNull(types.get(column.field())), value);
-              if (held == null && column.type() == ColumnType.NUMBER) {
-                unheld.accept(column.field(), value);
+              if (converted == null && column.type() == ColumnType.NUMBER) {
+                mismatchedNumbers.accept(column.field(), value);
               }
-              return held;
+              return converted;
             },
             present.stream().map(this::describe).toList());
   }
@@ -171,7 +171,7 @@ final class RowFormat {
         column.map());
   }
 
-  /** Knows the values that did not fit. */
+  /** The converter of cells, which counts the values that did not fit. */
   FieldValues values() {
     return values;
   }

@@ -14,10 +14,14 @@ import org.apache.iceberg.types.TypeUtil;
  * What a {@link RowIndex} remembers of each row.
  *
  * @param columns the columns that the function needs, with {@code id} and any {@code deleted_at}
- * @param meaning stored hashes stay valid while this text only grows at its end
+ * @param meaning describes the hashed columns. Stored hashes stay valid if their text is a prefix
+ *     of this one
  */
 record RowHasher(Schema columns, String meaning, ToLongFunction<Record> function) {
-  /** The hash of a row that is marked as deleted. So users may remove such rows. */
+  /**
+   * The hash of a row that is marked as deleted. It adds nothing to the checksum, so users may
+   * remove such rows.
+   */
   static final long SOFT_DELETED = 0;
 
   /** Hashes id and version. Tables store the sum, so this function is part of the stored format. */

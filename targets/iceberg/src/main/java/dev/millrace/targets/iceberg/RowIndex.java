@@ -31,10 +31,11 @@ final class RowIndex {
   private static final String IS_LISTED = " IN (SELECT value FROM json_each(?))";
 
   /** Rows for each statement, because a call into SQLite costs as much as a row. */
-  private static final int AT_ONCE = 200;
+  private static final int ROWS_PER_INSERT = 200;
 
   private static final String INSERT_ONE = "INSERT INTO rows VALUES (?, ?, ?, ?)";
-  private static final String INSERT_MANY = INSERT_ONE + ", (?, ?, ?, ?)".repeat(AT_ONCE - 1);
+  private static final String INSERT_MANY =
+      INSERT_ONE + ", (?, ?, ?, ?)".repeat(ROWS_PER_INSERT - 1);
 
   private final IndexFile sql;
   private final Table table;
@@ -141,7 +142,7 @@ final class RowIndex {
             checksum += hash;
             Collections.addAll(
                 values, first + position, number, String.valueOf(row.getField(RowFormat.ID)), hash);
-            if (values.size() == 4 * AT_ONCE) {
+            if (values.size() == 4 * ROWS_PER_INSERT) {
               sql.update(INSERT_MANY, values.toArray());
               values.clear();
             }

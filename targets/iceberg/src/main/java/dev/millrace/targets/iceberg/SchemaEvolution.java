@@ -181,7 +181,8 @@ final class SchemaEvolution {
       if (((keepsRows || target.tables().softDeletes())
               && !chooser.isPrivate(collection, column.field()))
           || partitionFields(table).anyMatch(it -> it.sourceId() == column.id())) {
-        // No snapshot writes deleted rows again, and older files need it for their partitions.
+        // Keep the column: a snapshot cannot refill kept rows, and older files need their
+        // partitions.
         update.renameColumn(name, name + "_replaced_" + column.id());
       } else {
         update.deleteColumn(name);
@@ -256,7 +257,7 @@ final class SchemaEvolution {
     }
   }
 
-  /** The next collection of this name has other documents. */
+  /** Forgets the sample of a collection, because the next one of this name has other documents. */
   synchronized void dropped(Namespace collection) {
     chooser.dropped(collection);
   }

@@ -24,7 +24,7 @@ final class Snapshots {
   static Map<String, FileScanTask> files(Table table) {
     Map<String, FileScanTask> files = new HashMap<>();
     Unchecked.forEach(
-        table.newScan().planWith(WorkerPool.THREADS).planFiles(),
+        table.newScan().planWith(CallingThread.EXECUTOR).planFiles(),
         task -> files.put(task.file().location(), task));
     return files;
   }

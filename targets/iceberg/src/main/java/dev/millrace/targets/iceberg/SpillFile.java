@@ -25,11 +25,11 @@ final class SpillFile implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SpillFile.class);
 
   /** Enough for the default {@code commit_size}: a row has its values twice. */
-  private static final long MOST_BYTES = 3L << 29;
+  private static final long MAX_BYTES = 3L << 29;
 
   private final Path folder;
   private @Nullable FileChannel channel;
-  private long room = MOST_BYTES;
+  private long room = MAX_BYTES;
 
   /** Some rows. They can be read until the file is closed. */
   record Part(FileChannel channel, long position, int length) {
@@ -96,7 +96,7 @@ final class SpillFile implements AutoCloseable {
   public void close() {
     FileChannel open = channel;
     channel = null;
-    room = MOST_BYTES;
+    room = MAX_BYTES;
     if (open != null) {
       Unchecked.close(open);
     }

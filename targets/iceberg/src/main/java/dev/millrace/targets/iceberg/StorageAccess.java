@@ -17,7 +17,9 @@ import org.apache.iceberg.io.StorageCredential;
  * catalog.
  */
 final class StorageAccess {
-  /** Enough for one upload, and for clocks that differ. */
+  /**
+   * Keys are renewed this long before they expire, which allows for one upload and for clock skew.
+   */
   private static final Duration MARGIN = Duration.ofMinutes(5);
 
   private final Map<String, String> properties;

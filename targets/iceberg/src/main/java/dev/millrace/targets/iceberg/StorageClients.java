@@ -129,7 +129,10 @@ final class StorageClients implements AutoCloseable {
     return initialized(new S3FileIO(() -> new TableS3Client(shared, table, location)), properties);
   }
 
-  /** Such a client has the address or the keys of one table built in. */
+  /**
+   * Whether a table cannot use a shared S3 client, because its signer's address or its keys are
+   * built into the client.
+   */
   private boolean needsOwnClient(Map<String, String> properties) {
     return Boolean.parseBoolean(properties.get(S3FileIOProperties.REMOTE_SIGNING_ENABLED))
         || (isVended(properties)
@@ -137,7 +140,10 @@ final class StorageClients implements AutoCloseable {
             : properties.containsKey(AwsClientProperties.REFRESH_CREDENTIALS_ENDPOINT));
   }
 
-  /** The library would log in to the catalog once more for each table. */
+  /**
+   * Removes the endpoints for refreshing keys, with which the library would log in to the catalog
+   * again for each table.
+   */
   private static Map<String, String> withoutRefresh(Map<String, String> properties) {
     Map<String, String> rest = new HashMap<>(properties);
     rest.keySet().removeIf(it -> it.endsWith(".refresh-credentials-endpoint"));

@@ -61,7 +61,7 @@ final class TableCommit {
 
     Transaction transaction = CheckedOperations.onLoadedSnapshot(table);
     RowDelta delta =
-        WorkerPool.runs(transaction.newRowDelta()).validateWith(Snapshots.directlyAfter(base));
+        CallingThread.runs(transaction.newRowDelta()).validateWith(Snapshots.directlyAfter(base));
     if (base != Snapshots.NONE) {
       delta.validateFromSnapshot(base);
     }

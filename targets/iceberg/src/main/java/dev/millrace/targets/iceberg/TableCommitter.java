@@ -76,12 +76,12 @@ final class TableCommitter {
     }
   }
 
-  /** A commit to another branch takes the next number too. */
+  /** The table's newest sequence number, which also shows commits to other branches. */
   private static long lastSequence(Table table) {
     return ((BaseTable) table).operations().current().lastSequenceNumber();
   }
 
-  /** With the deleted rows. */
+  /** The number of rows in the data files, including deleted ones. */
   private static long rows(Table table) {
     Snapshot current = table.currentSnapshot();
     return current == null

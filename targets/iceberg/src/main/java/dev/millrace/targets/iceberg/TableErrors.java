@@ -11,7 +11,10 @@ import java.util.function.Consumer;
 final class TableErrors {
   private TableErrors() {}
 
-  /** The table may be the cause, but a new connection comes first. */
+  /**
+   * An error that one table may have caused. The pipeline reconnects before it suspends the
+   * collection.
+   */
   private static final class SuspectedTableException extends RuntimeException {
     SuspectedTableException(String table, RuntimeException cause) {
       super("table " + table, cause);
@@ -60,7 +63,7 @@ final class TableErrors {
   }
 
   /** Whether an error is one of the catalog or the storage, whichever table has met it. */
-  static boolean concernsAll(RuntimeException e) {
+  static boolean concernsAllTables(RuntimeException e) {
     Diagnosis diagnosis = IcebergFailures.diagnose(e, new Namespace("any", "collection"));
     return diagnosis.equals(Diagnosis.PASSING) || diagnosis.equals(Diagnosis.DISCONNECTED);
   }

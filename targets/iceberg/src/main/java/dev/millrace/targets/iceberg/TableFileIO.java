@@ -30,10 +30,10 @@ public final class TableFileIO
         Configurable<GlueApiCatalog.StorageConfiguration> {
   private static final LocalFileIO LOCAL = new LocalFileIO();
 
-  /** By the prefix of their keys. */
+  /** The S3 clients, by the location prefix for which their keys are valid. */
   private final Map<String, DelegateFileIO> s3 = new ConcurrentHashMap<>();
 
-  /** By kind and prefix, until the keys are renewed. */
+  /** The clients for Google and Azure, by kind and location prefix. New keys need new clients. */
   private final Map<String, DelegateFileIO> bundled = new HashMap<>();
 
   private volatile @Nullable StorageClients clients;

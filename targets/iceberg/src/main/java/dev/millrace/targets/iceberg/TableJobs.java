@@ -99,7 +99,7 @@ final class TableJobs<T> {
         work.accept(job);
       } catch (RuntimeException e) {
         errors.put(job, e);
-        if (TableErrors.concernsAll(e)) {
+        if (TableErrors.concernsAllTables(e)) {
           outage = e;
         }
       }

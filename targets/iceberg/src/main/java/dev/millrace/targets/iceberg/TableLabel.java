@@ -10,7 +10,10 @@ import org.apache.iceberg.Table;
  */
 enum TableLabel {
   PIPELINE,
-  /** Random. It names the rows, so it moves with them into another table. */
+  /**
+   * A random id of the table's contents. If a refill copies the rows into another table, that table
+   * gets this id.
+   */
   ID,
   /** See {@link #firstId}. */
   FIRST_ID,
@@ -32,7 +35,10 @@ enum TableLabel {
   /** When the last complete pass of {@link Erasure} began that had files to rewrite. */
   ERASED;
 
-  /** Labels a snapshot that keeps all rows. It must not vouch for those of another program. */
+  /**
+   * Gives a new snapshot with unchanged rows the {@link #COMMIT} of the current one. After another
+   * program's snapshot that is empty, so the rows are still checked.
+   */
   static <T extends SnapshotUpdate<T>> T withSameRows(T update, Table table) {
     Snapshot current = table.currentSnapshot();
     return update.set(

@@ -18,10 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The renames and drops of one {@link PendingCommit}, which need neither request from the catalog.
- * Rows that get the name of an existing table {@linkplain Refill refill} it. A refused rename
- * becomes a refill of a new table, and a refused drop leaves a {@linkplain VacantTables vacant}
- * one.
+ * The renames and drops of one {@link PendingCommit}, also for a catalog that refuses both. Rows
+ * that get the name of an existing table {@linkplain Refill refill} it. A refused rename becomes a
+ * refill of a new table, and a refused drop leaves a {@linkplain VacantTables vacant} one.
  *
  * <p>The {@link TableLabel#ID} moves with the rows, so any instance sees how far they have come.
  */
@@ -34,7 +33,7 @@ final class TableMoves {
   private final PendingCommit commit;
   private final Runnable requireFence;
 
-  /** The names that rows have at present, by id. */
+  /** The name of the table that has each {@link TableLabel#ID} at present. */
   private final Map<String, String> places = new ConcurrentHashMap<>();
 
   TableMoves(
@@ -80,7 +79,7 @@ final class TableMoves {
     return commit.contents().tables().stream().noneMatch(it -> it.id().equals(id));
   }
 
-  /** Brings all rows to their names. A name is given only when its earlier rows have left. */
+  /** Runs all renames, ordered so that each new name is free when it is needed. */
   void moveAll(BiConsumer<PendingCommit.Rename, RuntimeException> failed) {
     List<PendingCommit.Rename> waiting = new ArrayList<>(commit.renames());
     while (!waiting.isEmpty()) {
@@ -118,7 +117,7 @@ final class TableMoves {
     if (existing.isPresent() && !mayReplace(to, existing.get())) {
       throw TableException.foreign(to);
     }
-    // Kept rows leave their table to its readers.
+    // Retired rows are copied, so that readers keep the table with its grants.
     if (existing.isPresent() || isRetired(step.tableId()) || !rename(step.tableId(), from, to)) {
       LOG.info(
           "table {} gets the rows of table {}. Delivery waits while Millrace copies them",
@@ -137,7 +136,10 @@ final class TableMoves {
     places.put(step.tableId(), to);
   }
 
-  /** Only if the commit drops the table's rows, or another table has them, or there are none. */
+  /**
+   * A table may be overwritten only if the commit drops it, its rows were copied elsewhere, or it
+   * is vacant.
+   */
   private boolean mayReplace(String name, Table table) {
     String id = TableLabel.ID.of(table);
     return commit.drops().stream().anyMatch(it -> it.id().equals(id) && it.name().equals(name))
@@ -181,7 +183,10 @@ final class TableMoves {
     }
   }
 
-  /** Catalogs refuse in many ways, so each error counts that is no outage. */
+  /**
+   * Sends a request, and returns false if the catalog refuses it. Catalogs refuse in many ways, so
+   * each error except an outage counts as a refusal.
+   */
   private boolean isAccepted(String what, Runnable request, BooleanSupplier hasHappened) {
     for (boolean isFirst = true; ; isFirst = false) {
       try {
@@ -196,7 +201,7 @@ final class TableMoves {
           return true;
         }
         requireFence.run();
-        // The client has repeated the request after all other errors.
+        // Repeat once after a server error. The client has repeated all other failed requests.
         if (!(isFirst && e instanceof ServiceFailureException)) {
           return false;
         }
@@ -209,6 +214,6 @@ final class TableMoves {
         e instanceof CatalogClient.UnavailableException answer && answer.status() == 404;
     boolean lacksPrivilege =
         e.getCause() instanceof SQLException sql && "42501".equals(sql.getSQLState());
-    return TableErrors.concernsAll(e) && !lacksRoute && !lacksPrivilege;
+    return TableErrors.concernsAllTables(e) && !lacksRoute && !lacksPrivilege;
   }
 }

@@ -92,7 +92,8 @@ final class TableSet {
     Set<String> names = new TreeSet<>(lake.tableNames());
     occupiedNames().forEach(names::remove);
     names.removeIf(isLeftBehind);
-    names.removeIf(it -> it.startsWith(IcebergNames.OWN) && !IcebergNames.isTemporary(it));
+    names.removeIf(
+        it -> it.startsWith(IcebergNames.RESERVED_PREFIX) && !IcebergNames.isTemporary(it));
     List<CollectionTable> recovered = new ArrayList<>();
     for (String name : names) {
       try {
@@ -142,7 +143,7 @@ final class TableSet {
     return Set.copyOf(tables.keySet());
   }
 
-  /** With the retired tables. */
+  /** All tables, including the {@link #retired} ones. */
   List<CollectionTable> all() {
     return Stream.concat(tables.values().stream(), retired.stream()).toList();
   }
@@ -220,7 +221,7 @@ final class TableSet {
    * Call it before a commit. Empty collections get their tables, and new rows replace those of a
    * table only if they are complete.
    */
-  void follow(CopyState snapshots, Predicate<Namespace> isSuspended) {
+  void adaptToSnapshots(CopyState snapshots, Predicate<Namespace> isSuspended) {
     snapshots
         .collections()
         .forEach((collection, it) -> {

@@ -48,7 +48,7 @@ final class TemporaryFolder {
     return Files.isDirectory(folder) && Files.isWritable(folder);
   }
 
-  /** Killed processes leave them, and the system does not clean this folder. */
+  /** Deletes the old temporary files of killed processes. The system does not clean this folder. */
   private static void removeLeftovers(Path folder) throws IOException {
     Instant limit = Instant.now().minus(Cleanup.ORPHAN_AGE);
     try (Stream<Path> files = Files.list(folder)) {

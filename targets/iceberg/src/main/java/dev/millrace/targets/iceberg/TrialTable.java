@@ -28,7 +28,7 @@ final class TrialTable {
   private final Lake lake;
   private final List<Finding> findings = new ArrayList<>();
   private final String id = IcebergNames.randomId();
-  private final String name = IcebergNames.OWN + "check_" + id;
+  private final String name = IcebergNames.RESERVED_PREFIX + "check_" + id;
   private final String otherName = name + "_renamed";
 
   private TrialTable(IcebergTarget target, Lake lake) {
@@ -69,7 +69,7 @@ final class TrialTable {
                 () -> table.updateSchema().addColumn("trial", Types.LongType.get()).commit())
             && require(
                 "write rows",
-                () -> WorkerPool.runs(table.newAppend()).appendFile(twoRows(table)).commit())
+                () -> CallingThread.runs(table.newAppend()).appendFile(twoRows(table)).commit())
             && require(
                 "delete a row with `format_version: %d`".formatted(target.lake().formatVersion()),
                 () -> deleteRow(table))
@@ -102,7 +102,7 @@ final class TrialTable {
     require(
         "replace the rows of a table",
         () ->
-            WorkerPool.runs(table.newOverwrite())
+            CallingThread.runs(table.newOverwrite())
                 .overwriteByRowFilter(Expressions.alwaysTrue())
                 .addFile(twoRows(table))
                 .commit());
@@ -122,14 +122,14 @@ final class TrialTable {
             .map(it -> new DeleteFiles.Deleted(it.file(), RoaringBitmap.bitmapOf(0)))
             .toList();
     Transaction transaction = table.newTransaction();
-    RowDelta delta = WorkerPool.runs(transaction.newRowDelta());
+    RowDelta delta = CallingThread.runs(transaction.newRowDelta());
     DeleteFiles.write(table, firstRows).forEach(delta::addDeletes);
     delta.commit();
     transaction.updateProperties().set(TableLabel.COMMIT.key(), id).commit();
     transaction.commitTransaction();
   }
 
-  /** With a new connection, which has no file in memory. */
+  /** Reads the table through a new connection, so that no file comes from a cache. */
   private void readAgain() {
     try (Lake reader = new Lake(target.catalog(), lake.pipeline())) {
       Table table = reader.find(name).orElseThrow(() -> TableException.missing(name));

@@ -32,7 +32,10 @@ final class UpgradePlanner {
   private final RowFormat format;
   private final FieldRules rules;
 
-  /** Types from the command line. No stored hash has them, because the next start will not. */
+  /**
+   * Types from the command line, by field. They stay out of the stored hash of settings, because
+   * the next start does not know them.
+   */
   private final Map<String, ColumnType> retyped;
 
   UpgradePlanner(
@@ -82,7 +85,9 @@ final class UpgradePlanner {
             && isNamedBy(rulesWith(!rules.snakeCase(), rules.names(), rules.types()), column));
   }
 
-  /** With any suffix that a taken name gets. */
+  /**
+   * Whether these rules give the column its present name, apart from a suffix that avoids a clash.
+   */
   private boolean isNamedBy(FieldRules naming, RowFormat.Column column) {
     String name = ColumnChooser.name(target.names(), naming, column.field(), Set.of());
     return format.describe(column).name().matches(Pattern.quote(name) + "(_|_?\\p{XDigit}{8,})?");
@@ -136,15 +141,16 @@ final class UpgradePlanner {
     if (!lacksValues) {
       return present;
     }
-    NumberSurvey unheld = new NumberSurvey();
+    NumberSurvey mismatchedNumbers = new NumberSurvey();
     forEachNumber(
         column,
         it -> {
           if (IcebergValues.stored(present, it) == null) {
-            unheld.add(it);
+            mismatchedNumbers.add(it);
           }
         });
-    return NumberSurvey.firstHoldingAll(unheld.ranking(), table, column.id()).orElse(present);
+    return NumberSurvey.firstHoldingAll(mismatchedNumbers.ranking(), table, column.id())
+        .orElse(present);
   }
 
   private NumberSurvey storedNumbers(RowFormat.Column column) {
@@ -175,7 +181,10 @@ final class UpgradePlanner {
         .recover(column, table.schema().findField(column.id()));
   }
 
-  /** With an outdated hash, the next snapshot replaces the column, as other changes require. */
+  /**
+   * The column's hash of settings after the upgrade. If more than name and type have changed, the
+   * old hash stays, so that the next snapshot replaces the column.
+   */
   private String nextSettings(RowFormat.Column column, ColumnType type) {
     return origin(column)
         .map(it ->
@@ -190,7 +199,7 @@ final class UpgradePlanner {
    *
    * @param rowSettings the earlier {@link IcebergTarget#rowSettings}
    */
-  boolean explain(List<ColumnChange> changes, String rowSettings) {
+  boolean areOnlyDifference(List<ColumnChange> changes, String rowSettings) {
     Map<String, String> names = new HashMap<>(rules.names());
     Map<String, String> numbers = new TreeMap<>(target.lake().layout(collection).numbers());
     Map<String, ColumnType> typesIfAdded = new HashMap<>(rules.types());

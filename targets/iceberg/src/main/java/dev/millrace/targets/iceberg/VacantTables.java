@@ -21,7 +21,7 @@ final class VacantTables {
 
   private final Lake lake;
 
-  /** A table looks vacant until its first commit. */
+  /** The names handed out since the last commit. Their tables still look vacant. */
   private final Set<String> claimed = new HashSet<>();
 
   VacantTables(Lake lake) {
@@ -62,10 +62,10 @@ final class VacantTables {
     claimed.clear();
   }
 
-  /** Deletes their files too, as a drop would. */
+  /** Deletes all rows of a table, and their files too, as a drop would. */
   static void removeRows(Lake lake, String name, Table table) {
     if (!Snapshots.files(table).isEmpty()) {
-      WorkerPool.runs(table.newDelete())
+      CallingThread.runs(table.newDelete())
           .deleteFromRowFilter(Expressions.alwaysTrue())
           .validateWith(Snapshots.directlyAfter(Snapshots.currentId(table)))
           .commit();
@@ -77,7 +77,7 @@ final class VacantTables {
             table, Instant.ofEpochMilli(table.currentSnapshot().timestampMillis()));
       }
     } catch (RuntimeException e) {
-      if (TableErrors.concernsAll(e)) {
+      if (TableErrors.concernsAllTables(e)) {
         throw e;
       }
       LOG.warn(

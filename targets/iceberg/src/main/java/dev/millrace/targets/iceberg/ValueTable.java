@@ -19,9 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One value in an Iceberg table of one row, with atomic updates. A row survives compaction and
- * expiry, and only a new snapshot makes a REST catalog compare versions: properties do not.
- * Thread-safe.
+ * One value in an Iceberg table of one row, with atomic updates. It is not a table property,
+ * because a REST catalog detects concurrent changes only if they add a snapshot. Thread-safe.
  */
 final class ValueTable<T> {
   private static final Logger LOG = LoggerFactory.getLogger(ValueTable.class);
@@ -121,7 +120,7 @@ final class ValueTable<T> {
     DataWriter<Record> writer = ParquetFiles.newWriter(table, SCHEMA, table.spec(), null);
     writer.write(row);
     Transaction transaction = CheckedOperations.onLoadedSnapshot(table);
-    WorkerPool.runs(transaction.newOverwrite())
+    CallingThread.runs(transaction.newOverwrite())
         .overwriteByRowFilter(Expressions.alwaysTrue())
         .addFile(ParquetFiles.finish(writer))
         .validateWith(Snapshots.directlyAfter(expectedSnapshot))

@@ -11,7 +11,7 @@ final class Warnings {
   private static final Logger LOG = LoggerFactory.getLogger(Warnings.class);
 
   /** Messages can name files, so their number has no limit. */
-  private static final int MOST_REMEMBERED = 10_000;
+  private static final int MAX_REMEMBERED = 10_000;
 
   private final Set<String> logged = new HashSet<>();
 
@@ -20,7 +20,7 @@ final class Warnings {
   }
 
   synchronized void warn(String code, String message) {
-    if (logged.size() == MOST_REMEMBERED) {
+    if (logged.size() == MAX_REMEMBERED) {
       logged.clear();
     }
     if (logged.add(message)) {

@@ -17,17 +17,17 @@ final class WriteMemory {
   /** A busy table is written at this size, while the engine converts the next batch. */
   private static final long BUSY_BYTES = 4L << 20;
 
-  /** Each holds a row group and the pages of its columns. */
-  private static final int MOST_OPEN_FILES = 2;
+  /** Each open file holds a row group and the pages of its columns in memory. */
+  private static final int MAX_OPEN_FILES = 2;
 
   /** Rows take several times their size while they become a file. */
-  private static final int MOST_CONVERTED_BYTES = (int) (BUFFER_BYTES / 4);
+  private static final int MAX_CONVERTED_BYTES = (int) (BUFFER_BYTES / 4);
 
   private final LakeOptions options;
   private final Lake lake;
   private final SpillFile spill;
   private final BiConsumer<CollectionTable, RuntimeException> failed;
-  private final Semaphore convertible = new Semaphore(MOST_CONVERTED_BYTES);
+  private final Semaphore convertible = new Semaphore(MAX_CONVERTED_BYTES);
 
   /** The tables with an open file; the one that was written last is the last. */
   private final LinkedHashSet<CollectionTable> open = new LinkedHashSet<>();
@@ -47,7 +47,7 @@ final class WriteMemory {
         tables,
         CollectionTable::id,
         table -> {
-          int bytes = (int) Math.min(table.buffer().totalBytes(), MOST_CONVERTED_BYTES);
+          int bytes = (int) Math.min(table.buffer().totalBytes(), MAX_CONVERTED_BYTES);
           convertible.acquireUninterruptibly(bytes);
           try {
             work.accept(table);
@@ -74,11 +74,11 @@ final class WriteMemory {
       if (bytes >= BUSY_BYTES && (total > goal || canContinueOneFile(table))) {
         total -= bytes;
         open.addLast(table);
-        endFilesBeyond(MOST_OPEN_FILES);
+        endFilesBeyond(MAX_OPEN_FILES);
         write(List.of(table), CollectionTable::flush);
       } else if (total > goal) {
         total -= bytes;
-        if (table.buffer().totalBytes() >= MOST_CONVERTED_BYTES || !table.buffer().spillTo(spill)) {
+        if (table.buffer().totalBytes() >= MAX_CONVERTED_BYTES || !table.buffer().spillTo(spill)) {
           small.add(table);
         }
       }
@@ -93,9 +93,12 @@ final class WriteMemory {
         });
   }
 
-  /** Otherwise, early writes would only make the files smaller. */
+  /**
+   * Whether the table can keep one file open until the commit. If not, writing early makes small
+   * files.
+   */
   private boolean canContinueOneFile(CollectionTable table) {
-    return (open.contains(table) || open.size() < MOST_OPEN_FILES)
+    return (open.contains(table) || open.size() < MAX_OPEN_FILES)
         && options.layout(table.collection()).partitionBy().isEmpty();
   }
 

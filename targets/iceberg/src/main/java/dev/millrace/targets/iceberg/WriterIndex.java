@@ -38,7 +38,10 @@ final class WriterIndex implements AutoCloseable {
             .toList();
   }
 
-  /** Tables with the same file take turns. */
+  /**
+   * The number of the file that has a table's index. Tables that share a file cannot commit at the
+   * same time.
+   */
   static int fileOf(String tableId) {
     return Math.floorMod(tableId.hashCode(), FILES);
   }
@@ -79,7 +82,10 @@ final class WriterIndex implements AutoCloseable {
     }
   }
 
-  /** Also empties the other indexes in the folder. No work may be running. */
+  /**
+   * Erases deleted ids from the writer's indexes, and empties all others in the folder. No work may
+   * be running.
+   */
   void erase(IndexErasure erasure) {
     for (Path path : erasure.dueIn(folder)) {
       Optional<IndexFile> own = files.stream().filter(it -> it.isAt(path)).findFirst();

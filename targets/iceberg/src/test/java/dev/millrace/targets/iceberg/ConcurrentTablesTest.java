@@ -69,7 +69,7 @@ class ConcurrentTablesTest extends LakeFixture {
     assertThatThrownBy(() -> commitToAll("b")).hasMessageContaining("MR-ICEBERG-UNAVAILABLE");
     assertThat(lake.lake().parallelism().at(before)).isLessThan(usual);
     assertThat(lake.lake().parallelism().at(before.plus(Duration.ofHours(1))))
-        .isEqualTo(Parallelism.MOST);
+        .isEqualTo(Parallelism.MAX);
     rest.onRequest(it -> Fate.SERVED);
     start("");
     assertAllHave("b");

@@ -11,13 +11,13 @@ import org.apache.iceberg.SnapshotUpdate;
  * sleeps of 10 ms, which would be most of a small commit. Its default pools also reject all work as
  * soon as the JVM gets a signal, which is just when a pipeline makes its last commit.
  */
-final class WorkerPool extends AbstractExecutorService {
-  static final ExecutorService THREADS = new WorkerPool();
+final class CallingThread extends AbstractExecutorService {
+  static final ExecutorService EXECUTOR = new CallingThread();
 
-  private WorkerPool() {}
+  private CallingThread() {}
 
   static <T extends SnapshotUpdate<T>> T runs(T update) {
-    return update.scanManifestsWith(THREADS).writeManifestsWith(THREADS, 1);
+    return update.scanManifestsWith(EXECUTOR).writeManifestsWith(EXECUTOR, 1);
   }
 
   @Override
