@@ -6,6 +6,15 @@ import dev.millrace.model.Finding;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.targets.Trial;
+import dev.millrace.targets.iceberg.catalog.Lake;
+import dev.millrace.targets.iceberg.commit.Contents;
+import dev.millrace.targets.iceberg.commit.LakeState;
+import dev.millrace.targets.iceberg.settings.CatalogVendor;
+import dev.millrace.targets.iceberg.settings.IcebergSettings;
+import dev.millrace.targets.iceberg.table.SchemaEvolution;
+import dev.millrace.targets.iceberg.table.TableException;
+import dev.millrace.targets.iceberg.table.UpgradePlanner;
+import dev.millrace.targets.iceberg.table.Warnings;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -24,11 +33,11 @@ import java.util.stream.Collectors;
 final class IcebergCheck {
   private IcebergCheck() {}
 
-  static List<Finding> run(IcebergTarget target, Trial trial) {
+  static List<Finding> run(IcebergSettings settings, Trial trial) {
     List<Finding> findings = new ArrayList<>();
-    unwritable(target.lake().indexFolder(), "MR-ICEBERG-INDEX", "index_folder")
+    unwritable(settings.lake().indexFolder(), "MR-ICEBERG-INDEX", "index_folder")
         .ifPresent(findings::add);
-    target
+    settings
         .catalog()
         .folder()
         .flatMap(it -> unwritable(it, "MR-ICEBERG-ACCESS", "warehouse"))
@@ -36,14 +45,14 @@ final class IcebergCheck {
     if (!findings.isEmpty()) {
       return findings;
     }
-    try (Lake lake = new Lake(target.catalog(), trial.pipeline())) {
-      findings.addAll(lake.call(() -> tryWriting(target, lake)));
-      unreadableFormat(target).ifPresent(findings::add);
-      lateErasure(target).ifPresent(findings::add);
+    try (Lake lake = new Lake(settings.catalog(), trial.pipeline())) {
+      findings.addAll(lake.call(() -> tryWriting(settings, lake)));
+      unreadableFormat(settings).ifPresent(findings::add);
+      lateErasure(settings).ifPresent(findings::add);
       if (findings.stream().anyMatch(it -> it.level() == Finding.Level.FAULT)) {
         return findings;
       }
-      findings.addAll(lake.call(() -> newTables(target, lake, trial.documents())));
+      findings.addAll(lake.call(() -> newTables(settings, lake, trial.documents())));
     } catch (MillraceException e) {
       findings.add(Finding.fault(e.failure()));
     }
@@ -64,17 +73,17 @@ final class IcebergCheck {
                     .formatted(folder, setting)));
   }
 
-  private static List<Finding> tryWriting(IcebergTarget target, Lake lake) {
-    if (lake.isUncreated() && target.catalog().folder().isPresent()) {
-      return List.of(Finding.ok("the first start creates " + target.catalog().describe()));
+  private static List<Finding> tryWriting(IcebergSettings settings, Lake lake) {
+    if (lake.isUncreated() && settings.catalog().folder().isPresent()) {
+      return List.of(Finding.ok("the first start creates " + settings.catalog().describe()));
     }
     boolean hadNamespace = lake.hasNamespace();
-    List<Finding> findings = new ArrayList<>(TrialTable.run(target, lake));
+    List<Finding> findings = new ArrayList<>(TrialTable.run(settings, lake));
     if (findings.stream().noneMatch(it -> it.level() == Finding.Level.FAULT)) {
       findings.addFirst(
           Finding.ok(
               "Millrace can create, write and read tables of format version %d in %s"
-                  .formatted(target.lake().formatVersion(), target.catalog().describe())));
+                  .formatted(settings.lake().formatVersion(), settings.catalog().describe())));
     }
     try {
       if (!hadNamespace && lake.hasNamespace() && lake.tableNames().isEmpty()) {
@@ -85,25 +94,25 @@ final class IcebergCheck {
       findings.add(
           Finding.ok(
               "the new %s stays: %s"
-                  .formatted(target.catalog().describe(), lake.failures().reason(e))));
+                  .formatted(settings.catalog().describe(), lake.failures().reason(e))));
     }
     return findings;
   }
 
-  private static Optional<Finding> lateErasure(IcebergTarget target) {
-    return target
+  private static Optional<Finding> lateErasure(IcebergSettings settings) {
+    return settings
         .lake()
         .eraseWithin()
-        .filter(any -> target.catalog().vendor() == CatalogVendor.S3_TABLES)
+        .filter(any -> settings.catalog().vendor() == CatalogVendor.S3_TABLES)
         .map(any ->
             Finding.warning(
                 "MR-ICEBERG-ERASE",
                 "deleted values stay for longer than `erase_within`, because only S3 Tables can delete files. Subtract the table bucket's delay for unreferenced files from `sink.erase_within`"));
   }
 
-  private static Optional<Finding> unreadableFormat(IcebergTarget target) {
-    int version = target.lake().formatVersion();
-    return target
+  private static Optional<Finding> unreadableFormat(IcebergSettings settings) {
+    int version = settings.lake().formatVersion();
+    return settings
         .catalog()
         .vendor()
         .readerWithout(version)
@@ -115,13 +124,13 @@ final class IcebergCheck {
   }
 
   private static List<Finding> newTables(
-      IcebergTarget target, Lake lake, List<Change.Read> documents) {
+      IcebergSettings settings, Lake lake, List<Change.Read> documents) {
     Contents contents = LakeState.in(lake).read().contents();
     Set<String> taken =
         contents.tables().stream()
             .map(Contents.Entry::name)
             .collect(Collectors.toCollection(HashSet::new));
-    SchemaEvolution schemas = new SchemaEvolution(target, new Warnings());
+    SchemaEvolution schemas = new SchemaEvolution(settings, new Warnings());
     List<Finding> findings = new ArrayList<>();
     contents
         .suspended()
@@ -130,20 +139,20 @@ final class IcebergCheck {
                 Finding.warning(
                     TableException.CODE,
                     "collection %s is suspended: %s".formatted(it.collection(), it.reason()))));
-    findings.addAll(target.nameWarnings(contents));
+    findings.addAll(contents.nameWarnings(settings));
     contents.tables().stream()
         .filter(it -> !contents.suspendedCollections().contains(it.collection()))
         .forEach(entry ->
             lake.find(entry.name(), entry.id())
-                .flatMap(
-                    it -> new UpgradePlanner(target, entry.collection(), it, Map.of()).keptNames())
+                .flatMap(it ->
+                    new UpgradePlanner(settings, entry.collection(), it, Map.of()).keptNames())
                 .ifPresent(findings::add));
     for (Change.Read document : documents) {
       Namespace collection = document.namespace();
       if (contents.table(collection).isPresent()) {
         continue;
       }
-      String name = target.names().table(target.tables().name(), collection, taken::contains);
+      String name = settings.names().table(settings.tables().name(), collection, taken::contains);
       taken.add(name);
       if (lake.find(name).filter(it -> !lake.isOwn(name, it)).isPresent()) {
         findings.add(Finding.fault(lake.failures().of(TableException.foreign(name)).failure()));

@@ -14,6 +14,10 @@ import dev.millrace.sink.WrittenBeside;
 import dev.millrace.sink.internal.Escalation;
 import dev.millrace.sink.internal.RecoveringSink;
 import dev.millrace.table.TableParcel;
+import dev.millrace.targets.iceberg.catalog.IcebergFailures;
+import dev.millrace.targets.iceberg.catalog.Lake;
+import dev.millrace.targets.iceberg.settings.IcebergSettings;
+import dev.millrace.targets.iceberg.writer.LakeWriter;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Map;
@@ -45,7 +49,7 @@ final class IcebergSink implements BufferingSink, TableSink, SuspendingSink, Rec
    */
   private static final int SPEEDUP_AFTER_RECONNECT = 10;
 
-  private final IcebergTarget target;
+  private final IcebergSettings settings;
   private final Lake lake;
   private final LakeWriter writer;
   private final TableParcel.Form form;
@@ -60,11 +64,11 @@ final class IcebergSink implements BufferingSink, TableSink, SuspendingSink, Rec
   /** After an error, the writer's state is undefined until the next fence. */
   private volatile @Nullable MillraceException failure;
 
-  IcebergSink(IcebergTarget target, String pipeline, InstantSource clock) {
-    this.target = target;
-    this.lake = Lake.forWriting(target.catalog(), pipeline);
-    this.writer = new LakeWriter(target, lake, clock);
-    this.form = target.form();
+  IcebergSink(IcebergSettings settings, String pipeline, InstantSource clock) {
+    this.settings = settings;
+    this.lake = Lake.forWriting(settings.catalog(), pipeline);
+    this.writer = new LakeWriter(settings, lake, clock);
+    this.form = settings.form();
     this.thread =
         Thread.ofPlatform().daemon().name("millrace-" + pipeline + "-iceberg").start(this::run);
   }
@@ -75,7 +79,8 @@ final class IcebergSink implements BufferingSink, TableSink, SuspendingSink, Rec
       while (!closed) {
         Runnable task =
             tasks.poll(
-                Math.max(1_000, target.lake().commitInterval().toMillis()), TimeUnit.MILLISECONDS);
+                Math.max(1_000, settings.lake().commitInterval().toMillis()),
+                TimeUnit.MILLISECONDS);
         if (task != null) {
           task.run();
         } else {
@@ -173,7 +178,7 @@ final class IcebergSink implements BufferingSink, TableSink, SuspendingSink, Rec
 
   @Override
   public Duration commitInterval() {
-    return target.lake().commitInterval().dividedBy(isRecovering ? SPEEDUP_AFTER_RECONNECT : 1);
+    return settings.lake().commitInterval().dividedBy(isRecovering ? SPEEDUP_AFTER_RECONNECT : 1);
   }
 
   @Override
@@ -194,7 +199,7 @@ final class IcebergSink implements BufferingSink, TableSink, SuspendingSink, Rec
 
   @Override
   public boolean keepsDropped() {
-    return target.keepsDropped();
+    return settings.tables().keepOnDrop();
   }
 
   @Override
@@ -242,7 +247,7 @@ final class IcebergSink implements BufferingSink, TableSink, SuspendingSink, Rec
     cancelAll();
     thread.interrupt();
     lake.close();
-    target.tables().columns().declared().close();
+    settings.tables().columns().declared().close();
     try {
       thread.join(CLOSE_WITHIN);
     } catch (InterruptedException e) {

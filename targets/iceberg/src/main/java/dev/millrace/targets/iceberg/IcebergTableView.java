@@ -15,6 +15,20 @@ import dev.millrace.table.RowFields;
 import dev.millrace.table.RowVersion;
 import dev.millrace.table.TableParcel;
 import dev.millrace.table.TableView;
+import dev.millrace.targets.iceberg.catalog.Lake;
+import dev.millrace.targets.iceberg.commit.Contents;
+import dev.millrace.targets.iceberg.commit.IndexFile;
+import dev.millrace.targets.iceberg.commit.LakeState;
+import dev.millrace.targets.iceberg.commit.RowHasher;
+import dev.millrace.targets.iceberg.commit.RowIndex;
+import dev.millrace.targets.iceberg.commit.ValueTable;
+import dev.millrace.targets.iceberg.settings.IcebergSettings;
+import dev.millrace.targets.iceberg.table.Mismatches;
+import dev.millrace.targets.iceberg.table.ParquetFiles;
+import dev.millrace.targets.iceberg.table.RowFormat;
+import dev.millrace.targets.iceberg.table.Snapshots;
+import dev.millrace.targets.iceberg.table.TableException;
+import dev.millrace.targets.iceberg.table.TableLabel;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -40,7 +54,7 @@ import org.jspecify.annotations.Nullable;
  * rows that seem to differ.
  */
 final class IcebergTableView implements TableView {
-  private final IcebergTarget target;
+  private final IcebergSettings settings;
   private final Lake lake;
   private final ValueTable<LakeState> state;
   private final IndexFile indexFile;
@@ -54,12 +68,12 @@ final class IcebergTableView implements TableView {
 
   private record Opened(Table table, RowFormat format, RowIndex index) {}
 
-  IcebergTableView(IcebergTarget target, String pipeline) {
-    this.target = target;
-    this.lake = new Lake(target.catalog(), pipeline);
+  IcebergTableView(IcebergSettings settings, String pipeline) {
+    this.settings = settings;
+    this.lake = new Lake(settings.catalog(), pipeline);
     this.state = LakeState.in(lake);
-    this.indexFile = new IndexFile(target.indexFolder(pipeline), "verify");
-    this.form = target.form();
+    this.indexFile = new IndexFile(settings.indexFolder(pipeline), "verify");
+    this.form = settings.form();
   }
 
   private Contents contents() {
@@ -75,7 +89,7 @@ final class IcebergTableView implements TableView {
     try {
       return queryWithOpenIndex(collection, query);
     } finally {
-      if (target.lake().eraseWithin().isPresent()) {
+      if (settings.lake().eraseWithin().isPresent()) {
         // The audit may rest for days, and the writer cannot erase a locked index.
         indexFile.close();
       }
@@ -126,7 +140,7 @@ final class IcebergTableView implements TableView {
 
   @Override
   public JsonMode json() {
-    return target.json();
+    return settings.json();
   }
 
   @Override
@@ -190,12 +204,12 @@ final class IcebergTableView implements TableView {
 
   @Override
   public Duration commitDelay() {
-    return target.commitDelay();
+    return settings.lake().commitInterval();
   }
 
   @Override
   public boolean keepsDropped() {
-    return target.tables().keepOnDrop();
+    return settings.tables().keepOnDrop();
   }
 
   @Override

@@ -2,24 +2,14 @@ package dev.millrace.targets.iceberg;
 
 import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.deadletters.DeadLetterStore;
-import dev.millrace.deadletters.MisfitPolicy;
-import dev.millrace.json.CanonicalKey;
-import dev.millrace.json.JsonMode;
 import dev.millrace.model.Finding;
 import dev.millrace.model.LastingSetting;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Probe;
 import dev.millrace.sink.Sink;
-import dev.millrace.sql.ColumnChooser;
-import dev.millrace.table.CellReader;
-import dev.millrace.table.ColumnOptions;
 import dev.millrace.table.ColumnType;
 import dev.millrace.table.DeclaredTypes;
-import dev.millrace.table.DocumentJson;
-import dev.millrace.table.FieldRules;
-import dev.millrace.table.NameWarnings;
 import dev.millrace.table.TableOptions;
-import dev.millrace.table.TableParcel;
 import dev.millrace.table.TableUpgrade;
 import dev.millrace.table.TableView;
 import dev.millrace.targets.ColumnTarget;
@@ -27,14 +17,17 @@ import dev.millrace.targets.DeadLetterTarget;
 import dev.millrace.targets.TransactionalTarget;
 import dev.millrace.targets.Trial;
 import dev.millrace.targets.VerifiableTarget;
-import java.nio.file.Path;
+import dev.millrace.targets.iceberg.catalog.CatalogProbe;
+import dev.millrace.targets.iceberg.catalog.Lake;
+import dev.millrace.targets.iceberg.settings.CatalogSettings;
+import dev.millrace.targets.iceberg.settings.IcebergSettings;
+import dev.millrace.targets.iceberg.settings.LakeOptions;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /** One namespace of an Iceberg catalog. */
 record IcebergTarget(CatalogSettings catalog, LakeOptions lake, TableOptions tables)
@@ -46,7 +39,7 @@ record IcebergTarget(CatalogSettings catalog, LakeOptions lake, TableOptions tab
 
   @Override
   public Sink open(String pipeline) {
-    return new IcebergSink(this, pipeline, InstantSource.system());
+    return new IcebergSink(settings(), pipeline, InstantSource.system());
   }
 
   @Override
@@ -56,7 +49,7 @@ record IcebergTarget(CatalogSettings catalog, LakeOptions lake, TableOptions tab
 
   @Override
   public List<Finding> check(Trial trial) {
-    return IcebergCheck.run(this, trial);
+    return IcebergCheck.run(settings(), trial);
   }
 
   @Override
@@ -94,7 +87,7 @@ record IcebergTarget(CatalogSettings catalog, LakeOptions lake, TableOptions tab
 
   @Override
   public Optional<TableView> tables(String pipeline) {
-    return Optional.of(new IcebergTableView(this, pipeline));
+    return Optional.of(new IcebergTableView(settings(), pipeline));
   }
 
   @Override
@@ -105,7 +98,7 @@ record IcebergTarget(CatalogSettings catalog, LakeOptions lake, TableOptions tab
   @Override
   public Optional<TableUpgrade> upgrade(
       String pipeline, Map<Namespace, Map<String, ColumnType>> types) {
-    return Optional.of(new IcebergUpgrade(this, pipeline, types));
+    return Optional.of(new IcebergUpgrade(settings(), pipeline, types));
   }
 
   @Override
@@ -137,70 +130,8 @@ record IcebergTarget(CatalogSettings catalog, LakeOptions lake, TableOptions tab
         lake.layouts().keySet());
   }
 
-  /** Whether tables have rows without documents on purpose. A snapshot would delete them. */
-  boolean keepsRowsOfDeletedDocuments() {
-    return tables.keepsRows();
-  }
-
-  boolean hasTypedColumns() {
-    return !tables.columns().chosen().equals(Optional.of(ColumnOptions.Choice.NONE));
-  }
-
-  /** Whether the settings leave it to Millrace which numbers a column holds. */
-  boolean widens(Namespace collection, String field, ColumnType type) {
-    return type == ColumnType.NUMBER && !lake.layout(collection).numbers().containsKey(field);
-  }
-
-  /** The format of the column {@code document}. */
-  JsonMode json() {
-    return hasTypedColumns() && tables.columns().plainJson() ? JsonMode.PLAIN : tables.json();
-  }
-
-  /** Returns a new converter from documents to rows, for one thread. */
-  TableParcel.Form form() {
-    return new TableParcel.Form(
-        DocumentJson.extended(json()),
-        tables.softDeletes(),
-        tables.misfits() == MisfitPolicy.DEAD_LETTER,
-        CanonicalKey::of,
-        hasTypedColumns() ? CellReader.withExactValues(tables.columns().rules()) : null);
-  }
-
-  /** Returns a text that changes with each setting that would give a document another row. */
-  String rowSettings(Namespace collection) {
-    return rowSettings(tables.columns().rules().of(collection), lake.layout(collection).numbers());
-  }
-
-  String rowSettings(FieldRules rules, Map<String, String> numbers) {
-    String columns = hasTypedColumns() ? ColumnChooser.describe(rules) + numbers : "";
-    return IcebergNames.hash(json() + columns);
-  }
-
-  IcebergNames names() {
-    return new IcebergNames(catalog.vendor());
-  }
-
-  /** The name of a collection's table, unless another collection has it. */
-  String tableName(Namespace collection) {
-    return names().table(tables.name(), collection, name -> false);
-  }
-
-  List<Finding> nameWarnings(Contents contents) {
-    return NameWarnings.ofTables(
-        contents.tables().stream()
-            .filter(it -> !IcebergNames.isTemporary(it.name()))
-            .collect(Collectors.toMap(Contents.Entry::collection, Contents.Entry::name)),
-        this::tableName,
-        NameWarnings.UPGRADE);
-  }
-
-  /** The folder for the indexes of one pipeline. */
-  Path indexFolder(String pipeline) {
-    return lake.indexFolder()
-        .resolve(
-            IcebergNames.table(pipeline)
-                + "-"
-                + IcebergNames.hash(catalog.describe() + catalog.warehouse() + pipeline));
+  IcebergSettings settings() {
+    return new IcebergSettings(catalog, lake, tables);
   }
 
   @Override

@@ -5,6 +5,23 @@ import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
 import dev.millrace.table.ColumnType;
 import dev.millrace.table.TableUpgrade;
+import dev.millrace.targets.iceberg.catalog.Lake;
+import dev.millrace.targets.iceberg.commit.CommitProtocol;
+import dev.millrace.targets.iceberg.commit.Contents;
+import dev.millrace.targets.iceberg.commit.LakeState;
+import dev.millrace.targets.iceberg.commit.PendingCommit;
+import dev.millrace.targets.iceberg.commit.TableCommitter;
+import dev.millrace.targets.iceberg.commit.VacantTables;
+import dev.millrace.targets.iceberg.commit.WriterIndex;
+import dev.millrace.targets.iceberg.settings.IcebergNames;
+import dev.millrace.targets.iceberg.settings.IcebergSettings;
+import dev.millrace.targets.iceberg.table.ColumnChange;
+import dev.millrace.targets.iceberg.table.ColumnRewrite;
+import dev.millrace.targets.iceberg.table.DeleteFiles;
+import dev.millrace.targets.iceberg.table.Snapshots;
+import dev.millrace.targets.iceberg.table.TableException;
+import dev.millrace.targets.iceberg.table.UpgradePlanner;
+import dev.millrace.targets.iceberg.table.Warnings;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +40,7 @@ import org.apache.iceberg.types.Types;
  * complete.
  */
 final class IcebergUpgrade implements TableUpgrade {
-  private final IcebergTarget target;
+  private final IcebergSettings settings;
   private final Lake lake;
   private final Map<Namespace, Map<String, ColumnType>> retyped;
   private final WriterIndex index;
@@ -32,12 +49,12 @@ final class IcebergUpgrade implements TableUpgrade {
   private Term fenced = Term.NONE;
 
   IcebergUpgrade(
-      IcebergTarget target, String pipeline, Map<Namespace, Map<String, ColumnType>> retyped) {
+      IcebergSettings settings, String pipeline, Map<Namespace, Map<String, ColumnType>> retyped) {
     this.retyped = retyped;
-    this.target = target;
-    this.lake = new Lake(target.catalog(), pipeline);
-    this.index = new WriterIndex(target.indexFolder(pipeline));
-    this.protocol = new CommitProtocol(lake, new TableCommitter(target, index, new Warnings()));
+    this.settings = settings;
+    this.lake = new Lake(settings.catalog(), pipeline);
+    this.index = new WriterIndex(settings.indexFolder(pipeline));
+    this.protocol = new CommitProtocol(lake, new TableCommitter(settings, index, new Warnings()));
   }
 
   @Override
@@ -56,7 +73,7 @@ final class IcebergUpgrade implements TableUpgrade {
 
   private UpgradePlanner planner(Contents.Entry entry, Table table) {
     return new UpgradePlanner(
-        target, entry.collection(), table, retyped.getOrDefault(entry.collection(), Map.of()));
+        settings, entry.collection(), table, retyped.getOrDefault(entry.collection(), Map.of()));
   }
 
   private Optional<Part> part(Contents contents, Contents.Entry entry, Table table) {
@@ -135,7 +152,7 @@ final class IcebergUpgrade implements TableUpgrade {
     }
     boolean needsNoSnapshot = planner.areOnlyDifference(changes, entry.settings());
     Transaction transaction = table.newTransaction();
-    new ColumnRewrite(transaction, target.json()).apply(changes);
+    new ColumnRewrite(transaction, settings.json()).apply(changes);
     // A pipeline that has started meanwhile writes files with the old columns.
     protocol.read();
     transaction.commitTransaction();
@@ -146,13 +163,13 @@ final class IcebergUpgrade implements TableUpgrade {
               entry.name(),
               entry.id(),
               entry.commit(),
-              target.rowSettings(entry.collection()),
+              settings.rowSettings(entry.collection()),
               entry.privatePaths()));
     }
   }
 
   private Optional<String> nextName(Contents contents, Contents.Entry entry) {
-    return Optional.of(target.tableName(entry.collection()))
+    return Optional.of(settings.tableName(entry.collection()))
         .filter(name -> contents.tables().stream().noneMatch(it -> it.name().equals(name)));
   }
 

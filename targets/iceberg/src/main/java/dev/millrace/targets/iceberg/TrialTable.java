@@ -3,6 +3,19 @@ package dev.millrace.targets.iceberg;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Finding;
 import dev.millrace.sql.TableShape;
+import dev.millrace.targets.iceberg.catalog.Lake;
+import dev.millrace.targets.iceberg.settings.CatalogVendor;
+import dev.millrace.targets.iceberg.settings.IcebergNames;
+import dev.millrace.targets.iceberg.settings.IcebergSettings;
+import dev.millrace.targets.iceberg.settings.TableLayout;
+import dev.millrace.targets.iceberg.table.CallingThread;
+import dev.millrace.targets.iceberg.table.Cleanup;
+import dev.millrace.targets.iceberg.table.DeleteFiles;
+import dev.millrace.targets.iceberg.table.ParquetFiles;
+import dev.millrace.targets.iceberg.table.RowFormat;
+import dev.millrace.targets.iceberg.table.Snapshots;
+import dev.millrace.targets.iceberg.table.TableException;
+import dev.millrace.targets.iceberg.table.TableLabel;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,23 +37,23 @@ import org.roaringbitmap.RoaringBitmap;
 
 /** Tries what a pipeline asks of catalog and storage, on tables that it then drops. */
 final class TrialTable {
-  private final IcebergTarget target;
+  private final IcebergSettings settings;
   private final Lake lake;
   private final List<Finding> findings = new ArrayList<>();
   private final String id = IcebergNames.randomId();
   private final String name = IcebergNames.RESERVED_PREFIX + "check_" + id;
   private final String otherName = name + "_renamed";
 
-  private TrialTable(IcebergTarget target, Lake lake) {
-    this.target = target;
+  private TrialTable(IcebergSettings settings, Lake lake) {
+    this.settings = settings;
     this.lake = lake;
   }
 
   /** Returns the problems of a collection's table, and of one like the pipeline's state table. */
-  static List<Finding> run(IcebergTarget target, Lake lake) {
-    TrialTable rows = new TrialTable(target, lake);
-    rows.with(target.lake().formatVersion(), rows::tryAsCollection);
-    TrialTable state = new TrialTable(target, lake);
+  static List<Finding> run(IcebergSettings settings, Lake lake) {
+    TrialTable rows = new TrialTable(settings, lake);
+    rows.with(settings.lake().formatVersion(), rows::tryAsCollection);
+    TrialTable state = new TrialTable(settings, lake);
     if (rows.findings.stream().noneMatch(it -> it.level() == Finding.Level.FAULT)) {
       state.with(2, state::tryAsState);
     }
@@ -71,14 +84,14 @@ final class TrialTable {
                 "write rows",
                 () -> CallingThread.runs(table.newAppend()).appendFile(twoRows(table)).commit())
             && require(
-                "delete a row with `format_version: %d`".formatted(target.lake().formatVersion()),
+                "delete a row with `format_version: %d`".formatted(settings.lake().formatVersion()),
                 () -> deleteRow(table))
             && require("read its rows and properties", this::readAgain);
     if (!works) {
       return;
     }
     tryPartitions(table);
-    if (target.lake().maintenance()) {
+    if (settings.lake().maintenance()) {
       prefer(
           "MR-ICEBERG-MAINTENANCE",
           "unused files will stay, because Millrace cannot expire snapshots, or list and delete files",
@@ -89,7 +102,7 @@ final class TrialTable {
           });
     }
     // Glue has no rename, so a pipeline asks for none.
-    if (target.catalog().vendor() != CatalogVendor.GLUE) {
+    if (settings.catalog().vendor() != CatalogVendor.GLUE) {
       prefer(
           TableException.CODE,
           "Millrace will copy the rows of a renamed collection, because it cannot rename tables",
@@ -131,7 +144,7 @@ final class TrialTable {
 
   /** Reads the table through a new connection, so that no file comes from a cache. */
   private void readAgain() {
-    try (Lake reader = new Lake(target.catalog(), lake.pipeline())) {
+    try (Lake reader = new Lake(settings.catalog(), lake.pipeline())) {
       Table table = reader.find(name).orElseThrow(() -> TableException.missing(name));
       List<Object> ids = new ArrayList<>();
       for (FileScanTask task : Snapshots.files(table).values()) {
@@ -147,7 +160,7 @@ final class TrialTable {
   }
 
   private void tryPartitions(Table table) {
-    target.lake().layouts().values().stream()
+    settings.lake().layouts().values().stream()
         .flatMap(it -> it.partitionBy().stream())
         .map(TableLayout.Partition::transform)
         .distinct()

@@ -8,7 +8,5 @@
  *   <li>{@code TableCommit} replaces the rows of one table, which it finds in the {@code RowIndex}.
  *   <li>{@code Maintenance} compacts tables and removes unused files.
  * </ol>
- *
- * <p>The classes for settings name no type of Iceberg, so other pipelines never load its libraries.
  */
 package dev.millrace.targets.iceberg;

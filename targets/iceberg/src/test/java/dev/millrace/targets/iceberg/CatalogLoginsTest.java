@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.millrace.targets.iceberg.HttpStub.Answer;
 import dev.millrace.targets.iceberg.HttpStub.Request;
+import dev.millrace.targets.iceberg.table.RowFormat;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;

@@ -8,6 +8,7 @@ import dev.millrace.model.RawValue;
 import dev.millrace.table.ColumnType;
 import dev.millrace.table.TableUpgrade;
 import dev.millrace.table.TableView;
+import dev.millrace.targets.iceberg.table.TableLabel;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -50,7 +51,8 @@ class ColumnChangesTest extends LakeFixture {
   }
 
   private void assertVerified(String settings, String id, String document) {
-    try (TableView view = new IcebergTableView(lake.target(settings), TestLake.PIPELINE)) {
+    try (TableView view =
+        new IcebergTableView(lake.target(settings).settings(), TestLake.PIPELINE)) {
       assertThat(view.knownEqual(ORDERS, Map.of(id, bson(document)))).containsExactly(id);
     }
   }
@@ -201,7 +203,7 @@ class ColumnChangesTest extends LakeFixture {
   void showsMissingValuesToAComparison() {
     start("");
     commit(put("{_id: 1, n: 1, price: 2}"));
-    try (TableView view = new IcebergTableView(lake.target(""), TestLake.PIPELINE)) {
+    try (TableView view = new IcebergTableView(lake.target("").settings(), TestLake.PIPELINE)) {
       assertThat(view.missingValues(ORDERS, bson("{_id: 1, n: 'text'}"))).containsExactly("n");
     }
   }

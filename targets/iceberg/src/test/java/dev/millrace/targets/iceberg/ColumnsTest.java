@@ -8,6 +8,7 @@ import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.table.ColumnType;
 import dev.millrace.table.DeclaredTypes;
+import dev.millrace.targets.iceberg.table.Snapshots;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.lab.S3Server;
 import dev.millrace.targets.iceberg.RestServer.Fate;
+import dev.millrace.targets.iceberg.settings.IcebergNames;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.SystemTest;
 import dev.millrace.testing.faults.FaultTrigger;

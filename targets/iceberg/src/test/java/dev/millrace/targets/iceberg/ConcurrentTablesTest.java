@@ -7,6 +7,8 @@ import static org.awaitility.Awaitility.await;
 import dev.millrace.model.Change;
 import dev.millrace.model.Namespace;
 import dev.millrace.targets.iceberg.RestServer.Fate;
+import dev.millrace.targets.iceberg.catalog.Parallelism;
+import dev.millrace.targets.iceberg.table.DataFileSequence;
 import dev.millrace.testing.SystemTest;
 import java.time.Duration;
 import java.time.Instant;
@@ -82,7 +84,7 @@ class ConcurrentTablesTest extends LakeFixture {
     int tables = 32;
     int rows = 12;
     // Each row has it twice, so all rows are one and a half buffers.
-    String value = "x".repeat((int) (WriteMemory.BUFFER_BYTES / tables / 16));
+    String value = "x".repeat((int) (DataFileSequence.BUFFER_BYTES / tables / 16));
     for (int row = 0; row < rows * tables; row++) {
       write(put(new Namespace("shop", "c" + row % tables), row, value));
     }

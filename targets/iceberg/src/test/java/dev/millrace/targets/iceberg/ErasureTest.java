@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.millrace.model.MillraceException;
 import dev.millrace.table.TableView;
 import dev.millrace.targets.iceberg.RestServer.Fate;
+import dev.millrace.targets.iceberg.storage.Unchecked;
+import dev.millrace.targets.iceberg.table.Snapshots;
 import dev.millrace.testing.SystemTest;
 import java.io.IOException;
 import java.nio.file.Files;

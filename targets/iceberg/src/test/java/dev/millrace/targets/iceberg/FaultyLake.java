@@ -2,6 +2,8 @@ package dev.millrace.targets.iceberg;
 
 import dev.millrace.model.Namespace;
 import dev.millrace.targets.Target;
+import dev.millrace.targets.iceberg.storage.Unchecked;
+import dev.millrace.targets.iceberg.table.RowFormat;
 import dev.millrace.testing.faults.FaultyTarget;
 import dev.millrace.testing.faults.HttpFaults;
 import java.util.Collection;

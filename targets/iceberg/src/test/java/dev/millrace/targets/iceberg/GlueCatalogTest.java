@@ -6,6 +6,7 @@ import dev.millrace.lab.MotoServer;
 import dev.millrace.model.Finding;
 import dev.millrace.model.Namespace;
 import dev.millrace.targets.Trial;
+import dev.millrace.targets.iceberg.settings.IcebergNames;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.SystemTest;
 import java.io.IOException;

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.HttpServer;
 import dev.millrace.lab.Ports;
+import dev.millrace.targets.iceberg.storage.Unchecked;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;

@@ -6,6 +6,10 @@ import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
 import dev.millrace.sink.Sink;
+import dev.millrace.targets.iceberg.commit.LakeState;
+import dev.millrace.targets.iceberg.table.RowFormat;
+import dev.millrace.targets.iceberg.table.Snapshots;
+import dev.millrace.targets.iceberg.table.StoredJson;
 import dev.millrace.testing.TargetStoreContractTest;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -48,7 +52,8 @@ class IcebergCheckpointStoreTest extends TargetStoreContractTest {
   @Override
   protected Sink openSink(String pipeline) {
     return new CommittingSink(
-        new IcebergSink(new TestLake(folder).target(""), pipeline, InstantSource.system()));
+        new IcebergSink(
+            new TestLake(folder).target("").settings(), pipeline, InstantSource.system()));
   }
 
   @Override

@@ -14,6 +14,7 @@ import dev.millrace.model.Namespace;
 import dev.millrace.sink.internal.Bookmark;
 import dev.millrace.sink.internal.Escalation;
 import dev.millrace.targets.iceberg.RestServer.Fate;
+import dev.millrace.targets.iceberg.table.Snapshots;
 import dev.millrace.testing.CopyStates;
 import dev.millrace.testing.Repeats;
 import dev.millrace.testing.SystemTest;
@@ -194,7 +195,8 @@ class IcebergCommitTest extends LakeFixture {
     sink.close();
     Folders.delete(folder.resolve("index"));
     Files.writeString(
-        Files.createDirectories(lake.target("").indexFolder("shop")).resolve("writer-v1-1.db"),
+        Files.createDirectories(lake.target("").settings().indexFolder("shop"))
+            .resolve("writer-v1-1.db"),
         "damaged".repeat(1_000));
 
     assertThatThrownBy(() -> start("")).hasMessageContaining("rebuilds");

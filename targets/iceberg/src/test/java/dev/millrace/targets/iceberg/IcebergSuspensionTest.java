@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.model.Namespace;
 import dev.millrace.sink.Sink;
+import dev.millrace.targets.iceberg.table.RowFormat;
 import dev.millrace.testing.SuspendedCollectionContractTest;
 import java.nio.file.Path;
 import java.util.List;

@@ -18,6 +18,8 @@ import dev.millrace.table.MissingPart;
 import dev.millrace.table.TableView;
 import dev.millrace.targets.Trial;
 import dev.millrace.targets.iceberg.RestServer.Fate;
+import dev.millrace.targets.iceberg.settings.TableLayout;
+import dev.millrace.targets.iceberg.table.RowFormat;
 import dev.millrace.testing.NeedsServers;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -3,6 +3,7 @@ package dev.millrace.targets.iceberg;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.config.ConfigResult;
+import dev.millrace.targets.iceberg.settings.LakeOptions;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
+import dev.millrace.targets.iceberg.storage.Unchecked;
+import dev.millrace.targets.iceberg.table.Snapshots;
 import dev.millrace.testing.SystemTest;
 import java.io.IOException;
 import java.net.URI;

@@ -8,6 +8,8 @@ import dev.millrace.lab.Binaries;
 import dev.millrace.lab.MavenJars;
 import dev.millrace.targets.iceberg.HttpStub.Answer;
 import dev.millrace.targets.iceberg.HttpStub.Request;
+import dev.millrace.targets.iceberg.storage.StorageClients;
+import dev.millrace.targets.iceberg.storage.TableFileIO;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.SystemTest;
 import java.io.IOException;

@@ -12,6 +12,8 @@ import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
 import dev.millrace.table.TableView;
 import dev.millrace.targets.iceberg.RestServer.Fate;
+import dev.millrace.targets.iceberg.table.RowFormat;
+import dev.millrace.targets.iceberg.table.Snapshots;
 import dev.millrace.testing.CopyStates;
 import dev.millrace.testing.SystemTest;
 import jakarta.servlet.http.HttpServletRequest;

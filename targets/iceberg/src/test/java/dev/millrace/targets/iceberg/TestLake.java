@@ -7,6 +7,12 @@ import dev.millrace.config.ConfigResult;
 import dev.millrace.model.Namespace;
 import dev.millrace.sink.Sink;
 import dev.millrace.sink.internal.Escalation;
+import dev.millrace.table.CellReader;
+import dev.millrace.targets.iceberg.catalog.Lake;
+import dev.millrace.targets.iceberg.commit.LakeState;
+import dev.millrace.targets.iceberg.storage.Unchecked;
+import dev.millrace.targets.iceberg.table.ParquetFiles;
+import dev.millrace.targets.iceberg.table.Snapshots;
 import java.io.Closeable;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,7 +37,7 @@ import org.apache.iceberg.parquet.Parquet;
 import org.bson.BsonDocument;
 
 /** A warehouse for one test. It is read with Iceberg's reader, not with Millrace's index. */
-final class TestLake implements Closeable {
+public final class TestLake implements Closeable {
   static final String PIPELINE = "shop";
 
   private final Path folder;
@@ -74,6 +80,12 @@ final class TestLake implements Closeable {
         .file(Unchecked.get(() -> Files.writeString(folder.resolve("millrace.yaml"), yaml)));
   }
 
+  public static CellReader cellReader(Path folder, String settings) {
+    try (TestLake lake = new TestLake(folder)) {
+      return lake.target(settings).settings().form().cells();
+    }
+  }
+
   IcebergTarget target(String settings) {
     ConfigResult result = configure(folder, place + ", " + settings);
     assertThat(result).isInstanceOf(ConfigResult.Valid.class);
@@ -86,7 +98,7 @@ final class TestLake implements Closeable {
   }
 
   CommittingSink open(IcebergTarget target) {
-    IcebergSink sink = new IcebergSink(target, PIPELINE, () -> now);
+    IcebergSink sink = new IcebergSink(target.settings(), PIPELINE, () -> now);
     escalation.connected(sink);
     sinks.add(sink);
     return new CommittingSink(sink);

@@ -1,0 +1,134 @@
+package dev.millrace.targets.iceberg.catalog;
+
+import dev.millrace.targets.iceberg.storage.CheckedFileIO;
+import java.util.function.UnaryOperator;
+import org.apache.iceberg.BaseTable;
+import org.apache.iceberg.Snapshot;
+import org.apache.iceberg.Table;
+import org.apache.iceberg.TableMetadata;
+import org.apache.iceberg.TableOperations;
+import org.apache.iceberg.Transaction;
+import org.apache.iceberg.encryption.EncryptionManager;
+import org.apache.iceberg.exceptions.CommitFailedException;
+import org.apache.iceberg.io.FileIO;
+import org.apache.iceberg.io.LocationProvider;
+
+/**
+ * Keeps the library from deleting the files of a commit that has been sent. The library takes a
+ * conflict as proof of failure. But its HTTP client, its JDBC pool and gateways all repeat
+ * requests, so a stored commit can conflict with itself.
+ *
+ * @param progress runs after each answer and transfer, and throws if the connection is closed
+ * @param refreshes whether {@link #refresh} asks the catalog
+ */
+public record CheckedOperations(
+    TableOperations inner, Runnable progress, UnaryOperator<FileIO> caching, boolean refreshes)
+    implements TableOperations {
+
+  /** After an exception that it does not know, the library neither cleans up nor retries. */
+  public static final class UnconfirmedCommitException extends RuntimeException {
+    UnconfirmedCommitException(RuntimeException cause) {
+      super("the catalog has not confirmed a commit", cause);
+    }
+  }
+
+  static Table around(Table loaded, Runnable progress, UnaryOperator<FileIO> caching) {
+    BaseTable table = (BaseTable) loaded;
+    return new BaseTable(
+        new CheckedOperations(table.operations(), progress, caching, true),
+        table.name(),
+        table.reporter());
+  }
+
+  /**
+   * Begins a transaction that must add a snapshot. It does not load the table again before its
+   * commit, because the catalog rejects a snapshot whose parent is not the current one.
+   */
+  public static Transaction onLoadedSnapshot(Table loaded) {
+    BaseTable table = (BaseTable) loaded;
+    CheckedOperations it = (CheckedOperations) table.operations();
+    return new BaseTable(
+            new CheckedOperations(it.inner, it.progress, it.caching, false),
+            table.name(),
+            table.reporter())
+        .newTransaction();
+  }
+
+  @Override
+  public void commit(TableMetadata base, TableMetadata next) {
+    Snapshot snapshot = next.currentSnapshot();
+    if (snapshot == null || base.snapshot(snapshot.snapshotId()) != null) {
+      // A commit without a new snapshot has no files to protect.
+      inner.commit(base, next);
+      return;
+    }
+    try {
+      commitUnlessStored(base, next, snapshot.snapshotId());
+    } catch (RuntimeException e) {
+      throw new UnconfirmedCommitException(e);
+    }
+  }
+
+  private void commitUnlessStored(TableMetadata base, TableMetadata next, long snapshotId) {
+    try {
+      SplitCommit.commit(inner, base, next);
+    } catch (CommitFailedException e) {
+      if (reload().snapshot(snapshotId) == null) {
+        throw e;
+      }
+    }
+  }
+
+  @Override
+  public boolean requireStrictCleanup() {
+    return true;
+  }
+
+  @Override
+  public TableMetadata refresh() {
+    progress.run();
+    return refreshes ? reload() : current();
+  }
+
+  /** Loads the table, and rejects a stale answer, in which the newest files would look unused. */
+  private TableMetadata reload() {
+    long known = inner.current().lastSequenceNumber();
+    TableMetadata found = inner.refresh();
+    progress.run();
+    if (found.lastSequenceNumber() < known) {
+      throw IcebergFailures.retry(
+          "the catalog has returned an outdated version of the table in " + found.location());
+    }
+    return found;
+  }
+
+  @Override
+  public FileIO io() {
+    return caching.apply(CheckedFileIO.around(inner.io(), progress));
+  }
+
+  @Override
+  public TableOperations temp(TableMetadata uncommitted) {
+    return new CheckedOperations(inner.temp(uncommitted), progress, caching, refreshes);
+  }
+
+  @Override
+  public TableMetadata current() {
+    return inner.current();
+  }
+
+  @Override
+  public EncryptionManager encryption() {
+    return inner.encryption();
+  }
+
+  @Override
+  public String metadataFileLocation(String fileName) {
+    return inner.metadataFileLocation(fileName);
+  }
+
+  @Override
+  public LocationProvider locationProvider() {
+    return inner.locationProvider();
+  }
+}

@@ -1,0 +1,39 @@
+package dev.millrace.targets.iceberg.catalog;
+
+import java.lang.ref.SoftReference;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import org.apache.iceberg.Table;
+
+/**
+ * Lets the steps of one commit, and the maintenance after it, load each table once. Thread-safe.
+ */
+final class RecentTables {
+  /** A table carries the storage keys that the catalog has sent with it, and those expire. */
+  private static final long MAX_AGE_NANOS = TimeUnit.MINUTES.toNanos(2);
+
+  /** Has a soft reference, because the metadata of hundreds of tables may not fit the heap. */
+  private record Loaded(SoftReference<Table> table, long atNanos) {}
+
+  private final Map<String, Loaded> tables = new ConcurrentHashMap<>();
+
+  void put(String name, Table table) {
+    tables.put(name, new Loaded(new SoftReference<>(table), System.nanoTime()));
+  }
+
+  Optional<Table> get(String name) {
+    return Optional.ofNullable(tables.get(name))
+        .filter(it -> System.nanoTime() - it.atNanos() < MAX_AGE_NANOS)
+        .map(it -> it.table().get());
+  }
+
+  void forget(String name) {
+    tables.remove(name);
+  }
+
+  void clear() {
+    tables.clear();
+  }
+}

@@ -1,0 +1,117 @@
+package dev.millrace.targets.iceberg.catalog;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Works on several tables at the same time, because each mostly waits for the catalog or the
+ * storage.
+ *
+ * @param <T> the job of one table
+ */
+public final class TableJobs<T> {
+  private final List<T> jobs;
+  private final Consumer<T> work;
+  private final Map<T, RuntimeException> errors =
+      Collections.synchronizedMap(new IdentityHashMap<>());
+
+  /** An error that concerns all tables. No job begins after it. */
+  private volatile @Nullable RuntimeException outage;
+
+  private TableJobs(List<T> jobs, Consumer<T> work) {
+    this.jobs = jobs;
+    this.work = work;
+  }
+
+  /**
+   * Returns or throws only when no job is running.
+   *
+   * @param lane jobs with equal lanes run one after the other
+   * @param failed gets the errors afterwards, on the calling thread and in the order of the jobs
+   */
+  public static <T> void run(
+      Lake lake,
+      List<T> jobs,
+      Function<T, ?> lane,
+      Consumer<T> work,
+      BiConsumer<T, RuntimeException> failed) {
+    TableJobs<T> all = new TableJobs<>(jobs, work);
+    Collection<List<T>> lanes =
+        jobs.stream()
+            .collect(Collectors.groupingBy(lane, LinkedHashMap::new, Collectors.toList()))
+            .values();
+    if (lanes.size() <= 1) {
+      all.runInOrder(jobs);
+      all.report(failed);
+      return;
+    }
+    all.runAtOnce(lanes, lake.parallelism().at(Instant.now()));
+    try {
+      all.report(failed);
+    } catch (RuntimeException e) {
+      lake.parallelism().halve(Instant.now());
+      throw e;
+    }
+  }
+
+  private void runAtOnce(Collection<List<T>> lanes, int threads) {
+    List<Future<?>> results = new ArrayList<>();
+    // Closing passes an interrupt on to the threads, and still waits for them.
+    try (ExecutorService pool =
+        Executors.newFixedThreadPool(
+            threads, Thread.ofPlatform().daemon().name("millrace-iceberg-", 0).factory())) {
+      lanes.forEach(lane -> results.add(pool.submit(() -> runInOrder(lane))));
+    }
+    for (Future<?> result : results) {
+      if (result.state() == Future.State.FAILED) {
+        if (result.exceptionNow() instanceof Error error) {
+          throw error;
+        }
+        throw new IllegalStateException(result.exceptionNow());
+      }
+    }
+    if (Thread.currentThread().isInterrupted()) {
+      throw IcebergFailures.closed();
+    }
+  }
+
+  private void runInOrder(List<T> lane) {
+    for (T job : lane) {
+      if (outage != null) {
+        return;
+      }
+      try {
+        work.accept(job);
+      } catch (RuntimeException e) {
+        errors.put(job, e);
+        if (TableErrors.concernsAllTables(e)) {
+          outage = e;
+        }
+      }
+    }
+  }
+
+  private void report(BiConsumer<T, RuntimeException> failed) {
+    TableErrors.forEach(
+        jobs, job -> Optional.ofNullable(errors.get(job)).ifPresent(e -> failed.accept(job, e)));
+    RuntimeException unreported = outage;
+    if (unreported != null) {
+      throw unreported;
+    }
+  }
+}

@@ -1,0 +1,2 @@
+/** The connection to the catalog, and what its errors mean. */
+package dev.millrace.targets.iceberg.catalog;

@@ -1,0 +1,209 @@
+package dev.millrace.targets.iceberg.commit;
+
+import dev.millrace.json.JsonMode;
+import dev.millrace.table.TableStep;
+import dev.millrace.targets.iceberg.catalog.CheckedOperations;
+import dev.millrace.targets.iceberg.table.CallingThread;
+import dev.millrace.targets.iceberg.table.ColumnRewrite;
+import dev.millrace.targets.iceberg.table.DataFileSequence;
+import dev.millrace.targets.iceberg.table.DeleteFiles;
+import dev.millrace.targets.iceberg.table.ParquetFiles;
+import dev.millrace.targets.iceberg.table.RowFormat;
+import dev.millrace.targets.iceberg.table.Snapshots;
+import dev.millrace.targets.iceberg.table.TableLabel;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.apache.iceberg.DataFile;
+import org.apache.iceberg.DeleteFile;
+import org.apache.iceberg.FileScanTask;
+import org.apache.iceberg.RowDelta;
+import org.apache.iceberg.Schema;
+import org.apache.iceberg.Table;
+import org.apache.iceberg.Transaction;
+import org.apache.iceberg.UpdateProperties;
+import org.apache.iceberg.data.Record;
+import org.apache.iceberg.util.ContentFileUtil;
+import org.jspecify.annotations.Nullable;
+import org.roaringbitmap.RoaringBitmap;
+
+/**
+ * Applies the changes of one table in one Iceberg snapshot: adds rows, and deletes those that they
+ * replace.
+ */
+final class TableCommit {
+
+  private final Table table;
+  private final RowIndex index;
+  private final PendingCommit.TableChange change;
+  private final JsonMode documents;
+  private final Object rewriting;
+  private final Map<String, DataFile> added = new LinkedHashMap<>();
+  private @Nullable Map<String, FileScanTask> existing;
+
+  /**
+   * @param rewriting the lock for reading and writing whole rows, which takes much memory
+   */
+  TableCommit(
+      Table table,
+      RowIndex index,
+      PendingCommit.TableChange change,
+      JsonMode documents,
+      Object rewriting) {
+    this.table = table;
+    this.index = index;
+    this.change = change;
+    this.documents = documents;
+    this.rewriting = rewriting;
+  }
+
+  /** Fails if the table has another current snapshot than this one. */
+  void commitAfter(long base) {
+    change.dataFiles(table).forEach(this::add);
+    delete(index.find(change.deletes().keySet()));
+    if (!change.sweep().isEmpty()) {
+      delete(sweptRows());
+    }
+
+    Transaction transaction = CheckedOperations.onLoadedSnapshot(table);
+    RowDelta delta =
+        CallingThread.runs(transaction.newRowDelta()).validateWith(Snapshots.directlyAfter(base));
+    if (base != Snapshots.NONE) {
+      delta.validateFromSnapshot(base);
+    }
+    addDeletes(delta);
+    added.values().forEach(delta::addRows);
+    Contents.Entry entry = change.table();
+    delta.set(TableLabel.COMMIT.key(), entry.commit()).commit();
+    UpdateProperties properties =
+        transaction
+            .updateProperties()
+            .set(TableLabel.COMMIT.key(), entry.commit())
+            .set(TableLabel.CHECKSUM.key(), Long.toString(index.checksum()))
+            .set(TableLabel.COLLECTION.key(), entry.collection().toString())
+            .set(TableLabel.NAME.key(), entry.name());
+    if (change.beginsSnapshot()) {
+      properties.remove(TableLabel.UNFILLED.key());
+    }
+    properties.commit();
+    index.save(Snapshots.currentId(transaction.table()));
+    if (!change.widerTypes().isEmpty()) {
+      synchronized (rewriting) {
+        new ColumnRewrite(transaction, documents).widen(change.widerTypes());
+      }
+    }
+    transaction.commitTransaction();
+  }
+
+  private void add(DataFile file) {
+    added.put(file.location(), file);
+    index.upsert(file);
+  }
+
+  /** The rows that a complete snapshot has not written again, by file. */
+  private Map<String, RoaringBitmap> sweptRows() {
+    Map<String, RoaringBitmap> swept = new HashMap<>();
+    Schema versions = table.schema().select(RowFormat.VERSION);
+    for (String location : index.files()) {
+      RoaringBitmap live = index.positions(location);
+      if (!live.isEmpty()) {
+        ParquetFiles.read(
+            table,
+            file(location),
+            versions,
+            (row, position) -> {
+              if (live.contains(position)
+                  && Objects.toString(row.get(0), "").compareTo(change.sweep()) < 0) {
+                swept.computeIfAbsent(location, any -> new RoaringBitmap()).add(position);
+              }
+            });
+      }
+    }
+    return swept;
+  }
+
+  private void delete(Map<String, RoaringBitmap> rows) {
+    if (!change.softDeletes()) {
+      rows.forEach(index::remove);
+    } else if (!rows.isEmpty()) {
+      synchronized (rewriting) {
+        markDeleted(rows);
+      }
+    }
+  }
+
+  private void markDeleted(Map<String, RoaringBitmap> rows) {
+    RowFormat format = new RowFormat(table);
+    List<Record> waiting = new ArrayList<>();
+    long[] bytes = {0};
+    try (DataFileSequence marked = new DataFileSequence()) {
+      rows.forEach((location, positions) ->
+          ParquetFiles.readAt(
+              table,
+              file(location),
+              format.schema(),
+              positions,
+              (row, position) -> {
+                format.markDeleted(
+                    row,
+                    change
+                        .deletes()
+                        .getOrDefault(row.getField(RowFormat.ID).toString(), change.sweep()));
+                waiting.add(row);
+                bytes[0] +=
+                    TableStep.ROW_BYTES
+                        + 4L * String.valueOf(row.getField(RowFormat.DOCUMENT)).length();
+                if (bytes[0] >= DataFileSequence.BUFFER_BYTES) {
+                  marked.write(table, format, waiting);
+                  waiting.clear();
+                  bytes[0] = 0;
+                }
+              }));
+      marked.write(table, format, waiting);
+      marked.finish().forEach(this::add);
+    }
+  }
+
+  /**
+   * A data file may have only one deletion vector, so the new one replaces and includes the old.
+   */
+  private void addDeletes(RowDelta delta) {
+    List<DeleteFiles.Deleted> partly = new ArrayList<>();
+    index
+        .changedDeletes()
+        .forEach((location, positions) -> {
+          DataFile file = file(location);
+          if (!added.containsKey(location)) {
+            DeleteFiles.exclusive(existing(location)).forEach(delta::removeDeletes);
+          }
+          if (positions.getLongCardinality() < file.recordCount()) {
+            partly.add(new DeleteFiles.Deleted(file, positions));
+            return;
+          }
+          index.removeFile(location);
+          if (added.remove(location) == null) {
+            delta.removeRows(file);
+          }
+        });
+    for (DeleteFile written : DeleteFiles.write(table, partly)) {
+      delta.addDeletes(written);
+      index.saveDeletes(ContentFileUtil.referencedDataFileLocation(written), List.of(written));
+    }
+  }
+
+  private DataFile file(String location) {
+    DataFile file = added.get(location);
+    return file != null ? file : existing(location).file();
+  }
+
+  /** Reads the manifests only if needed, which a commit of new rows avoids. */
+  private FileScanTask existing(String location) {
+    if (existing == null) {
+      existing = Snapshots.files(table);
+    }
+    return Objects.requireNonNull(existing.get(location), location);
+  }
+}

@@ -1,0 +1,229 @@
+package dev.millrace.targets.iceberg.commit;
+
+import dev.millrace.targets.iceberg.catalog.CatalogClient;
+import dev.millrace.targets.iceberg.catalog.Lake;
+import dev.millrace.targets.iceberg.catalog.TableErrors;
+import dev.millrace.targets.iceberg.settings.CatalogVendor;
+import dev.millrace.targets.iceberg.settings.IcebergNames;
+import dev.millrace.targets.iceberg.settings.IcebergSettings;
+import dev.millrace.targets.iceberg.table.RowFormat;
+import dev.millrace.targets.iceberg.table.TableException;
+import dev.millrace.targets.iceberg.table.TableLabel;
+import dev.millrace.targets.iceberg.table.Warnings;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.iceberg.Table;
+import org.apache.iceberg.TableUtil;
+import org.apache.iceberg.exceptions.ServiceFailureException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The renames and drops of one {@link PendingCommit}, also for a catalog that refuses both. Rows
+ * that get the name of an existing table {@linkplain Refill refill} it. A refused rename becomes a
+ * refill of a new table, and a refused drop leaves a {@linkplain VacantTables vacant} one.
+ *
+ * <p>The {@link TableLabel#ID} moves with the rows, so any instance sees how far they have come.
+ */
+final class TableMoves {
+  private static final Logger LOG = LoggerFactory.getLogger(TableMoves.class);
+
+  private final IcebergSettings settings;
+  private final Lake lake;
+  private final Refill refill;
+  private final PendingCommit commit;
+  private final Runnable requireFence;
+
+  /** The name of the table that has each {@link TableLabel#ID} at present. */
+  private final Map<String, String> places = new ConcurrentHashMap<>();
+
+  TableMoves(
+      IcebergSettings settings,
+      Warnings warnings,
+      Lake lake,
+      PendingCommit commit,
+      Runnable requireFence) {
+    this.lake = lake;
+    this.settings = settings;
+    this.refill = new Refill(settings, warnings);
+    this.commit = commit;
+    this.requireFence = requireFence;
+  }
+
+  /** The table that has the rows of this entry at present. Thread-safe. */
+  Table find(Contents.Entry entry) {
+    return load(
+        commit.renames().stream()
+            .filter(it -> it.tableId().equals(entry.id()))
+            .findFirst()
+            .map(this::place)
+            .orElse(entry.name()),
+        entry.id());
+  }
+
+  private Table load(String name, String id) {
+    return lake.findRecent(name, id).orElseThrow(() -> TableException.missing(name));
+  }
+
+  private String place(PendingCommit.Rename step) {
+    return places.computeIfAbsent(
+        step.tableId(),
+        id ->
+            Stream.of(step.to(), IcebergNames.temporary(id))
+                .filter(name -> name.equals(step.from()) || lake.find(name, id).isPresent())
+                .findFirst()
+                .orElse(step.from()));
+  }
+
+  /** Whether these are replaced rows that the settings keep. */
+  boolean isRetired(String id) {
+    return commit.contents().tables().stream().noneMatch(it -> it.id().equals(id));
+  }
+
+  /** Runs all renames, ordered so that each new name is free when it is needed. */
+  void moveAll(BiConsumer<PendingCommit.Rename, RuntimeException> failed) {
+    List<PendingCommit.Rename> waiting = new ArrayList<>(commit.renames());
+    while (!waiting.isEmpty()) {
+      Set<String> inUse =
+          waiting.stream()
+              .map(it -> places.getOrDefault(it.tableId(), it.from()))
+              .collect(Collectors.toSet());
+      Optional<PendingCommit.Rename> free =
+          waiting.stream().filter(it -> !inUse.contains(it.to())).findFirst();
+      PendingCommit.Rename step = free.orElse(waiting.getFirst());
+      try {
+        if (!place(step).equals(step.to())) {
+          // If no name is free, tables swap their names.
+          move(step, free.isPresent() ? step.to() : IcebergNames.temporary(step.tableId()));
+        }
+        waiting.remove(step);
+        if (!place(step).equals(step.to())) {
+          waiting.add(step);
+        }
+      } catch (RuntimeException e) {
+        waiting.remove(step);
+        failed.accept(step, e);
+      }
+    }
+  }
+
+  private void move(PendingCommit.Rename step, String to) {
+    String from = place(step);
+    if (from.equals(to)) {
+      return;
+    }
+    Table source = load(from, step.tableId());
+    Optional<Table> existing = lake.find(to);
+    requireFence.run();
+    if (existing.isPresent() && !mayReplace(to, existing.get())) {
+      throw TableException.foreign(to);
+    }
+    // Retired rows are copied, so that readers keep the table with its grants.
+    if (existing.isPresent() || isRetired(step.tableId()) || !rename(step.tableId(), from, to)) {
+      LOG.info(
+          "table {} gets the rows of table {}. Delivery waits while Millrace copies them",
+          to,
+          from);
+      refill.run(
+          new PendingCommit.Rename(step.collection(), step.tableId(), step.from(), to),
+          source,
+          existing.orElseGet(() ->
+              lake.create(
+                  to,
+                  IcebergNames.randomId(),
+                  RowFormat.OWN_COLUMNS,
+                  TableUtil.formatVersion(source))));
+    }
+    places.put(step.tableId(), to);
+  }
+
+  /**
+   * A table may be overwritten only if the commit drops it, its rows were copied elsewhere, or it
+   * is vacant.
+   */
+  private boolean mayReplace(String name, Table table) {
+    String id = TableLabel.ID.of(table);
+    return commit.drops().stream().anyMatch(it -> it.id().equals(id) && it.name().equals(name))
+        || commit.renames().stream()
+            .anyMatch(
+                it -> it.tableId().equals(id) && it.from().equals(name) && !place(it).equals(name))
+        || VacantTables.isVacant(lake, name, table);
+  }
+
+  private boolean rename(String id, String from, String to) {
+    // Glue's client creates and then drops. After a crash, two tables would share the files.
+    return settings.catalog().vendor() != CatalogVendor.GLUE
+        && isAccepted(
+            "rename table " + from,
+            () -> lake.rename(from, to),
+            () -> lake.find(to, id).isPresent());
+  }
+
+  /** Removes the tables that the rows of a completed step were copied from. */
+  void removeSources(PendingCommit.Rename step) {
+    Stream.of(step.from(), IcebergNames.temporary(step.tableId()))
+        .distinct()
+        .forEach(name -> remove(name, step.tableId()));
+  }
+
+  /** Drops or empties a table, if it still has the rows of this id. */
+  void remove(String name, String id) {
+    Optional<Table> table = lake.find(name, id);
+    if (table.isEmpty()) {
+      return;
+    }
+    requireFence.run();
+    if (settings.lake().eraseWithin().isPresent()) {
+      // A catalog may purge late or never, and nothing finds the files after the drop.
+      VacantTables.removeRows(lake, name, table.get());
+    }
+    if (!isAccepted(
+        "drop table " + name, () -> lake.drop(name, id), () -> lake.find(name, id).isEmpty())) {
+      VacantTables.vacate(lake, name, load(name, id));
+      LOG.info("table {} stays without rows. Millrace uses it again if needed", name);
+    }
+  }
+
+  /**
+   * Sends a request, and returns false if the catalog refuses it. Catalogs refuse in many ways, so
+   * each error except an outage counts as a refusal.
+   */
+  private boolean isAccepted(String what, Runnable request, BooleanSupplier hasHappened) {
+    for (boolean isFirst = true; ; isFirst = false) {
+      try {
+        request.run();
+        return true;
+      } catch (RuntimeException e) {
+        if (isOutage(e)) {
+          throw e;
+        }
+        LOG.info("the request to {} has failed: {}", what, lake.failures().reason(e));
+        if (hasHappened.getAsBoolean()) {
+          return true;
+        }
+        requireFence.run();
+        // Repeat once after a server error. The client has repeated all other failed requests.
+        if (!(isFirst && e instanceof ServiceFailureException)) {
+          return false;
+        }
+      }
+    }
+  }
+
+  private static boolean isOutage(RuntimeException e) {
+    boolean lacksRoute =
+        e instanceof CatalogClient.UnavailableException answer && answer.status() == 404;
+    boolean lacksPrivilege =
+        e.getCause() instanceof SQLException sql && "42501".equals(sql.getSQLState());
+    return TableErrors.concernsAllTables(e) && !lacksRoute && !lacksPrivilege;
+  }
+}

@@ -1,0 +1,124 @@
+package dev.millrace.targets.iceberg.commit;
+
+import dev.millrace.targets.iceberg.catalog.Lake;
+import dev.millrace.targets.iceberg.catalog.TableErrors;
+import dev.millrace.targets.iceberg.settings.IcebergNames;
+import dev.millrace.targets.iceberg.table.CallingThread;
+import dev.millrace.targets.iceberg.table.Cleanup;
+import dev.millrace.targets.iceberg.table.RefillColumns;
+import dev.millrace.targets.iceberg.table.RowFormat;
+import dev.millrace.targets.iceberg.table.Snapshots;
+import dev.millrace.targets.iceberg.table.TableLabel;
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.apache.iceberg.Table;
+import org.apache.iceberg.Transaction;
+import org.apache.iceberg.UpdateProperties;
+import org.apache.iceberg.expressions.Expressions;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Own tables without rows and without a collection. Crashes leave them, and so do catalogs that
+ * refuse drops. Millrace uses them again. Thread-safe.
+ */
+public final class VacantTables {
+  private static final Logger LOG = LoggerFactory.getLogger(VacantTables.class);
+
+  private final Lake lake;
+
+  /** The names handed out since the last commit. Their tables still look vacant. */
+  private final Set<String> claimed = new HashSet<>();
+
+  public VacantTables(Lake lake) {
+    this.lake = lake;
+  }
+
+  public static boolean isVacant(Lake lake, String name, Table table) {
+    return lake.isOwn(name, table)
+        && TableLabel.COLLECTION.of(table).isEmpty()
+        && Snapshots.files(table).isEmpty();
+  }
+
+  /**
+   * Returns a temporary name: that of a vacant table, so that these do not pile up, or a new one.
+   */
+  public synchronized String claimTemporary(String tableId, Predicate<String> isOccupied) {
+    String name =
+        lake.tableNames().stream()
+            .filter(
+                it -> IcebergNames.isTemporary(it) && !claimed.contains(it) && !isOccupied.test(it))
+            .filter(this::canUse)
+            .findFirst()
+            .orElse(IcebergNames.temporary(tableId));
+    claimed.add(name);
+    return name;
+  }
+
+  private boolean canUse(String name) {
+    try {
+      return lake.find(name).filter(it -> isVacant(lake, name, it)).isPresent();
+    } catch (RuntimeException e) {
+      LOG.debug("cannot read table {}: {}", name, lake.failures().reason(e));
+      return false;
+    }
+  }
+
+  public synchronized void committed() {
+    claimed.clear();
+  }
+
+  /** Deletes all rows of a table, and their files too, as a drop would. */
+  static void removeRows(Lake lake, String name, Table table) {
+    if (!Snapshots.files(table).isEmpty()) {
+      CallingThread.runs(table.newDelete())
+          .deleteFromRowFilter(Expressions.alwaysTrue())
+          .validateWith(Snapshots.directlyAfter(Snapshots.currentId(table)))
+          .commit();
+    }
+    try {
+      if (table.currentSnapshot() != null) {
+        Cleanup.forgetRemovedFiles(table);
+        Cleanup.expireReplaced(
+            table, Instant.ofEpochMilli(table.currentSnapshot().timestampMillis()));
+      }
+    } catch (RuntimeException e) {
+      if (TableErrors.concernsAllTables(e)) {
+        throw e;
+      }
+      LOG.warn(
+          "MR-ICEBERG-MAINTENANCE: the old files of the emptied table {} remain in {}: {}",
+          name,
+          table.location(),
+          lake.failures().reason(e));
+    }
+  }
+
+  /** Removes the rows and the columns of fields. The id changes last, so a crash repeats it. */
+  static void vacate(Lake lake, String name, Table table) {
+    removeRows(lake, name, table);
+    RowFormat format = new RowFormat(table);
+    Transaction transaction = table.newTransaction();
+    RefillColumns.remove(
+        transaction,
+        format.columns().stream().filter(format::exists).map(RowFormat.Column::id).toList());
+    UpdateProperties labels =
+        transaction
+            .updateProperties()
+            .set(TableLabel.FIRST_ID.key(), TableLabel.firstId(table))
+            .set(TableLabel.ID.key(), IcebergNames.randomId())
+            .set(TableLabel.NAME.key(), name);
+    Stream.of(
+            TableLabel.COLLECTION,
+            TableLabel.COLUMNS,
+            TableLabel.UNFILLED,
+            TableLabel.COMMIT,
+            TableLabel.CHECKSUM)
+        .forEach(it -> labels.remove(it.key()));
+    labels.commit();
+    transaction.commitTransaction();
+  }
+}

@@ -1,0 +1,231 @@
+package dev.millrace.targets.iceberg.table;
+
+import dev.millrace.json.JsonMode;
+import dev.millrace.sql.FieldValues;
+import dev.millrace.sql.TableShape;
+import dev.millrace.table.ColumnType;
+import dev.millrace.targets.iceberg.storage.Unchecked;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.apache.iceberg.BaseTable;
+import org.apache.iceberg.DataFile;
+import org.apache.iceberg.FileScanTask;
+import org.apache.iceberg.HasTableOperations;
+import org.apache.iceberg.MetadataColumns;
+import org.apache.iceberg.RowDelta;
+import org.apache.iceberg.Schema;
+import org.apache.iceberg.Table;
+import org.apache.iceberg.TableUtil;
+import org.apache.iceberg.Transaction;
+import org.apache.iceberg.UpdateSchema;
+import org.apache.iceberg.data.GenericRecord;
+import org.apache.iceberg.data.Record;
+import org.apache.iceberg.io.DataWriter;
+import org.apache.iceberg.types.Type;
+import org.apache.iceberg.types.TypeUtil;
+import org.apache.iceberg.types.Types;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Changes columns within one transaction. Iceberg cannot turn a {@code long} into a {@code double},
+ * so a new column takes the name and place of the old one, and all data files are written again.
+ * Readers see either the old column or the complete new one. Rows keep their ids and versions, and
+ * so the table keeps its checksum.
+ */
+public final class ColumnRewrite {
+  private static final Logger LOG = LoggerFactory.getLogger(ColumnRewrite.class);
+
+  private final Transaction transaction;
+
+  /** The table with the transaction's changes. The transaction's own cannot be scanned. */
+  private final Table table;
+
+  private final RowFormat before;
+  private final StoredDocument document;
+
+  public ColumnRewrite(Transaction transaction, JsonMode json) {
+    this.transaction = transaction;
+    this.table =
+        new BaseTable(
+            ((HasTableOperations) transaction.table()).operations(), transaction.table().name());
+    this.before = new RowFormat(table);
+    this.document = new StoredDocument(json);
+  }
+
+  /** Whether partitions or a sort order refer to a column, so that it cannot be dropped. */
+  public static boolean arrangesFiles(Table table, int columnId) {
+    return table.specs().values().stream()
+            .anyMatch(it -> !it.getFieldsBySourceId(columnId).isEmpty())
+        || table.sortOrders().values().stream()
+            .flatMap(it -> it.fields().stream())
+            .anyMatch(it -> it.sourceId() == columnId);
+  }
+
+  /** Gives the column of each field the first of its types that loses no value, if there is one. */
+  public void widen(Map<String, List<String>> typesByField) {
+    List<ColumnChange> changes = new ArrayList<>();
+    for (RowFormat.Column column : before.columns()) {
+      List<String> types = typesByField.get(column.field());
+      if (types != null
+          && column.widens()
+          && before.exists(column)
+          && !arrangesFiles(table, column.id())) {
+        NumberSurvey.firstHoldingAll(
+                types.stream().<Type>map(Types::fromPrimitiveString).toList(), table, column.id())
+            .ifPresent(type ->
+                changes.add(
+                    new ColumnChange(column, column, before.describe(column).name(), type)));
+      }
+    }
+    changes.forEach(it ->
+        LOG.info(
+            "column {} of table {} becomes {} to hold new numbers. Delivery waits while Millrace rewrites the table",
+            it.name(),
+            TableLabel.NAME.of(table),
+            it.type()));
+    apply(changes);
+  }
+
+  /** Call it at most once. */
+  public void apply(List<ColumnChange> changes) {
+    if (changes.isEmpty()) {
+      return;
+    }
+    List<ColumnChange> replaced =
+        changes.stream().filter(it -> it.changesValues(before.schema())).toList();
+    Collection<FileScanTask> files =
+        replaced.isEmpty() ? List.of() : Snapshots.files(table).values();
+    changeSchema(changes, replaced);
+    if (files.isEmpty()) {
+      return;
+    }
+    long base = Snapshots.currentId(table);
+    RowDelta delta =
+        CallingThread.runs(transaction.newRowDelta())
+            .validateFromSnapshot(base)
+            .validateWith(Snapshots.directlyAfter(base));
+    for (FileScanTask task : files) {
+      DataFile written = rewrite(task, replaced);
+      delta.removeRows(task.file());
+      DeleteFiles.exclusive(task).forEach(delta::removeDeletes);
+      if (written.recordCount() > 0) {
+        delta.addRows(written);
+      }
+    }
+    // Copy the label: after another program's snapshot it is empty, so the rows are still checked.
+    String label = TableLabel.COMMIT.key();
+    delta.set(label, table.currentSnapshot().summary().getOrDefault(label, "")).commit();
+  }
+
+  private void changeSchema(List<ColumnChange> changes, List<ColumnChange> replaced) {
+    UpdateSchema renames = transaction.updateSchema();
+    for (ColumnChange it : changes) {
+      renames.renameColumn(
+          before.describe(it.column()).name(), replaced.contains(it) ? retiredName(it) : it.name());
+    }
+    renames.commit();
+
+    UpdateSchema additions = transaction.updateSchema();
+    for (ColumnChange it : replaced) {
+      additions
+          .addColumn(it.name(), it.type(), before.schema().findField(it.column().id()).doc())
+          .moveBefore(it.name(), retiredName(it));
+    }
+    additions.commit();
+
+    UpdateSchema drops = transaction.updateSchema();
+    replaced.stream()
+        .filter(it -> !arrangesFiles(table, it.column().id()))
+        .forEach(it -> drops.deleteColumn(retiredName(it)));
+    drops.commit();
+
+    List<RowFormat.Column> columns = new ArrayList<>(before.columns());
+    for (ColumnChange it : changes) {
+      columns.set(
+          columns.indexOf(it.column()),
+          it.next().withId(table.schema().findField(it.name()).fieldId()));
+    }
+    transaction
+        .updateProperties()
+        .set(TableLabel.COLUMNS.key(), StoredJson.write(new RowFormat.Columns(columns)))
+        .commit();
+  }
+
+  private static String retiredName(ColumnChange change) {
+    return change.name() + "_replaced_" + change.column().id();
+  }
+
+  private DataFile rewrite(FileScanTask task, List<ColumnChange> replaced) {
+    Schema from = withRowIds(before.schema());
+    Schema to = withRowIds(table.schema());
+    List<Integer> oldIds = from.columns().stream().map(Types.NestedField::fieldId).toList();
+    int[] oldPlaces = to.columns().stream().mapToInt(it -> oldIds.indexOf(it.fieldId())).toArray();
+    GenericRecord empty = GenericRecord.create(to);
+    DataWriter<Record> writer =
+        ParquetFiles.newWriter(table, to, task.spec(), task.file().partition());
+    try {
+      ParquetFiles.readLive(
+          table,
+          task,
+          from,
+          old -> {
+            Record row = empty.copy();
+            for (int i = 0; i < oldPlaces.length; i++) {
+              row.set(i, oldPlaces[i] < 0 ? null : old.get(oldPlaces[i]));
+            }
+            fill(row, old, replaced);
+            writer.write(row);
+          });
+    } finally {
+      Unchecked.close(writer);
+    }
+    return writer.toDataFile();
+  }
+
+  /** In v3, incremental readers then see updated rows, not new ones. */
+  private Schema withRowIds(Schema schema) {
+    return TableUtil.supportsRowLineage(table)
+        ? TypeUtil.join(schema, new Schema(MetadataColumns.ROW_ID))
+        : schema;
+  }
+
+  private void fill(Record row, Record old, List<ColumnChange> replaced) {
+    List<String> mismatches = new ArrayList<>(Mismatches.of(old));
+    document.read(
+        old,
+        Stream.concat(mismatches.stream(), replaced.stream().map(it -> it.column().field()))
+            .toList());
+    for (ColumnChange change : replaced) {
+      String field = change.column().field();
+      Object stored = old.getField(before.schema().findColumnName(change.column().id()));
+      // Other NULLs stay: the document of a kept row can have the clear value of a private field.
+      if (mismatches.removeIf(field::equals) || stored != null) {
+        Object value = value(change, stored);
+        row.setField(change.name(), value);
+        if (value == null) {
+          mismatches.add(field);
+        }
+      }
+    }
+    mismatches.sort(document.order());
+    row.setField(
+        TableShape.MISMATCHES, mismatches.isEmpty() ? null : FieldValues.array(mismatches));
+  }
+
+  private @Nullable Object value(ColumnChange change, @Nullable Object stored) {
+    ColumnType type = change.next().type();
+    return document
+        .cell(change.column().field(), change.likelyType(stored != null))
+        .map(type::fitted)
+        // A kept row can have its document in the JSON format of earlier settings.
+        .or(() -> Optional.ofNullable(type == change.column().type() ? stored : null))
+        .map(it -> IcebergValues.stored(change.type(), it))
+        .orElse(null);
+  }
+}

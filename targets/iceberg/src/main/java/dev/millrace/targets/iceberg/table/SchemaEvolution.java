@@ -1,0 +1,266 @@
+package dev.millrace.targets.iceberg.table;
+
+import dev.millrace.json.MalformedBsonException;
+import dev.millrace.model.Namespace;
+import dev.millrace.model.RawValue;
+import dev.millrace.sql.ColumnChooser;
+import dev.millrace.sql.FieldColumn;
+import dev.millrace.table.Cell;
+import dev.millrace.table.CellReader;
+import dev.millrace.table.ColumnType;
+import dev.millrace.targets.iceberg.settings.IcebergSettings;
+import dev.millrace.targets.iceberg.settings.TableLayout;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.iceberg.PartitionField;
+import org.apache.iceberg.Table;
+import org.apache.iceberg.Transaction;
+import org.apache.iceberg.UpdatePartitionSpec;
+import org.apache.iceberg.UpdateSchema;
+import org.apache.iceberg.exceptions.ValidationException;
+import org.apache.iceberg.expressions.Expressions;
+import org.apache.iceberg.expressions.UnboundTerm;
+import org.apache.iceberg.transforms.Transforms;
+import org.apache.iceberg.types.Type;
+import org.apache.iceberg.types.Types;
+
+/**
+ * Gives tables the columns and partitions that their rows and the settings need. It commits at
+ * once, because data files need the ids of their columns. Thread-safe.
+ */
+public final class SchemaEvolution {
+  private final IcebergSettings settings;
+  private final Warnings warnings;
+  private final ColumnChooser chooser;
+  private final CellReader sampleReader;
+
+  public SchemaEvolution(IcebergSettings settings, Warnings warnings) {
+    this.settings = settings;
+    this.warnings = warnings;
+    this.chooser =
+        new ColumnChooser(
+            settings.names(),
+            settings.tables().columns(),
+            (code, message) -> warnings.warn("MR-ICEBERG-" + code, message));
+    this.sampleReader = CellReader.withExactValues(settings.tables().columns().rules());
+  }
+
+  /**
+   * New columns with their types.
+   *
+   * @param types by the names of the columns
+   */
+  public record Plan(ColumnChooser.Choice choice, Map<String, Type> types) {}
+
+  /** See {@link ColumnChooser#choose}. */
+  public synchronized Plan plan(
+      Namespace collection,
+      String table,
+      List<FieldColumn> known,
+      Set<String> taken,
+      Map<String, List<Cell>> rows,
+      boolean replacesAll) {
+    ColumnChooser.Choice choice =
+        chooser.choose(
+            collection,
+            table,
+            known,
+            taken,
+            settings.hasTypedColumns() ? rows : Map.of(),
+            replacesAll);
+    Map<String, Type> types = new LinkedHashMap<>();
+    Map<String, NumberSurvey> numbers =
+        choice.isEmpty() ? Map.of() : numbers(collection, rows.values());
+    for (FieldColumn column : choice.added()) {
+      String configured = settings.lake().layout(collection).numbers().get(column.field());
+      types.put(
+          column.name(),
+          configured != null && column.type() == ColumnType.NUMBER
+              ? Types.fromPrimitiveString(configured)
+              : IcebergValues.type(
+                  column.type(), numbers.getOrDefault(column.field(), new NumberSurvey())));
+    }
+    return new Plan(choice, types);
+  }
+
+  private Map<String, NumberSurvey> numbers(Namespace collection, Collection<List<Cell>> rows) {
+    Map<String, NumberSurvey> numbers = new HashMap<>();
+    Stream.concat(
+            rows.stream(), chooser.sample(collection).stream().map(it -> cells(collection, it)))
+        .flatMap(List::stream)
+        .forEach(cell -> {
+          Object value = cell.value();
+          if (cell.type() == ColumnType.NUMBER && value != null) {
+            numbers.computeIfAbsent(cell.field(), any -> new NumberSurvey()).add(value);
+          }
+        });
+    return numbers;
+  }
+
+  /** Empty for invalid BSON, which becomes a dead letter when it is delivered. */
+  public synchronized List<Cell> cells(Namespace collection, RawValue document) {
+    try {
+      return sampleReader.read(collection, document.bytes(), document.offset()).cells();
+    } catch (MalformedBsonException e) {
+      return List.of();
+    }
+  }
+
+  /** The names that a new column cannot have. */
+  public static Set<String> takenNames(Table table) {
+    return Stream.concat(
+            table.schema().columns().stream().map(Types.NestedField::name),
+            partitionFields(table).map(PartitionField::name))
+        .collect(Collectors.toSet());
+  }
+
+  private static Stream<PartitionField> partitionFields(Table table) {
+    return table.specs().values().stream().flatMap(it -> it.fields().stream());
+  }
+
+  public void apply(Table table, Namespace collection, Plan plan) {
+    Transaction transaction = table.newTransaction();
+    UpdateSchema update = transaction.updateSchema();
+    plan.types()
+        .forEach((name, type) -> update.addColumn(name, type).moveBefore(name, RowFormat.DOCUMENT));
+    update.commit();
+    List<RowFormat.Column> columns = new ArrayList<>(new RowFormat(table).columns());
+    for (FieldColumn it : plan.choice().added()) {
+      int id = transaction.table().schema().findField(it.name()).fieldId();
+      columns.add(
+          new RowFormat.Column(
+              id,
+              it.field(),
+              it.type(),
+              false,
+              settings(collection, it.field(), it.type()),
+              settings.widens(collection, it.field(), it.type())));
+    }
+    columns.replaceAll(it ->
+        new RowFormat.Column(
+            it.id(),
+            it.field(),
+            it.type(),
+            it.map() || plan.choice().maps().contains(it.field()),
+            it.settings(),
+            it.widens()));
+    if (plan.choice().needsSnapshot()) {
+      transaction.updateProperties().set(TableLabel.UNFILLED.key(), "true").commit();
+    }
+    commit(transaction, columns);
+  }
+
+  /**
+   * Drops the columns that other settings have chosen, because Iceberg cannot change their types.
+   * Call it when a snapshot begins: its rows then add and fill new columns.
+   */
+  public void dropOutdatedColumns(Table table, Namespace collection, boolean keepsRows) {
+    dropped(collection);
+    RowFormat format = new RowFormat(table);
+    List<RowFormat.Column> kept =
+        format.columns().stream()
+            .filter(it ->
+                format.exists(it)
+                    && it.settings().equals(settings(collection, it.field(), it.type())))
+            .toList();
+    if (kept.equals(format.columns())) {
+      return;
+    }
+    Transaction transaction = table.newTransaction();
+    UpdateSchema update = transaction.updateSchema();
+    for (RowFormat.Column column : format.columns()) {
+      String name = format.describe(column).name();
+      if (kept.contains(column) || !format.exists(column)) {
+        continue;
+      }
+      if (((keepsRows || settings.tables().softDeletes())
+              && !chooser.isPrivate(collection, column.field()))
+          || partitionFields(table).anyMatch(it -> it.sourceId() == column.id())) {
+        // Keep the column: a snapshot cannot refill kept rows, and older files need their
+        // partitions.
+        update.renameColumn(name, name + "_replaced_" + column.id());
+      } else {
+        update.deleteColumn(name);
+      }
+    }
+    update.commit();
+    commit(transaction, kept);
+  }
+
+  private static void commit(Transaction transaction, List<RowFormat.Column> columns) {
+    transaction
+        .updateProperties()
+        .set(TableLabel.COLUMNS.key(), StoredJson.write(new RowFormat.Columns(columns)))
+        .commit();
+    transaction.commitTransaction();
+  }
+
+  private String settings(Namespace collection, String field, ColumnType type) {
+    return ColumnOrigin.configured(
+            settings, collection, field, type, chooser.isPrivate(collection, field))
+        .hash();
+  }
+
+  public void addDeletedAt(Table table) {
+    if (settings.tables().softDeletes() && table.schema().findField(RowFormat.DELETED_AT) == null) {
+      table.updateSchema().addColumn(RowFormat.DELETED_AT, Types.TimestampType.withZone()).commit();
+    }
+  }
+
+  /**
+   * Makes new files follow {@code partition_by}. Without that setting, the table keeps its spec.
+   */
+  public void partition(Table table, Namespace collection) {
+    List<TableLayout.Partition> wanted = settings.lake().layout(collection).partitionBy();
+    Map<TableLayout.Partition, String> present = new HashMap<>();
+    table
+        .spec()
+        .fields()
+        .forEach(it ->
+            present.put(
+                new TableLayout.Partition(
+                    it.transform().toString(), table.schema().findColumnName(it.sourceId())),
+                it.name()));
+    if (wanted.isEmpty() || present.keySet().equals(Set.copyOf(wanted))) {
+      return;
+    }
+    try {
+      UpdatePartitionSpec update = table.updateSpec();
+      present.forEach((partition, name) -> {
+        if (!wanted.contains(partition)) {
+          update.removeField(name);
+        }
+      });
+      for (TableLayout.Partition it : wanted) {
+        if (!present.containsKey(it)) {
+          UnboundTerm<?> term =
+              Expressions.transform(it.column(), Transforms.fromString(it.transform()));
+          // With the column's id, the name stays free for a column that replaces this one.
+          int columnId = term.bind(table.schema().asStruct(), true).ref().fieldId();
+          update.addField(
+              "%s_%s_%d".formatted(it.column(), it.transform().replaceAll("\\W", ""), columnId),
+              term);
+        }
+      }
+      update.commit();
+    } catch (ValidationException | IllegalArgumentException e) {
+      warnings.warn(
+          "MR-ICEBERG-PARTITION",
+          "the table of %s does not follow `partition_by`: %s. Correct it in `sink.layout`"
+              .formatted(
+                  collection, String.valueOf(e.getMessage()).replaceFirst("(?s) in struct.*", "")));
+    }
+  }
+
+  /** Forgets the sample of a collection, because the next one of this name has other documents. */
+  public synchronized void dropped(Namespace collection) {
+    chooser.dropped(collection);
+  }
+}

@@ -1,0 +1,28 @@
+package dev.millrace.targets.iceberg.table;
+
+/** One table cannot be written, or needs a new snapshot. The message has the remedy. */
+public final class TableException extends RuntimeException {
+  public static final String CODE = "MR-ICEBERG-TABLE";
+
+  public TableException(String message) {
+    super(message);
+  }
+
+  public static TableException missing(String table) {
+    return new TableException(
+        "another program dropped, renamed or replaced table %s, so it needs a new snapshot"
+            .formatted(table));
+  }
+
+  public static TableException changed(String table) {
+    return new TableException(
+        "another program rolled back table %s or changed its rows, so it needs a new snapshot"
+            .formatted(table));
+  }
+
+  public static TableException foreign(String table) {
+    return new TableException(
+        "table %s exists, and this pipeline did not create it. Rename or drop it, or set another `sink.table` or `sink.namespace`"
+            .formatted(table));
+  }
+}

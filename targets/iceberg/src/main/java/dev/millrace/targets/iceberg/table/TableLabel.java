@@ -1,0 +1,61 @@
+package dev.millrace.targets.iceberg.table;
+
+import java.util.Locale;
+import org.apache.iceberg.Snapshot;
+import org.apache.iceberg.SnapshotUpdate;
+import org.apache.iceberg.Table;
+
+/**
+ * The properties that Millrace gives its tables. Unlike a snapshot's summary, they survive expiry.
+ */
+public enum TableLabel {
+  PIPELINE,
+  /**
+   * A random id of the table's contents. If a refill copies the rows into another table, that table
+   * gets this id.
+   */
+  ID,
+  /** See {@link #firstId}. */
+  FIRST_ID,
+  /** The name that Millrace gave the table. */
+  NAME,
+  COLLECTION,
+  /** Which field each column holds; see {@link RowFormat}. */
+  COLUMNS,
+  /**
+   * Set with a column that older rows lack, so that a crash cannot lose the need for a snapshot.
+   */
+  UNFILLED,
+  /**
+   * The id of the last {@code PendingCommit} that was applied. Snapshots have it in their summary.
+   */
+  COMMIT,
+  /** The {@code RowIndex.checksum} after that commit. */
+  CHECKSUM,
+  /** When the last complete pass of {@code Erasure} began that had files to rewrite. */
+  ERASED;
+
+  /**
+   * Gives a new snapshot with unchanged rows the {@link #COMMIT} of the current one. After another
+   * program's snapshot that is empty, so the rows are still checked.
+   */
+  public static <T extends SnapshotUpdate<T>> T withSameRows(T update, Table table) {
+    Snapshot current = table.currentSnapshot();
+    return update.set(
+        COMMIT.key(), current == null ? "" : current.summary().getOrDefault(COMMIT.key(), ""));
+  }
+
+  /** The {@link #ID} at the table's creation. It is in the names of its folder and its files. */
+  public static String firstId(Table table) {
+    return table.properties().getOrDefault(FIRST_ID.key(), ID.of(table));
+  }
+
+  public String key() {
+    return "millrace." + name().toLowerCase(Locale.ROOT);
+  }
+
+  /** Returns the value; empty if the table has none. */
+  public String of(Table table) {
+    return table.properties().getOrDefault(key(), "");
+  }
+}

@@ -1,0 +1,118 @@
+package dev.millrace.targets.iceberg.writer;
+
+import dev.millrace.model.Namespace;
+import dev.millrace.table.ColumnAdvice;
+import dev.millrace.table.ColumnType;
+import dev.millrace.table.MissingValues;
+import dev.millrace.targets.iceberg.table.ColumnRewrite;
+import dev.millrace.targets.iceberg.table.Mismatches;
+import dev.millrace.targets.iceberg.table.NumberSurvey;
+import dev.millrace.targets.iceberg.table.RowFormat;
+import dev.millrace.targets.iceberg.table.TableLabel;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.apache.iceberg.Table;
+import org.apache.iceberg.types.Type;
+
+/**
+ * The values that the columns of one table lack. They are counted after a commit, because that can
+ * widen a column.
+ */
+final class ColumnGaps {
+  private final CollectionTable.Context context;
+  private final Mismatches stored = new Mismatches();
+
+  /** The numbers since the last count that did not fit their number columns, by field. */
+  private final Map<String, NumberSurvey> mismatchedNumbers = new TreeMap<>();
+
+  /** All values since the last count that did not fit. */
+  private long written;
+
+  private Map<String, Long> counts = Map.of();
+  private String countedCommit = "";
+
+  ColumnGaps(CollectionTable.Context context) {
+    this.context = context;
+  }
+
+  void addMismatchedNumber(String field, Object number) {
+    mismatchedNumbers.computeIfAbsent(field, any -> new NumberSurvey()).add(number);
+  }
+
+  void addWritten(long mismatches) {
+    written += mismatches;
+  }
+
+  /** See {@code PendingCommit.TableChange.widerTypes}. */
+  Map<String, List<String>> widerTypes() {
+    Map<String, List<String>> types = new TreeMap<>();
+    mismatchedNumbers.forEach((field, numbers) ->
+        types.put(field, numbers.ranking().stream().map(Type::toString).toList()));
+    return types;
+  }
+
+  /** The number of missing values of each field, as of the last count. */
+  Map<String, Long> counts() {
+    return counts;
+  }
+
+  /** A table that lacks nothing is not counted again until a value does not fit. */
+  boolean canDifferAt(String commit) {
+    return written > 0 || (!counts.isEmpty() && !commit.equals(countedCommit));
+  }
+
+  /** Counts the values that the committed rows lack, and logs what a person can do. */
+  void count(Namespace collection, Table table) {
+    counts = stored.count(table);
+    countedCommit = TableLabel.COMMIT.of(table);
+    RowFormat format = new RowFormat(table);
+    for (RowFormat.Column column : format.columns()) {
+      if (format.exists(column) && counts.containsKey(column.field())) {
+        context
+            .warnings()
+            .warn(
+                "MR-ICEBERG-MISMATCH",
+                "the column of field %s in table %s is NULL in the rows that list the field in `_mismatches`, because type %s cannot hold their values. `document` has them. %s"
+                    .formatted(
+                        MissingValues.inSentence(column.field()),
+                        TableLabel.NAME.of(table),
+                        table.schema().findType(column.id()),
+                        advice(collection, table, column)));
+      }
+    }
+  }
+
+  /** As {@link #count}, when all written rows are committed. */
+  void committed(Namespace collection, Table table) {
+    count(collection, table);
+    RowFormat format = new RowFormat(table);
+    for (RowFormat.Column column : format.columns()) {
+      NumberSurvey numbers = mismatchedNumbers.get(column.field());
+      if (numbers != null && format.exists(column)) {
+        written -= numbers.countFitting(table.schema().findType(column.id()));
+      }
+    }
+    context.mismatches().add(written);
+    written = 0;
+    mismatchedNumbers.clear();
+  }
+
+  private String advice(Namespace collection, Table table, RowFormat.Column column) {
+    String retyping = ColumnAdvice.retyping(collection, column.field());
+    if (column.type() != ColumnType.NUMBER) {
+      return retyping;
+    }
+    if (!context.settings().widens(collection, column.field(), column.type())) {
+      return "If they are numbers, remove the field from `numbers` in `sink.layout`, stop the pipeline and run `millrace tables upgrade`. "
+          + retyping;
+    }
+    if (!column.widens() || ColumnRewrite.arrangesFiles(table, column.id())) {
+      return "If they are numbers, stop the pipeline and run `millrace tables upgrade`, which widens the column. "
+          + retyping;
+    }
+    return mismatchedNumbers.containsKey(column.field())
+        ? "No type of Iceberg holds all numbers of this field exactly"
+        : retyping;
+  }
+}

@@ -1,0 +1,480 @@
+package dev.millrace.targets.iceberg.writer;
+
+import dev.millrace.model.Checkpoint;
+import dev.millrace.model.CommitPoint;
+import dev.millrace.model.MillraceException;
+import dev.millrace.model.Namespace;
+import dev.millrace.model.Term;
+import dev.millrace.sink.internal.Suspensions;
+import dev.millrace.table.DataMark;
+import dev.millrace.table.MissingValues;
+import dev.millrace.table.Row;
+import dev.millrace.table.RowVersion;
+import dev.millrace.table.TableStep;
+import dev.millrace.targets.iceberg.catalog.IcebergFailures;
+import dev.millrace.targets.iceberg.catalog.Lake;
+import dev.millrace.targets.iceberg.catalog.TableErrors;
+import dev.millrace.targets.iceberg.catalog.TableJobs;
+import dev.millrace.targets.iceberg.commit.CommitProtocol;
+import dev.millrace.targets.iceberg.commit.Contents;
+import dev.millrace.targets.iceberg.commit.LakeState;
+import dev.millrace.targets.iceberg.commit.PendingCommit;
+import dev.millrace.targets.iceberg.commit.TableCommitter;
+import dev.millrace.targets.iceberg.commit.WriterIndex;
+import dev.millrace.targets.iceberg.settings.IcebergNames;
+import dev.millrace.targets.iceberg.settings.IcebergSettings;
+import dev.millrace.targets.iceberg.table.TableException;
+import dev.millrace.targets.iceberg.table.Warnings;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.iceberg.Table;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Collects the steps of batches for the tables, and commits them. Any thread may ask for counts,
+ * suspensions and needs; all other methods belong to the sink's writing thread.
+ */
+public final class LakeWriter implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(LakeWriter.class);
+
+  // A commit lists its deletes and files in the state table, which is written from memory.
+  private static final long MAX_DELETE_BYTES = 4L << 20;
+  private static final int MAX_FILES = 2_000;
+
+  private final IcebergSettings settings;
+  private final Lake lake;
+  private final WriterIndex index;
+  private final TableCommitter committer;
+  private final CommitProtocol protocol;
+  private final TableSet tables;
+  private final WriteMemory memory;
+  private final Maintenance maintenance;
+  private final Optional<Erasure> erasure;
+  private final Warnings warnings = new Warnings();
+  private final Suspensions suspensions = new Suspensions();
+  private final DeadLetters letters = new DeadLetters();
+  private final LongAdder mismatches = new LongAdder();
+  private DataMark mark = DataMark.of(Optional.empty());
+  private @Nullable CommitPoint commitPoint;
+
+  /**
+   * The checkpoint of the last batch, or the one that was resumed from; null if there is neither.
+   */
+  private @Nullable Checkpoint checkpoint;
+
+  private boolean hasReviewedSettings;
+  private boolean hasPendingCommit;
+  private long documentBytes;
+  private long deleteBytes;
+  private volatile boolean needsCommit;
+  private volatile Map<Namespace, Map<String, Long>> missingValues = Map.of();
+
+  public LakeWriter(IcebergSettings settings, Lake lake, InstantSource clock) {
+    this.settings = settings;
+    this.lake = lake;
+    this.index = new WriterIndex(settings.indexFolder(lake.pipeline()));
+    this.committer = new TableCommitter(settings, index, warnings);
+    this.protocol = new CommitProtocol(lake, committer);
+    this.tables = new TableSet(settings, lake, warnings, mismatches, this::requestSnapshot);
+    this.memory = new WriteMemory(settings, lake, this::failed);
+    this.maintenance = new Maintenance(settings.lake(), lake, warnings, clock);
+    this.erasure =
+        settings
+            .lake()
+            .eraseWithin()
+            .map(any -> new Erasure(settings.lake(), lake, index, warnings, clock, protocol::read));
+  }
+
+  public Optional<Checkpoint> fence(Term term, Optional<Checkpoint> stored) {
+    LakeState state = protocol.fence(term);
+    PendingCommit pending = state.pending();
+    hasPendingCommit = pending != null;
+    if (pending != null) {
+      state =
+          state
+              .with(pending.contents(), pending)
+              .advancedTo(Checkpoint.ofJson(pending.checkpoint()));
+    }
+    Optional<Checkpoint> own = state.parsedCheckpoint();
+    Optional<Checkpoint> resumed = DataMark.holding(own, stored, settings.catalog().describe());
+    mark = DataMark.of(own);
+    checkpoint = resumed.orElse(null);
+    resumed.ifPresent(it -> suspensions.continuesFrom(it, Set.of()));
+    continueFrom(state.contents());
+    if (hasPendingCommit) {
+      return resumed;
+    }
+    List<CollectionTable> recovered =
+        tables.recoverUnlisted(protocol::read, protocol::hasTriedToRename);
+    index.retain(tables.entries());
+    if (resumed.isPresent()) {
+      if (resumed.get().copy().active()) {
+        recovered.forEach(it ->
+            suspend(
+                it.collection(),
+                "the pipeline's state is older than table %s, so it needs a new snapshot"
+                    .formatted(it.name())));
+      }
+      TableJobs.run(
+          lake,
+          tables.all().stream().filter(this::mustBeIntact).toList(),
+          it -> WriterIndex.fileOf(it.id()),
+          this::requireIntact,
+          this::failed);
+      lake.forgetTables();
+      // Report the suspensions before they are stored: a restart would find the same ones.
+      suspensions.restore(suspensions.all());
+    }
+    return resumed;
+  }
+
+  private void continueFrom(Contents contents) {
+    tables.restore(contents.tables());
+    contents.nameWarnings(settings).forEach(warnings::warn);
+    letters.continueFrom(contents.deadLetters());
+    commitPoint = contents.commitPoint();
+    contents.suspended().stream()
+        .filter(it -> !suspensions.contains(it.collection()))
+        .forEach(it -> logSuspension(it.collection(), it.reason()));
+    suspensions.restore(
+        contents.suspended().stream()
+            .collect(
+                Collectors.toMap(
+                    Contents.Suspended::collection,
+                    it -> new Suspensions.Suspension(it.reason(), it.time(), it.bookmark()))));
+    documentBytes = 0;
+    deleteBytes = 0;
+    needsCommit = false;
+  }
+
+  /**
+   * Returns the table if it is intact. Suspends its collection if another program has changed it.
+   */
+  private Optional<Table> inspect(CollectionTable table) {
+    try {
+      return mustBeIntact(table) ? requireIntact(table) : Optional.empty();
+    } catch (RuntimeException e) {
+      failed(table, e);
+      return Optional.empty();
+    }
+  }
+
+  private boolean mustBeIntact(CollectionTable table) {
+    return !suspensions.contains(table.collection()) && !table.beginsSnapshot();
+  }
+
+  private Optional<Table> requireIntact(CollectionTable table) {
+    return table
+        .stored()
+        .map(entry -> {
+          Table found =
+              lake.findRecent(entry.name(), entry.id())
+                  .orElseThrow(() -> TableException.missing(entry.name()));
+          committer.checkUnchanged(found, entry.commit());
+          return found;
+        });
+  }
+
+  public void write(List<TableStep> steps, Checkpoint through) {
+    checkpoint = through;
+    if (!hasReviewedSettings) {
+      // Only a batch's checkpoint shows whether this start takes snapshots.
+      hasReviewedSettings = true;
+      if (hasPendingCommit) {
+        continueFrom(protocol.completePending(through.copy()));
+        hasPendingCommit = false;
+      }
+      tables.all().forEach(CollectionTable::reviewSettings);
+    }
+    if (suspensions.resume()) {
+      needsCommit = true;
+    }
+    steps.forEach(this::apply);
+    List<CollectionTable> all = tables.all();
+    memory.limit(all);
+    requireRepairable();
+    if (documentBytes >= settings.lake().commitBytes()
+        || deleteBytes >= MAX_DELETE_BYTES
+        || all.stream().mapToInt(it -> it.files().finishedFiles()).sum() >= MAX_FILES) {
+      needsCommit = true;
+    }
+  }
+
+  private void apply(TableStep step) {
+    switch (step) {
+      case TableStep.Rows rows -> rows.byNamespace().forEach(this::writeRows);
+      case TableStep.Create create -> unlessSuspended(create.namespace(), table -> {});
+      case TableStep.Drop drop -> drop(drop.namespace(), drop.version());
+      case TableStep.DropDatabase drop ->
+          Stream.concat(tables.collections().stream(), suspensions.all().keySet().stream())
+              .filter(it -> it.database().equals(drop.database()))
+              .forEach(it -> drop(it, drop.version()));
+      case TableStep.Rename rename -> {
+        tables.rename(rename.from(), rename.to(), rename.version());
+        suspensions.renamed(rename.from(), rename.to());
+        letters.renamed(letters.open(), rename.from(), rename.to());
+        tables.find(rename.to()).ifPresent(CollectionTable::reviewSettings);
+      }
+      case TableStep.Reset reset -> {
+        suspensions.snapshotBegins(reset.namespace(), RowVersion.time(reset.version()));
+        unlessSuspended(reset.namespace(), table -> table.beginSnapshot(reset.keepsRows()));
+      }
+      case TableStep.Sweep sweep when sweep.keepsRows() -> {}
+      case TableStep.Sweep sweep ->
+          unlessSuspended(
+              sweep.namespace(),
+              table -> {
+                table.sweep(sweep.version());
+                letters.swept(letters.open(), sweep.namespace(), sweep.version());
+              });
+      case TableStep.Commit commit -> commitPoint = commit.point();
+    }
+  }
+
+  private void writeRows(Namespace collection, Map<String, Row> rows) {
+    if (suspensions.acceptsRows(collection)) {
+      CollectionTable table = tables.getOrPlan(collection);
+      guarded(table, () -> add(table, rows));
+    }
+  }
+
+  private void add(CollectionTable table, Map<String, Row> rows) {
+    letters.accepted(letters.open(), table.collection(), rows.keySet());
+    rows.forEach((id, row) -> {
+      switch (row) {
+        case Row.Put put -> put(table, id, put);
+        case Row.Gone gone -> delete(table, id, gone.version());
+        case Row.Marked marked -> {
+          put(table, id, new Row.Put(marked.version(), marked.json(), marked.fields()));
+          delete(table, id, marked.version());
+        }
+        case Row.Misfit it -> {
+          warnings.warn(
+              it.code(),
+              "a document of %s is not valid BSON, and becomes a dead letter. Run `millrace deadletters list`"
+                  .formatted(table.collection()));
+          letters.rejected(
+              letters.open(),
+              List.of(
+                  new Contents.Rejected(
+                          table.collection(), id, it.version(), it.code(), it.reason())
+                      .toDeadLetter()),
+              retry -> false);
+        }
+      }
+    });
+  }
+
+  private void put(CollectionTable table, String id, Row.Put row) {
+    table.put(id, row);
+    documentBytes += row.json().length;
+  }
+
+  private void delete(CollectionTable table, String id, String version) {
+    table.delete(id, version);
+    deleteBytes += id.length() + version.length();
+  }
+
+  private void drop(Namespace collection, String version) {
+    letters.dropped(letters.open(), collection);
+    if (tables.drop(collection, version) || settings.tables().keepOnDrop()) {
+      suspensions.end(collection);
+    }
+  }
+
+  public Checkpoint commit() {
+    String id = IcebergNames.randomId();
+    lake.forgetTables();
+    tables.adaptToSnapshots(checkpoint().copy(), suspensions::contains);
+    List<PendingCommit.TableChange> changes = prepare(id);
+    requireRepairable();
+    mark = mark.next();
+    Checkpoint through = checkpoint().marked(mark.text());
+    List<Contents.Suspended> suspended =
+        suspensions.all().entrySet().stream()
+            .map(it ->
+                new Contents.Suspended(
+                    it.getKey(),
+                    it.getValue().reason(),
+                    it.getValue().time(),
+                    it.getValue().bookmark()))
+            .toList();
+    Contents contents =
+        new Contents(
+            tables.entries(), suspended, List.copyOf(letters.open().values()), commitPoint);
+    continueFrom(
+        protocol.commit(
+            new PendingCommit(
+                id, through.toJson(), contents, tables.drops(), tables.renames(), changes)));
+    index.retain(tables.entries());
+    suspensions.continuesFrom(through, Set.of());
+    tables.all().stream()
+        .filter(it -> !suspensions.contains(it.collection()))
+        .forEach(it -> tryToCount(it, it::countMissingValues));
+    publishMissingValues();
+    return through;
+  }
+
+  private List<PendingCommit.TableChange> prepare(String commitId) {
+    List<CollectionTable> changed =
+        tables.all().stream().filter(CollectionTable::isChanged).toList();
+    Map<CollectionTable, PendingCommit.TableChange> prepared = new ConcurrentHashMap<>();
+    memory.write(changed, table -> prepared.put(table, table.prepare(commitId)));
+    memory.release();
+    return changed.stream().flatMap(it -> Stream.ofNullable(prepared.get(it))).toList();
+  }
+
+  /** Counts missing values. An error only causes a warning, and the count is repeated later. */
+  private void tryToCount(CollectionTable table, Runnable count) {
+    try {
+      count.run();
+    } catch (MillraceException e) {
+      throw e;
+    } catch (RuntimeException e) {
+      warnings.warn(
+          "MR-ICEBERG-MAINTENANCE",
+          "cannot count the values that the columns of table %s lack: %s. Millrace tries again"
+              .formatted(table.name(), lake.failures().reason(e)));
+    }
+  }
+
+  private void publishMissingValues() {
+    MissingValues all = new MissingValues();
+    tables.collections().stream()
+        .sorted()
+        .flatMap(it -> tables.find(it).stream())
+        .forEach(it -> all.addAll(it.collection(), it.missingValues()));
+    missingValues = all.counts();
+  }
+
+  /** Takes one turn of {@link Maintenance}, and notices dead letters that a user has discarded. */
+  public void maintain() {
+    if (checkpoint == null || hasPendingCommit) {
+      return;
+    }
+    if (protocol.read().contents().deadLetters().size() != letters.count()) {
+      needsCommit = true;
+    }
+    // Compaction would move clear values into files that outlast the snapshot.
+    boolean takesSnapshot = checkpoint.copy().isAnyPending();
+    maintenance.run(
+        tables.all().stream().filter(it -> !(takesSnapshot && it.hasClearValues())).toList(),
+        table -> {
+          Optional<Table> intact = inspect(table);
+          intact.ifPresent(it -> tryToCount(table, () -> table.reviewColumns(it)));
+          return intact;
+        });
+    erasure.ifPresent(it -> it.run(tables.all()));
+    lake.forgetTables();
+    publishMissingValues();
+  }
+
+  private void unlessSuspended(Namespace collection, Consumer<CollectionTable> work) {
+    if (!suspensions.contains(collection)) {
+      CollectionTable table = tables.getOrPlan(collection);
+      guarded(table, () -> work.accept(table));
+    }
+  }
+
+  private void guarded(CollectionTable table, Runnable work) {
+    try {
+      work.run();
+    } catch (RuntimeException e) {
+      failed(table, e);
+    }
+  }
+
+  private void failed(CollectionTable table, RuntimeException e) {
+    Namespace collection = table.collection();
+    String reason =
+        TableErrors.blame(lake, e, collection, table.name(), checkpoint().copy().active());
+    if (TableErrors.losesNoRows(e, collection)) {
+      logSuspension(collection, reason);
+      suspensions.leaveOut(collection, reason, checkpoint());
+      needsCommit = true;
+    } else {
+      suspend(collection, reason);
+    }
+    table.discard();
+  }
+
+  private void suspend(Namespace collection, String reason) {
+    logSuspension(collection, reason);
+    suspensions.suspend(collection, reason, checkpoint());
+    needsCommit = true;
+  }
+
+  private static void logSuspension(Namespace collection, String reason) {
+    LOG.warn("{}: collection {} is suspended: {}", TableException.CODE, collection, reason);
+  }
+
+  /** The jobs of several tables can call it at once. */
+  private synchronized void requestSnapshot(Namespace collection, String reason) {
+    warnings.warn(
+        "MR-ICEBERG-COLUMNS",
+        "older rows of the table of %s can lack values until a new snapshot completes, because %s. If `millrace status` shows no such snapshot, run `millrace snapshot`, which also deletes the rows whose documents no longer exist"
+            .formatted(collection, reason));
+    if (checkpoint().copy().active()) {
+      if (!suspensions.contains(collection)) {
+        needsCommit = true;
+      }
+      suspensions.requestSnapshot(collection, reason, checkpoint());
+    }
+  }
+
+  private void requireRepairable() {
+    if (suspensions.cannotBeRepaired(checkpoint())) {
+      throw IcebergFailures.withoutSnapshots(suspensions.all().values().iterator().next().reason());
+    }
+  }
+
+  private Checkpoint checkpoint() {
+    return Objects.requireNonNull(checkpoint);
+  }
+
+  public Set<Namespace> collections() {
+    return tables.collections();
+  }
+
+  public boolean needsCommit() {
+    return needsCommit;
+  }
+
+  public Map<Namespace, String> suspended() {
+    return suspensions.reasons();
+  }
+
+  public Suspensions suspensions() {
+    return suspensions;
+  }
+
+  public long deadLetters() {
+    return letters.count();
+  }
+
+  public Map<Namespace, Map<String, Long>> missingValues() {
+    return missingValues;
+  }
+
+  public long mismatches() {
+    return mismatches.sum();
+  }
+
+  @Override
+  public void close() {
+    index.close();
+    tables.all().forEach(CollectionTable::discard);
+    memory.release();
+  }
+}

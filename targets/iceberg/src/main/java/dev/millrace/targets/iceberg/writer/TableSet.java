@@ -1,0 +1,283 @@
+package dev.millrace.targets.iceberg.writer;
+
+import dev.millrace.model.CollectionCopy;
+import dev.millrace.model.CopyState;
+import dev.millrace.model.MillraceException;
+import dev.millrace.model.Namespace;
+import dev.millrace.table.TableOptions;
+import dev.millrace.targets.iceberg.catalog.Lake;
+import dev.millrace.targets.iceberg.commit.Contents;
+import dev.millrace.targets.iceberg.commit.PendingCommit;
+import dev.millrace.targets.iceberg.commit.VacantTables;
+import dev.millrace.targets.iceberg.settings.IcebergNames;
+import dev.millrace.targets.iceberg.settings.IcebergSettings;
+import dev.millrace.targets.iceberg.table.SchemaEvolution;
+import dev.millrace.targets.iceberg.table.TableLabel;
+import dev.millrace.targets.iceberg.table.Warnings;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.iceberg.Table;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Which collection has which table, including the drops and renames that wait for the next commit.
+ */
+final class TableSet {
+  private static final Logger LOG = LoggerFactory.getLogger(TableSet.class);
+
+  /** Is in the name of a table that a rename has replaced, before the table's id. */
+  private static final String REPLACED = "_replaced_";
+
+  private final CollectionTable.Context context;
+  private final TableOptions options;
+  private final Map<Namespace, CollectionTable> tables = new TreeMap<>();
+  private final List<Contents.Entry> dropped = new ArrayList<>();
+
+  /**
+   * Replaced tables whose rows the settings keep. They belong to no collection after the commit.
+   */
+  private final List<CollectionTable> retired = new ArrayList<>();
+
+  TableSet(
+      IcebergSettings settings,
+      Lake lake,
+      Warnings warnings,
+      LongAdder mismatches,
+      BiConsumer<Namespace, String> needsSnapshot) {
+    this.options = settings.tables();
+    this.context =
+        new CollectionTable.Context(
+            settings,
+            lake,
+            new SchemaEvolution(settings, warnings),
+            warnings,
+            mismatches,
+            new VacantTables(lake),
+            this::isOccupied,
+            needsSnapshot);
+  }
+
+  /** Continues from the result of a commit. */
+  void restore(List<Contents.Entry> entries) {
+    Map<Namespace, CollectionTable> before = new HashMap<>(tables);
+    tables.clear();
+    dropped.clear();
+    retired.clear();
+    context.vacant().committed();
+    for (Contents.Entry entry : entries) {
+      CollectionTable table = before.get(entry.collection());
+      if (table == null || !table.next().equals(Optional.of(entry))) {
+        table = new CollectionTable(context, entry);
+      }
+      table.committed();
+      Optional.ofNullable(entry.replaces()).ifPresent(dropped::add);
+      tables.put(entry.collection(), table);
+    }
+  }
+
+  /**
+   * Finds tables of this pipeline that its state does not list. It drops empty ones, which a crash
+   * has left. It takes the others back, because the state was lost or rolled back.
+   *
+   * @param requireFence fails if a newer writer exists, whose new tables are unlisted too
+   * @param isLeftBehind whether a table is unlisted because its rows could not be moved
+   * @return the tables that it has taken back
+   */
+  List<CollectionTable> recoverUnlisted(Runnable requireFence, Predicate<String> isLeftBehind) {
+    Lake lake = context.lake();
+    Set<String> names = new TreeSet<>(lake.tableNames());
+    occupiedNames().forEach(names::remove);
+    names.removeIf(isLeftBehind);
+    names.removeIf(
+        it -> it.startsWith(IcebergNames.RESERVED_PREFIX) && !IcebergNames.isTemporary(it));
+    List<CollectionTable> recovered = new ArrayList<>();
+    for (String name : names) {
+      try {
+        lake.find(name)
+            .filter(it -> lake.isOwn(name, it))
+            .ifPresent(table -> {
+              requireFence.run();
+              recover(name, table).ifPresent(recovered::add);
+            });
+      } catch (MillraceException e) {
+        throw e;
+      } catch (RuntimeException e) {
+        // It is probably a table of another team. If a collection needs its name, that is reported.
+        LOG.debug("cannot read table {}: {}", name, lake.failures().reason(e));
+      }
+    }
+    return recovered;
+  }
+
+  private Optional<CollectionTable> recover(String name, Table table) {
+    String id = TableLabel.ID.of(table);
+    String label = TableLabel.COLLECTION.of(table);
+    if (label.isEmpty() && table.currentSnapshot() == null) {
+      context.lake().drop(name, id);
+    }
+    if (label.isEmpty()
+        || name.endsWith(REPLACED + id)
+        || tables.containsKey(Namespace.parse(label))) {
+      return Optional.empty();
+    }
+    Namespace collection = Namespace.parse(label);
+    tables.put(
+        collection,
+        new CollectionTable(
+            context,
+            new Contents.Entry(
+                collection,
+                name,
+                id,
+                TableLabel.COMMIT.of(table),
+                context.settings().rowSettings(collection),
+                List.of())));
+    return find(collection);
+  }
+
+  Set<Namespace> collections() {
+    return Set.copyOf(tables.keySet());
+  }
+
+  /** All tables, including the {@link #retired} ones. */
+  List<CollectionTable> all() {
+    return Stream.concat(tables.values().stream(), retired.stream()).toList();
+  }
+
+  Optional<CollectionTable> find(Namespace collection) {
+    return Optional.ofNullable(tables.get(collection));
+  }
+
+  CollectionTable getOrPlan(Namespace collection) {
+    return tables.computeIfAbsent(
+        collection, it -> CollectionTable.planned(context, it, freeName(it)));
+  }
+
+  private String freeName(Namespace collection) {
+    return context
+        .settings()
+        .names()
+        .table(
+            options.name(),
+            collection,
+            name -> tables.values().stream().anyMatch(it -> it.name().equals(name)));
+  }
+
+  private boolean isOccupied(String name) {
+    return occupiedNames().anyMatch(name::equals);
+  }
+
+  private Stream<String> occupiedNames() {
+    return Stream.concat(dropped.stream(), all().stream().flatMap(it -> it.stored().stream()))
+        .map(Contents.Entry::name);
+  }
+
+  /** Returns false if the settings keep the table. */
+  boolean drop(Namespace collection, String version) {
+    context.schemas().dropped(collection);
+    CollectionTable table = tables.get(collection);
+    if (table == null) {
+      return true;
+    }
+    if (options.keepOnDrop()) {
+      return false;
+    }
+    if (options.softDeletes()) {
+      table.sweep(version);
+      return false;
+    }
+    tables.remove(collection);
+    table.discard();
+    table.stored().ifPresent(dropped::add);
+    return true;
+  }
+
+  void rename(Namespace from, Namespace to, String version) {
+    boolean hadTable = tables.containsKey(to);
+    drop(to, version);
+    context.schemas().dropped(from);
+    CollectionTable moving = tables.remove(from);
+    if (moving == null) {
+      // The collection was empty, or a snapshot follows. Its table stays in both cases.
+      if (hadTable) {
+        getOrPlan(to);
+      }
+      return;
+    }
+    CollectionTable kept = tables.remove(to);
+    if (kept != null) {
+      kept.rename(to, kept.name() + REPLACED + kept.id());
+      retired.add(kept);
+    }
+    moving.rename(to, freeName(to));
+    tables.put(to, moving);
+  }
+
+  /**
+   * Call it before a commit. Empty collections get their tables, and new rows replace those of a
+   * table only if they are complete.
+   */
+  void adaptToSnapshots(CopyState snapshots, Predicate<Namespace> isSuspended) {
+    snapshots
+        .collections()
+        .forEach((collection, it) -> {
+          boolean wasEmpty =
+              it.status() == CollectionCopy.Status.DONE && it.uuid() != null && it.copied() == 0;
+          if (wasEmpty && !isSuspended.test(collection)) {
+            getOrPlan(collection);
+          }
+        });
+    for (CollectionTable table : all()) {
+      CollectionCopy snapshot = snapshots.collections().get(table.collection());
+      boolean isIncomplete =
+          isSuspended.test(table.collection())
+              || (snapshots.active() && snapshot != null && snapshot.isPending());
+      table.waitToReplace(isIncomplete ? predecessor(table) : Optional.empty());
+    }
+  }
+
+  private Optional<Contents.Entry> predecessor(CollectionTable table) {
+    return dropped.stream()
+        .filter(it -> it.name().equals(table.name()) && it.collection().equals(table.collection()))
+        .findFirst();
+  }
+
+  /** A collection that is suspended because its new table cannot be created keeps the old one. */
+  List<Contents.Entry> entries() {
+    return tables.values().stream()
+        .flatMap(it -> it.next().or(() -> predecessor(it)).stream())
+        .toList();
+  }
+
+  List<Contents.Entry> drops() {
+    Set<Contents.Entry> kept =
+        entries().stream()
+            .map(it -> Objects.requireNonNullElse(it.replaces(), it))
+            .collect(Collectors.toSet());
+    return dropped.stream().filter(it -> !kept.contains(it)).toList();
+  }
+
+  List<PendingCommit.Rename> renames() {
+    return all().stream()
+        .flatMap(table ->
+            table.stored().stream()
+                .map(it ->
+                    new PendingCommit.Rename(
+                        it.collection(), it.id(), it.name(), table.next().orElseThrow().name())))
+        .filter(it -> !it.from().equals(it.to()))
+        .toList();
+  }
+}
