@@ -2,12 +2,9 @@ package dev.millrace.targets.iceberg.writer;
 
 import dev.millrace.table.Row;
 import dev.millrace.table.TableStep;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,8 +17,8 @@ final class RowBuffer {
   /** The version of each delete that no later row has undone, by id. */
   private Map<String, String> deletes = new HashMap<>();
 
-  /** Older than the rows in memory, and the oldest first. */
-  private final List<SpillFile.Part> spilled = new ArrayList<>();
+  /** Older than the rows in memory. */
+  private SpilledRows spilled = new SpilledRows();
 
   private long rowBytes;
   private long spilledBytes;
@@ -58,14 +55,18 @@ final class RowBuffer {
 
   /** Moves the rows from memory to the file. Returns false if that cannot take them. */
   boolean spillTo(SpillFile file) {
-    Optional<SpillFile.Part> part = file.write(rows);
-    if (part.isPresent()) {
-      spilled.add(part.get());
+    boolean moved = spilled.add(file, rows);
+    if (moved) {
       spilledBytes += rowBytes;
       rows = new LinkedHashMap<>();
       rowBytes = 0;
     }
-    return part.isPresent();
+    return moved;
+  }
+
+  /** Whether {@link #spillTo} is cheap even for a single row. */
+  boolean isSpilling() {
+    return spilled.hasWriteBuffer();
   }
 
   Map<String, Row.Put> takeRows() {
@@ -76,7 +77,7 @@ final class RowBuffer {
 
   private Map<String, Row.Put> withSpilledRows() {
     Map<String, Row.Put> all = new LinkedHashMap<>();
-    spilled.forEach(part -> part.read(all::put));
+    spilled.forEach(all::put);
     if (!softDeletes) {
       all.keySet().removeIf(deletes::containsKey);
     }
@@ -86,7 +87,7 @@ final class RowBuffer {
 
   void discardRows() {
     rows = new LinkedHashMap<>();
-    spilled.clear();
+    spilled = new SpilledRows();
     rowBytes = 0;
     spilledBytes = 0;
   }

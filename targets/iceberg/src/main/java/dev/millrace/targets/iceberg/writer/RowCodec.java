@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * Rows as bytes, for the {@link SpillFile}. They never outlive the process, so the format can
  * change.
  */
+@SuppressWarnings("EnumOrdinal") // Only this process reads the numbers.
 final class RowCodec {
   private enum Kind {
     NULL,
@@ -48,12 +49,15 @@ final class RowCodec {
   /** A field's name follows its number only the first time. */
   private final Map<String, Integer> fields = new HashMap<>();
 
-  private RowCodec() {}
-
-  static ByteBuffer encode(Map<String, Row.Put> rows) {
-    RowCodec codec = new RowCodec();
-    rows.forEach(codec::writeRow);
-    return ByteBuffer.wrap(codec.out.getInternalBuffer(), 0, codec.out.getSize());
+  /**
+   * The result is valid until the next call. Several results can be joined and decoded together.
+   */
+  ByteBuffer encode(Map<String, Row.Put> rows) {
+    out.truncateToPosition(0);
+    fields.clear();
+    out.writeInt32(rows.size());
+    rows.forEach(this::writeRow);
+    return ByteBuffer.wrap(out.getInternalBuffer(), 0, out.getSize());
   }
 
   private void writeRow(String id, Row.Put row) {
@@ -67,7 +71,7 @@ final class RowCodec {
       if (known == null) {
         writeText(cell.field());
       }
-      out.writeByte(TYPES.indexOf(cell.type()));
+      out.writeByte(cell.type().ordinal());
       writeValue(cell.value());
     }
   }
@@ -95,7 +99,7 @@ final class RowCodec {
   }
 
   private RowCodec begin(Kind kind) {
-    out.writeByte(KINDS.indexOf(kind));
+    out.writeByte(kind.ordinal());
     return this;
   }
 
@@ -114,9 +118,11 @@ final class RowCodec {
 
   static void decode(ByteBuffer in, BiConsumer<String, Row.Put> rows) {
     in.order(ByteOrder.LITTLE_ENDIAN);
-    List<String> fields = new ArrayList<>();
     while (in.hasRemaining()) {
-      rows.accept(readText(in), new Row.Put(readText(in), readBytes(in), readCells(in, fields)));
+      List<String> fields = new ArrayList<>();
+      for (int left = in.getInt(); left > 0; left--) {
+        rows.accept(readText(in), new Row.Put(readText(in), readBytes(in), readCells(in, fields)));
+      }
     }
   }
 
@@ -152,7 +158,10 @@ final class RowCodec {
   }
 
   private static String readText(ByteBuffer in) {
-    return new String(readBytes(in), UTF_8);
+    int length = in.getInt();
+    int start = in.position();
+    in.position(start + length);
+    return new String(in.array(), in.arrayOffset() + start, length, UTF_8);
   }
 
   private static byte[] readBytes(ByteBuffer in) {

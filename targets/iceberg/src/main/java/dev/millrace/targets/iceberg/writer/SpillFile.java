@@ -3,6 +3,7 @@ package dev.millrace.targets.iceberg.writer;
 import dev.millrace.model.Failure;
 import dev.millrace.table.Row;
 import dev.millrace.targets.iceberg.storage.Unchecked;
+import dev.millrace.targets.iceberg.table.DataFileSequence;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -28,7 +29,11 @@ final class SpillFile implements AutoCloseable {
   /** Enough for the default {@code commit_size}: a row has its values twice. */
   private static final long MAX_BYTES = 3L << 29;
 
+  private static final int WRITE_BUFFER_BYTES = 32 << 10;
+
   private final Path folder;
+  private RowCodec codec = new RowCodec();
+  private long bufferBytes;
   private @Nullable FileChannel channel;
   private long room = MAX_BYTES;
 
@@ -57,18 +62,38 @@ final class SpillFile implements AutoCloseable {
     this.folder = folder;
   }
 
-  /** Empty if the disk cannot take the rows. */
-  Optional<Part> write(Map<String, Row.Put> rows) {
+  /** The result is valid until the next call. */
+  ByteBuffer encode(Map<String, Row.Put> rows) {
+    return codec.encode(rows);
+  }
+
+  /**
+   * Returns a write buffer for one table. It has no capacity if such buffers fill half of the
+   * memory for rows.
+   */
+  ByteBuffer newBuffer() {
+    int capacity = bufferBytes < DataFileSequence.BUFFER_BYTES / 2 ? WRITE_BUFFER_BYTES : 0;
+    bufferBytes += capacity;
+    return ByteBuffer.allocate(capacity);
+  }
+
+  /** The memory of all write buffers since the file was opened. */
+  long bufferBytes() {
+    return bufferBytes;
+  }
+
+  /** Writes encoded rows as one part. Empty if the disk cannot take them. */
+  Optional<Part> write(ByteBuffer older, ByteBuffer newer) {
     if (room <= 0) {
       return Optional.empty();
     }
     try {
       FileChannel file = open();
-      ByteBuffer bytes = RowCodec.encode(rows);
-      Part part = new Part(file, file.position(), bytes.remaining());
+
+      Part part = new Part(file, file.position(), older.remaining() + newer.remaining());
       room -= part.length();
-      while (bytes.hasRemaining()) {
-        file.write(bytes);
+      while (newer.hasRemaining()) {
+        file.write(new ByteBuffer[] {older, newer});
       }
       return Optional.of(part);
     } catch (IOException e) {
@@ -99,6 +124,8 @@ final class SpillFile implements AutoCloseable {
     channel = null;
     room = MAX_BYTES;
     if (open != null) {
+      codec = new RowCodec();
+      bufferBytes = 0;
       Unchecked.close(open);
     }
   }

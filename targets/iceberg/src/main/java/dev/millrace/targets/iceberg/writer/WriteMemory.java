@@ -68,11 +68,14 @@ final class WriteMemory {
     if (total < BUSY_BYTES) {
       return;
     }
+    total += spill.bufferBytes();
+    boolean isFull = total > BUFFER_BYTES;
     // A full buffer loses a quarter, so that many small tables upload their files together.
-    long goal = total > BUFFER_BYTES ? BUFFER_BYTES * 3 / 4 : BUFFER_BYTES;
+    long goal = isFull ? BUFFER_BYTES * 3 / 4 : BUFFER_BYTES;
     List<CollectionTable> small = new ArrayList<>();
     for (CollectionTable table :
         tables.stream()
+            .filter(it -> it.bufferedBytes() > 0)
             .sorted(Comparator.comparingLong(CollectionTable::bufferedBytes).reversed())
             .toList()) {
       long bytes = table.bufferedBytes();
@@ -81,11 +84,11 @@ final class WriteMemory {
         open.addLast(table);
         endFilesBeyond(MAX_OPEN_FILES);
         write(List.of(table), CollectionTable::flush);
+      } else if (trySpilling(table.buffer(), isFull)) {
+        total -= bytes;
       } else if (total > goal) {
         total -= bytes;
-        if (table.buffer().totalBytes() >= MAX_CONVERTED_BYTES || !table.buffer().spillTo(spill)) {
-          small.add(table);
-        }
+        small.add(table);
       }
     }
     write(
@@ -96,6 +99,17 @@ final class WriteMemory {
             table.files().endFile();
           }
         });
+  }
+
+  /**
+   * Once the memory has been full, new rows follow to the disk at once. Each row is dozens of
+   * objects, which the garbage collector would copy while they wait.
+   */
+  private boolean trySpilling(RowBuffer rows, boolean isFull) {
+    return (isFull || rows.isSpilling())
+        && rows.rowBytes() < BUSY_BYTES
+        && rows.totalBytes() < MAX_CONVERTED_BYTES
+        && rows.spillTo(spill);
   }
 
   /**

@@ -91,4 +91,21 @@ class RowBufferTest {
     assertThat(buffer.spillTo(new SpillFile(folder.resolve("missing")))).isFalse();
     assertThat(buffer.takeRows()).containsOnlyKeys("1");
   }
+
+  @Test
+  void keepsTheOrderOfRowsThatOverflowTheWriteBuffer() {
+    RowBuffer buffer = new RowBuffer(false);
+    try (SpillFile file = new SpillFile(folder)) {
+      for (int step = 0; step < 100; step++) {
+        Row.Put row = new Row.Put("v" + step, new byte[3_000]);
+        buffer.put("id" + step, row);
+        buffer.put("id" + (step + 1), row);
+        assertThat(buffer.spillTo(file)).isTrue();
+      }
+      buffer.delete("id100", "v100");
+      assertThat(buffer.takeRows())
+          .hasSize(100)
+          .allSatisfy((id, row) -> assertThat(row.version()).isEqualTo(id.replace("id", "v")));
+    }
+  }
 }
