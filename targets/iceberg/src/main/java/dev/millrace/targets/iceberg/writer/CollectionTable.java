@@ -262,11 +262,13 @@ final class CollectionTable {
     return gaps.counts();
   }
 
+  boolean hasReviewedColumns() {
+    return hasReviewedColumns;
+  }
+
   /** Once after a start, finds the missing values and outdated names of the stored table. */
   void reviewColumns(Table table) {
-    if (hasReviewedColumns) {
-      return;
-    }
+
     gaps.count(collection, table);
     new UpgradePlanner(context.settings(), collection, table, Map.of())
         .keptNames()

@@ -18,12 +18,15 @@ import org.apache.iceberg.FileScanTask;
 import org.apache.iceberg.MetadataColumns;
 import org.apache.iceberg.RewriteFiles;
 import org.apache.iceberg.Schema;
+import org.apache.iceberg.Snapshot;
+import org.apache.iceberg.SnapshotSummary;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.TableUtil;
 import org.apache.iceberg.data.Record;
 import org.apache.iceberg.exceptions.ValidationException;
 import org.apache.iceberg.io.DataWriter;
 import org.apache.iceberg.util.BinPacking;
+import org.apache.iceberg.util.PropertyUtil;
 import org.apache.iceberg.util.StructLikeWrapper;
 
 /**
@@ -44,7 +47,19 @@ final class Compaction {
 
   /** Rewrites at least one group of files, if any needs it, and commits once. */
   static void run(Table table, BooleanSupplier hasTime) {
-    rewriteGroups(table, groups(table).iterator(), hasTime);
+    if (mayHaveWork(table)) {
+      rewriteGroups(table, groups(table).iterator(), hasTime);
+    }
+  }
+
+  /** Uses the snapshot's optional totals, which spares reading the manifests. */
+  private static boolean mayHaveWork(Table table) {
+    Snapshot current = table.currentSnapshot();
+    return current != null
+        && (!"0".equals(current.summary().get(SnapshotSummary.TOTAL_DELETE_FILES_PROP))
+            || PropertyUtil.propertyAsLong(
+                    current.summary(), SnapshotSummary.TOTAL_DATA_FILES_PROP, MERGE_FACTOR)
+                >= MERGE_FACTOR);
   }
 
   /**

@@ -52,6 +52,12 @@ public final class LakeWriter implements AutoCloseable {
   private static final long MAX_DELETE_BYTES = 4L << 20;
   private static final int MAX_FILES = 2_000;
 
+  /**
+   * A review of columns reads all manifests of a table, and only reports. During a backlog, a turn
+   * of maintenance reviews at most this many tables.
+   */
+  private static final int REVIEWS_DURING_BACKLOG = 25;
+
   private final IcebergSettings settings;
   private final Lake lake;
   private final WriterIndex index;
@@ -77,6 +83,7 @@ public final class LakeWriter implements AutoCloseable {
   private boolean hasPendingCommit;
   private long documentBytes;
   private long deleteBytes;
+  private int reviewsLeft = Integer.MAX_VALUE;
   private volatile boolean needsCommit;
   private volatile Map<Namespace, Map<String, Long>> missingValues = Map.of();
 
@@ -294,6 +301,9 @@ public final class LakeWriter implements AutoCloseable {
   }
 
   public Checkpoint commit() {
+    if (documentBytes >= settings.lake().commitBytes()) {
+      reviewsLeft = REVIEWS_DURING_BACKLOG;
+    }
     String id = IcebergNames.randomId();
     lake.forgetTables();
     tables.adaptToSnapshots(checkpoint().copy(), suspensions::contains);
@@ -372,9 +382,13 @@ public final class LakeWriter implements AutoCloseable {
         tables.all().stream().filter(it -> !(takesSnapshot && it.hasClearValues())).toList(),
         table -> {
           Optional<Table> intact = inspect(table);
-          intact.ifPresent(it -> tryToCount(table, () -> table.reviewColumns(it)));
+          if (intact.isPresent() && !table.hasReviewedColumns() && reviewsLeft > 0) {
+            reviewsLeft--;
+            tryToCount(table, () -> table.reviewColumns(intact.get()));
+          }
           return intact;
         });
+    reviewsLeft = Integer.MAX_VALUE;
     erasure.ifPresent(it -> it.run(tables.all()));
     lake.forgetTables();
     publishMissingValues();
