@@ -25,6 +25,11 @@ import org.jspecify.annotations.Nullable;
  * driver's exceptions. Thread-safe.
  */
 final class Catalog {
+  /**
+   * The fingerprint of a time series whose UUID is unknown. Older versions stored only this one.
+   */
+  static final String ANY_TIME_SERIES = "time series";
+
   private static final String BUCKETS = "system.buckets.";
 
   private final MongoClient client;
@@ -105,6 +110,28 @@ final class Catalog {
     }
     indexes.removeIf(IndexSpec::isBuiltIn);
     return Optional.of(listed.with(listed.options(), indexes, shardKey(listed)));
+  }
+
+  /**
+   * Identifies an existing view by its definition, and a time series by the UUID of its buckets.
+   */
+  String fingerprint(Definition present) {
+    if (present.kind() == Definition.Kind.VIEW) {
+      return present.viewFingerprint();
+    }
+    Namespace name = present.name();
+    BsonDocument buckets =
+        client
+            .getDatabase(name.database())
+            .listCollections(BsonDocument.class)
+            .filter(
+                Filters.and(
+                    Filters.in("name", name.collection(), BUCKETS + name.collection()),
+                    Filters.exists("info.uuid")))
+            .first();
+    return buckets == null
+        ? ANY_TIME_SERIES
+        : "buckets " + buckets.getDocument("info").getBinary("uuid").asUuid();
   }
 
   MongoCollection<BsonDocument> collection(Namespace name) {

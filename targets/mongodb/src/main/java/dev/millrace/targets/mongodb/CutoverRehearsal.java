@@ -152,7 +152,7 @@ final class CutoverRehearsal {
             .orElseThrow(() -> TargetCollections.droppedAtOnce(wanted.name(), "the target"));
     if (present.kind() == Definition.Kind.TIME_SERIES) {
       // As in the cut-over, the pipeline then owns the index that the server adds by itself.
-      writer.own().add(present, DefinitionWriter.mark(present));
+      writer.own().add(present, writer.catalog().fingerprint(present));
     }
     return present;
   }

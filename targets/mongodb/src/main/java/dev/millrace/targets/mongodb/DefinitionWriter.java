@@ -8,6 +8,7 @@ import dev.millrace.source.mongo.internal.connection.MongoFailures;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.bson.BsonArray;
@@ -20,7 +21,8 @@ import org.bson.BsonString;
  * the server does not answer.
  */
 final class DefinitionWriter {
-  private static final String TIME_SERIES = "time series";
+  /** Marks a time series that is about to be created, and so has no UUID yet. */
+  private static final String CREATING = "creating";
 
   private final TargetClient target;
   private final Catalog catalog;
@@ -61,12 +63,18 @@ final class DefinitionWriter {
 
   /** Whether this is a view or a time series that the pipeline has created. */
   boolean isOwn(Definition present) {
-    return present.kind() != Definition.Kind.COLLECTION
-        && own.marks(present).contains(mark(present));
+    return switch (present.kind()) {
+      case COLLECTION -> false;
+      case VIEW -> own.marks(present).contains(present.viewFingerprint());
+      case TIME_SERIES -> isOwnTimeSeries(present);
+    };
   }
 
-  static String mark(Definition it) {
-    return it.kind() == Definition.Kind.VIEW ? it.viewFingerprint() : TIME_SERIES;
+  private boolean isOwnTimeSeries(Definition present) {
+    Set<String> marks = own.marks(present);
+    return marks.contains(Catalog.ANY_TIME_SERIES)
+        || marks.contains(catalog.fingerprint(present))
+        || (marks.contains(CREATING) && target.collection(present.name()).find().first() == null);
   }
 
   /** Applies the steps, and returns a message for each one that the server refuses. */
@@ -172,11 +180,21 @@ final class DefinitionWriter {
         "create it",
         () -> {
           present.ifPresent(this::drop);
-          own.add(wanted, mark(wanted), source);
-          create(
-              wanted,
-              wanted.kind() == Definition.Kind.VIEW ? Definition.OF_VIEWS : Definition.HARMLESS);
+          if (wanted.kind() == Definition.Kind.VIEW) {
+            own.add(wanted, wanted.viewFingerprint(), source);
+            create(wanted, Definition.OF_VIEWS);
+          } else {
+            createTimeSeries(source, wanted);
+          }
         });
+  }
+
+  private void createTimeSeries(Namespace source, Definition wanted) {
+    own.remove(wanted, Catalog.ANY_TIME_SERIES);
+    own.add(wanted, CREATING, source);
+    create(wanted, Definition.HARMLESS);
+    own.add(wanted, catalog.fingerprint(wanted));
+    own.remove(wanted, CREATING);
   }
 
   static String inTheWay(Definition present, Namespace source) {

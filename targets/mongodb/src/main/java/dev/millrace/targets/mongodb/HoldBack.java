@@ -30,9 +30,7 @@ final class HoldBack {
 
   /** Returns the fingerprints by which a pipeline owns these definitions, whether on or off. */
   static Set<String> marks(Definition it) {
-    if (it.kind() != Definition.Kind.COLLECTION) {
-      return Set.of(DefinitionWriter.mark(it));
-    }
+
     Set<String> marks = new HashSet<>();
     it.validatorFingerprint().ifPresent(marks::add);
     for (IndexSpec index : it.indexes()) {

@@ -239,7 +239,7 @@ final class MongoCutover implements Cutover {
           });
     }
     config.altered().leftBehind().forEach(it -> review.notes().add(LEFT_BEHIND + it));
-    NotMoved.list(source, moves.stream().map(Move::source).toList())
+    NotMoved.list(source, config.database(), moves.stream().map(Move::source).toList())
         .forEach(it -> review.notes().add(LEFT_BEHIND + it));
     transactions.limit().ifPresent(review.notes()::add);
     return review;
@@ -467,7 +467,9 @@ final class MongoCutover implements Cutover {
         catalog.listed(copy).flatMap(Definition::uuid),
         original.name(),
         original.uuid(),
-        HoldBack.marks(original),
+        original.kind() == Definition.Kind.COLLECTION
+            ? HoldBack.marks(original)
+            : Set.of(source.fingerprint(original)),
         !Expiry.rules(original).isEmpty(),
         Optional.ofNullable(counts.get(original.name())));
   }

@@ -20,17 +20,19 @@ final class NotMoved {
   static final Set<String> SYSTEM_DATABASES = Set.of("admin", "config", "local");
 
   private final SourceDefinitions source;
+  private final String ownDatabase;
   private final List<String> lines = new ArrayList<>();
 
-  private NotMoved(SourceDefinitions source) {
+  private NotMoved(SourceDefinitions source, String ownDatabase) {
     this.source = source;
+    this.ownDatabase = ownDatabase;
   }
 
   /**
    * @param moved the collections, views and time series that the cut-over moves
    */
-  static List<String> list(SourceDefinitions source, List<Definition> moved) {
-    NotMoved it = new NotMoved(source);
+  static List<String> list(SourceDefinitions source, String ownDatabase, List<Definition> moved) {
+    NotMoved it = new NotMoved(source, ownDatabase);
     Set<String> databases =
         moved.stream()
             .map(one -> one.name().database())
@@ -111,6 +113,7 @@ final class NotMoved {
             .map(it -> it.getString("name"))
             .into(new ArrayList<>());
     rest.removeIf(name -> databases.contains(name) || SYSTEM_DATABASES.contains(name));
+    rest.remove(ownDatabase);
     add("databases outside the pipeline", rest);
   }
 

@@ -59,6 +59,11 @@ final class SourceDefinitions implements AutoCloseable {
     return asked("the size of source " + capped, () -> catalog.exceeds(capped.name(), capped));
   }
 
+  String fingerprint(Definition viewOrTimeSeries) {
+    return asked(
+        "the UUID of source " + viewOrTimeSeries, () -> catalog.fingerprint(viewOrTimeSeries));
+  }
+
   MongoClient client() {
     return client;
   }

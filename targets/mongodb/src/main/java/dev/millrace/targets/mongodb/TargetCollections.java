@@ -13,6 +13,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.bson.BsonBinary;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
@@ -30,6 +32,8 @@ final class TargetCollections {
   private static final int NAMESPACE_EXISTS = 48;
   private static final int UUID_MISMATCH = 361;
   private static final String TOUCHED = "touched_";
+  private static final Pattern TOUCHED_NAME =
+      Pattern.compile(TOUCHED + "([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})");
 
   private static final BsonDocument COLLECTIONS =
       new BsonDocument("type", new BsonString("collection"));
@@ -211,9 +215,8 @@ final class TargetCollections {
   void tidy(Predicate<BsonBinary> isNoted) {
     listed(ownDatabase)
         .forEach((name, uuid) -> {
-          String of = name.collection();
-          if (of.startsWith(TOUCHED)
-              && !isNoted.test(new BsonBinary(UUID.fromString(of.substring(TOUCHED.length()))))) {
+          Matcher helper = TOUCHED_NAME.matcher(name.collection());
+          if (helper.matches() && !isNoted.test(new BsonBinary(UUID.fromString(helper.group(1))))) {
             drop(new Held(name, uuid, Optional.empty()));
           }
         });

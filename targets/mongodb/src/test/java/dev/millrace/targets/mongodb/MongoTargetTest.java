@@ -32,6 +32,7 @@ import dev.millrace.model.Term;
 import dev.millrace.sink.Parcel;
 import dev.millrace.sink.Sink;
 import dev.millrace.source.mongo.internal.connection.ServerFacts;
+import dev.millrace.targets.Cutover;
 import dev.millrace.targets.Trial;
 import dev.millrace.testing.Changes;
 import dev.millrace.testing.CopyStates;
@@ -43,6 +44,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -568,5 +570,35 @@ class MongoTargetTest {
       late.join();
     }
     assertThat(documents(ORDERS)).containsExactly(doc(2, "made anew"));
+  }
+
+  @Test
+  void keepsCollectionsThatOnlyResembleItsHelperCollections() {
+    String unused = "touched_0a1b2c3d-0000-4000-8000-000000000000";
+    List<String> others =
+        List.of("touched_notes", "touched_", "touched_1-2-3-4-5", unused + "_copy");
+    others.forEach(name -> place.own(name).insertOne(doc(1, "a")));
+    place.own(unused).insertOne(doc(1, "a"));
+
+    started();
+
+    assertThat(place.ownNames()).containsAll(others).doesNotContain(unused);
+  }
+
+  @Test
+  void doesNotListItsOwnDatabaseAsNotMoved() {
+    deliver(started(), source.insert(ORDERS, doc(1, "a")));
+    Cutover.Followed nothing =
+        new Cutover.Followed(
+            Set::of,
+            name -> false,
+            (name, document) -> document,
+            () -> new Cutover.Patterns(List.of(), List.of()));
+
+    try (Cutover cutover = place.config().cutover("orders", nothing).orElseThrow()) {
+      assertThat(String.join(" ", cutover.review().notes()).split(",? "))
+          .contains(place.database("shop").getName())
+          .doesNotContain(place.config().database());
+    }
   }
 }
