@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -143,12 +144,11 @@ record ColumnChange(List<String> path, Column type) {
     }
     Map<String, Value> copy = new LinkedHashMap<>(fields);
     boolean isLast = depth == path.size() - 1;
-    fields.forEach((name, field) -> {
-      if (ColumnForms.columnName(name).equals(path.get(depth))) {
-        copy.put(
-            isLast ? successor().getLast() : name, isLast ? field : copiedIn(field, depth + 1));
-      }
-    });
+    String name = ColumnForms.fieldsByColumn(fields.keySet()).get(path.get(depth));
+    if (name != null) {
+      Value field = Objects.requireNonNull(fields.get(name));
+      copy.put(isLast ? successor().getLast() : name, isLast ? field : copiedIn(field, depth + 1));
+    }
     return new Value.Fields(copy);
   }
 }

@@ -5,6 +5,7 @@ import java.math.BigDecimal;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
@@ -47,6 +48,20 @@ final class ColumnForms {
     return FORBIDDEN
         .matcher(field)
         .replaceAll(it -> "%%%02X".formatted((int) it.group().charAt(0)));
+  }
+
+  /**
+   * Maps each column name to the field of one object that is stored in it. If an object has both
+   * {@code a.b} and {@code a%2Eb}, the second gets the column, and the first is in {@code
+   * data_misfit} only.
+   */
+  static Map<String, String> fieldsByColumn(Set<String> fields) {
+    Map<String, String> byColumn = new LinkedHashMap<>();
+    for (String field : fields) {
+      String column = columnName(field);
+      byColumn.putIfAbsent(column, fields.contains(column) ? column : field);
+    }
+    return byColumn;
   }
 
   private Value value(Value value, Column column) {

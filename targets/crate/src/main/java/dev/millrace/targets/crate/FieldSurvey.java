@@ -4,6 +4,7 @@ import dev.millrace.json.JsonMode;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 
 /** Collects the kinds of values in a field and in those below it, and chooses their columns. */
 final class FieldSurvey {
@@ -69,7 +70,9 @@ final class FieldSurvey {
       return Kind.NUMBER;
     }
     if (value instanceof Value.Fields(var fields)) {
-      fields.forEach((name, field) -> addChild(ColumnForms.columnName(name), field, votes));
+      ColumnForms.fieldsByColumn(fields.keySet())
+          .forEach((column, field) ->
+              addChild(column, Objects.requireNonNull(fields.get(field)), votes));
       return Kind.OBJECT;
     }
     return value instanceof Value.Text ? Kind.TEXT : Kind.BOOLEAN;

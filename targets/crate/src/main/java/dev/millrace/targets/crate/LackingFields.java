@@ -3,7 +3,6 @@ package dev.millrace.targets.crate;
 import dev.millrace.json.JsonMode;
 import dev.millrace.table.FieldRules;
 import java.math.BigDecimal;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -47,7 +46,7 @@ final class LackingFields {
     if (whole instanceof Value.Fields(var fields) && stored instanceof Value.Fields(var present)) {
       // A number can have gained a wrapper.
       Map<String, Value> originals = original instanceof Value.Fields(var named) ? named : fields;
-      Map<String, String> names = fieldsByColumn(originals.keySet());
+      Map<String, String> names = ColumnForms.fieldsByColumn(originals.keySet());
       fields.forEach((column, value) -> {
         String name = names.getOrDefault(column, column);
         collect(
@@ -67,19 +66,6 @@ final class LackingFields {
     } else {
       paths.add(joined(path));
     }
-  }
-
-  /**
-   * Maps column names back to fields. It cannot decode them: a field's name can contain {@code
-   * %2E}.
-   */
-  private static Map<String, String> fieldsByColumn(Set<String> fields) {
-    Map<String, String> names = new HashMap<>();
-    for (String field : fields) {
-      names.put(field, field);
-      names.putIfAbsent(ColumnForms.columnName(field), field);
-    }
-    return names;
   }
 
   private static boolean isSame(Value whole, Value stored) {

@@ -257,4 +257,26 @@ class CrateColumnsTest extends CrateFixture {
           .isEqualTo(rows);
     }
   }
+
+  @Test
+  void reportsAFieldWhoseEncodedNameAnotherFieldHasAndNeverMixesTheirValues() {
+    create("\"a%2Eb\" BIGINT", "");
+    Sink sink = started();
+    write(
+        sink,
+        "{_id: 1, 'a%2Eb': 1, 'a.b': 2}",
+        "{_id: 2, 'a.b': 3.5}",
+        "{_id: 3, 'a.b': 'x', 'a%2Eb': 4}");
+    assertThat(select("data['a%2Eb']")).containsExactly("1", "null", "4");
+    assertThat(sink.missingValues().get(ORDERS)).isEqualTo(Map.of("a\\.b", 3L));
+
+    upgrade(crate.config(), false, 1);
+    assertThat(select("data['a%2Eb__millrace_upgrade']")).containsExactly("1.0", "3.5", "4.0");
+    upgrade(crate.config(), false, 100);
+
+    assertThat(select("data['a%2Eb']")).containsExactly("1.0", "3.5", "4.0");
+    assertThat(select("data_misfit")).allMatch(it -> it.contains("\"a.b\""));
+    assertThat(differingRows()).isEmpty();
+    assertThat(lacking).containsExactly("a\\.b", "a\\.b");
+  }
 }
