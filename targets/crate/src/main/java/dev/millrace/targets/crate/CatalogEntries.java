@@ -1,15 +1,17 @@
 package dev.millrace.targets.crate;
 
+import dev.millrace.model.Failure;
 import dev.millrace.model.Namespace;
 import dev.millrace.table.TableName;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Reads and writes {@code millrace_collections}. It keeps all rows in memory, and assumes that no
- * other process changes them.
+ * Reads and writes {@code millrace_collections}, and keeps its rows in memory. All pipelines of a
+ * schema share this table, so a pipeline must {@link #claim} a name before it creates a table.
  */
 final class CatalogEntries {
   static final String NAME = "millrace_collections";
@@ -17,10 +19,19 @@ final class CatalogEntries {
   /** A LIMIT above any real number of collections. Without one, CrateDB returns 10,000 rows. */
   static final long MOST = 1_000_000;
 
+  /** The value of {@code pending} in a row that only reserves a name. */
+  private static final String CLAIM = "claim";
+
   private final CrateClient client;
   private final String schema;
   private final String table;
   private final Map<Namespace, CatalogEntry> entries = new LinkedHashMap<>();
+
+  /**
+   * The table name in each row, including claims and rows that other pipelines have added since the
+   * start.
+   */
+  private final Map<Namespace, String> names = new HashMap<>();
 
   CatalogEntries(CrateClient client, String schema) {
     this.client = client;
@@ -55,20 +66,73 @@ final class CatalogEntries {
    */
   String freeName(TableName configured, Namespace namespace) {
     String name = TableNames.fitting(configured.of(namespace));
-    if (isTaken(name)) {
+    if (isTaken(name, namespace)) {
       name = TableNames.fitting(namespace.toString());
     }
-    while (isTaken(name)) {
+    while (isTaken(name, namespace)) {
       name = TableNames.fitting("_" + name);
     }
     return name;
   }
 
-  boolean isTaken(String name) {
-    return TableNames.isReserved(name) || hasTable(name);
+  /** Whether the name is reserved, or belongs to another collection than this one. */
+  boolean isTaken(String name, Namespace collection) {
+    return TableNames.isReserved(name)
+        || names.entrySet().stream()
+            .anyMatch(it -> it.getValue().equals(name) && !it.getKey().equals(collection));
+  }
+
+  /**
+   * Reserves an unused name for a collection without an entry, until {@link #put} confirms it.
+   * CrateDB has no unique constraint beside the primary key. So each pipeline first writes its
+   * claim and then reads all rows: of two with the same name, at least one sees the other and
+   * chooses again.
+   */
+  String claim(TableName configured, Namespace namespace) {
+    while (true) {
+      String name = freeName(configured, namespace);
+      client.run(
+          "writing to",
+          NAME,
+          """
+          INSERT INTO %s (database_name, collection_name, table_name, arrived, pending)
+          VALUES (?, ?, ?, '', ?) ON CONFLICT (database_name, collection_name) DO UPDATE
+          SET table_name = CASE WHEN pending = excluded.pending THEN excluded.table_name ELSE table_name END
+          """
+              .formatted(table),
+          namespace.database(),
+          namespace.collection(),
+          name,
+          CLAIM);
+      CatalogEntry stored = readRows().get(namespace);
+      if (stored == null) {
+        throw Failure.transientFailure(
+            CrateFailures.UNKNOWN, "CrateDB did not store a row in " + table, null);
+      }
+      if (!stored.pending().equals(CLAIM) || !isTaken(stored.table(), namespace)) {
+        return stored.table();
+      }
+    }
+  }
+
+  /** Reads which names other pipelines have taken meanwhile. The entries stay as they are. */
+  void reloadNames() {
+    readRows();
+  }
+
+  /** Returns a copy of the table names of all pipelines, including those that are only claimed. */
+  Map<Namespace, String> names() {
+    return new HashMap<>(names);
   }
 
   private void read() {
+    Map<Namespace, CatalogEntry> rows = readRows();
+    rows.values().removeIf(it -> it.pending().equals(CLAIM));
+    entries.clear();
+    entries.putAll(rows);
+  }
+
+  private Map<Namespace, CatalogEntry> readRows() {
     client.run("refreshing", NAME, "REFRESH TABLE " + table);
     Reply reply =
         client.run(
@@ -77,12 +141,15 @@ final class CatalogEntries {
             "SELECT database_name, collection_name, table_name, arrived, pending FROM %s ORDER BY 1, 2 LIMIT %d"
                 .formatted(table, MOST));
     client.knowsTable(NAME);
-    entries.clear();
+    Map<Namespace, CatalogEntry> rows = new LinkedHashMap<>();
     for (JsonNode row : reply.rows().values()) {
-      entries.put(
+      rows.put(
           new Namespace(row.get(0).asString(), row.get(1).asString()),
           new CatalogEntry(row.get(2).asString(), row.get(3).asString(), row.get(4).asString()));
     }
+    names.clear();
+    rows.forEach((collection, row) -> names.put(collection, row.table()));
+    return rows;
   }
 
   /** Returns a copy of all entries. */
@@ -115,6 +182,7 @@ final class CatalogEntries {
         entry.arrived(),
         entry.pending());
     entries.put(namespace, entry);
+    names.put(namespace, entry.table());
   }
 
   void remove(Namespace namespace) {
@@ -125,5 +193,6 @@ final class CatalogEntries {
         namespace.database(),
         namespace.collection());
     entries.remove(namespace);
+    names.remove(namespace);
   }
 }

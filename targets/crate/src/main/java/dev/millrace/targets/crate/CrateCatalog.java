@@ -110,6 +110,9 @@ final class CrateCatalog {
   }
 
   private RowWriter openTable(Namespace namespace) {
+    if (!hasName(namespace)) {
+      entries.reloadNames();
+    }
     String name = nameOf(namespace);
     if (entries.of(namespace).isEmpty() && foreign.isThere(name)) {
       new ForeignTables(client.forTableOf(namespace), config).clear(name);
@@ -150,9 +153,9 @@ final class CrateCatalog {
         held.isPresent()
             && !config.tables().name().isOfEachCollection()
             && !held.get().equals(named)
-            && !entries.isTaken(named);
+            && !entries.isTaken(named, namespace);
     if (!moves) {
-      return held.orElseGet(() -> freeName(namespace));
+      return held.orElseGet(() -> claimName(namespace));
     }
     if (shape(held.get()).isPresent()) {
       String table = quoted(held.get());
@@ -224,9 +227,9 @@ final class CrateCatalog {
         "MR-CRATE-TABLE-GONE", "table %s no longer exists".formatted(name), null);
   }
 
-  private String freeName(Namespace namespace) {
+  private String claimName(Namespace namespace) {
     TableName configured = config.tables().name();
-    String name = entries.freeName(configured, namespace);
+    String name = entries.claim(configured, namespace);
     names.chosen(namespace, name);
     if (configured.isConstant() && !name.equals(TableNames.fitting(configured.template()))) {
       LOG.warn(
@@ -348,7 +351,7 @@ final class CrateCatalog {
     close(from);
     close(to);
     Optional<String> kept = entries.of(to).map(CatalogEntry::table);
-    String next = kept.orElseGet(() -> freeName(to));
+    String next = kept.orElseGet(() -> claimName(to));
     Set<String> there = existingTables();
     if (kept.isEmpty() && there.contains(next)) {
       throw Failure.fatal(
@@ -368,6 +371,7 @@ final class CrateCatalog {
 
   /** Whether the collection uses a user's table, or would adopt an empty one. */
   private boolean hasUserTable(Namespace namespace) {
+    entries.reloadNames();
     Optional<String> own = entries.of(namespace).map(CatalogEntry::table);
     String name = own.orElseGet(() -> entries.freeName(config.tables().name(), namespace));
     return userTables.contains(name)

@@ -1,6 +1,7 @@
 package dev.millrace.targets.crate;
 
 import dev.millrace.model.Failure;
+import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
 import dev.millrace.table.ColumnType;
@@ -121,16 +122,22 @@ final class CrateTableUpgrade implements TableUpgrade {
   /** A table keeps its name if another collection has the configured one. */
   private String newName(Namespace namespace, String present) {
     String name = TableNames.fitting(config.tables().name().of(namespace));
-    if (entries.isTaken(name) || moves.values().stream().anyMatch(it -> it.table().equals(name))) {
+    if (name.equals(present)
+        || entries.isTaken(name, namespace)
+        || moves.values().stream().anyMatch(it -> it.table().equals(name))) {
       return present;
     }
     if (shape(name).isPresent()) {
-      throw Failure.fatal(
-          "MR-CRATE-TABLE-NAME",
-          "table %s cannot get the name %s, because another table has it. Rename that table, or change `table`"
-              .formatted(present, name));
+      throw nameInUse(present, name);
     }
     return name;
+  }
+
+  private static MillraceException nameInUse(String present, String name) {
+    return Failure.fatal(
+        "MR-CRATE-TABLE-NAME",
+        "table %s cannot get the name %s, because another table has it. Rename that table, or change `table`"
+            .formatted(present, name));
   }
 
   private Optional<TableColumns> shape(String table) {
@@ -152,6 +159,11 @@ final class CrateTableUpgrade implements TableUpgrade {
       columns.remove(part.namespace());
       CatalogEntry move = moves.remove(part.namespace());
       if (move != null) {
+        // Another pipeline may have taken the name while the rows were rewritten.
+        entries.reloadNames();
+        if (entries.isTaken(move.table(), part.namespace())) {
+          throw nameInUse(move.movingFrom(), move.table());
+        }
         // Recorded first, so that the next upgrade or start completes it.
         entries.put(part.namespace(), move);
         client.run("renaming", move.movingFrom(), renaming(move));

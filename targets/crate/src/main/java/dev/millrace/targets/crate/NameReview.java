@@ -48,7 +48,7 @@ final class NameReview {
   /** Warns if a new table lacks the configured name because another database has it. */
   void chosen(Namespace collection, String table) {
     if (template.isOfEachCollection() && !table.equals(configured(collection))) {
-      Map<Namespace, String> rivals = tables();
+      Map<Namespace, String> rivals = entries.names();
       rivals.values().retainAll(Set.of(configured(collection)));
       rivals.put(collection, table);
       log(NameWarnings.shared(rivals, this::configured, NameWarnings.UPGRADE));
