@@ -25,7 +25,7 @@ public record DocumentFingerprints(String others, SequencedMap<String, String> b
    * and a space.
    */
   public static DocumentFingerprints in(String scope) {
-    int blank = scope.substring(0, Math.max(0, scope.indexOf('/'))).indexOf(' ');
+    int blank = fingerprintsAndDatabase(scope).indexOf(' ');
     List<String> parts = List.of(scope.substring(0, Math.max(0, blank)).split(";", -1));
     SequencedMap<String, String> byPattern = new LinkedHashMap<>();
     for (String part : parts.subList(1, parts.size())) {
@@ -35,6 +35,15 @@ public record DocumentFingerprints(String others, SequencedMap<String, String> b
           part.substring(sign + 1));
     }
     return new DocumentFingerprints(parts.getFirst(), byPattern);
+  }
+
+  /** Whether two scopes have the same fingerprints and the same database. */
+  public static boolean describeSameDocuments(String scope, String other) {
+    return fingerprintsAndDatabase(scope).equals(fingerprintsAndDatabase(other));
+  }
+
+  private static String fingerprintsAndDatabase(String scope) {
+    return scope.substring(0, Math.max(0, scope.indexOf('/')));
   }
 
   public String of(Namespace collection) {

@@ -7,6 +7,7 @@ import dev.millrace.cli.common.PipelineOwners;
 import dev.millrace.config.CollectionNames;
 import dev.millrace.config.MillraceConfig;
 import dev.millrace.config.PipelineConfig;
+import dev.millrace.internal.DocumentFingerprints;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CopyState;
@@ -160,21 +161,13 @@ final class CopyCheck {
    */
   private void refuseOtherDocuments(Checkpoint stored) {
     if (!stored.scope().isEmpty()
-        && !documentsOf(stored.scope())
-            .equals(documentsOf(wiring.scope(pipeline, CopyState.Edits.NONE)))) {
+        && !DocumentFingerprints.describeSameDocuments(
+            stored.scope(), wiring.scope(pipeline, CopyState.Edits.NONE))) {
       throw refusal(
           CopyCodes.OCCUPIED,
           "pipeline %s has filled this target from another database, or with a filter, a projection or private fields. Continue it with `millrace run` and its file, or add --pipeline with a new name"
               .formatted(pipeline.name()));
     }
-  }
-
-  /**
-   * Returns the part of a checkpoint's scope that identifies the database, filter, projection and
-   * private fields. It ends at the first slash.
-   */
-  private static String documentsOf(String scope) {
-    return scope.split("/", 2)[0];
   }
 
   private void refuseArchive(Checkpoint stored) {

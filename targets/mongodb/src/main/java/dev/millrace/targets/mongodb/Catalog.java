@@ -72,6 +72,7 @@ final class Catalog {
     return unlessUnauthorized(() -> Optional.of(list(database).keySet())).orElse(Set.of());
   }
 
+  /** Returns empty if the user lacks a privilege. Throws every other error. */
   static <T> Optional<T> unlessUnauthorized(Supplier<Optional<T>> read) {
     try {
       return read.get();
@@ -138,20 +139,30 @@ final class Catalog {
     return client.getDatabase(name.database()).getCollection(name.collection(), BsonDocument.class);
   }
 
+  record Size(long documents, long bytes) {}
+
+  /** Reads a collection's size from the statistics of all its shards. */
+  Size size(Namespace name) {
+    long documents = 0;
+    long bytes = 0;
+    for (BsonDocument shard :
+        collection(name)
+            .aggregate(List.of(BsonDocument.parse("{$collStats: {storageStats: {}}}")))) {
+      BsonDocument statistics = shard.getDocument("storageStats");
+      documents += BsonValues.number(statistics, "count").orElse(0L);
+      bytes += BsonValues.number(statistics, "size").orElse(0L);
+    }
+    return new Size(documents, bytes);
+  }
+
   /** Whether a collection exceeds the size or count limit of {@code capped}, by its statistics. */
   boolean exceeds(Namespace name, Definition capped) {
-    BsonDocument reply =
-        collection(name)
-            .aggregate(List.of(BsonDocument.parse("{$collStats: {storageStats: {}}}")))
-            .first();
-    BsonDocument has = reply == null ? new BsonDocument() : reply.getDocument("storageStats");
-    long count = BsonValues.number(has, "count").orElse(0L);
-    long bytes = BsonValues.number(has, "size").orElse(0L);
+    Size size = size(name);
     // A capped collection always keeps its newest document.
-    return count > 1
-        && (BsonValues.number(capped.options(), "size").filter(it -> bytes > it).isPresent()
+    return size.documents() > 1
+        && (BsonValues.number(capped.options(), "size").filter(it -> size.bytes() > it).isPresent()
             || BsonValues.number(capped.options(), "max")
-                .filter(it -> it > 0 && count > it)
+                .filter(it -> it > 0 && size.documents() > it)
                 .isPresent());
   }
 

@@ -1,6 +1,5 @@
 package dev.millrace.targets.mongodb;
 
-import com.mongodb.MongoCommandException;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoDatabase;
 import dev.millrace.model.Namespace;
@@ -114,14 +113,6 @@ final class OpenTransactions {
 
   private static <T> Optional<T> ifAllowed(Supplier<T> read) {
     return SourceDefinitions.asked(
-        "the open transactions of the source",
-        () -> {
-          try {
-            return Optional.of(read.get());
-          } catch (MongoCommandException e) {
-            MongoFailures.throwIfWorthRetrying(e);
-            return Optional.empty();
-          }
-        });
+        "the open transactions of the source", () -> MongoFailures.unlessRefused(read));
   }
 }

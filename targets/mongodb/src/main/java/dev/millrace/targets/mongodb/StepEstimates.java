@@ -1,10 +1,9 @@
 package dev.millrace.targets.mongodb;
 
-import com.mongodb.MongoCommandException;
-import com.mongodb.client.MongoCollection;
 import dev.millrace.model.Namespace;
 import dev.millrace.source.mongo.internal.connection.MongoFailures;
 import dev.millrace.targets.Cutover.Estimate;
+import dev.millrace.targets.mongodb.Catalog.Size;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -35,8 +34,6 @@ final class StepEstimates {
   private final SourceDefinitions source;
   private final DefinitionWriter writer;
   private final TimeSeriesCopy series;
-
-  private record Size(long documents, long bytes) {}
 
   /** Documents and bytes per second. The limit that gives the longer time applies. */
   private record Rate(long documents, long bytes) {
@@ -121,16 +118,8 @@ final class StepEstimates {
   }
 
   private Size size(Namespace name) {
-    MongoCollection<BsonDocument> collection = writer.catalog().collection(name);
-    long bytes = 0;
-    try {
-      for (BsonDocument shard :
-          collection.aggregate(List.of(BsonDocument.parse("{$collStats: {storageStats: {}}}")))) {
-        bytes += BsonValues.number(shard.getDocument("storageStats"), "size").orElse(0L);
-      }
-    } catch (MongoCommandException notAllowed) {
-      MongoFailures.throwIfWorthRetrying(notAllowed);
-    }
-    return new Size(collection.estimatedDocumentCount(), bytes);
+    Catalog catalog = writer.catalog();
+    return MongoFailures.unlessRefused(() -> catalog.size(name))
+        .orElseGet(() -> new Size(catalog.collection(name).estimatedDocumentCount(), 0));
   }
 }

@@ -339,14 +339,7 @@ final class TargetCollections {
   }
 
   private Optional<Map<Namespace, BsonBinary>> listedIfAllowed(String database) {
-    try {
-      return Optional.of(listed(database));
-    } catch (MongoCommandException e) {
-      if (e.getErrorCode() == TargetClient.UNAUTHORIZED) {
-        return Optional.empty();
-      }
-      throw e;
-    }
+    return Catalog.unlessUnauthorized(() -> Optional.of(listed(database)));
   }
 
   private Map<Namespace, BsonBinary> listed(String database) {

@@ -18,6 +18,7 @@ import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import java.net.UnknownHostException;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.bson.BsonDocument;
@@ -246,6 +247,19 @@ public final class MongoFailures {
   public static void throwIfWorthRetrying(MongoException e) {
     if (!(e instanceof MongoExecutionTimeoutException) && isTransient(e)) {
       throw e;
+    }
+  }
+
+  /**
+   * Runs an optional request. Returns empty if the server refuses it, and throws if a retry may
+   * help.
+   */
+  public static <T> Optional<T> unlessRefused(Supplier<T> request) {
+    try {
+      return Optional.of(request.get());
+    } catch (MongoCommandException e) {
+      throwIfWorthRetrying(e);
+      return Optional.empty();
     }
   }
 

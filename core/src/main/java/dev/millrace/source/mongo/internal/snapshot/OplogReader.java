@@ -1,6 +1,5 @@
 package dev.millrace.source.mongo.internal.snapshot;
 
-import com.mongodb.MongoCommandException;
 import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoCollection;
 import com.mongodb.client.MongoCursor;
@@ -117,13 +116,12 @@ final class OplogReader {
     if (refused != null && System.nanoTime() - refused < REFUSED_NANOS) {
       return Optional.empty();
     }
-    try {
-      return Optional.ofNullable(request.get());
-    } catch (MongoCommandException e) {
-      MongoFailures.throwIfWorthRetrying(e);
+    Optional<Optional<T>> answer =
+        MongoFailures.unlessRefused(() -> Optional.ofNullable(request.get()));
+    if (answer.isEmpty()) {
       refusedAt.put(privilege, System.nanoTime());
-      return Optional.empty();
     }
+    return answer.orElseGet(Optional::empty);
   }
 
   private static BsonNumber number(BsonDocument document, String field) {
