@@ -29,7 +29,7 @@ final class CrateCatalog {
   private static final String MARK_TYPE = "TIMESTAMP WITH TIME ZONE";
 
   private final CrateClient client;
-  private final CrateTarget config;
+  private final CrateSettings config;
   private final RejectedDocuments misfits;
   private final CatalogEntries entries;
   private final NameReview names;
@@ -41,7 +41,7 @@ final class CrateCatalog {
   /** The tables that were written since their last refresh. */
   private final Set<String> written = new HashSet<>();
 
-  CrateCatalog(CrateClient client, CrateTarget config, RejectedDocuments misfits) {
+  CrateCatalog(CrateClient client, CrateSettings config, RejectedDocuments misfits) {
     this.client = client;
     this.config = config;
     this.misfits = misfits;
@@ -73,7 +73,7 @@ final class CrateCatalog {
     if (config.tables().name().isConstant()) {
       known.add(TableNames.fitting(config.tables().name().template()));
     }
-    if (config.onForeignTable() == OnForeignTable.SET_ASIDE) {
+    if (config.renamesForeignTables()) {
       entries.all().values().forEach(entry -> known.add(entry.table()));
     }
     if (!known.isEmpty()) {
@@ -189,7 +189,7 @@ final class CrateCatalog {
             "CREATE TABLE IF NOT EXISTS %s (oid TEXT PRIMARY KEY, data OBJECT(%s), version TEXT, data_misfit %s%s)"
                 .formatted(
                     quoted(name),
-                    config.objects() == CrateObjects.IGNORED ? "IGNORED" : "DYNAMIC",
+                    config.indexesFields() ? "DYNAMIC" : "IGNORED",
                     MISFIT_TYPE,
                     config.tables().softDeletes() ? ", deleted_at " + MARK_TYPE : ""));
   }
@@ -375,7 +375,7 @@ final class CrateCatalog {
     Optional<String> own = entries.of(namespace).map(CatalogEntry::table);
     String name = own.orElseGet(() -> entries.freeName(config.tables().name(), namespace));
     return userTables.contains(name)
-        && (own.isPresent() || !CrateCheck.hasRows(client, config.schema(), name));
+        && (own.isPresent() || !CrateTable.hasRows(client, config.schema(), name));
   }
 
   /**

@@ -17,7 +17,7 @@ public final class CrateCheck {
 
   /** Returns the passed checks and the problems. */
   public static List<Finding> run(CrateTarget config) {
-    try (CrateClient client = new CrateClient(config)) {
+    try (CrateClient client = new CrateClient(config.settings())) {
       ServerVersion version = ServerVersion.requireSupported(client);
       JsonNode row =
           client
@@ -47,10 +47,10 @@ public final class CrateCheck {
     if (collections.isEmpty()) {
       return List.of();
     }
-    try (CrateClient client = new CrateClient(config)) {
+    try (CrateClient client = new CrateClient(config.settings())) {
       CatalogEntries entries = new CatalogEntries(client, config.schema());
       entries.look();
-      return new NameReview(config, entries).warnings(collections::contains);
+      return new NameReview(config.settings(), entries).warnings(collections::contains);
     } catch (MillraceException e) {
       return List.of(Finding.fault(e.failure()));
     }
@@ -59,7 +59,7 @@ public final class CrateCheck {
   /** See {@link dev.millrace.targets.TargetDefaults#foreignRows}. */
   static Map<Namespace, String> foreignRows(
       CrateTarget config, Set<Namespace> collections, Set<Namespace> recorded) {
-    try (CrateClient client = new CrateClient(config)) {
+    try (CrateClient client = new CrateClient(config.settings())) {
       CatalogEntries entries = new CatalogEntries(client, config.schema());
       entries.look();
       Map<Namespace, String> found = new HashMap<>();
@@ -67,7 +67,7 @@ public final class CrateCheck {
         Optional<String> known = entries.of(collection).map(CatalogEntry::table);
         String table = known.orElseGet(() -> entries.freeName(config.tables().name(), collection));
         boolean isOwn = known.isPresent() && recorded.contains(collection);
-        if (!isOwn && hasRows(client, config.schema(), table)) {
+        if (!isOwn && CrateTable.hasRows(client, config.schema(), table)) {
           found.put(collection, "table " + table);
         }
       }
@@ -75,21 +75,9 @@ public final class CrateCheck {
     }
   }
 
-  static boolean hasRows(CrateClient client, String schema, String table) {
-    if (TableColumns.of(client, schema, table).isEmpty()) {
-      return false;
-    }
-    String quoted = CrateTable.quoted(schema, table);
-    client.runLong("refreshing", table, "REFRESH TABLE " + quoted);
-    return !client
-        .run("reading from", table, "SELECT 1 FROM %s LIMIT 1".formatted(quoted))
-        .rows()
-        .isEmpty();
-  }
-
   private static List<Finding> sound(CrateTarget config, CrateClient client, String version) {
     Finding there = Finding.ok("%s, %s".formatted(version, client.name()));
-    ForeignTables foreign = new ForeignTables(client, config);
+    ForeignTables foreign = new ForeignTables(client, config.settings());
     TableName name = config.tables().name();
     String table = TableNames.fitting(name.template());
     return config.onForeignTable() == OnForeignTable.REFUSE

@@ -44,13 +44,13 @@ final class CrateClient implements RecoveringSink, AutoCloseable {
     private volatile boolean hasWatchdog;
     private volatile Optional<String> knownTable = Optional.empty();
 
-    Session(CrateTarget config) {
+    Session(CrateSettings config) {
       this.http = new CrateHttp(config);
       this.name = "schema %s at %s".formatted(config.schema(), config.nodes().getFirst());
     }
   }
 
-  CrateClient(CrateTarget config) {
+  CrateClient(CrateSettings config) {
     this(new Session(config), Optional.empty());
   }
 

@@ -47,7 +47,7 @@ final class CrateHttp implements AutoCloseable {
   /** The request got no reply from CrateDB itself. */
   record Failed(MillraceException error, Diagnosis diagnosis) implements Outcome {}
 
-  CrateHttp(CrateTarget config) {
+  CrateHttp(CrateSettings config) {
     this.authorization = config.login().map(CrateHttp::basic);
     this.nodes = new Nodes(config.nodes(), this::ping, System::nanoTime);
   }

@@ -10,7 +10,7 @@ final class CratePing implements Probe {
   private final CrateHttp http;
   private final Duration timeout;
 
-  CratePing(CrateTarget config, Duration timeout) {
+  CratePing(CrateSettings config, Duration timeout) {
     this.http = new CrateHttp(config);
     this.timeout = timeout;
   }

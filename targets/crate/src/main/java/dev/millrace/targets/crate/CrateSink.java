@@ -66,13 +66,13 @@ public final class CrateSink implements TableSink, DeadLetterSink, SuspendingSin
   private Optional<String> place = Optional.empty();
 
   private CrateSink(CrateTarget config, String pipeline) {
-    this.client = new CrateClient(config);
+    this.client = new CrateClient(config.settings());
     this.state = new StateTable(client, config.schema(), pipeline);
     this.commits = new CommitTable(client, config.schema(), pipeline, state);
     this.letters = new DeadLetters(client, config.schema(), pipeline);
-    RejectedDocuments rejected = new RejectedDocuments(config.onMisfit(), letters);
+    RejectedDocuments rejected = new RejectedDocuments(config.onMisfit().policy(), letters);
     this.lacking = rejected.lacking();
-    this.tables = new CrateCatalog(client, config, rejected);
+    this.tables = new CrateCatalog(client, config.settings(), rejected);
     this.suspended = new SuspendedTables(client, config.schema(), pipeline);
     this.batches = new BatchWriter(client, tables, letters, suspended, commits);
     this.onMisfit = config.onMisfit();
@@ -97,12 +97,12 @@ public final class CrateSink implements TableSink, DeadLetterSink, SuspendingSin
 
   /** Opens the pipeline's dead letters. The store connects on first use. */
   public static DeadLetterStore letters(CrateTarget config, String pipeline) {
-    return new CrateDeadLetterStore(new CrateClient(config), config.schema(), pipeline);
+    return new CrateDeadLetterStore(new CrateClient(config.settings()), config.schema(), pipeline);
   }
 
   /** Opens the tables for reading. */
   public static TableView view(CrateTarget config, String pipeline) {
-    return new CrateTableView(config, RowKey.within(KEY_BYTES), pipeline);
+    return new CrateTableView(config.settings(), RowKey.within(KEY_BYTES), pipeline);
   }
 
   @Override

@@ -50,6 +50,18 @@ final class CrateTable {
     return Names.quoted(schema) + "." + Names.quoted(name);
   }
 
+  static boolean hasRows(CrateClient client, String schema, String table) {
+    if (TableColumns.of(client, schema, table).isEmpty()) {
+      return false;
+    }
+    String quoted = quoted(schema, table);
+    client.runLong("refreshing", table, "REFRESH TABLE " + quoted);
+    return !client
+        .run("reading from", table, "SELECT 1 FROM %s LIMIT 1".formatted(quoted))
+        .rows()
+        .isEmpty();
+  }
+
   TableColumns shape() {
     return shape;
   }

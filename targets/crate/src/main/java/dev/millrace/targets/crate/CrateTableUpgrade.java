@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
  * names.
  */
 final class CrateTableUpgrade implements TableUpgrade {
-  private final CrateTarget config;
+  private final CrateSettings config;
   private final CrateClient client;
   private final StateTable state;
   private final CatalogEntries entries;
@@ -35,7 +35,7 @@ final class CrateTableUpgrade implements TableUpgrade {
    * @param retypes the fields that may change their kind; the stored values decide the exact type
    */
   CrateTableUpgrade(
-      CrateTarget config, String pipeline, Map<Namespace, Map<String, ColumnType>> retypes) {
+      CrateSettings config, String pipeline, Map<Namespace, Map<String, ColumnType>> retypes) {
     this.retypes = retypes;
     this.config = config;
     this.client = new CrateClient(config);

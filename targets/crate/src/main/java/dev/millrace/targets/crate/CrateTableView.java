@@ -36,7 +36,7 @@ final class CrateTableView implements TableView {
   private static final byte[] ID = "_id".getBytes(StandardCharsets.UTF_8);
 
   private final CrateClient client;
-  private final CrateTarget config;
+  private final CrateSettings config;
   private final Function<RawValue, String> key;
   private final String pipeline;
   private final CatalogEntries entries;
@@ -52,7 +52,7 @@ final class CrateTableView implements TableView {
   /** The fields that are missing from {@code data}, by key, for the last call of {@link #rows}. */
   private final Map<String, List<String>> lacking = new HashMap<>();
 
-  CrateTableView(CrateTarget config, Function<RawValue, String> key, String pipeline) {
+  CrateTableView(CrateSettings config, Function<RawValue, String> key, String pipeline) {
     this.client = new CrateClient(config);
     this.config = config;
     this.key = key;

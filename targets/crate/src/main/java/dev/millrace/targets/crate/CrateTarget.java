@@ -52,6 +52,16 @@ public record CrateTarget(
     this(nodes, login, schema, tables, objects, onMisfit, OnForeignTable.REFUSE);
   }
 
+  CrateSettings settings() {
+    return new CrateSettings(
+        nodes,
+        login,
+        schema,
+        tables,
+        objects == CrateObjects.DYNAMIC,
+        onForeignTable == OnForeignTable.SET_ASIDE);
+  }
+
   @Override
   public String type() {
     return CrateType.NAME;
@@ -88,7 +98,7 @@ public record CrateTarget(
 
   @Override
   public Probe probe() {
-    return new CratePing(this, Duration.ofMillis(Probe.TIMEOUT_MILLIS));
+    return new CratePing(settings(), Duration.ofMillis(Probe.TIMEOUT_MILLIS));
   }
 
   @Override
@@ -114,7 +124,7 @@ public record CrateTarget(
   @Override
   public Optional<TableUpgrade> upgrade(
       String pipeline, Map<Namespace, Map<String, ColumnType>> types) {
-    return Optional.of(new CrateTableUpgrade(this, pipeline, types));
+    return Optional.of(new CrateTableUpgrade(settings(), pipeline, types));
   }
 
   @Override

@@ -14,9 +14,9 @@ final class ForeignTables {
   private static final Logger LOG = LoggerFactory.getLogger(ForeignTables.class);
 
   private final CrateClient client;
-  private final CrateTarget config;
+  private final CrateSettings config;
 
-  ForeignTables(CrateClient client, CrateTarget config) {
+  ForeignTables(CrateClient client, CrateSettings config) {
     this.client = client;
     this.config = config;
   }
@@ -32,7 +32,7 @@ final class ForeignTables {
    * @throws MillraceException if the settings do not allow that
    */
   void clear(String name) {
-    if (config.onForeignTable() == OnForeignTable.REFUSE) {
+    if (!config.renamesForeignTables()) {
       throw refused(name);
     }
     String aside = freeName(name);

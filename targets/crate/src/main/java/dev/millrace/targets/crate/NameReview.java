@@ -21,7 +21,7 @@ final class NameReview {
   private final CatalogEntries entries;
   private final Set<Finding> logged = new HashSet<>();
 
-  NameReview(CrateTarget config, CatalogEntries entries) {
+  NameReview(CrateSettings config, CatalogEntries entries) {
     this.template = config.tables().name();
     this.entries = entries;
   }

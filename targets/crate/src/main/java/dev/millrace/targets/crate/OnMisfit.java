@@ -7,5 +7,13 @@ public enum OnMisfit {
   /** It becomes a dead letter. */
   DEAD_LETTER,
   /** The pipeline stops. */
-  STOP
+  STOP;
+
+  RejectedDocuments.Policy policy() {
+    return switch (this) {
+      case TEXT -> RejectedDocuments.Policy.TEXT;
+      case DEAD_LETTER -> RejectedDocuments.Policy.DEAD_LETTER;
+      case STOP -> RejectedDocuments.Policy.STOP;
+    };
+  }
 }

@@ -12,11 +12,18 @@ import java.util.Set;
 final class RejectedDocuments {
   private static final String CODE = "MR-CRATE-MISFIT";
 
-  private final OnMisfit policy;
+  private final Policy policy;
   private final DeadLetters letters;
   private final LackingValues lacking = new LackingValues();
 
-  RejectedDocuments(OnMisfit policy, DeadLetters letters) {
+  /** The values of {@code on_misfit}. */
+  enum Policy {
+    TEXT,
+    DEAD_LETTER,
+    STOP
+  }
+
+  RejectedDocuments(Policy policy, DeadLetters letters) {
     this.policy = policy;
     this.letters = letters;
   }
@@ -26,7 +33,7 @@ final class RejectedDocuments {
   }
 
   boolean allowsDeadLetters() {
-    return policy != OnMisfit.STOP;
+    return policy != Policy.STOP;
   }
 
   Set<String> deadLetterIds(Namespace namespace) {

@@ -37,7 +37,7 @@ class CrateRecoveryTest {
   private final Escalation escalation = new Escalation(now::get, pause -> {});
   private final List<Asked> writes = new CopyOnWriteArrayList<>();
   private final ReplayedCrate server = new ReplayedCrate(this::answer);
-  private final CrateClient client = new CrateClient(server.config());
+  private final CrateClient client = new CrateClient(server.config().settings());
   private final DeadLetters letters = new DeadLetters(client, "doc", "pipeline");
   private volatile Function<Asked, String> replies = any -> "bulk-taken";
   private volatile String keys = "key";
@@ -63,7 +63,11 @@ class CrateRecoveryTest {
             own, "doc", "orders", TableColumns.of(own, "doc", "orders").orElseThrow(), false);
     writer =
         new RowWriter(
-            own, table, ORDERS, new RejectedDocuments(OnMisfit.TEXT, letters), JsonMode.RELAXED);
+            own,
+            table,
+            ORDERS,
+            new RejectedDocuments(OnMisfit.TEXT.policy(), letters),
+            JsonMode.RELAXED);
   }
 
   @AfterEach

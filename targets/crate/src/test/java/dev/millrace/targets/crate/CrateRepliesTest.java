@@ -52,7 +52,7 @@ class CrateRepliesTest {
 
   private CrateClient answering(Function<Asked, String> replies) {
     server = new ReplayedCrate(replies);
-    client = new CrateClient(server.config());
+    client = new CrateClient(server.config().settings());
     client.escalateWith(new Escalation(System::nanoTime, pause -> {}));
     return client;
   }
@@ -116,7 +116,7 @@ class CrateRepliesTest {
 
   @Test
   void failsTransientlyIfNoServerAnswers() {
-    try (CrateClient asking = new CrateClient(nobody())) {
+    try (CrateClient asking = new CrateClient(nobody().settings())) {
       assertThatThrownBy(() -> asking.run("writing to", "orders", "SELECT 1"))
           .hasMessageContaining("MR-CRATE-AWAY");
     }
@@ -150,7 +150,7 @@ class CrateRepliesTest {
         asking,
         table,
         ORDERS,
-        new RejectedDocuments(onMisfit, new DeadLetters(asking, "doc", "pipeline")),
+        new RejectedDocuments(onMisfit.policy(), new DeadLetters(asking, "doc", "pipeline")),
         JsonMode.RELAXED);
   }
 
@@ -377,8 +377,9 @@ class CrateRepliesTest {
     CrateCatalog catalog =
         new CrateCatalog(
             asking,
-            nobody(),
-            new RejectedDocuments(OnMisfit.TEXT, new DeadLetters(asking, "doc", "pipeline")));
+            nobody().settings(),
+            new RejectedDocuments(
+                OnMisfit.TEXT.policy(), new DeadLetters(asking, "doc", "pipeline")));
     catalog.load();
     assertThatThrownBy(catalog::vanished).hasMessageContaining("MR-CRATE-AWAY");
   }

@@ -236,7 +236,7 @@ class CrateTablesTest extends CrateFixture {
         "INSERT INTO %s (oid) (SELECT 'old' || n::TEXT FROM generate_series(1, %d) AS t(n))"
             .formatted(table(ORDERS), CrateTable.PAGE + 5));
     Generation next = source.generation();
-    try (CrateClient client = new CrateClient(crate.config())) {
+    try (CrateClient client = new CrateClient(crate.config().settings())) {
       new DeadLetters(client, crate.schema(), "orders")
           .reject(
               new DeadLetterId(ORDERS, "1"),
@@ -304,7 +304,7 @@ class CrateTablesTest extends CrateFixture {
     assertThat(CrateCheck.run(crate.config()))
         .singleElement()
         .satisfies(finding -> assertThat(finding.message()).startsWith("CrateDB "));
-    try (CratePing ping = new CratePing(crate.config(), Patience.LIMIT)) {
+    try (CratePing ping = new CratePing(crate.config().settings(), Patience.LIMIT)) {
       crate.proxy().cut();
       assertThat(ping.answers()).isFalse();
       assertThat(CrateCheck.run(crate.config()))
@@ -318,7 +318,7 @@ class CrateTablesTest extends CrateFixture {
 
   @Test
   void doesNotWaitForAServerThatHangs() {
-    try (CratePing ping = new CratePing(crate.config(), Duration.ofMillis(200))) {
+    try (CratePing ping = new CratePing(crate.config().settings(), Duration.ofMillis(200))) {
       crate.proxy().stall();
       // Else it would outlast the whole class.
       assertThat(ping.answers()).isFalse();

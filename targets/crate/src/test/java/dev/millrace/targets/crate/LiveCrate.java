@@ -32,7 +32,7 @@ public final class LiveCrate implements AutoCloseable {
 
   /** Makes nothing yet. */
   public LiveCrate() {
-    this.person = new CrateClient(config(NODE, TableOptions.USUAL));
+    this.person = new CrateClient(config(NODE, TableOptions.USUAL).settings());
   }
 
   /** Where the server itself is, without a proxy before it. */

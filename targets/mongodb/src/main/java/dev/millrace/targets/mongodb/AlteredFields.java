@@ -1,140 +1,17 @@
 package dev.millrace.targets.mongodb;
 
-import dev.millrace.model.Namespace;
 import dev.millrace.source.PrivateFields;
 import dev.millrace.source.Subset;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import org.bson.BsonArray;
-import org.bson.BsonDocument;
-import org.bson.BsonString;
-import org.bson.BsonValue;
 
 /**
- * Finds the fields that masking or a projection changes or removes. An index, validator or view on
- * such a field can reveal its original values, or reject the altered documents.
+ * The masking, filters and projections by which the target's documents differ from the source's.
  *
  * @param deployment whether the rules name collections with their database
  */
 public record AlteredFields(PrivateFields privateFields, Subset subset, boolean deployment) {
   static final AlteredFields NONE = new AlteredFields(PrivateFields.NONE, Subset.ALL, false);
 
-  /** Keywords with which an expression can test a field without naming it. */
-  private static final Set<String> OF_ANY_FIELD =
-      Set.of("ROOT", "CURRENT", "patternProperties", "minProperties");
-
-  /** Whether the target has exactly the documents of the source. */
-  boolean isNone() {
-    return privateFields.isNone() && subset.isAll();
-  }
-
-  /** Describes the documents, fields and values that the target does not receive. */
-  List<String> leftBehind() {
-    List<String> parts = new ArrayList<>();
-    if (subset.filtersAny()) {
-      parts.add("documents that do not match " + setting("filter"));
-    }
-    if (subset.projectsAny()) {
-      parts.add("fields that " + setting("projection") + " leaves out");
-    }
-    if (!privateFields.isNone()) {
-      parts.add("the original values of private fields");
-    }
-    return parts;
-  }
-
-  private String setting(String key) {
-    return (subset.rules().isEmpty() ? "`source.%s`" : "their collection's `%s`").formatted(key);
-  }
-
-  boolean isAltered(Namespace collection, String path) {
-    return isProjectedAway(subset.of(collection), path)
-        || treatments(collection, path).findAny().isPresent();
-  }
-
-  /** Whether values that differ in the source also differ in the target. */
-  boolean staysDistinct(Namespace collection, String path) {
-    return !isProjectedAway(subset.of(collection), path)
-        && treatments(collection, path).allMatch(PrivateFields.Treatment.HASH::equals);
-  }
-
-  private Stream<PrivateFields.Treatment> treatments(Namespace collection, String path) {
-    return privateFields.of(collection, deployment).stream()
-        .filter(field -> overlap(field.path(), path))
-        .map(PrivateFields.Field::treatment);
-  }
-
-  private static boolean isProjectedAway(Subset subset, String path) {
-    if (!subset.isProjecting() || overlap("_id", path)) {
-      return false;
-    }
-    Stream<String> named = subset.projection().keySet().stream();
-    return subset.isExcluding()
-        ? named.anyMatch(it -> overlap(it, path))
-        : named.noneMatch(it -> (path + ".").startsWith(it + "."));
-  }
-
-  /** Whether one path is the other, or lies inside it. Array indexes do not count. */
-  private static boolean overlap(String one, String other) {
-    List<String> first = names(one);
-    List<String> second = names(other);
-    int common = Math.min(first.size(), second.size());
-    return first.subList(0, common).equals(second.subList(0, common));
-  }
-
-  private static List<String> names(String path) {
-    return Stream.of(path.split("\\."))
-        .filter(name -> !name.matches("\\d+") && !name.equals(PrivateFields.EVERY))
-        .toList();
-  }
-
-  /** Whether a filter may contain the value of one of the collection's private fields. */
-  boolean mayReveal(Namespace collection, BsonValue filter) {
-    return mayName(
-        filter, privateFields.of(collection, deployment).stream().map(PrivateFields.Field::path));
-  }
-
-  /**
-   * Like {@link #mayReveal(Namespace, BsonValue)}, for an aggregation pipeline, which can read any
-   * collection.
-   */
-  boolean mayReveal(BsonValue pipeline) {
-    return mayName(pipeline, privateFields.fields().stream().map(PrivateFields.Field::path));
-  }
-
-  /** Whether a validator may judge a document differently in the target. */
-  boolean mayAffect(Namespace collection, BsonValue validator) {
-    Subset own = subset.of(collection);
-    return mayReveal(collection, validator)
-        || (own.isProjecting()
-            && (!own.isExcluding() || mayName(validator, own.projection().keySet().stream())));
-  }
-
-  /**
-   * Whether an expression may refer to one of the paths. Queries and schemas spell paths in many
-   * ways. So, to protect privacy, any key or string counts that contains a path's first segment.
-   */
-  private static boolean mayName(BsonValue expression, Stream<String> paths) {
-    Set<String> names = paths.map(path -> path.split("\\.")[0]).collect(Collectors.toSet());
-    return !names.isEmpty()
-        && words(expression)
-            .flatMap(word -> Stream.of(word.split("[.$]")))
-            .anyMatch(part -> names.contains(part) || OF_ANY_FIELD.contains(part));
-  }
-
-  private static Stream<String> words(BsonValue value) {
-    return switch (value) {
-      case BsonString text -> Stream.of(text.getValue());
-      case BsonArray array -> array.stream().flatMap(AlteredFields::words);
-      case BsonDocument document when document.isDocument("additionalProperties") ->
-          OF_ANY_FIELD.stream();
-      case BsonDocument document ->
-          Stream.concat(
-              document.keySet().stream(), document.values().stream().flatMap(AlteredFields::words));
-      default -> Stream.empty();
-    };
+  DocumentRules rules() {
+    return new DocumentRules(privateFields, subset, deployment);
   }
 }

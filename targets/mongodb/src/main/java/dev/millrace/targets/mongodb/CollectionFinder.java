@@ -2,7 +2,6 @@ package dev.millrace.targets.mongodb;
 
 import com.mongodb.client.model.Filters;
 import dev.millrace.model.Namespace;
-import dev.millrace.targets.mongodb.TargetCollections.Held;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -41,7 +40,7 @@ final class CollectionFinder {
    * @param nameOf maps a source's name to the target's
    * @param touchedOf maps a target collection's UUID to the name of its helper collection
    */
-  Map<Namespace, Held> find(
+  Map<Namespace, TargetCollection> find(
       List<Namespace> sources,
       UnaryOperator<Namespace> nameOf,
       Function<BsonBinary, Namespace> touchedOf) {
@@ -50,15 +49,16 @@ final class CollectionFinder {
       removeEmpty(uuids);
     }
     Map<Namespace, BsonBinary> touched = uuids(uuids.values().stream().map(touchedOf).toList());
-    Map<Namespace, Held> found = new HashMap<>();
+    Map<Namespace, TargetCollection> found = new HashMap<>();
     for (Namespace source : sources) {
       Namespace at = nameOf.apply(source);
       BsonBinary uuid = uuids.get(at);
       if (uuid != null) {
         Namespace ids = touchedOf.apply(uuid);
-        Optional<Held> itsIds =
-            Optional.ofNullable(touched.get(ids)).map(it -> new Held(ids, it, Optional.empty()));
-        found.put(source, new Held(at, uuid, itsIds));
+        Optional<TargetCollection> itsIds =
+            Optional.ofNullable(touched.get(ids))
+                .map(it -> new TargetCollection(ids, it, Optional.empty()));
+        found.put(source, new TargetCollection(at, uuid, itsIds));
       }
     }
     return found;

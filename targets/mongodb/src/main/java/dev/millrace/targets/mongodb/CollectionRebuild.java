@@ -137,7 +137,7 @@ final class CollectionRebuild {
     return writer
         .catalog()
         .read(wanted.name())
-        .orElseThrow(() -> TargetCollections.droppedAtOnce(wanted.name(), target.name()));
+        .orElseThrow(() -> DroppedCollections.droppedAtOnce(wanted.name(), target.name()));
   }
 
   private MongoCollection<RawBsonDocument> stored() {

@@ -13,7 +13,6 @@ import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.sink.internal.Escalation.Attempts;
 import dev.millrace.source.mongo.internal.connection.MongoFailures;
-import dev.millrace.targets.mongodb.TargetCollections.Held;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -105,7 +104,7 @@ final class CollectionSteps {
               .filter(it -> !collections.isEmpty(it.at()))
               .ifPresent(this::warnOfSweep);
         }
-        Held it = collections.of(reset.namespace());
+        TargetCollection it = collections.of(reset.namespace());
         plan.steps().add(step(reset.keepsRows() ? "keep" : "reset", it, reset.namespace()));
         plan.then().put(reset.namespace(), Optional.of(it.uuid()));
       }
@@ -119,7 +118,7 @@ final class CollectionSteps {
   }
 
   /** Finds the collection to drop. Ignores a user's view with that name. */
-  private Optional<Held> findOwn(Namespace source) {
+  private Optional<TargetCollection> findOwn(Namespace source) {
     try {
       return collections.find(source);
     } catch (MillraceException e) {
@@ -130,7 +129,7 @@ final class CollectionSteps {
     }
   }
 
-  private void warnOfSweep(Held it) {
+  private void warnOfSweep(TargetCollection it) {
     LOG.warn(
         "MR-MONGODB-OVER: Target collection `{}` ({}) already contains documents. When the snapshot completes, Millrace will DELETE every document in it that does not exist in the source. To keep them, stop the pipeline now and map the collection to another name with `sink.namespaces`.",
         it.at(),
@@ -139,9 +138,9 @@ final class CollectionSteps {
 
   private void plan(CollectionStep.Rename rename, Plan plan, boolean copying) {
     Namespace to = collections.nameOf(rename.to());
-    Optional<Held> from = collections.find(rename.from());
+    Optional<TargetCollection> from = collections.find(rename.from());
     Optional<BsonBinary> known = written.uuidOf(rename.from());
-    if (known.isPresent() && !known.equals(from.map(Held::uuid))) {
+    if (known.isPresent() && !known.equals(from.map(TargetCollection::uuid))) {
       throw Failure.transientFailure(
           "MR-MONGODB-GONE",
           "%s: the target collection of %s was dropped before Millrace could rename it"
@@ -156,7 +155,7 @@ final class CollectionSteps {
       }
       plan.then().put(rename.from(), Optional.empty());
       // A rename to another database copies the collection, which gets a new UUID.
-      plan.then().put(rename.to(), near ? from.map(Held::uuid) : Optional.empty());
+      plan.then().put(rename.to(), near ? from.map(TargetCollection::uuid) : Optional.empty());
     } else if (copying) {
       plan(new CollectionStep.Drop(rename.to()), plan, true);
     } else {
@@ -172,7 +171,7 @@ final class CollectionSteps {
   /**
    * @param sources the source names of the collections that the step affects
    */
-  private static BsonDocument step(String what, Held at, Namespace... sources) {
+  private static BsonDocument step(String what, TargetCollection at, Namespace... sources) {
     BsonArray names = new BsonArray();
     for (Namespace source : sources) {
       names.add(new BsonString(source.toString()));
@@ -256,7 +255,7 @@ final class CollectionSteps {
   private void finish(BsonDocument step) {
     Namespace at = namespace(step.getDocument("at"));
     BsonBinary uuid = step.getBinary("uuid");
-    Optional<Held> there = collections.at(at).filter(it -> it.uuid().equals(uuid));
+    Optional<TargetCollection> there = collections.at(at).filter(it -> it.uuid().equals(uuid));
     if (there.isEmpty()) {
       return;
     }
@@ -306,11 +305,11 @@ final class CollectionSteps {
    * Whether a step is unfinished, given that the collection still has its name. A drop or rename
    * then has not run. A sweep is unfinished until it has dropped the recorded ids.
    */
-  private static boolean isOpen(String step, Held collection) {
+  private static boolean isOpen(String step, TargetCollection collection) {
     return step.equals("drop") || step.equals("rename") || collection.touched().isPresent();
   }
 
-  private void rename(Held from, Namespace to) {
+  private void rename(TargetCollection from, Namespace to) {
     BsonDocument command =
         new BsonDocument("renameCollection", new BsonString(from.at().toString()))
             .append("to", new BsonString(to.toString()))
@@ -322,11 +321,11 @@ final class CollectionSteps {
     collections.rename(
         from,
         to,
-        () -> TargetCollections.unlessGone(() -> target.database("admin").runCommand(command)));
+        () -> DroppedCollections.unlessGone(() -> target.database("admin").runCommand(command)));
   }
 
   /** Deletes the documents that were not written since the snapshot began. */
-  private void sweep(Held it, Held touched) {
+  private void sweep(TargetCollection it, TargetCollection touched) {
     try (MongoCursor<RawBsonDocument> all = ids(it)) {
       List<BsonValue> ids = new ArrayList<>();
       while (all.hasNext()) {
@@ -342,7 +341,7 @@ final class CollectionSteps {
     collections.drop(touched);
   }
 
-  private MongoCursor<RawBsonDocument> ids(Held it) {
+  private MongoCursor<RawBsonDocument> ids(TargetCollection it) {
     FindIterable<RawBsonDocument> all =
         target
             .collection(it.at())
@@ -360,7 +359,8 @@ final class CollectionSteps {
     }
   }
 
-  private boolean sweep(ClientSession in, Held it, Held touched, List<BsonValue> ids) {
+  private boolean sweep(
+      ClientSession in, TargetCollection it, TargetCollection touched, List<BsonValue> ids) {
     // Another instance may have completed this sweep and dropped the recorded ids. Fail then, or
     // every document would look outdated.
     state.demand(in);

@@ -3,7 +3,6 @@ package dev.millrace.targets.mongodb;
 import com.mongodb.client.ClientSession;
 import dev.millrace.model.Failure;
 import dev.millrace.targets.mongodb.TargetClient.Statement;
-import dev.millrace.targets.mongodb.TargetCollections.Held;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -22,9 +21,9 @@ import org.bson.BsonValue;
 final class CollectionWriter {
   private final TargetClient target;
   private final ClientSession in;
-  private final Held at;
+  private final TargetCollection at;
 
-  CollectionWriter(TargetClient target, ClientSession in, Held at) {
+  CollectionWriter(TargetClient target, ClientSession in, TargetCollection at) {
     this.target = target;
     this.in = in;
     this.at = at;
@@ -89,7 +88,7 @@ final class CollectionWriter {
     at.touched().ifPresent(it -> note(it, edits));
   }
 
-  private void note(Held touched, Map<String, DocumentEdit> edits) {
+  private void note(TargetCollection touched, Map<String, DocumentEdit> edits) {
     List<Statement> alive = new ArrayList<>();
     for (DocumentEdit edit : edits.values()) {
       if (edit.base() != DocumentEdit.Base.GONE) {

@@ -4,7 +4,6 @@ import com.mongodb.MongoException;
 import com.mongodb.client.ClientSession;
 import dev.millrace.model.Namespace;
 import dev.millrace.targets.mongodb.TargetClient.Statement;
-import dev.millrace.targets.mongodb.TargetCollections.Held;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -64,14 +63,14 @@ final class CombinedWrite {
 
   /** The operations on one target collection. Deletes come first: they can free unique values. */
   private record Writes(
-      Namespace source, Held at, List<BsonDocument> deletes, List<Update> updates) {}
+      Namespace source, TargetCollection at, List<BsonDocument> deletes, List<Update> updates) {}
 
   CombinedWrite(TargetClient target) {
     this.target = target;
   }
 
   /** Returns false, and adds nothing, if the edits are too many or too large. */
-  boolean add(Namespace source, Held at, Collection<DocumentEdit> edits) {
+  boolean add(Namespace source, TargetCollection at, Collection<DocumentEdit> edits) {
     if (edits.size() > MOST_DOCUMENTS) {
       return false;
     }

@@ -18,11 +18,11 @@ import org.jspecify.annotations.Nullable;
 final class CompletedCutover {
   private final TargetClient target;
   private final SourceDefinitions source;
-  private final MongoTarget config;
+  private final MongoSettings config;
   private final String pipeline;
 
   CompletedCutover(
-      TargetClient target, SourceDefinitions source, MongoTarget config, String pipeline) {
+      TargetClient target, SourceDefinitions source, MongoSettings config, String pipeline) {
     this.target = target;
     this.source = source;
     this.config = config;
@@ -33,7 +33,7 @@ final class CompletedCutover {
    * @param series lists the followed time series of the source
    */
   Optional<Cutover.Completion> read(Supplier<Stream<Definition>> series, TimeSeriesCopy counter) {
-    return CutoverRecord.wayBackStart(target.collection(MongoSink.states(config)), pipeline)
+    return CutoverRecord.wayBackStart(target.collection(config.states()), pipeline)
         .map(start -> {
           Map<Namespace, MovedNames.Moved> moved =
               new MovedNames(target.client(), config.database())

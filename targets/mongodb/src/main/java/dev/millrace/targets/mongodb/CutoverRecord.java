@@ -21,7 +21,7 @@ import org.bson.BsonValue;
  * pipeline writes that document, so one atomic update blocks all further writes.
  */
 final class CutoverRecord {
-  static final String FIELD = "cutover";
+  private static final String FIELD = StateDocument.CUTOVER_FIELD;
 
   private static final String LAST = "last";
   private static final String NOTES = "notes";
@@ -32,9 +32,9 @@ final class CutoverRecord {
   private final MongoCollection<BsonDocument> states;
   private final BsonDocument id;
 
-  CutoverRecord(TargetClient target, MongoTarget config, String pipeline) {
+  CutoverRecord(TargetClient target, MongoSettings config, String pipeline) {
     this.target = target;
-    this.states = target.collection(MongoSink.states(config));
+    this.states = target.collection(config.states());
     this.id = new BsonDocument("_id", new BsonString(pipeline));
   }
 

@@ -149,7 +149,7 @@ final class CutoverRehearsal {
         writer
             .catalog()
             .read(wanted.name())
-            .orElseThrow(() -> TargetCollections.droppedAtOnce(wanted.name(), "the target"));
+            .orElseThrow(() -> DroppedCollections.droppedAtOnce(wanted.name(), "the target"));
     if (present.kind() == Definition.Kind.TIME_SERIES) {
       // As in the cut-over, the pipeline then owns the index that the server adds by itself.
       writer.own().add(present, writer.catalog().fingerprint(present));

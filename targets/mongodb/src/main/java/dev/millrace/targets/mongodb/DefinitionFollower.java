@@ -67,7 +67,7 @@ final class DefinitionFollower implements AutoCloseable {
    * @param guard throws if this process may no longer change the target
    */
   DefinitionFollower(
-      MongoTarget config, String pipeline, SourceDefinitions source, Runnable guard) {
+      MongoSettings config, String pipeline, SourceDefinitions source, Runnable guard) {
     this.target = TargetClient.patient(config);
     this.source = source;
     this.writer =
@@ -161,7 +161,7 @@ final class DefinitionFollower implements AutoCloseable {
                 inTarget.computeIfAbsent(at.database(), writer.catalog()::list).get(at)));
       } catch (MongoCommandException e) {
         // Continue with the other collections. It is no error if this one was dropped or renamed.
-        failed = TargetCollections.isGone(e) ? failed : e;
+        failed = DroppedCollections.isGone(e) ? failed : e;
       } catch (MillraceException e) {
         if (!(e.getCause() instanceof MongoCommandException)) {
           throw e;

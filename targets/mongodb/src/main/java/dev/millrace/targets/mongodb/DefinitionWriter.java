@@ -36,7 +36,7 @@ final class DefinitionWriter {
    */
   DefinitionWriter(
       TargetClient target,
-      MongoTarget config,
+      MongoSettings config,
       String pipeline,
       Runnable guard,
       Consumer<String> progress) {
@@ -222,7 +222,7 @@ final class DefinitionWriter {
   }
 
   void drop(Definition present) {
-    TargetCollections.unlessGone(() -> run(present, "drop", new BsonDocument()));
+    DroppedCollections.unlessGone(() -> run(present, "drop", new BsonDocument()));
     own.forget(present);
   }
 
@@ -242,7 +242,7 @@ final class DefinitionWriter {
       change.run();
       return List.of();
     } catch (MongoCommandException e) {
-      if (MongoFailures.isTransient(e) || TargetCollections.isGone(e)) {
+      if (MongoFailures.isTransient(e) || DroppedCollections.isGone(e)) {
         throw e;
       }
       return List.of(refusal(on, what, e.getErrorCode(), TargetClient.withoutValues(e)));

@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 final class MongoCutover implements Cutover {
   private static final String LEFT_BEHIND = "not moved: ";
 
-  private final MongoTarget config;
+  private final MongoSettings config;
   private final String pipeline;
   private final Followed followed;
   private final TargetClient target;
@@ -48,7 +48,7 @@ final class MongoCutover implements Cutover {
   }
 
   /** Connects on first use. */
-  MongoCutover(MongoTarget config, String pipeline, Followed followed) {
+  MongoCutover(MongoSettings config, String pipeline, Followed followed) {
     this.config = config;
     this.pipeline = pipeline;
     this.followed = followed;
@@ -135,7 +135,7 @@ final class MongoCutover implements Cutover {
   public List<Namespace> unfinished() {
     return answering(() ->
         CollectionSteps.open(
-            new StateDocument(target, MongoSink.states(config), pipeline).endings(),
+            new StateDocument(target, config.states(), pipeline).endings(),
             new TargetCollections(target, names, config.database(), Optional.empty(), () -> {}),
             catalog));
   }

@@ -35,9 +35,9 @@ final class MongoDeadLetterStore implements DeadLetterStore {
   private final String pipeline;
 
   /** Closing the store closes the client. */
-  MongoDeadLetterStore(TargetClient target, MongoTarget config, String pipeline) {
+  MongoDeadLetterStore(TargetClient target, MongoSettings config, String pipeline) {
     this.target = target;
-    this.state = new StateDocument(target, MongoSink.states(config), pipeline);
+    this.state = new StateDocument(target, config.states(), pipeline);
     this.letters = target.collection(new Namespace(config.database(), DeadLetters.NAME));
     this.pipeline = pipeline;
   }

@@ -61,7 +61,7 @@ final class MongoProofs implements Proofs, AutoCloseable {
   /**
    * @param client the caller closes it
    */
-  MongoProofs(MongoTarget config, String pipeline, TargetClient client) {
+  MongoProofs(MongoSettings config, String pipeline, TargetClient client) {
     this.pipeline = new BsonString(pipeline);
     this.client = client;
     this.stored = client.collection(new Namespace(config.database(), "proofs"));

@@ -42,7 +42,6 @@ import org.bson.BsonValue;
  * records the ids that are written while it runs, and then deletes all other documents.
  */
 public final class MongoSink implements TableSink, DeadLetterSink, SuspendingSink, RecoveringSink {
-  private static final String STATES = "state";
 
   private final TargetClient target;
   private final Secret source;
@@ -69,13 +68,13 @@ public final class MongoSink implements TableSink, DeadLetterSink, SuspendingSin
   private boolean asked;
   private volatile boolean fenced;
 
-  private MongoSink(MongoTarget config, String pipeline) {
+  private MongoSink(MongoSettings config, String pipeline) {
     // Use a long timeout, because a rename to another database copies the whole collection. The
     // engine limits the waits itself.
     this.target = TargetClient.patient(config);
     this.source = config.source();
     this.commits = new CommitDocument(target, config.database(), pipeline);
-    this.state = new StateDocument(target, states(config), pipeline);
+    this.state = new StateDocument(target, config.states(), pipeline);
     this.createsEmptyCollections = config.definitions();
     this.definitions =
         config.indexes() || config.definitions()
@@ -112,33 +111,30 @@ public final class MongoSink implements TableSink, DeadLetterSink, SuspendingSin
     this.calls = new SinkCalls(target, "millrace-" + pipeline + "-mongodb");
   }
 
-  static Namespace states(MongoTarget config) {
-    return new Namespace(config.database(), STATES);
-  }
-
   /**
    * Creates a sink, which first connects in {@link #fence}.
    *
    * @param pipeline the name under which the target stores the pipeline's state
    */
   public static Sink open(MongoTarget config, String pipeline) {
-    return new MongoSink(config, pipeline);
+    return new MongoSink(config.settings(), pipeline);
   }
 
   /** Opens a store for the checkpoint document that the sink's transactions write. */
   public static CheckpointStore store(MongoTarget config, String pipeline) {
     return MongoCheckpointStore.besideRows(
-        config.uri().reveal(), states(config), pipeline, TargetClient::failure);
+        config.uri().reveal(), config.settings().states(), pipeline, TargetClient::failure);
   }
 
   /** Opens the dead letters, with a connection of their own. */
   public static DeadLetterStore letters(MongoTarget config, String pipeline) {
-    return new MongoDeadLetterStore(new TargetClient(config), config, pipeline);
+    return new MongoDeadLetterStore(
+        new TargetClient(config.settings()), config.settings(), pipeline);
   }
 
   /** Opens the target collections for reading. */
   public static TableView view(MongoTarget config, String pipeline) {
-    return new MongoTableView(config, pipeline);
+    return new MongoTableView(config.settings(), pipeline);
   }
 
   @Override

@@ -39,7 +39,7 @@ final class MongoTableView implements TableView {
   private static final byte[] ID = "_id".getBytes(StandardCharsets.US_ASCII);
   private static final BsonValue GREATEST = new BsonMaxKey();
 
-  private final MongoTarget config;
+  private final MongoSettings config;
   private final TargetClient target;
   private final TargetNames names;
   private final WrittenCollections written;
@@ -58,18 +58,18 @@ final class MongoTableView implements TableView {
   private final Map<Namespace, BsonValue> lastListed;
 
   /** Connects on first use. */
-  MongoTableView(MongoTarget config, String pipeline) {
+  MongoTableView(MongoSettings config, String pipeline) {
     this(config, pipeline, new ConcurrentHashMap<>());
   }
 
   private MongoTableView(
-      MongoTarget config, String pipeline, Map<Namespace, BsonValue> lastListed) {
+      MongoSettings config, String pipeline, Map<Namespace, BsonValue> lastListed) {
     this.config = config;
     this.lastListed = lastListed;
     this.target = new TargetClient(config);
     this.names = new TargetNames(config.namespaces());
     this.written = new WrittenCollections(target, config.database(), pipeline);
-    this.state = new StateDocument(target, MongoSink.states(config), pipeline);
+    this.state = new StateDocument(target, config.states(), pipeline);
     this.collections =
         new TargetCollections(target, names, config.database(), Optional.empty(), () -> {});
     this.suspended = new SuspendedCollections(target, config.database(), pipeline);

@@ -91,9 +91,22 @@ public record MongoTarget(
     this(uri, source, namespaces, database, indexes, MisfitPolicy.DEAD_LETTER);
   }
 
+  MongoSettings settings() {
+    return new MongoSettings(
+        uri,
+        source,
+        namespaces,
+        database,
+        indexes,
+        misfits,
+        definitions,
+        altered.rules(),
+        wayBackOf);
+  }
+
   @Override
   public String type() {
-    return MongoType.NAME;
+    return MongoSettings.TYPE;
   }
 
   @Override
@@ -155,7 +168,7 @@ public record MongoTarget(
 
   @Override
   public Optional<Cutover> cutover(String pipeline, Cutover.Followed followed) {
-    return Optional.of(new MongoCutover(this, pipeline, followed));
+    return Optional.of(new MongoCutover(settings(), pipeline, followed));
   }
 
   @Override

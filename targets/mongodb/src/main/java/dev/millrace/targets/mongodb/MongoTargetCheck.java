@@ -14,7 +14,6 @@ import dev.millrace.settings.Secret;
 import dev.millrace.source.mongo.internal.connection.ServerFacts;
 import dev.millrace.targets.Cutover;
 import dev.millrace.targets.Trial;
-import dev.millrace.targets.mongodb.TargetCollections.Held;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -45,7 +44,7 @@ public final class MongoTargetCheck {
 
   /** Returns the passed checks and the problems. */
   public static List<Finding> run(MongoTarget config, Trial trial) {
-    try (TargetClient target = new TargetClient(config)) {
+    try (TargetClient target = new TargetClient(config.settings())) {
       return target.answering("checking", () -> run(target, config, config.source(), trial));
     } catch (MillraceException e) {
       return List.of(Finding.fault(e.failure()));
@@ -56,7 +55,7 @@ public final class MongoTargetCheck {
       TargetClient target, MongoTarget config, Secret source, Trial trial) {
     ServerFacts facts = target.facts();
     target.demandTransactions(facts);
-    if (!(new CutoverRecord(target, config, trial.pipeline()).read()
+    if (!(new CutoverRecord(target, config.settings(), trial.pipeline()).read()
         instanceof Cutover.Stage.Replicating)) {
       throw StateDocument.cutOver(trial.pipeline(), target.name());
     }
@@ -71,7 +70,7 @@ public final class MongoTargetCheck {
     List<Finding> findings = new ArrayList<>();
     findings.add(
         Finding.ok("%s supports transactions (%s)".formatted(target.name(), facts.version())));
-    check.undone(in -> check.insertInto(MongoSink.states(config), in));
+    check.undone(in -> check.insertInto(config.settings().states(), in));
     trial.documents().forEach(document -> check.write(document).ifPresent(findings::add));
     return findings;
   }
@@ -79,7 +78,7 @@ public final class MongoTargetCheck {
   /** Finds target collections that contain documents and do not belong to this pipeline. */
   static Map<Namespace, String> foreignDocuments(
       MongoTarget config, String pipeline, Set<Namespace> sources) {
-    try (TargetClient target = new TargetClient(config)) {
+    try (TargetClient target = new TargetClient(config.settings())) {
       TargetCollections collections = new MongoTargetCheck(target, config).collections;
       return target.answering(
           "looking for existing documents in",
@@ -143,7 +142,7 @@ public final class MongoTargetCheck {
   private Optional<Finding> write(Change.Read document) {
     Namespace source = document.namespace();
     try {
-      Optional<Held> held = collections.find(source);
+      Optional<TargetCollection> held = collections.find(source);
       undone(in -> {
         if (held.isPresent()) {
           DocumentEdit edit = DocumentEdit.whole(document.id(), document.document(), "");

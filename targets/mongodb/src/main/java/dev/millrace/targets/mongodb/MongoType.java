@@ -25,7 +25,6 @@ import java.util.stream.Stream;
 
 /** Registers the target type {@code mongodb}, and reads its settings. */
 public final class MongoType implements TargetType {
-  static final String NAME = "mongodb";
 
   private static final Setting<String> URI =
       Setting.secret(
@@ -69,7 +68,7 @@ public final class MongoType implements TargetType {
 
   @Override
   public String name() {
-    return NAME;
+    return MongoSettings.TYPE;
   }
 
   @Override

@@ -30,7 +30,7 @@ final class SinkDefinitions implements AutoCloseable {
    *
    * @param guard throws if this process may no longer change the target
    */
-  SinkDefinitions(TargetClient target, MongoTarget config, String pipeline, Runnable guard) {
+  SinkDefinitions(TargetClient target, MongoSettings config, String pipeline, Runnable guard) {
     this.target = target;
     this.source = new SourceDefinitions(config, MongoClients.connect(config.source().reveal()));
     this.writer =

@@ -18,10 +18,10 @@ final class SourceDefinitions implements AutoCloseable {
   private final MongoClient client;
   private final Catalog catalog;
   private final TargetNames names;
-  private final AlteredFields altered;
+  private final DocumentRules altered;
 
   /** Takes ownership of the client, and closes it in {@code close}. */
-  SourceDefinitions(MongoTarget config, MongoClient client) {
+  SourceDefinitions(MongoSettings config, MongoClient client) {
     this.client = client;
     this.catalog = new Catalog(client);
     this.names = new TargetNames(config.namespaces());

@@ -35,6 +35,7 @@ import org.jspecify.annotations.Nullable;
 final class StateDocument {
   static final String CUT_OVER = "MR-MONGODB-CUT-OVER";
 
+  static final String CUTOVER_FIELD = "cutover";
   private static final String ENDINGS = "endings";
 
   private final TargetClient target;
@@ -76,7 +77,7 @@ final class StateDocument {
       found =
           states.findOneAndUpdate(
               id().append("term", new BsonDocument("$lte", new BsonInt64(next.number())))
-                  .append(CutoverRecord.FIELD, new BsonDocument("$exists", BsonBoolean.FALSE)),
+                  .append(CUTOVER_FIELD, new BsonDocument("$exists", BsonBoolean.FALSE)),
               set(
                   new BsonDocument("term", new BsonInt64(next.number()))
                       .append("format", new BsonInt32(Checkpoint.FORMAT))
@@ -164,7 +165,7 @@ final class StateDocument {
   }
 
   private void refuseIfCutOver(@Nullable BsonDocument found) {
-    if (found != null && found.containsKey(CutoverRecord.FIELD)) {
+    if (found != null && found.containsKey(CUTOVER_FIELD)) {
       throw cutOver(pipeline.getValue(), target.name());
     }
   }

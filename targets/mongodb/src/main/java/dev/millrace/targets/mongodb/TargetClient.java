@@ -29,7 +29,6 @@ import dev.millrace.source.mongo.internal.connection.HandshakeFailures;
 import dev.millrace.source.mongo.internal.connection.MongoClients;
 import dev.millrace.source.mongo.internal.connection.MongoFailures;
 import dev.millrace.source.mongo.internal.connection.ServerFacts;
-import dev.millrace.targets.mongodb.TargetCollections.Held;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -57,6 +56,10 @@ final class TargetClient implements AutoCloseable {
   static final BsonDocument BY_ID = new BsonDocument("_id", new BsonInt32(1));
 
   static final int UNAUTHORIZED = 13;
+  private static final int USER_WRITES_BLOCKED = 371;
+
+  /** The mongosh command that ends a write block. */
+  static final String ALLOW_WRITES = "db.adminCommand({setUserWriteBlockMode: 1, global: false})";
 
   /** The wire version of MongoDB 8.0. */
   private static final int BULK_WRITE_WIRE_VERSION = 25;
@@ -91,16 +94,16 @@ final class TargetClient implements AutoCloseable {
   private boolean refusesBulkWrite;
 
   /** Connects when first used. */
-  TargetClient(MongoTarget config) {
+  TargetClient(MongoSettings config) {
     this(config, MongoClients::connect);
   }
 
   /** A client whose commands may take long, such as index builds and copies. */
-  static TargetClient patient(MongoTarget config) {
+  static TargetClient patient(MongoSettings config) {
     return new TargetClient(config, uri -> MongoClients.connect(uri, LONGEST_COMMAND));
   }
 
-  private TargetClient(MongoTarget config, Function<String, MongoClient> connect) {
+  private TargetClient(MongoSettings config, Function<String, MongoClient> connect) {
     this.uri = config.uri();
     this.name = "MongoDB at " + String.join(",", ConnectionStrings.parse(uri.reveal()).getHosts());
     this.client = connect.apply(uri.reveal());
@@ -219,7 +222,7 @@ final class TargetClient implements AutoCloseable {
   }
 
   /** Fails the transaction unless the collection still exists with the same UUID. */
-  void demand(ClientSession in, Held it) {
+  void demand(ClientSession in, TargetCollection it) {
     BsonDocument nothing =
         new BsonDocument("q", new BsonDocument("_id", new BsonDocument("$in", new BsonArray())));
     Statement statement = new Statement(null, nothing.append("limit", new BsonInt32(1)), 0);
@@ -259,7 +262,12 @@ final class TargetClient implements AutoCloseable {
    * @throws RejectedDocumentException if the collection rejects a document, which aborts the
    *     transaction
    */
-  int write(ClientSession in, Held at, String command, String field, List<Statement> statements) {
+  int write(
+      ClientSession in,
+      TargetCollection at,
+      String command,
+      String field,
+      List<Statement> statements) {
     int written = 0;
     List<Statement> some = new ArrayList<>();
     long bytes = 0;
@@ -276,7 +284,11 @@ final class TargetClient implements AutoCloseable {
   }
 
   private int writeOnce(
-      ClientSession in, Held at, String command, String field, List<Statement> statements) {
+      ClientSession in,
+      TargetCollection at,
+      String command,
+      String field,
+      List<Statement> statements) {
     BsonArray documents = new BsonArray(statements.size());
     statements.forEach(statement -> documents.add(statement.document()));
     BsonDocument reply =
@@ -338,7 +350,7 @@ final class TargetClient implements AutoCloseable {
 
   /** Classifies a driver's exception as transient or fatal, with an error code of this target. */
   static MillraceException failure(MongoException e, String doing) {
-    if (TargetCollections.isGone(e)) {
+    if (DroppedCollections.isGone(e)) {
       return Failure.transientFailure(
           "MR-MONGODB-GONE",
           "%s failed: a target collection was dropped or created again".formatted(doing),
@@ -351,11 +363,11 @@ final class TargetClient implements AutoCloseable {
               .formatted(doing, e.getCode(), withoutValues(e)),
           e);
     }
-    if (e.getCode() == UserWriteBlock.BLOCKED) {
+    if (e.getCode() == USER_WRITES_BLOCKED) {
       return Failure.transientFailure(
           "MR-MONGODB-UNAVAILABLE",
           "%s failed: the target blocks writes, as after `millrace cutover --block-writes`. To allow them, run there: %s"
-              .formatted(doing, UserWriteBlock.UNDO),
+              .formatted(doing, ALLOW_WRITES),
           e);
     }
     if (e.getCode() == UNAUTHORIZED) {

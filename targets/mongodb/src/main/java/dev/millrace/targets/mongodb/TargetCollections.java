@@ -28,9 +28,9 @@ import org.slf4j.LoggerFactory;
  */
 final class TargetCollections {
   private static final Logger LOG = LoggerFactory.getLogger(TargetCollections.class);
-  private static final int NAMESPACE_NOT_FOUND = 26;
+
   private static final int NAMESPACE_EXISTS = 48;
-  private static final int UUID_MISMATCH = 361;
+
   private static final String TOUCHED = "touched_";
   private static final Pattern TOUCHED_NAME =
       Pattern.compile(TOUCHED + "([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})");
@@ -43,18 +43,10 @@ final class TargetCollections {
   private final String ownDatabase;
   private final Optional<SinkDefinitions> definitions;
   private final Runnable guard;
-  private final Map<Namespace, Held> held = new HashMap<>();
+  private final Map<Namespace, TargetCollection> held = new HashMap<>();
 
   /** Whether the target is the same deployment as the source. */
   private boolean inSource;
-
-  /**
-   * An existing target collection.
-   *
-   * @param touched the helper collection with the ids written since a repeated snapshot began;
-   *     empty if no such snapshot is running
-   */
-  record Held(Namespace at, BsonBinary uuid, Optional<Held> touched) {}
 
   /**
    * @param ownDatabase where Millrace's own collections are
@@ -85,8 +77,8 @@ final class TargetCollections {
   }
 
   /** Returns the target collection for a source collection, and creates it if it is missing. */
-  Held of(Namespace source) {
-    Held known = held.get(source);
+  TargetCollection of(Namespace source) {
+    TargetCollection known = held.get(source);
     if (known == null) {
       Namespace at = nameOf(source);
       definitions.ifPresent(it -> it.removeCap(at));
@@ -121,7 +113,7 @@ final class TargetCollections {
   }
 
   /** Like {@link #of}, but bypasses the cache and creates nothing. */
-  Optional<Held> find(Namespace source) {
+  Optional<TargetCollection> find(Namespace source) {
     return at(nameOf(source));
   }
 
@@ -145,17 +137,10 @@ final class TargetCollections {
             .formatted(what, target));
   }
 
-  private Held made(Namespace source, Namespace at) {
+  private TargetCollection made(Namespace source, Namespace at) {
     guard.run();
     make(at, definitions.map(it -> it.options(source)).orElseGet(BsonDocument::new));
-    return at(at).orElseThrow(() -> droppedAtOnce(at, target.name()));
-  }
-
-  static MillraceException droppedAtOnce(Namespace at, String target) {
-    return Failure.transientFailure(
-        "MR-MONGODB-GONE",
-        "%s: collection %s was dropped right after Millrace created it".formatted(target, at),
-        null);
+    return at(at).orElseThrow(() -> DroppedCollections.droppedAtOnce(at, target.name()));
   }
 
   /**
@@ -168,7 +153,7 @@ final class TargetCollections {
   }
 
   /** Runs the command that renames this collection. */
-  void rename(Held from, Namespace to, Runnable command) {
+  void rename(TargetCollection from, Namespace to, Runnable command) {
     definitions.ifPresentOrElse(it -> it.around(command, from.uuid(), to), command);
   }
 
@@ -194,12 +179,14 @@ final class TargetCollections {
   }
 
   /** Looks up a collection by its name in the target. */
-  Optional<Held> at(Namespace at) {
+  Optional<TargetCollection> at(Namespace at) {
     return uuidOf(at)
         .map(uuid -> {
           Namespace touched = touchedOf(uuid);
-          return new Held(
-              at, uuid, uuidOf(touched).map(it -> new Held(touched, it, Optional.empty())));
+          return new TargetCollection(
+              at,
+              uuid,
+              uuidOf(touched).map(it -> new TargetCollection(touched, it, Optional.empty())));
         });
   }
 
@@ -217,7 +204,7 @@ final class TargetCollections {
         .forEach((name, uuid) -> {
           Matcher helper = TOUCHED_NAME.matcher(name.collection());
           if (helper.matches() && !isNoted.test(new BsonBinary(UUID.fromString(helper.group(1))))) {
-            drop(new Held(name, uuid, Optional.empty()));
+            drop(new TargetCollection(name, uuid, Optional.empty()));
           }
         });
   }
@@ -241,7 +228,7 @@ final class TargetCollections {
   }
 
   /** Starts to record the written ids for a new snapshot, unless the collection is empty. */
-  void beginAnew(Held it) {
+  void beginAnew(TargetCollection it) {
     it.touched().ifPresent(this::drop);
     if (!isEmpty(it.at())) {
       make(touchedOf(it.uuid()));
@@ -249,31 +236,15 @@ final class TargetCollections {
   }
 
   /** Drops the collection and its helper collection, if they still exist with these UUIDs. */
-  void drop(Held it) {
+  void drop(TargetCollection it) {
     it.touched().ifPresent(this::drop);
-    unlessGone(() ->
+    DroppedCollections.unlessGone(() ->
         target
             .database(it.at().database())
             .runCommand(
                 new BsonDocument("drop", new BsonString(it.at().collection()))
                     .append("collectionUUID", it.uuid())));
     definitions.ifPresent(all -> all.dropped(it.uuid()));
-  }
-
-  /** Runs a command, and ignores the error that its collection was dropped or replaced. */
-  static void unlessGone(Runnable command) {
-    try {
-      command.run();
-    } catch (MongoCommandException e) {
-      if (!isGone(e)) {
-        throw e;
-      }
-    }
-  }
-
-  /** Whether the error means that the collection is missing, or has another UUID. */
-  static boolean isGone(MongoException e) {
-    return e.getCode() == NAMESPACE_NOT_FOUND || e.getCode() == UUID_MISMATCH;
   }
 
   private Optional<BsonBinary> uuidOf(Namespace at) {

@@ -64,7 +64,7 @@ final class TimeSeriesCopy {
         writer
             .catalog()
             .read(wanted.name())
-            .orElseThrow(() -> TargetCollections.droppedAtOnce(wanted.name(), target.name()));
+            .orElseThrow(() -> DroppedCollections.droppedAtOnce(wanted.name(), target.name()));
     problems.addAll(
         writer.apply(empty, writer.plan(wanted, empty, DefinitionPlan.Phase.REPLICATING).steps()));
     problems.addAll(writer.checkReady(empty, wanted.ttlSeconds().isPresent()));

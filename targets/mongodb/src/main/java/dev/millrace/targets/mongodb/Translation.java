@@ -14,7 +14,7 @@ import org.bson.BsonValue;
 
 /**
  * Turns a definition of the source into the one that the target has after the cut-over: with the
- * target's names, and without what depends on {@linkplain AlteredFields altered fields}.
+ * target's names, and without what depends on {@linkplain DocumentRules altered fields}.
  */
 final class Translation {
   private static final String ALTERED =
@@ -31,7 +31,7 @@ final class Translation {
 
   private final Definition source;
   private final TargetNames names;
-  private final AlteredFields altered;
+  private final DocumentRules altered;
   private final List<String> omitted = new ArrayList<>();
   private final List<String> problems = new ArrayList<>();
 
@@ -42,14 +42,14 @@ final class Translation {
    */
   record Wanted(Optional<Definition> definition, List<String> omitted, List<String> problems) {}
 
-  private Translation(Definition source, TargetNames names, AlteredFields altered) {
+  private Translation(Definition source, TargetNames names, DocumentRules altered) {
     this.source = source;
     this.names = names;
     this.altered = altered;
   }
 
   static Wanted of(
-      Definition source, TargetNames names, AlteredFields altered, boolean targetIsSharded) {
+      Definition source, TargetNames names, DocumentRules altered, boolean targetIsSharded) {
     Translation it = new Translation(source, names, altered);
     Optional<Definition> wanted =
         source.kind() == Definition.Kind.VIEW

@@ -16,21 +16,17 @@ import org.bson.BsonString;
 
 /** Blocks writes in the whole source deployment with {@code setUserWriteBlockMode}. */
 final class UserWriteBlock implements Cutover.WriteBlock {
-  /** The error code UserWritesBlocked. */
-  static final int BLOCKED = 371;
-
-  static final String UNDO = "db.adminCommand({setUserWriteBlockMode: 1, global: false})";
 
   private static final String COMMAND = "setUserWriteBlockMode";
 
   /** The command waits for a global lock, and so for all open transactions. */
   private static final int MOST_MILLIS = 15_000;
 
-  private final MongoTarget config;
+  private final MongoSettings config;
   private final TargetClient target;
   private final MongoDatabase admin;
 
-  UserWriteBlock(MongoTarget config, TargetClient target, MongoClient source) {
+  UserWriteBlock(MongoSettings config, TargetClient target, MongoClient source) {
     this.config = config;
     this.target = target;
     this.admin = source.getDatabase("admin");
@@ -89,6 +85,6 @@ final class UserWriteBlock implements Cutover.WriteBlock {
 
   @Override
   public String undo() {
-    return UNDO;
+    return TargetClient.ALLOW_WRITES;
   }
 }

@@ -21,11 +21,11 @@ final class WayBack {
   private static final Pattern SECRET_OPTION =
       Pattern.compile("(?i)([?&;])(\\w*password|authMechanismProperties)=[^&;]*");
 
-  private final MongoTarget config;
+  private final MongoSettings config;
   private final WayBackScope scope;
   private final Set<String> variables = new LinkedHashSet<>();
 
-  WayBack(MongoTarget config, WayBackScope scope) {
+  WayBack(MongoSettings config, WayBackScope scope) {
     this.config = config;
     this.scope = scope;
   }
@@ -36,7 +36,7 @@ final class WayBack {
             List.of("pipelines:", "  - name: " + quoted(pipeline + "-back"), "    source:"));
     lines.add("      uri: " + withoutSecrets(config.uri(), "NEW"));
     lines.addAll(scope());
-    lines.addAll(List.of("    sink:", "      type: " + MongoType.NAME));
+    lines.addAll(List.of("    sink:", "      type: " + MongoSettings.TYPE));
     lines.add("      uri: " + withoutSecrets(config.source(), "OLD"));
     lines.add("      database: " + quoted(config.database()));
     lines.add("      definitions: true");

@@ -30,7 +30,7 @@ final class WayBackScope {
   /**
    * @param moved the source names of all that the cut-over has moved
    */
-  WayBackScope(MongoTarget config, Cutover.Patterns followed, Set<Namespace> moved) {
+  WayBackScope(MongoSettings config, Cutover.Patterns followed, Set<Namespace> moved) {
     this.names = new TargetNames(config.namespaces());
     this.copies = moved.stream().map(names::of).collect(Collectors.toSet());
     followed.included().forEach(it -> included.addAll(translated(it)));

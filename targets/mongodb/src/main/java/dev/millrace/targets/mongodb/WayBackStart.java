@@ -31,12 +31,12 @@ final class WayBackStart {
   private static final Logger LOG = LoggerFactory.getLogger(WayBackStart.class);
 
   private final TargetClient target;
-  private final MongoTarget config;
+  private final MongoSettings config;
   private final StateDocument state;
   private final WrittenCollections written;
   private final DefinitionWriter writer;
 
-  WayBackStart(TargetClient target, MongoTarget config, String pipeline, StateDocument state) {
+  WayBackStart(TargetClient target, MongoSettings config, String pipeline, StateDocument state) {
     this.target = target;
     this.config = config;
     this.state = state;
@@ -90,8 +90,8 @@ final class WayBackStart {
     }
   }
 
-  private static Position position(MongoClient source, MongoTarget config, String ended) {
-    Namespace states = MongoSink.states(config);
+  private static Position position(MongoClient source, MongoSettings config, String ended) {
+    Namespace states = config.states();
     return SourceDefinitions.asked(
             "the cut-over of pipeline %s in %s".formatted(ended, states),
             () -> CutoverRecord.wayBackStart(new Catalog(source).collection(states), ended))

@@ -64,7 +64,7 @@ class MongoProofsTest {
               Map.of(source.getName(), target.getName()),
               "millrace",
               false);
-      try (TableView view = new MongoTableView(config, "shop")) {
+      try (TableView view = MongoSink.view(config, "shop")) {
         Proofs proofs = view.proofs().orElseThrow();
         Map<Namespace, Proof.Mark> now =
             proofs.mark(

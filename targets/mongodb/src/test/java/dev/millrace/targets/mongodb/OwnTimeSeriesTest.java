@@ -17,9 +17,9 @@ class OwnTimeSeriesTest {
 
   private final MongoPlace place = new MongoPlace();
   private final Namespace name = new Namespace(place.database("shop").getName(), "weather");
-  private final TargetClient target = new TargetClient(place.config());
+  private final TargetClient target = new TargetClient(place.config().settings());
   private final DefinitionWriter writer =
-      new DefinitionWriter(target, place.config(), "orders", () -> {}, line -> {});
+      new DefinitionWriter(target, place.config().settings(), "orders", () -> {}, line -> {});
   private final Definition series =
       new Definition(
           name,

@@ -49,7 +49,7 @@ class TranslationTest {
         Translation.of(
             source,
             new TargetNames(Map.of("shop.orders", "shop.sales")),
-            AlteredFields.NONE,
+            new DocumentRules(PrivateFields.NONE, Subset.ALL, false),
             false);
     assertThat(wanted.definition().orElseThrow().options())
         .isEqualTo(BsonDocument.parse(view.formatted("sales")));
@@ -59,7 +59,7 @@ class TranslationTest {
         Translation.of(
             source,
             new TargetNames(Map.of("shop.orders", "archive.orders")),
-            AlteredFields.NONE,
+            new DocumentRules(PrivateFields.NONE, Subset.ALL, false),
             false);
     assertThat(apart.definition()).isEmpty();
     assertThat(apart.problems()).first().asString().contains("archive.orders");
@@ -67,8 +67,8 @@ class TranslationTest {
 
   @Test
   void aFieldOutsideTheProjectionIsNeitherRequiredNorUnique() {
-    AlteredFields projected =
-        new AlteredFields(
+    DocumentRules projected =
+        new DocumentRules(
             PrivateFields.NONE,
             new Subset(new BsonDocument(), BsonDocument.parse("{name: 1}")),
             false);

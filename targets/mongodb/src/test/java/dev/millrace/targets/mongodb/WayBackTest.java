@@ -29,13 +29,13 @@ class WayBackTest {
             false);
     WayBackScope scope =
         new WayBackScope(
-            config,
+            config.settings(),
             new Cutover.Patterns(words(included).toList(), words(excluded).toList()),
             words(moved).map(Namespace::parse).collect(Collectors.toSet()));
     words(strays)
         .map(Namespace::parse)
         .forEach(it -> scope.excludeOthers(it.database(), () -> Set.of(it)));
-    return new WayBack(config, scope).text("shop").replace('"', '\'');
+    return new WayBack(config.settings(), scope).text("shop").replace('"', '\'');
   }
 
   private static Stream<String> words(String text) {

@@ -1,0 +1,13 @@
+package dev.millrace.targets.mongodb;
+
+import dev.millrace.model.Namespace;
+import java.util.Optional;
+import org.bson.BsonBinary;
+
+/**
+ * An existing collection in the target.
+ *
+ * @param touched the helper collection that lists the ids written during a snapshot over existing
+ *     documents, so that all others can be deleted afterwards; empty if no such snapshot is running
+ */
+record TargetCollection(Namespace at, BsonBinary uuid, Optional<TargetCollection> touched) {}
