@@ -30,19 +30,19 @@ final class BatchWriter {
 
   private final CrateClient client;
   private final CrateCatalog tables;
-  private final DeadLetters letters;
+  private final DeadLetters deadLetters;
   private final SuspendedTables suspended;
   private final CommitTable commits;
 
   BatchWriter(
       CrateClient client,
       CrateCatalog tables,
-      DeadLetters letters,
+      DeadLetters deadLetters,
       SuspendedTables suspended,
       CommitTable commits) {
     this.client = client;
     this.tables = tables;
-    this.letters = letters;
+    this.deadLetters = deadLetters;
     this.suspended = suspended;
     this.commits = commits;
   }
@@ -57,8 +57,8 @@ final class BatchWriter {
     suspended.resume();
     steps.forEach(step -> apply(step, through));
     suspended.flush();
-    letters.prepareCommit(client);
-    letters.committed();
+    deadLetters.prepareCommit(client);
+    deadLetters.committed();
   }
 
   private void apply(TableStep step, Checkpoint through) {
@@ -71,22 +71,23 @@ final class BatchWriter {
           when tables.isReplacedAfter(rename.from(), rename.version()) -> {}
       case TableStep.Drop(Namespace name, String version) -> {
         tables.drop(name, version);
-        letters.dropped(client, name);
+        deadLetters.dropped(client, name);
         suspended.end(name);
       }
       case TableStep.DropDatabase(String database, String version) -> {
         tables.dropDatabase(database, version);
-        letters.databaseDropped(client, database);
+        deadLetters.databaseDropped(client, database);
         suspended.databaseDropped(database);
       }
       case TableStep.Rename(Namespace from, Namespace to, String version) -> {
-        // If a crash repeats the rename, keep the dead letters and suspension that it has moved.
+        // After a crash, the same rename can arrive again. The dead letters and suspension under
+        // the new name are then the renamed collection's own, and must stay.
         boolean isRepeated = tables.isRenamedAlready(to, version);
         if (!isRepeated) {
-          letters.dropped(client, to);
+          deadLetters.dropped(client, to);
         }
         tables.rename(from, to, version);
-        letters.moved(client, from, to);
+        deadLetters.moved(client, from, to);
         if (!isRepeated || suspended.contains(from)) {
           suspended.renamed(from, to);
         }
@@ -94,7 +95,7 @@ final class BatchWriter {
         suspended.flush();
       }
       case TableStep.Reset(Namespace name, String version, boolean keepsRows) -> {
-        // Old rows stay readable until the sweep.
+        // A new snapshot begins. The old rows stay readable until it is complete.
         suspended.beginRefill(name, RowVersion.time(version));
         writeOrSuspend(name, through, () -> tables.rows(name));
       }
@@ -102,7 +103,7 @@ final class BatchWriter {
           writeOrSuspend(name, through, () -> sweep(name, version, keepsRows));
       case TableStep.Commit(CommitPoint point) -> {
         tables.refresh();
-        letters.forgetDiscarded();
+        deadLetters.forgetDiscarded();
         if (!point.consistent() || !suspended.preventCommitPoint(through)) {
           commits.write(point, through.term());
         }
@@ -128,8 +129,8 @@ final class BatchWriter {
 
   private void writeRows(Namespace name, TableStep.Rows step) {
     Map<String, Row> rows = new LinkedHashMap<>(step.byNamespace().getOrDefault(name, Map.of()));
-    // Skip repeated changes from before a rename onto this name. Snapshot rows always stay:
-    // whatever their time, they come from the collection that has the name now.
+    // After a restart, changes can arrive again for a collection that a rename has since replaced.
+    // Skip them. Snapshot rows always come from the current collection, so they stay.
     rows.values()
         .removeIf(row ->
             !RowVersion.isOfSnapshot(row.version()) && tables.isReplacedAfter(name, row.version()));
@@ -137,20 +138,20 @@ final class BatchWriter {
     RowWriter writer = tables.toWrite(name);
     if (!refreshed.isEmpty()) {
       // The user may have changed the column that rejected these documents.
-      writer.table().lookAgain();
+      writer.table().reloadColumns();
       Map<String, Row> replacing = new HashMap<>(rows);
       replacing.keySet().retainAll(refreshed);
-      writer.makeWay(replacing);
+      writer.deleteNewerRows(replacing);
     }
-    letters.beginRows(name, step.retried().getOrDefault(name, Set.of()));
+    deadLetters.beginRows(name, step.retried().getOrDefault(name, Set.of()));
     writer.write(rows);
-    letters.endRows(name, rows, refreshed);
+    deadLetters.endRows(name, rows, refreshed);
   }
 
   private void sweep(Namespace name, String version, boolean keepsRows) {
     if (!keepsRows) {
-      letters.swept(client, name, version);
-      tables.toWrite(name).remover().sweep(version, letters.ids(name));
+      deadLetters.swept(client, name, version);
+      tables.toWrite(name).remover().sweep(version, deadLetters.ids(name));
     }
     suspended.end(name);
   }
@@ -167,7 +168,8 @@ final class BatchWriter {
   }
 
   private void suspendOrThrow(Namespace name, Checkpoint through, RuntimeException error) {
-    // If no other collection would continue, waiting costs less than a new snapshot.
+    // Suspend a collection only if others can then continue. Otherwise retry the batch, which is
+    // cheaper than the snapshot that a suspension may need.
     boolean helps = suspended.contains(name) || suspended.othersContinue(Set.of(name), through);
     if (!helps || !Blame.isAssigned(error)) {
       throw error;

@@ -1,9 +1,11 @@
 package dev.millrace.targets.crate;
 
 import dev.millrace.model.MillraceException;
-import dev.millrace.sink.internal.Escalation;
 
-/** The cause of a failure that {@link Escalation} attributes to a table or one of its documents. */
+/**
+ * Attached to a failure as its cause, to show that one table or one of its documents is
+ * responsible, and not the connection or the server.
+ */
 final class Blame extends Exception {
   private static final long serialVersionUID = 1L;
 
@@ -14,7 +16,7 @@ final class Blame extends Exception {
     this.isUnexplained = isUnexplained;
   }
 
-  /** Marks an error that names the table. */
+  /** Marks an error as caused by the table. */
   static MillraceException table(MillraceException error) {
     return new MillraceException(error.failure(), new Blame(false));
   }

@@ -20,11 +20,14 @@ import org.jspecify.annotations.Nullable;
  * the table then use upserts too.
  */
 final class BulkWriter {
-  private static final int ROWS = 1_000;
-  private static final int BYTES = 4 << 20;
+  private static final int MAX_ROWS = 1_000;
+  private static final int MAX_BYTES = 4 << 20;
 
-  /** The server processes one request while the next arrives. More were no faster. */
-  private static final int UNDER_WAY = 2;
+  /**
+   * The server processes one request while the next arrives. More than two were measured to be no
+   * faster.
+   */
+  private static final int MAX_IN_FLIGHT = 2;
 
   private final CrateClient client;
   private final CrateTable table;
@@ -36,14 +39,14 @@ final class BulkWriter {
   }
 
   /** A rejected document, with the server's reason. */
-  record Refused(Document document, String reason) {}
+  record Rejection(Document document, String reason) {}
 
   private record Sent(CrateClient.Pending pending, List<Document> documents, boolean isInsert) {}
 
   /**
    * @param documents must have distinct ids
    */
-  List<Refused> write(List<Document> documents) {
+  List<Rejection> write(List<Document> documents) {
     Requests requests = new Requests();
     documents.forEach(requests::add);
     return requests.await();
@@ -51,14 +54,14 @@ final class BulkWriter {
 
   /** Sends each request when it is full, so the server works while the caller prepares more. */
   final class Requests {
-    private final List<Refused> refused = new ArrayList<>();
-    private final Deque<Sent> underWay = new ArrayDeque<>();
+    private final List<Rejection> rejected = new ArrayList<>();
+    private final Deque<Sent> inFlight = new ArrayDeque<>();
     private List<Document> filling = new ArrayList<>();
     private long bytes;
 
     /** Each id may be added only once. */
     void add(Document document) {
-      if (filling.size() == ROWS || bytes + document.bytes() > BYTES) {
+      if (filling.size() == MAX_ROWS || bytes + document.bytes() > MAX_BYTES) {
         flush();
       }
       filling.add(document);
@@ -70,7 +73,7 @@ final class BulkWriter {
         return;
       }
       if (table.isPartitioned()) {
-        refused.addAll(new PartitionedRows(client, table).write(filling));
+        rejected.addAll(new PartitionedRows(client, table).write(filling));
       } else {
         begin();
       }
@@ -82,29 +85,29 @@ final class BulkWriter {
       boolean isInsert =
           triesInserts && filling.stream().allMatch(it -> RowVersion.isOfSnapshot(it.version()));
       byte[] body = body(isInsert ? table.insertIfAbsent() : table.upsert(), filling);
-      if (underWay.size() == UNDER_WAY) {
+      if (inFlight.size() == MAX_IN_FLIGHT) {
         finishOldest();
       }
-      underWay.addLast(new Sent(client.begin(body), filling, isInsert));
+      inFlight.addLast(new Sent(client.begin(body), filling, isInsert));
     }
 
     private void finishOldest() {
       try {
-        finish(underWay.removeFirst(), refused);
+        finish(inFlight.removeFirst(), rejected);
       } catch (MillraceException e) {
         // Wait for the other requests: a late one could restore a row that is deleted later.
-        underWay.forEach(sent -> client.await(sent.pending()));
+        inFlight.forEach(sent -> client.await(sent.pending()));
         throw e;
       }
     }
 
     /** Sends the rest, and waits for all answers. */
-    List<Refused> await() {
+    List<Rejection> await() {
       flush();
-      while (!underWay.isEmpty()) {
+      while (!inFlight.isEmpty()) {
         finishOldest();
       }
-      return refused;
+      return rejected;
     }
   }
 
@@ -118,7 +121,7 @@ final class BulkWriter {
     return Request.bulk(statement, rows);
   }
 
-  private void finish(Sent sent, List<Refused> refused) {
+  private void finish(Sent sent, List<Rejection> rejected) {
     List<Document> documents = sent.documents();
     Reply reply;
     try {
@@ -132,31 +135,33 @@ final class BulkWriter {
       if (documents.size() == 1 || !e.failure().code().equals(CrateFailures.TOO_LARGE)) {
         throw e;
       }
-      split(documents, refused);
+      split(documents, rejected);
       return;
     }
-    Optional<Refusal> whole = reply.refusal();
+    Optional<CrateError> requestError = reply.error();
     if (sent.isInsert()) {
-      upsertRest(documents, reply, refused);
-    } else if (whole.isEmpty()) {
-      List<Document> again = untold(documents, reply, refused);
-      for (int from = 0; from < again.size(); from += Refusal.TOLD) {
-        finish(send(again.subList(from, Math.min(from + Refusal.TOLD, again.size()))), refused);
+      upsertRest(documents, reply, rejected);
+    } else if (requestError.isEmpty()) {
+      List<Document> again = rejectedWithoutReason(documents, reply, rejected);
+      for (int from = 0; from < again.size(); from += CrateError.MAX_ROW_REASONS) {
+        finish(
+            send(again.subList(from, Math.min(from + CrateError.MAX_ROW_REASONS, again.size()))),
+            rejected);
       }
     } else if (documents.size() == 1) {
-      refused.add(new Refused(documents.getFirst(), whole.get().shown()));
+      rejected.add(new Rejection(documents.getFirst(), requestError.get().summary()));
     } else {
-      split(documents, refused);
+      split(documents, rejected);
     }
   }
 
-  private void split(List<Document> documents, List<Refused> refused) {
+  private void split(List<Document> documents, List<Rejection> rejected) {
     int half = documents.size() / 2;
-    finish(send(documents.subList(0, half)), refused);
-    finish(send(documents.subList(half, documents.size())), refused);
+    finish(send(documents.subList(0, half)), rejected);
+    finish(send(documents.subList(half, documents.size())), rejected);
   }
 
-  private void upsertRest(List<Document> documents, Reply toInserts, List<Refused> refused) {
+  private void upsertRest(List<Document> documents, Reply toInserts, List<Rejection> rejected) {
     List<Document> rest =
         IntStream.range(0, documents.size())
             .filter(row -> !toInserts.isWritten(row))
@@ -164,30 +169,31 @@ final class BulkWriter {
             .toList();
     if (!rest.isEmpty()) {
       triesInserts = false;
-      finish(send(rest), refused);
+      finish(send(rest), rejected);
     }
   }
 
   /** Returns the documents that were rejected without a reason. A smaller request may reveal it. */
-  private List<Document> untold(List<Document> documents, Reply reply, List<Refused> refused) {
-    List<Document> untold = new ArrayList<>();
+  private List<Document> rejectedWithoutReason(
+      List<Document> documents, Reply reply, List<Rejection> rejected) {
+    List<Document> withoutReason = new ArrayList<>();
     for (int i = 0; i < documents.size(); i++) {
       Document document = documents.get(i);
-      Optional<Refusal> refusal = reply.refusalOf(i);
-      if (refusal.isEmpty()) {
+      Optional<CrateError> error = reply.errorOf(i);
+      if (error.isEmpty()) {
         continue;
       }
-      if (!refusal.get().hasNoReason()) {
-        refused.add(new Refused(document, refusal.get().shown()));
-      } else if (documents.size() > Refusal.TOLD) {
-        untold.add(document);
+      if (!error.get().hasNoReason()) {
+        rejected.add(new Rejection(document, error.get().summary()));
+      } else if (documents.size() > CrateError.MAX_ROW_REASONS) {
+        withoutReason.add(document);
       } else {
         // CrateDB 5.7 gives a reason only for a single statement.
         new SingleRowWriter(client, table)
             .upsert(document)
-            .ifPresent(reason -> refused.add(new Refused(document, reason)));
+            .ifPresent(reason -> rejected.add(new Rejection(document, reason)));
       }
     }
-    return untold;
+    return withoutReason;
   }
 }

@@ -17,7 +17,7 @@ final class CatalogEntries {
   static final String NAME = "millrace_collections";
 
   /** A LIMIT above any real number of collections. Without one, CrateDB returns 10,000 rows. */
-  static final long MOST = 1_000_000;
+  static final long MAX_COLLECTIONS = 1_000_000;
 
   /** The value of {@code pending} in a row that only reserves a name. */
   private static final String CLAIM = "claim";
@@ -54,7 +54,7 @@ final class CatalogEntries {
   }
 
   /** Like {@link #load}, but does not create a missing table. */
-  void look() {
+  void readIfExists() {
     if (TableColumns.of(client, schema, NAME).isPresent()) {
       read();
     }
@@ -65,12 +65,12 @@ final class CatalogEntries {
    * that with leading underscores.
    */
   String freeName(TableName configured, Namespace namespace) {
-    String name = TableNames.fitting(configured.of(namespace));
+    String name = TableNames.sanitized(configured.of(namespace));
     if (isTaken(name, namespace)) {
-      name = TableNames.fitting(namespace.toString());
+      name = TableNames.sanitized(namespace.toString());
     }
     while (isTaken(name, namespace)) {
-      name = TableNames.fitting("_" + name);
+      name = TableNames.sanitized("_" + name);
     }
     return name;
   }
@@ -139,7 +139,7 @@ final class CatalogEntries {
             "reading from",
             NAME,
             "SELECT database_name, collection_name, table_name, arrived, pending FROM %s ORDER BY 1, 2 LIMIT %d"
-                .formatted(table, MOST));
+                .formatted(table, MAX_COLLECTIONS));
     client.knowsTable(NAME);
     Map<Namespace, CatalogEntry> rows = new LinkedHashMap<>();
     for (JsonNode row : reply.rows().values()) {
@@ -179,7 +179,7 @@ final class CatalogEntries {
         namespace.database(),
         namespace.collection(),
         entry.table(),
-        entry.arrived(),
+        entry.renameVersion(),
         entry.pending());
     entries.put(namespace, entry);
     names.put(namespace, entry.table());

@@ -4,11 +4,11 @@ package dev.millrace.targets.crate;
  * A collection's row in {@code millrace_collections}.
  *
  * @param table the name of its table
- * @param arrived the version of the rename that gave the collection its name; otherwise empty
+ * @param renameVersion the version of the rename that gave the collection its name; otherwise empty
  * @param pending the step that may be unfinished: empty, {@code drop}, or {@code from} and the name
  *     of the table that is being renamed to this one
  */
-record CatalogEntry(String table, String arrived, String pending) {
+record CatalogEntry(String table, String renameVersion, String pending) {
   private static final String DROP = "drop";
   private static final String FROM = "from ";
 
@@ -16,16 +16,16 @@ record CatalogEntry(String table, String arrived, String pending) {
     return new CatalogEntry(table, "", "");
   }
 
-  static CatalogEntry moving(String table, String arrived, String from) {
-    return new CatalogEntry(table, arrived, FROM + from);
+  static CatalogEntry moving(String table, String renameVersion, String from) {
+    return new CatalogEntry(table, renameVersion, FROM + from);
   }
 
   CatalogEntry dropping() {
-    return new CatalogEntry(table, arrived, DROP);
+    return new CatalogEntry(table, renameVersion, DROP);
   }
 
   CatalogEntry moved() {
-    return new CatalogEntry(table, arrived, "");
+    return new CatalogEntry(table, renameVersion, "");
   }
 
   boolean isDropping() {

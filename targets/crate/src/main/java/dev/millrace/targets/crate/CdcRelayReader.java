@@ -68,7 +68,7 @@ final class CdcRelayReader {
         .forEach(fault -> variables.fault(fault.key(), fault.found(), fault.expected()));
     Namespace collection = CollectionAddress.namespace(environment);
     Namespace positions = new Namespace(collection.database(), variables.positions());
-    demandFollowable(collection, positions);
+    checkCollectionName(collection, positions);
     Secret uri = new Secret(variables.secret(CollectionAddress.URL).orElse(""));
     List<CrateUrl> nodes = nodes();
     CrateTableAddress table = table(nodes);
@@ -105,7 +105,9 @@ final class CdcRelayReader {
             cluster,
             http,
             LogConfig.DEFAULT,
-            List.of(way(uri, collection, sink, table), told(relay.snapshot(), positions))),
+            List.of(
+                describeRoute(uri, collection, sink, table),
+                describeStart(relay.snapshot(), positions))),
         others -> new CdcRelayReader(others).read(relay));
   }
 
@@ -139,7 +141,7 @@ final class CdcRelayReader {
         new StartFrom.Now());
   }
 
-  private void demandFollowable(Namespace collection, Namespace positions) {
+  private void checkCollectionName(Namespace collection, Namespace positions) {
     String name = collection.collection();
     if (!CollectionNames.isValid(name, false) || NamePattern.isPattern(name)) {
       variables.fault(
@@ -190,7 +192,7 @@ final class CdcRelayReader {
         .orElse(new CrateTableAddress(Optional.empty(), name));
   }
 
-  private static String way(
+  private static String describeRoute(
       Secret uri, Namespace collection, CrateTarget sink, CrateTableAddress table) {
     return "source: collection %s (MongoDB at %s); target: table %s (CrateDB at %s)"
         .formatted(
@@ -200,7 +202,7 @@ final class CdcRelayReader {
             sink.nodes().getFirst().getAuthority());
   }
 
-  private static String told(Snapshot snapshot, Namespace positions) {
+  private static String describeStart(Snapshot snapshot, Namespace positions) {
     String start =
         switch (snapshot) {
           case INITIAL ->

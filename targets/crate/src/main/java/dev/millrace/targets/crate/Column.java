@@ -26,21 +26,27 @@ record Column(Type type, int dimensions, Map<String, Column> children) {
     TEXT,
     BOOLEAN,
     /** {@code OBJECT(DYNAMIC)}: new fields become columns. */
-    OPEN,
+    DYNAMIC,
     /** {@code OBJECT(STRICT)}: accepts only declared fields. */
     STRICT,
     /** {@code OBJECT(IGNORED)}: accepts any field. */
     IGNORED,
     /** No type yet, because only nulls or empty arrays were written. */
     UNDEFINED,
-    /** Another type that a user has declared. Millrace passes on all values except objects. */
+    /**
+     * Any other scalar type that a user has declared. Millrace sends it every value except objects,
+     * unchecked.
+     */
     SCALAR,
-    /** A user's type that also accepts objects. Millrace passes on all values. */
+    /**
+     * A declared type that also accepts objects, such as {@code GEO_SHAPE}. Millrace sends it every
+     * value, unchecked.
+     */
     OTHER
   }
 
   /** A dynamic object that has no fields yet. */
-  static final Column NEW = new Column(Type.OPEN, 0, Map.of());
+  static final Column NEW = new Column(Type.DYNAMIC, 0, Map.of());
 
   /**
    * Converts an entry of {@code information_schema.columns}.
@@ -73,7 +79,7 @@ record Column(Type type, int dimensions, Map<String, Column> children) {
       case "undefined" -> Type.UNDEFINED;
       case "object" ->
           switch (policy) {
-            case "dynamic" -> Type.OPEN;
+            case "dynamic" -> Type.DYNAMIC;
             case "ignored" -> Type.IGNORED;
             default -> Type.STRICT;
           };
@@ -91,9 +97,11 @@ record Column(Type type, int dimensions, Map<String, Column> children) {
     return children.containsKey(wrapper);
   }
 
-  /** A copy that also has the planned columns which do not exist yet. */
+  /**
+   * Returns a copy of this column, extended by the nested columns that only {@code planned} has.
+   */
   Column completedBy(Column planned) {
-    if (type != Type.OPEN) {
+    if (type != Type.DYNAMIC) {
       return (type == Type.UNDEFINED && planned.type != Type.UNDEFINED) ? planned : this;
     }
     Map<String, Column> all = new HashMap<>(children);
@@ -107,7 +115,7 @@ record Column(Type type, int dimensions, Map<String, Column> children) {
   }
 
   boolean isObject() {
-    return type == Type.OPEN || type == Type.STRICT || type == Type.IGNORED;
+    return type == Type.DYNAMIC || type == Type.STRICT || type == Type.IGNORED;
   }
 
   /** Adds a nested column. Its parents may be added earlier or later. */
@@ -116,7 +124,7 @@ record Column(Type type, int dimensions, Map<String, Column> children) {
     for (int i = 0; i < path.size() - 1; i++) {
       at =
           at.children.computeIfAbsent(
-              path.get(i).asString(), any -> new Column(Type.OPEN, 0, new HashMap<>()));
+              path.get(i).asString(), any -> new Column(Type.DYNAMIC, 0, new HashMap<>()));
     }
     String last = path.get(path.size() - 1).asString();
     Column before = at.children.get(last);

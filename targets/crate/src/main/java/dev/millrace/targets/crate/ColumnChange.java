@@ -24,7 +24,7 @@ record ColumnChange(List<String> path, Column type) {
           Column.Type.DOUBLE,
           Column.Type.TEXT,
           Column.Type.BOOLEAN,
-          Column.Type.OPEN,
+          Column.Type.DYNAMIC,
           Column.Type.UNDEFINED);
 
   /**
@@ -42,7 +42,7 @@ record ColumnChange(List<String> path, Column type) {
           Column column = object.child(name);
           if (column == null
               || column.type() == Column.Type.UNDEFINED
-              || object.type() != Column.Type.OPEN) {
+              || object.type() != Column.Type.DYNAMIC) {
             return;
           }
           List<String> path = append(parent, name);
@@ -70,7 +70,7 @@ record ColumnChange(List<String> path, Column type) {
             .containsAll(List.of(one.type(), other.type()));
   }
 
-  /** The successors that an interrupted upgrade has left, as SQL. */
+  /** Returns the SQL names of the temporary columns that an interrupted upgrade has left. */
   static List<String> leftovers(List<String> parent, Column object) {
     List<String> found = new ArrayList<>();
     object
@@ -112,11 +112,10 @@ record ColumnChange(List<String> path, Column type) {
   }
 
   /**
-   * Whether an index, a constraint, an option or a generated column would be lost with the column.
-   * Options of a column with the same name in another object count too.
+   * Whether dropping the column would lose a user's index, constraint, option or generated column.
+   * To be safe, it is also true if a column of the same name in another object has an option.
    *
-   * @param definition the result of {@code SHOW CREATE TABLE}, which indents what belongs to a
-   *     column
+   * @param definition the result of {@code SHOW CREATE TABLE}
    */
   boolean isCustomizedIn(String definition) {
     Pattern declaration =

@@ -9,8 +9,8 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Rewrites numbers, dates and field names into the forms that their columns accept. It never rounds
- * or removes a value: one without such a form stays, and {@link DocumentFitter} leaves it out.
+ * Rewrites numbers, dates and field names into the forms that their columns accept. A value that
+ * cannot be converted exactly stays unchanged, and {@link DocumentFitter} later leaves it out.
  *
  * <p>The rewrite is idempotent, so a comparison can apply it to both a document and its row.
  */

@@ -11,12 +11,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Changes the types of one table's columns, and fills in the values that they lack.
+ * Changes the types of one table's columns, and fills in the values that the old types could not
+ * hold.
  *
  * <ol>
- *   <li>Each row gets its whole document in {@code data_misfit}, and its values in new columns.
- *   <li>These successors replace the old columns.
- *   <li>Each row with {@code data_misfit} is written again from it.
+ *   <li>Each row is written with its whole document in {@code data_misfit}, and with its values in
+ *       temporary columns of the new types.
+ *   <li>The temporary columns replace the old ones.
+ *   <li>Each row's {@code data} is rebuilt from {@code data_misfit}.
  * </ol>
  *
  * <p>Every row has its whole document at all times, so no progress needs to be stored. After an
@@ -65,7 +67,7 @@ final class ColumnUpgrade {
       return !cleanup.isEmpty();
     }
     if (table.isPartitioned()) {
-      // A rewrite deletes such a row first, and nothing would restore it after a crash.
+      // Rewriting a row of a partitioned table deletes it first, so a crash would lose it.
       LOG.warn(
           "MR-CRATE-MISMATCH: table {} keeps its types, because it is partitioned. If it lacks values, change its columns and run `millrace snapshot`",
           table.name());
@@ -112,7 +114,8 @@ final class ColumnUpgrade {
   }
 
   /**
-   * Whether the field's column, if there is one, will have this type and hold the field's values.
+   * Whether the upgrade gives the field's column the requested type, with room for all its values.
+   * True if the field has no column.
    */
   boolean achieves(List<String> path, ColumnType type) {
     Column column = table.data();
@@ -130,7 +133,8 @@ final class ColumnUpgrade {
             .map(ColumnChange::type)
             .findFirst()
             .orElse(column);
-    // Only text and JSON can be requested for values of another type, so only they need a check.
+    // A user can request text or JSON for any values, so check that the column really gets that
+    // type.
     return values.suits(result)
         && switch (type) {
           case TEXT -> result.type() == Column.Type.TEXT;
@@ -155,7 +159,8 @@ final class ColumnUpgrade {
   }
 
   /**
-   * Returns its progress in rows, which adds up to {@link #rows()} over all passes; 0 at the end.
+   * Rewrites the next rows, and returns the progress as a number of rows; 0 at the end. All results
+   * add up to {@link #rows()}, even if each row is written twice.
    */
   long step() {
     long before = writes / passes;
@@ -193,7 +198,7 @@ final class ColumnUpgrade {
   private void alter(List<String> statements) {
     if (!statements.isEmpty()) {
       statements.forEach(sql -> client.run("changing a column of", table.name(), sql));
-      table.lookAgain();
+      table.reloadColumns();
     }
   }
 
@@ -237,7 +242,7 @@ final class ColumnUpgrade {
       ColumnForms.Rewritten rewritten = ColumnForms.of(row.json(), planned, mode);
       DocumentFitter.Fit fit = fit(rewritten, planned, hasRoom);
       Document next =
-          table.storable(row.with(fit.data(), fit.isCut() || rewritten.needsOriginal()));
+          table.storable(row.with(fit.data(), fit.omitsAny() || rewritten.needsOriginal()));
       if (!next.isMisfit()
           || !LackingFields.of(next, planned, mode).equals(LackingFields.of(row, planned, mode))) {
         better.add(next);
@@ -247,22 +252,24 @@ final class ColumnUpgrade {
   }
 
   private static DocumentFitter.Fit fit(
-      ColumnForms.Rewritten rewritten, Column planned, boolean takesNew) {
-    return DocumentFitter.of(rewritten.document().json(), planned, takesNew);
+      ColumnForms.Rewritten rewritten, Column planned, boolean hasRoom) {
+    return DocumentFitter.of(rewritten.document().json(), planned, hasRoom);
   }
 
   /**
-   * As {@link RowWriter}, but it never removes a row or a value. Returns why a row was rejected.
+   * Writes the documents, and returns the reason for the first rejection, if any. Unlike {@link
+   * RowWriter}, it never removes a rejected row or value.
    */
   private Optional<String> write(List<Document> documents) {
     List<String> reasons = new ArrayList<>();
     List<Document> bulk = new ArrayList<>();
     for (Document document : documents) {
       Optional<String> rejection = Optional.empty();
-      if (DocumentFitter.of(document.fitting(), table.data(), true).brings() > 0) {
-        // Keep the whole document in data_misfit, until a read shows that no value was altered.
+      if (DocumentFitter.of(document.fitting(), table.data(), true).newColumns() > 0) {
+        // A new column's type may alter a value, so this first write also stores the whole
+        // document in data_misfit.
         rejection = new SingleRowWriter(client, table).write(document.with(document.data()));
-        table.lookAgain();
+        table.reloadColumns();
       }
       rejection.ifPresentOrElse(reasons::add, () -> bulk.add(document));
     }

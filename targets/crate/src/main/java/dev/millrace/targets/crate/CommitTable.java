@@ -17,7 +17,9 @@ final class CommitTable {
   private final String pipeline;
   private final StateTable state;
 
-  /** The commit point at the last refresh. Every query sees this one or a later one. */
+  /**
+   * The commit point at the last {@code REFRESH TABLE}. Every query sees this one or a later one.
+   */
   private Optional<CommitPoint> refreshed = Optional.empty();
 
   CommitTable(CrateClient client, String schema, String pipeline, StateTable state) {
@@ -42,7 +44,7 @@ final class CommitTable {
 
   /** Writes the commit point, or throws if another instance has taken over. */
   void write(CommitPoint point, Term term) {
-    boolean any = point.time() != ClusterTime.NONE;
+    boolean hasTime = point.time() != ClusterTime.NONE;
     Reply reply =
         client.run(
             "writing to",
@@ -56,8 +58,8 @@ final class CommitTable {
             """
                 .formatted(table, state.ifNewest()),
             pipeline,
-            any ? ClusterTime.iso(point.time()) : null,
-            any ? RowVersion.digits(point.time()) : null,
+            hasTime ? ClusterTime.iso(point.time()) : null,
+            hasTime ? RowVersion.digits(point.time()) : null,
             point.consistent(),
             point.reason(),
             excluded(point),
@@ -65,7 +67,7 @@ final class CommitTable {
             term.number());
     if (reply.rowCount() != 1) {
       state.check(term);
-      // An insert from a query leaves out a failed row without an error.
+      // CrateDB's INSERT ... SELECT skips a failed row without an error.
       throw Failure.transientFailure(
           CrateFailures.UNKNOWN, "CrateDB did not store a row in " + table, null);
     }
@@ -75,7 +77,10 @@ final class CommitTable {
     }
   }
 
-  /** Whether queries may see the earlier point until CrateDB refreshes the table by itself. */
+  /**
+   * Whether the earlier commit point is still true, so that the later one needs no immediate {@code
+   * REFRESH TABLE}.
+   */
   private static boolean staysTrue(CommitPoint earlier, CommitPoint later) {
     return earlier.consistent()
         && later.consistent()

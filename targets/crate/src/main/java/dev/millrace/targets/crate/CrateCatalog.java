@@ -26,11 +26,11 @@ final class CrateCatalog {
   private static final Logger LOG = LoggerFactory.getLogger(CrateCatalog.class);
 
   private static final String MISFIT_TYPE = "TEXT INDEX OFF STORAGE WITH (columnstore = false)";
-  private static final String MARK_TYPE = "TIMESTAMP WITH TIME ZONE";
+  private static final String DELETED_AT_TYPE = "TIMESTAMP WITH TIME ZONE";
 
   private final CrateClient client;
   private final CrateSettings config;
-  private final RejectedDocuments misfits;
+  private final RejectedDocuments rejections;
   private final CatalogEntries entries;
   private final NameReview names;
   private final ForeignTables foreign;
@@ -41,10 +41,10 @@ final class CrateCatalog {
   /** The tables that were written since their last refresh. */
   private final Set<String> written = new HashSet<>();
 
-  CrateCatalog(CrateClient client, CrateSettings config, RejectedDocuments misfits) {
+  CrateCatalog(CrateClient client, CrateSettings config, RejectedDocuments rejections) {
     this.client = client;
     this.config = config;
-    this.misfits = misfits;
+    this.rejections = rejections;
     this.entries = new CatalogEntries(client, config.schema());
     this.names = new NameReview(config, entries);
     this.foreign = new ForeignTables(client, config);
@@ -66,19 +66,20 @@ final class CrateCatalog {
   }
 
   /**
-   * Handles unsuitable tables before {@link #vanished}, so that their collections get a snapshot.
+   * Renames or refuses existing tables that lack the required key. A renamed table then counts as
+   * missing, so its collection gets a new snapshot.
    */
   private void clearForeignTables() {
     Set<String> known = new TreeSet<>();
     if (config.tables().name().isConstant()) {
-      known.add(TableNames.fitting(config.tables().name().template()));
+      known.add(TableNames.sanitized(config.tables().name().template()));
     }
     if (config.renamesForeignTables()) {
       entries.all().values().forEach(entry -> known.add(entry.table()));
     }
     if (!known.isEmpty()) {
       known.retainAll(existingTables());
-      known.stream().filter(foreign::isThere).forEach(foreign::clear);
+      known.stream().filter(foreign::exists).forEach(foreign::setAside);
     }
   }
 
@@ -86,7 +87,7 @@ final class CrateCatalog {
   RowWriter rows(Namespace namespace) {
     RowWriter rows = open.get(namespace);
     if (rows == null) {
-      // Not computeIfAbsent: other tables are opened while this one waits for an answer.
+      // computeIfAbsent would fail: other tasks change the map while this one waits for CrateDB.
       rows = openTable(namespace);
       open.put(namespace, rows);
     }
@@ -94,8 +95,8 @@ final class CrateCatalog {
   }
 
   /**
-   * Whether the table's name is settled. If not, {@link #rows} chooses one, and must not run
-   * concurrently with another collection that could choose the same.
+   * Whether the collection's table name is already chosen. If not, {@link #rows} chooses it, and
+   * must not run for two collections at once.
    */
   boolean hasName(Namespace namespace) {
     return open.containsKey(namespace)
@@ -114,11 +115,11 @@ final class CrateCatalog {
       entries.reloadNames();
     }
     String name = nameOf(namespace);
-    if (entries.of(namespace).isEmpty() && foreign.isThere(name)) {
-      new ForeignTables(client.forTableOf(namespace), config).clear(name);
+    if (entries.of(namespace).isEmpty() && foreign.exists(name)) {
+      new ForeignTables(client.forTableOf(namespace), config).setAside(name);
     }
-    if (shape(name).isEmpty()) {
-      make(namespace, name);
+    if (columnsOf(name).isEmpty()) {
+      createTable(namespace, name);
     }
     if (entries.of(namespace).filter(entry -> entry.table().equals(name)).isEmpty()) {
       entries.put(namespace, CatalogEntry.of(name));
@@ -128,8 +129,9 @@ final class CrateCatalog {
 
   private RowWriter writer(Namespace namespace, String name, boolean soft) {
     CrateClient own = client.forTableOf(namespace);
-    CrateTable table = new CrateTable(own, config.schema(), name, completed(own, name), soft);
-    return new RowWriter(own, table, namespace, misfits, config.tables().json());
+    CrateTable table =
+        new CrateTable(own, config.schema(), name, addMissingColumns(own, name), soft);
+    return new RowWriter(own, table, namespace, rejections, config.tables().json());
   }
 
   /**
@@ -137,7 +139,7 @@ final class CrateCatalog {
    *
    * @throws MillraceException if it has another name
    */
-  void demandName(Namespace namespace) {
+  void requireConfiguredName(Namespace namespace) {
     if (entries.of(namespace).isPresent()) {
       nameOf(namespace);
     }
@@ -147,18 +149,18 @@ final class CrateCatalog {
    * Returns the name of the collection's table. A configured fixed name replaces the recorded one.
    */
   private String nameOf(Namespace namespace) {
-    Optional<String> held = entries.of(namespace).map(CatalogEntry::table);
-    String named = TableNames.fitting(config.tables().name().of(namespace));
+    Optional<String> recorded = entries.of(namespace).map(CatalogEntry::table);
+    String named = TableNames.sanitized(config.tables().name().of(namespace));
     boolean moves =
-        held.isPresent()
+        recorded.isPresent()
             && !config.tables().name().isOfEachCollection()
-            && !held.get().equals(named)
+            && !recorded.get().equals(named)
             && !entries.isTaken(named, namespace);
     if (!moves) {
-      return held.orElseGet(() -> claimName(namespace));
+      return recorded.orElseGet(() -> claimName(namespace));
     }
-    if (shape(held.get()).isPresent()) {
-      String table = quoted(held.get());
+    if (columnsOf(recorded.get()).isPresent()) {
+      String table = quoted(recorded.get());
       throw Failure.fatal(
           "MR-CRATE-TABLE-NAME",
           "the data of collection %s is in table %s, but the configuration names table %s. To rename the table, run `millrace tables upgrade`. Or set the old name again; or run ALTER TABLE %s RENAME TO %s; (or DROP TABLE %s;) and start again: Millrace then takes a new snapshot. To keep both tables, set another `schema`"
@@ -167,12 +169,16 @@ final class CrateCatalog {
     return named;
   }
 
-  /** Warns of names that differ from the settings. Without snapshots, {@code own} is empty. */
+  /**
+   * Warns of table names that differ from the settings.
+   *
+   * @param own the pipeline's collections; if empty, all tables are checked
+   */
   void reviewNames(Set<Namespace> own) {
     names.log(names.warnings(it -> own.isEmpty() || own.contains(it)));
   }
 
-  private Optional<TableColumns> shape(String name) {
+  private Optional<TableColumns> columnsOf(String name) {
     return TableColumns.of(client, config.schema(), name);
   }
 
@@ -180,7 +186,7 @@ final class CrateCatalog {
     return CrateTable.quoted(config.schema(), name);
   }
 
-  private void make(Namespace namespace, String name) {
+  private void createTable(Namespace namespace, String name) {
     client
         .forTableOf(namespace)
         .run(
@@ -191,28 +197,29 @@ final class CrateCatalog {
                     quoted(name),
                     config.indexesFields() ? "DYNAMIC" : "IGNORED",
                     MISFIT_TYPE,
-                    config.tables().softDeletes() ? ", deleted_at " + MARK_TYPE : ""));
+                    config.tables().softDeletes() ? ", deleted_at " + DELETED_AT_TYPE : ""));
   }
 
   /** Adds the columns that Millrace needs, and returns all columns. */
-  private TableColumns completed(CrateClient own, String name) {
-    TableColumns shape = shape(name).orElseThrow(() -> gone(name));
-    if (!shape.takesDocuments()) {
+  private TableColumns addMissingColumns(CrateClient own, String name) {
+    TableColumns columns = columnsOf(name).orElseThrow(() -> missingTable(name));
+    if (!columns.canStoreDocuments()) {
       throw foreign.refused(name);
     }
     boolean added = false;
-    // UserTables recognizes an adopted table by this order of the columns.
-    added |= add(own, shape, name, TableColumns.MISFIT, MISFIT_TYPE);
-    added |= add(own, shape, name, TableColumns.VERSION, "TEXT");
+    // Add these in the opposite order of CREATE TABLE. That is how UserTables recognizes a table
+    // that a user created.
+    added |= addColumn(own, columns, name, TableColumns.MISFIT, MISFIT_TYPE);
+    added |= addColumn(own, columns, name, TableColumns.VERSION, "TEXT");
     if (config.tables().softDeletes()) {
-      added |= add(own, shape, name, TableColumns.DELETED_AT, MARK_TYPE);
+      added |= addColumn(own, columns, name, TableColumns.DELETED_AT, DELETED_AT_TYPE);
     }
-    return added ? shape(name).orElseThrow(() -> gone(name)) : shape;
+    return added ? columnsOf(name).orElseThrow(() -> missingTable(name)) : columns;
   }
 
-  private boolean add(
-      CrateClient own, TableColumns shape, String name, String column, String type) {
-    if (shape.has(column)) {
+  private boolean addColumn(
+      CrateClient own, TableColumns columns, String name, String column, String type) {
+    if (columns.has(column)) {
       return false;
     }
     own.run(
@@ -222,7 +229,7 @@ final class CrateCatalog {
     return true;
   }
 
-  private static MillraceException gone(String name) {
+  private static MillraceException missingTable(String name) {
     return Failure.transientFailure(
         "MR-CRATE-TABLE-GONE", "table %s no longer exists".formatted(name), null);
   }
@@ -231,7 +238,7 @@ final class CrateCatalog {
     TableName configured = config.tables().name();
     String name = entries.claim(configured, namespace);
     names.chosen(namespace, name);
-    if (configured.isConstant() && !name.equals(TableNames.fitting(configured.template()))) {
+    if (configured.isConstant() && !name.equals(TableNames.sanitized(configured.template()))) {
       LOG.warn(
           "MR-CRATE-TABLE-NAME: collection {} is written to table {}, because the name {} is already in use",
           namespace,
@@ -241,21 +248,24 @@ final class CrateCatalog {
     return name;
   }
 
-  /** Lists the tables. A starting node returns an empty list instead of an error. */
+  /**
+   * Lists the schema's tables. Throws if Millrace's own is missing, because a starting node lists
+   * none.
+   */
   private Set<String> existingTables() {
     Reply tables =
         client.run(
             "listing the tables in",
             config.schema(),
             "SELECT table_name FROM information_schema.tables WHERE table_schema = ? LIMIT %d"
-                .formatted(CatalogEntries.MOST),
+                .formatted(CatalogEntries.MAX_COLLECTIONS),
             config.schema());
-    Set<String> there = new HashSet<>();
-    tables.rows().values().forEach(row -> there.add(row.get(0).asString()));
-    if (!there.contains(CatalogEntries.NAME)) {
+    Set<String> existing = new HashSet<>();
+    tables.rows().values().forEach(row -> existing.add(row.get(0).asString()));
+    if (!existing.contains(CatalogEntries.NAME)) {
       throw CrateFailures.starting(client.name());
     }
-    return there;
+    return existing;
   }
 
   /** The collections that have a table. */
@@ -264,11 +274,11 @@ final class CrateCatalog {
   }
 
   /** The collections whose tables another program has dropped. */
-  Set<Namespace> vanished() {
-    Set<String> there = existingTables();
+  Set<Namespace> withMissingTables() {
+    Set<String> existing = existingTables();
     Set<Namespace> found = new TreeSet<>(Comparator.comparing(Namespace::toString));
     for (Map.Entry<Namespace, CatalogEntry> each : entries.all().entrySet()) {
-      if (!there.contains(each.getValue().table())) {
+      if (!existing.contains(each.getValue().table())) {
         found.add(each.getKey());
       }
     }
@@ -285,7 +295,7 @@ final class CrateCatalog {
         || isReplacedAfter(namespace, version)) {
       return;
     }
-    misfits.lacking().forget(namespace);
+    rejections.lacking().forget(namespace);
     if (config.tables().softDeletes()) {
       toWrite(namespace).remover().removeAll(version);
     } else {
@@ -301,7 +311,7 @@ final class CrateCatalog {
           entries.put(namespace, entry.dropping());
           if (userTables.contains(entry.table())) {
             RowWriter rows = writer(namespace, entry.table(), false);
-            rows.remover().removeAll(RowWriter.BEHIND_ALL);
+            rows.remover().removeAll(RowWriter.MAX_VERSION);
             rows.table().refresh();
           } else {
             client.run("dropping", entry.table(), "DROP TABLE IF EXISTS " + quoted(entry.table()));
@@ -327,10 +337,11 @@ final class CrateCatalog {
   }
 
   /**
-   * Renames the table. If rows of the replaced collection are kept, their table gets another name.
+   * Applies the rename of a collection to its table. If it replaces a collection whose rows must be
+   * kept, that table gets another name.
    *
-   * <p>A restart can repeat a rename. The table of the old name then holds only repeated changes,
-   * which the renamed table already contains.
+   * <p>After a restart, a rename and the changes before it can arrive again. These changes recreate
+   * the old table, which is dropped because the renamed one has them already.
    */
   void rename(Namespace from, Namespace to, String version) {
     if (isRenamedAlready(to, version)) {
@@ -339,28 +350,28 @@ final class CrateCatalog {
       }
       return;
     }
-    Optional<CatalogEntry> arriving = entries.of(from);
-    if (arriving.isPresent() && hasUserTable(to) && shape(arriving.get().table()).isPresent()) {
+    Optional<CatalogEntry> renamed = entries.of(from);
+    if (renamed.isPresent() && hasUserTable(to) && columnsOf(renamed.get().table()).isPresent()) {
       refill(from, to, version);
       return;
     }
     drop(to, version);
-    if (arriving.isEmpty()) {
+    if (renamed.isEmpty()) {
       return;
     }
     close(from);
     close(to);
     Optional<String> kept = entries.of(to).map(CatalogEntry::table);
     String next = kept.orElseGet(() -> claimName(to));
-    Set<String> there = existingTables();
-    if (kept.isEmpty() && there.contains(next)) {
+    Set<String> existing = existingTables();
+    if (kept.isEmpty() && existing.contains(next)) {
       throw Failure.fatal(
           "MR-CRATE-TABLE",
           "collection %s was renamed to %s, but a table %s already exists that does not belong to it. Rename that table, for example: ALTER TABLE %s RENAME TO %s;"
               .formatted(from, to, quoted(next), quoted(next), Names.quoted(next + "_old")));
     }
-    CatalogEntry moving = CatalogEntry.moving(next, version, arriving.get().table());
-    if (there.contains(next) && !there.contains(moving.movingFrom())) {
+    CatalogEntry moving = CatalogEntry.moving(next, version, renamed.get().table());
+    if (existing.contains(next) && !existing.contains(moving.movingFrom())) {
       // Another program has dropped the table to rename. The replaced collection's rows must not
       // appear as those of the renamed one.
       setAside(to, moving);
@@ -369,7 +380,10 @@ final class CrateCatalog {
     finishMove(to, moving);
   }
 
-  /** Whether the collection uses a user's table, or would adopt an empty one. */
+  /**
+   * Whether a user has created or customized the collection's table, or an empty table with the
+   * name that it would get.
+   */
   private boolean hasUserTable(Namespace namespace) {
     entries.reloadNames();
     Optional<String> own = entries.of(namespace).map(CatalogEntry::table);
@@ -379,51 +393,52 @@ final class CrateCatalog {
   }
 
   /**
-   * Applies a rename by copying the rows into a user's table. The rename is recorded only after the
-   * copy, and the source table stays until then, so a restart can repeat it. If the old rows are
-   * kept, their table is renamed as usual, and a new one with the same definition takes its place.
+   * Applies a rename onto a user's table by copying the rows, which preserves the table's
+   * definition. The source table stays until the copy is complete, so a restart can repeat it. If
+   * the replaced rows must be kept, their table is renamed, and a new one with the same definition
+   * receives the copy.
    */
   private void refill(Namespace from, Namespace to, String version) {
-    CrateTable arriving = rows(from).table();
+    CrateTable renamed = rows(from).table();
     String name = rows(to).table().name();
-    misfits.lacking().forget(to);
+    rejections.lacking().forget(to);
     if (config.tables().keepOnDrop() || config.tables().softDeletes()) {
-      String next = TableNames.fitting("millrace_refill_%s_%s".formatted(version, name));
+      String next = TableNames.sanitized("millrace_refill_%s_%s".formatted(version, name));
       drop(to, version);
       userTables.createLike(name, next);
-      userTables.copy(arriving, writer(to, next, config.tables().softDeletes()), version);
+      userTables.copy(renamed, writer(to, next, config.tables().softDeletes()), version);
       close(to);
       CatalogEntry moving = CatalogEntry.moving(name, version, next);
       entries.put(to, moving);
       finishMove(to, moving);
     } else {
-      userTables.copy(arriving, rows(to), version);
+      userTables.copy(renamed, rows(to), version);
       rows(to).remover().sweep(version, Set.of());
       entries.put(to, new CatalogEntry(name, version, ""));
     }
     written.add(quoted(name));
-    misfits.lacking().forget(from);
+    rejections.lacking().forget(from);
     remove(from);
   }
 
   /** Whether the rename with this version was applied before a restart. */
   boolean isRenamedAlready(Namespace to, String version) {
-    return entries.of(to).filter(it -> it.arrived().compareTo(version) >= 0).isPresent();
+    return entries.of(to).filter(it -> it.renameVersion().compareTo(version) >= 0).isPresent();
   }
 
   /**
-   * Whether a later rename has given this name to another collection. A change of this version is
-   * then a repeated one, and does not belong to the table that has the name.
+   * Whether a rename after this version has replaced the collection. A change of this version then
+   * belongs to the former collection, and must be skipped.
    */
   boolean isReplacedAfter(Namespace name, String version) {
-    return entries.of(name).filter(it -> it.arrived().compareTo(version) > 0).isPresent();
+    return entries.of(name).filter(it -> it.renameVersion().compareTo(version) > 0).isPresent();
   }
 
   /** Completes a recorded rename. Each step can be repeated after a crash. */
   private void finishMove(Namespace to, CatalogEntry moving) {
-    Set<String> there = existingTables();
-    if (there.contains(moving.movingFrom())) {
-      if (there.contains(moving.table())) {
+    Set<String> existing = existingTables();
+    if (existing.contains(moving.movingFrom())) {
+      if (existing.contains(moving.table())) {
         setAside(to, moving);
       }
       client.run(
@@ -442,10 +457,11 @@ final class CrateCatalog {
 
   /** Renames the kept table of a replaced collection, to free its name. */
   private void setAside(Namespace namespace, CatalogEntry moving) {
-    String aside = TableNames.fitting("%s_until_%s".formatted(moving.table(), moving.arrived()));
-    Set<String> there = existingTables();
-    while (there.contains(aside)) {
-      aside = TableNames.fitting("_" + aside);
+    String aside =
+        TableNames.sanitized("%s_until_%s".formatted(moving.table(), moving.renameVersion()));
+    Set<String> existing = existingTables();
+    while (existing.contains(aside)) {
+      aside = TableNames.sanitized("_" + aside);
     }
     client.run(
         "renaming",

@@ -30,7 +30,7 @@ public final class CrateCheck {
               .get(0);
       String user = row.get(0).asString();
       return row.get(1).asBoolean()
-          ? sound(config, client, version.text())
+          ? checkTable(config, client, version.text())
           : List.of(
               Finding.fault(
                   "MR-CRATE-PRIVILEGE",
@@ -49,7 +49,7 @@ public final class CrateCheck {
     }
     try (CrateClient client = new CrateClient(config.settings())) {
       CatalogEntries entries = new CatalogEntries(client, config.schema());
-      entries.look();
+      entries.readIfExists();
       return new NameReview(config.settings(), entries).warnings(collections::contains);
     } catch (MillraceException e) {
       return List.of(Finding.fault(e.failure()));
@@ -61,7 +61,7 @@ public final class CrateCheck {
       CrateTarget config, Set<Namespace> collections, Set<Namespace> recorded) {
     try (CrateClient client = new CrateClient(config.settings())) {
       CatalogEntries entries = new CatalogEntries(client, config.schema());
-      entries.look();
+      entries.readIfExists();
       Map<Namespace, String> found = new HashMap<>();
       for (Namespace collection : collections) {
         Optional<String> known = entries.of(collection).map(CatalogEntry::table);
@@ -75,15 +75,15 @@ public final class CrateCheck {
     }
   }
 
-  private static List<Finding> sound(CrateTarget config, CrateClient client, String version) {
-    Finding there = Finding.ok("%s, %s".formatted(version, client.name()));
+  private static List<Finding> checkTable(CrateTarget config, CrateClient client, String version) {
+    Finding connected = Finding.ok("%s, %s".formatted(version, client.name()));
     ForeignTables foreign = new ForeignTables(client, config.settings());
     TableName name = config.tables().name();
-    String table = TableNames.fitting(name.template());
+    String table = TableNames.sanitized(name.template());
     return config.onForeignTable() == OnForeignTable.REFUSE
             && name.isConstant()
-            && foreign.isThere(table)
-        ? List.of(there, Finding.fault(foreign.refused(table).failure()))
-        : List.of(there);
+            && foreign.exists(table)
+        ? List.of(connected, Finding.fault(foreign.refused(table).failure()))
+        : List.of(connected);
   }
 }

@@ -25,14 +25,17 @@ import org.jspecify.annotations.Nullable;
  */
 final class CrateClient implements RecoveringSink, AutoCloseable {
   /** The default timeout. A bulk request takes under a second, but a node may pause for GC. */
-  private static final Duration USUAL = Duration.ofMinutes(1);
+  private static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(1);
 
   /** The timeout for statements that process a whole table. */
-  private static final Duration LONG = Duration.ofMinutes(15);
+  private static final Duration LONG_TIMEOUT = Duration.ofMinutes(15);
 
   private final Session session;
 
-  /** The collection whose table the statements use. If empty, no error gets a {@code Blame}. */
+  /**
+   * The collection whose table the statements use; empty if errors must not be attributed to a
+   * table.
+   */
   private final Optional<Namespace> collection;
 
   /** The connections and state that the clients of all collections share. */
@@ -59,13 +62,16 @@ final class CrateClient implements RecoveringSink, AutoCloseable {
     this.collection = collection;
   }
 
-  /** A client on the same connections, whose errors can get a {@link Blame}. */
+  /**
+   * Returns a client on the same connections that can attribute errors to this collection's table.
+   */
   CrateClient forTableOf(Namespace name) {
     return new CrateClient(session, Optional.of(name));
   }
 
   /**
-   * Also turns off the timeouts. The pipeline's watchdog has its own, which grow for a slow server.
+   * Uses the pipeline's retry rules, and turns off this client's timeouts, because the pipeline's
+   * watchdog limits each wait.
    */
   @Override
   public void escalateWith(Escalation escalation) {
@@ -87,7 +93,10 @@ final class CrateClient implements RecoveringSink, AutoCloseable {
     return session.turns;
   }
 
-  /** Records that a table exists, so that a listing without it is known to be incomplete. */
+  /**
+   * Records a table that is known to exist. If a later listing lacks it, the node is still
+   * starting.
+   */
   void knowsTable(String name) {
     session.knownTable = Optional.of(name);
   }
@@ -97,29 +106,29 @@ final class CrateClient implements RecoveringSink, AutoCloseable {
   }
 
   /** A request that was sent. */
-  @SuppressWarnings("ArrayRecordComponent") // never compared
+  @SuppressWarnings("ArrayRecordComponent") // equals and hashCode are not used
   record Pending(byte[] body, Duration limit, CompletableFuture<CrateHttp.Outcome> outcome) {}
 
   /**
    * Runs a statement.
    *
-   * @param doing the activity for error messages, such as "writing to"
+   * @param activity the activity for error messages, such as "writing to"
    * @param target the table or schema, for error messages
    * @throws MillraceException if the statement fails
    */
-  Reply run(String doing, String target, String sql, @Nullable Object... parameters) {
-    return finish(begin(Request.of(sql, parameters)), doing, target, any -> false);
+  Reply run(String activity, String target, String sql, @Nullable Object... parameters) {
+    return finish(begin(Request.of(sql, parameters)), activity, target, any -> false);
   }
 
   /** Like {@link #run}, with a longer timeout. */
-  Reply runLong(String doing, String target, String sql, @Nullable Object... parameters) {
-    return finish(begin(Request.of(sql, parameters), LONG), doing, target, any -> false);
+  Reply runLong(String activity, String target, String sql, @Nullable Object... parameters) {
+    return finish(begin(Request.of(sql, parameters), LONG_TIMEOUT), activity, target, any -> false);
   }
 
   /**
    * Like {@link #run}, but returns a conflict or a rejected value in the reply instead of throwing.
    */
-  Reply offer(String target, String sql, @Nullable Object... parameters) {
+  Reply tryWrite(String target, String sql, @Nullable Object... parameters) {
     return finish(
         begin(Request.of(sql, parameters)),
         "writing to",
@@ -129,7 +138,7 @@ final class CrateClient implements RecoveringSink, AutoCloseable {
 
   /** Sends a request; {@link #finish} waits for its reply. */
   Pending begin(byte[] body) {
-    return begin(body, USUAL);
+    return begin(body, DEFAULT_TIMEOUT);
   }
 
   private Pending begin(byte[] body, Duration limit) {
@@ -144,16 +153,17 @@ final class CrateClient implements RecoveringSink, AutoCloseable {
    *
    * @param isExpected selects the errors that the caller handles, of the request or of single rows
    */
-  Reply finish(Pending first, String doing, String target, Predicate<Refusal> isExpected) {
+  Reply finish(Pending first, String activity, String target, Predicate<CrateError> isExpected) {
     Escalation.Attempts attempts = session.escalation.attempts();
     for (Pending pending = first; ; pending = begin(first.body(), first.limit())) {
       switch (await(pending)) {
         case CrateHttp.Failed failed -> repeatOrThrow(attempts, failed.diagnosis(), failed.error());
         case CrateHttp.Answered(URI node, Reply reply) -> {
-          // Prefer a temporary error, because it makes the other errors of a bulk request doubtful.
-          Optional<Refusal> mildest =
+          // If any row has a temporary error, handle that one: the errors of other rows may be its
+          // consequence.
+          Optional<CrateError> mildest =
               reply
-                  .refusals()
+                  .errors()
                   .filter(isExpected.negate())
                   .min(Comparator.comparing(it -> !diagnose(it).equals(Diagnosis.PASSING)));
           if (mildest.isEmpty()) {
@@ -161,18 +171,21 @@ final class CrateClient implements RecoveringSink, AutoCloseable {
           }
           session.http.avoid(node);
           repeatOrThrow(
-              attempts, diagnose(mildest.get()), CrateFailures.of(mildest.get(), doing, target));
+              attempts, diagnose(mildest.get()), CrateFailures.of(mildest.get(), activity, target));
         }
       }
     }
   }
 
-  private Diagnosis diagnose(Refusal refusal) {
-    return collection.map(it -> CrateDiagnoses.of(refusal, it)).orElse(Diagnosis.PASSING);
+  private Diagnosis diagnose(CrateError error) {
+    return collection.map(it -> CrateDiagnoses.of(error, it)).orElse(Diagnosis.PASSING);
   }
 
-  /** Repeats a read and a conditional write while they conflict, which an empty result signals. */
-  <T> T despiteConflicts(String table, Supplier<Optional<T>> attempt) {
+  /**
+   * Repeats an attempt until it returns a result. An attempt returns empty if another writer
+   * changed the row between its read and its write.
+   */
+  <T> T retryingConflicts(String table, Supplier<Optional<T>> attempt) {
     Escalation.Attempts attempts = session.escalation.attempts();
     Optional<T> result = attempt.get();
     while (result.isEmpty()) {

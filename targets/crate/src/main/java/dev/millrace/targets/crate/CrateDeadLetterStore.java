@@ -43,22 +43,22 @@ final class CrateDeadLetterStore extends DeadLetterTable {
   }
 
   @Override
-  public int discard(List<DeadLetter> letters) {
-    return letters.stream().mapToInt(letter -> deleteIfUnchanged(letter) ? 1 : 0).sum();
+  public int discard(List<DeadLetter> deadLetters) {
+    return deadLetters.stream().mapToInt(deadLetter -> deleteIfUnchanged(deadLetter) ? 1 : 0).sum();
   }
 
   /**
    * Deletes the dead letter unless its version has changed. The condition uses {@code _seq_no},
    * because one on the version would miss rows that CrateDB has not refreshed yet.
    */
-  private boolean deleteIfUnchanged(DeadLetter letter) {
-    Namespace name = letter.namespace();
+  private boolean deleteIfUnchanged(DeadLetter deadLetter) {
+    Namespace name = deadLetter.namespace();
     List<Object> key =
-        new ArrayList<>(List.of(pipeline, name.database(), name.collection(), letter.id()));
+        new ArrayList<>(List.of(pipeline, name.database(), name.collection(), deadLetter.id()));
     String from = " FROM %s WHERE %s".formatted(table, OF_DOCUMENT);
     String select = "SELECT version, _seq_no, _primary_term" + from;
     JsonNode row = client.run("reading from", NAME, select, key.toArray()).rows().path(0);
-    if (row.isMissingNode() || !row.get(0).asString().equals(letter.version())) {
+    if (row.isMissingNode() || !row.get(0).asString().equals(deadLetter.version())) {
       return false;
     }
     key.addAll(List.of(row.get(1).asLong(), row.get(2).asLong()));

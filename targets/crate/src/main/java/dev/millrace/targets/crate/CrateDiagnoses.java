@@ -35,7 +35,10 @@ final class CrateDiagnoses {
               "for generated column"),
           Pattern.CASE_INSENSITIVE);
 
-  /** Overload, and what CrateDB's {@code SQLExceptions.maybeTemporary} lists, apart from blocks. */
+  /**
+   * Exceptions that are worth a retry: those of overload, and those that CrateDB's {@code
+   * SQLExceptions.maybeTemporary} lists, except cluster blocks.
+   */
   private static final Set<String> PASSING_EXCEPTIONS =
       Set.of(
           "AlreadyClosedException",
@@ -60,35 +63,35 @@ final class CrateDiagnoses {
   private CrateDiagnoses() {}
 
   /** Whether the error names a value or a field name of a row as its cause. */
-  static boolean namesValue(Refusal refusal) {
-    return switch (refusal.code()) {
+  static boolean namesValue(CrateError error) {
+    return switch (error.code()) {
       case 4003, 4008 -> true;
-      case 4000 -> INVALID_VALUE.matcher(refusal.message()).find();
-      // CrateDB's InsertFromValues also interprets a failed cast as an array of mixed types.
+      case 4000 -> INVALID_VALUE.matcher(error.message()).find();
+      // CrateDB reports an array of mixed types as a ClassCastException.
       case 5000 ->
-          Set.of("ClassCastException", "InvalidShapeException").contains(refusal.exception());
+          Set.of("ClassCastException", "InvalidShapeException").contains(error.exception());
       default -> false;
     };
   }
 
   /** Diagnoses the error of a statement on the collection's table. */
-  static Diagnosis of(Refusal refusal, Namespace collection) {
-    return switch (refusal.code()) {
+  static Diagnosis of(CrateError error, Namespace collection) {
+    return switch (error.code()) {
       // The table does not allow the operation, or the user lacks a privilege on it.
       case 4007, 4011 -> Diagnosis.REJECTED;
       // A starting node knows no shards, tables or schemas yet. If the table was really dropped,
       // the next connection detects that.
       case 4040, 4041, 4045 -> Diagnosis.PASSING;
-      case Refusal.DUPLICATE_KEY, Refusal.VERSION_CONFLICT -> Diagnosis.PASSING;
+      case CrateError.DUPLICATE_KEY, CrateError.VERSION_CONFLICT -> Diagnosis.PASSING;
       // A read-only node, throttling, missing shards, a killed job, or an incomplete cluster.
       case 4031, 4290, 5002, 5005, 5030, 5031, 5032, 5033, 5034, 5035 -> Diagnosis.PASSING;
-      default -> isPassing(refusal) ? Diagnosis.PASSING : new Diagnosis.Unexplained(collection);
+      default -> isPassing(error) ? Diagnosis.PASSING : new Diagnosis.Unexplained(collection);
     };
   }
 
-  private static boolean isPassing(Refusal refusal) {
-    return PASSING_EXCEPTIONS.contains(refusal.exception())
-        || (refusal.isBlock() && refusal.message().contains("SERVICE_UNAVAILABLE"));
+  private static boolean isPassing(CrateError error) {
+    return PASSING_EXCEPTIONS.contains(error.exception())
+        || (error.isBlock() && error.message().contains("SERVICE_UNAVAILABLE"));
   }
 
   /**

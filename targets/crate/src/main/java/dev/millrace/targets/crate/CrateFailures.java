@@ -24,13 +24,13 @@ final class CrateFailures {
   private CrateFailures() {}
 
   /**
-   * @param doing as in "writing to"
+   * @param activity as in "writing to"
    * @param target the table or place, for messages
    */
-  static MillraceException of(Refusal refusal, String doing, String target) {
-    String failed = "%s %s failed: ".formatted(doing, target);
-    String answer = " (%s)".formatted(refusal.shown());
-    return switch (refusal.isTableBlock() ? 4037 : refusal.code()) {
+  static MillraceException of(CrateError error, String activity, String target) {
+    String failed = "%s %s failed: ".formatted(activity, target);
+    String answer = " (%s)".formatted(error.summary());
+    return switch (error.isTableBlock() ? 4037 : error.code()) {
       case 4010, 4011 ->
           Failure.fatal("MR-CRATE-PRIVILEGE", failed + "the user lacks a privilege" + answer);
       // CrateDB also reports an unknown schema for a missing privilege, and while a node starts.
@@ -39,18 +39,18 @@ final class CrateFailures {
               "MR-CRATE-SCHEMA",
               failed + "the schema does not exist, or the user has no privilege on it" + answer,
               null);
-      case Refusal.DUPLICATE_KEY, Refusal.VERSION_CONFLICT -> contended(target);
+      case CrateError.DUPLICATE_KEY, CrateError.VERSION_CONFLICT -> contended(target);
       case 4041 ->
           Failure.transientFailure(
               "MR-CRATE-TABLE-GONE", failed + "the table no longer exists" + answer, null);
-      // 4037 for the block that the server itself sets while a disk is nearly full.
+      // CrateDB returns 4037 if it has blocked the table because a disk is nearly full.
       case 4007, 4032, 4033, 4035, 4036, 4037 ->
           Failure.transientFailure(
               "MR-CRATE-BLOCKED",
               failed + "the table is blocked for writes, or the disk is nearly full" + answer,
               null);
       default ->
-          isOfServer(refusal.code())
+          isOfServer(error.code())
               ? Failure.transientFailure(
                   "MR-CRATE-AWAY", failed + "CrateDB is not fully available" + answer, null)
               : Failure.transientFailure(
@@ -100,10 +100,10 @@ final class CrateFailures {
         "MR-CRATE-CONTENDED", "another process writes the same rows of table " + table, null);
   }
 
-  static MillraceException starting(String place) {
+  static MillraceException starting(String schema) {
     return Failure.transientFailure(
         "MR-CRATE-AWAY",
-        "%s does not list its tables yet: the node is probably starting".formatted(place),
+        "%s does not list its tables yet: the node is probably starting".formatted(schema),
         null);
   }
 
@@ -111,10 +111,10 @@ final class CrateFailures {
   static MillraceException ofConnection(URI node, Throwable cause) {
     return TlsProblem.of(cause)
         .map(it -> noTls(node, it, cause))
-        .orElseGet(() -> away(node, cause));
+        .orElseGet(() -> unreachable(node, cause));
   }
 
-  private static MillraceException away(URI node, Throwable cause) {
+  private static MillraceException unreachable(URI node, Throwable cause) {
     return Failure.transientFailure(
         "MR-CRATE-AWAY", "cannot reach CrateDB at %s (%s)".formatted(node, reason(cause)), cause);
   }

@@ -19,20 +19,20 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** Posts requests to the {@code _sql} endpoints of a cluster, each once. Thread-safe. */
+/** Posts requests to the {@code _sql} endpoints of a cluster, without retries. Thread-safe. */
 final class CrateHttp implements AutoCloseable {
   static final byte[] PING = Request.of("SELECT 1");
 
-  private static final Duration CONNECTING = Duration.ofSeconds(5);
-  private static final Duration PINGING = Duration.ofSeconds(30);
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration PING_TIMEOUT = Duration.ofSeconds(30);
 
-  /** An older answer does not show that the server is still working. */
+  /** How long a reply counts as evidence that the server is making progress. */
   private static final Duration RECENT = Duration.ofSeconds(30);
 
-  private final HttpClient http = connections(CONNECTING);
+  private final HttpClient http = connections(CONNECT_TIMEOUT);
   private final Optional<String> authorization;
   private final Nodes nodes;
-  private final Set<CompletableFuture<?>> underWay = ConcurrentHashMap.newKeySet();
+  private final Set<CompletableFuture<?>> inFlight = ConcurrentHashMap.newKeySet();
   private final AtomicBoolean hasNewAnswer = new AtomicBoolean();
   private volatile long answeredNanos;
   private volatile boolean isCrate;
@@ -65,7 +65,7 @@ final class CrateHttp implements AutoCloseable {
   }
 
   private CompletableFuture<Boolean> ping(URI node) {
-    return exchange(node, PING, Optional.of(PINGING))
+    return exchange(node, PING, Optional.of(PING_TIMEOUT))
         .handle((response, error) -> error == null && response.statusCode() == 200);
   }
 
@@ -94,7 +94,7 @@ final class CrateHttp implements AutoCloseable {
     } catch (RejectedExecutionException e) {
       return CompletableFuture.failedFuture(e);
     }
-    underWay.add(sent);
+    inFlight.add(sent);
     if (closed) {
       sent.cancel(true);
     }
@@ -102,7 +102,7 @@ final class CrateHttp implements AutoCloseable {
     CompletableFuture<HttpResponse<byte[]>> answer = sent.copy();
     limit.ifPresent(it -> answer.orTimeout(it.toMillis(), TimeUnit.MILLISECONDS));
     return answer.whenComplete((response, error) -> {
-      underWay.removeIf(CompletableFuture::isDone);
+      inFlight.removeIf(CompletableFuture::isDone);
       if (error != null) {
         sent.cancel(true);
       }
@@ -151,7 +151,7 @@ final class CrateHttp implements AutoCloseable {
   @Override
   public void close() {
     closed = true;
-    underWay.forEach(it -> it.cancel(true));
+    inFlight.forEach(it -> it.cancel(true));
     http.shutdownNow();
   }
 }

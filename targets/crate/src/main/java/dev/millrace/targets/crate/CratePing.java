@@ -20,7 +20,7 @@ final class CratePing implements Probe {
   public boolean answers() {
     return http.post(CrateHttp.PING, Optional.of(timeout))
         .thenApply(
-            outcome -> outcome instanceof CrateHttp.Answered it && it.reply().refusal().isEmpty())
+            outcome -> outcome instanceof CrateHttp.Answered it && it.reply().error().isEmpty())
         .completeOnTimeout(false, timeout.toMillis(), TimeUnit.MILLISECONDS)
         .join();
   }

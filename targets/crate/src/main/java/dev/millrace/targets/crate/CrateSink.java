@@ -50,7 +50,7 @@ public final class CrateSink implements TableSink, DeadLetterSink, SuspendingSin
   private final CrateClient client;
   private final StateTable state;
   private final CommitTable commits;
-  private final DeadLetters letters;
+  private final DeadLetters deadLetters;
   private final RetriedDocuments retries = new RetriedDocuments();
   private final SuspendedTables suspended;
   private final CrateCatalog tables;
@@ -62,19 +62,22 @@ public final class CrateSink implements TableSink, DeadLetterSink, SuspendingSin
   private final JsonBuffer json = new JsonBuffer();
   private final TableParcel.Form form;
 
-  /** Identifies the data in the schema; each checkpoint has it. Empty before {@link #fence}. */
-  private Optional<String> place = Optional.empty();
+  /**
+   * The random id from {@code millrace_state}. Checkpoints store it, to detect a replaced schema.
+   * Empty before {@link #fence}.
+   */
+  private Optional<String> dataId = Optional.empty();
 
   private CrateSink(CrateTarget config, String pipeline) {
     this.client = new CrateClient(config.settings());
     this.state = new StateTable(client, config.schema(), pipeline);
     this.commits = new CommitTable(client, config.schema(), pipeline, state);
-    this.letters = new DeadLetters(client, config.schema(), pipeline);
-    RejectedDocuments rejected = new RejectedDocuments(config.onMisfit().policy(), letters);
+    this.deadLetters = new DeadLetters(client, config.schema(), pipeline);
+    RejectedDocuments rejected = new RejectedDocuments(config.onMisfit().policy(), deadLetters);
     this.lacking = rejected.lacking();
     this.tables = new CrateCatalog(client, config.settings(), rejected);
     this.suspended = new SuspendedTables(client, config.schema(), pipeline);
-    this.batches = new BatchWriter(client, tables, letters, suspended, commits);
+    this.batches = new BatchWriter(client, tables, deadLetters, suspended, commits);
     this.onMisfit = config.onMisfit();
     this.keepsDropped = config.keepsDropped();
     this.writer = WrittenBeside.thread("millrace-" + pipeline + "-crate");
@@ -121,26 +124,26 @@ public final class CrateSink implements TableSink, DeadLetterSink, SuspendingSin
     state.create();
     Optional<StateTable.State> before = state.read();
     String mark = stored.map(Checkpoint::mark).orElse("");
-    if (!mark.isEmpty() && before.filter(it -> it.place().equals(mark)).isEmpty()) {
-      throw lost();
+    if (!mark.isEmpty() && before.filter(it -> it.dataId().equals(mark)).isEmpty()) {
+      throw positionLost();
     }
     String marked = state.raise(term);
     commits.create();
     tables.load();
-    letters.load();
+    deadLetters.load();
     suspended.load();
-    place = Optional.of(marked);
-    stored.ifPresent(
-        checkpoint -> checkpoint.copy().collections().keySet().forEach(tables::demandName));
+    dataId = Optional.of(marked);
+    stored.ifPresent(checkpoint ->
+        checkpoint.copy().collections().keySet().forEach(tables::requireConfiguredName));
     stored.ifPresent(checkpoint -> tables.reviewNames(checkpoint.copy().collections().keySet()));
-    Set<Namespace> vanished = stored.isPresent() ? tables.vanished() : Set.of();
-    MissingTables gone = new MissingTables(client.name(), "MR-CRATE-TABLE-GONE");
+    Set<Namespace> missing = stored.isPresent() ? tables.withMissingTables() : Set.of();
+    MissingTables missingTables = new MissingTables(client.name(), "MR-CRATE-TABLE-GONE");
     return stored
-        .map(checkpoint -> gone.leftOut(vanished, checkpoint, ""))
+        .map(checkpoint -> missingTables.leftOut(missing, checkpoint, ""))
         .map(checkpoint -> checkpoint.marked(marked));
   }
 
-  private MillraceException lost() {
+  private MillraceException positionLost() {
     return new MillraceException(
         new Failure.PositionLost(
             "MR-SINK-RESET",
@@ -171,18 +174,19 @@ public final class CrateSink implements TableSink, DeadLetterSink, SuspendingSin
 
   @Override
   public long deadLetters() {
-    return letters.count();
+    return deadLetters.count();
   }
 
   @Override
   public Map<Namespace, List<BsonValue>> rejected() {
     if (onMisfit == OnMisfit.STOP) {
-      // A rejected retry could stop the pipeline. With `on_misfit: text`, so could the retry of
-      // invalid BSON, so only unexplained errors are retried there.
+      // Retry no dead letters, because another rejection would stop the pipeline. With `on_misfit:
+      // text`, invalid BSON would stop it too, so only documents that failed with an unknown error
+      // are retried.
       return Map.of();
     }
     RetriedDocuments.Pages pages =
-        onMisfit == OnMisfit.TEXT ? letters::unexplained : letters.store()::page;
+        onMisfit == OnMisfit.TEXT ? deadLetters::unexplained : deadLetters.store()::page;
     return await(submit(() -> retries.next(pages, suspended().keySet())));
   }
 
@@ -218,7 +222,7 @@ public final class CrateSink implements TableSink, DeadLetterSink, SuspendingSin
 
   private Delivery send(List<TableStep> steps, Checkpoint through) {
     String mark =
-        place.orElseThrow(() ->
+        dataId.orElseThrow(() ->
             new IllegalStateException("the pipeline was not taken over before the first write"));
     Future<Checkpoint> done = submit(() -> write(steps, through.marked(mark)));
     return () -> await(done);

@@ -17,7 +17,7 @@ final class CrateTable {
    * The number of ids in one lookup. They are joined with {@code OR}, which finds a new row at
    * once. A list of ids would find it only after CrateDB has refreshed the table.
    */
-  private static final int KEYS = 100;
+  private static final int KEYS_PER_LOOKUP = 100;
 
   static final int PAGE = 10_000;
 
@@ -25,17 +25,17 @@ final class CrateTable {
   private final String schema;
   private final String name;
   private final boolean softDeletes;
-  private final boolean marking;
-  private TableColumns shape;
+  private final boolean hasDeletedAt;
+  private TableColumns columns;
 
   CrateTable(
-      CrateClient client, String schema, String name, TableColumns shape, boolean softDeletes) {
+      CrateClient client, String schema, String name, TableColumns columns, boolean softDeletes) {
     this.client = client;
     this.schema = schema;
     this.name = name;
-    this.shape = shape;
+    this.columns = columns;
     this.softDeletes = softDeletes;
-    this.marking = shape.has(TableColumns.DELETED_AT);
+    this.hasDeletedAt = columns.has(TableColumns.DELETED_AT);
   }
 
   String name() {
@@ -62,17 +62,20 @@ final class CrateTable {
         .isEmpty();
   }
 
-  TableColumns shape() {
-    return shape;
+  TableColumns columns() {
+    return columns;
   }
 
   boolean isPartitioned() {
-    return shape.isPartitioned();
+    return columns.isPartitioned();
   }
 
-  /** On an old server, keeps the document's {@link EmptyValues} only in {@code data_misfit}. */
+  /**
+   * For servers before 5.10, removes the nulls, empty arrays and empty names that {@code data}
+   * cannot hold. {@code data_misfit} then stores the whole document.
+   */
   Document storable(Document document) {
-    if (!shape.losesEmptyValues() || document.data() == null) {
+    if (!columns.losesEmptyValues() || document.data() == null) {
       return document;
     }
     Value whole = Value.parse(document.fitting());
@@ -82,25 +85,25 @@ final class CrateTable {
 
   /** Whether {@link #storable} leaves out a field because its name is empty. */
   boolean losesEmptyName(Document document) {
-    if (!shape.losesEmptyValues()) {
+    if (!columns.losesEmptyValues()) {
       return false;
     }
     Value whole = Value.parse(document.fitting());
     return !EmptyValues.withoutEmptyNames(whole, data()).equals(whole);
   }
 
-  boolean isSoft() {
+  boolean usesSoftDeletes() {
     return softDeletes;
   }
 
   /** Returns the column {@code data}, as it was last read. */
   Column data() {
-    return shape.data();
+    return columns.data();
   }
 
   /** Reads the table's columns again. */
-  void lookAgain() {
-    shape.readAgain(client, schema, name).ifPresent(now -> shape = now);
+  void reloadColumns() {
+    columns.readAgain(client, schema, name).ifPresent(now -> columns = now);
   }
 
   /** Whether the table's limit allows this many more columns. */
@@ -113,35 +116,35 @@ final class CrateTable {
                 + " WHERE table_schema = ? AND table_name = ?",
             schema,
             name);
-    long most = limit.rows().path(0).path(0).asLong(Long.MAX_VALUE);
-    return shape.count() + more <= most;
+    long maxColumns = limit.rows().path(0).path(0).asLong(Long.MAX_VALUE);
+    return columns.count() + more <= maxColumns;
   }
 
-  private String columns() {
-    return "oid, data, version, data_misfit" + (marking ? ", deleted_at" : "");
+  private String columnList() {
+    return "oid, data, version, data_misfit" + (hasDeletedAt ? ", deleted_at" : "");
   }
 
-  private String places() {
-    return marking ? "?, ?, ?, ?, ?" : "?, ?, ?, ?";
+  private String placeholders() {
+    return hasDeletedAt ? "?, ?, ?, ?, ?" : "?, ?, ?, ?";
   }
 
   /** Returns an upsert that keeps a row with a newer version. Parameters: {@link Document#row}. */
   String upsert() {
     StringBuilder sets = new StringBuilder();
     for (String column : List.of(TableColumns.DATA, TableColumns.MISFIT, TableColumns.DELETED_AT)) {
-      if (marking || !column.equals(TableColumns.DELETED_AT)) {
+      if (hasDeletedAt || !column.equals(TableColumns.DELETED_AT)) {
         sets.append(
             "%s = CASE WHEN excluded.version >= coalesce(version, '') THEN excluded.%s ELSE %s END, "
                 .formatted(column, column, column));
       }
     }
     return "INSERT INTO %s (%s) VALUES (%s) ON CONFLICT (oid) DO UPDATE SET %sversion = greatest(version, excluded.version)"
-        .formatted(quoted(), columns(), places(), sets);
+        .formatted(quoted(), columnList(), placeholders(), sets);
   }
 
   /** Parameters: {@link Document#row}. */
   String insert() {
-    return "INSERT INTO %s (%s) VALUES (%s)".formatted(quoted(), columns(), places());
+    return "INSERT INTO %s (%s) VALUES (%s)".formatted(quoted(), columnList(), placeholders());
   }
 
   /** Returns an insert that skips an existing row. Parameters: {@link Document#row}. */
@@ -155,7 +158,7 @@ final class CrateTable {
    */
   String update() {
     return "UPDATE %s SET data = ?, version = ?, data_misfit = ?%s WHERE oid = ? AND _seq_no = ? AND _primary_term = ?"
-        .formatted(quoted(), marking ? ", deleted_at = ?" : "");
+        .formatted(quoted(), hasDeletedAt ? ", deleted_at = ?" : "");
   }
 
   /** Parameters: the stored row's id, {@code _seq_no} and {@code _primary_term}. */
@@ -166,7 +169,7 @@ final class CrateTable {
   /**
    * Returns a soft delete, which keeps the row's data. Parameters: id, version, time of deletion.
    */
-  String mark() {
+  String softDelete() {
     return "INSERT INTO %s (oid, version, deleted_at) VALUES (?, ?, ?) ON CONFLICT (oid) DO UPDATE SET deleted_at = CASE WHEN excluded.version >= coalesce(version, '') THEN excluded.deleted_at ELSE deleted_at END, version = greatest(version, excluded.version)"
         .formatted(quoted());
   }
@@ -178,18 +181,18 @@ final class CrateTable {
       String version,
       @Nullable String misfit,
       @Nullable String deletedAt) {
-    return marking
+    return hasDeletedAt
         ? new @Nullable Object[] {oid, data, version, misfit, deletedAt}
         : new @Nullable Object[] {oid, data, version, misfit};
   }
 
   /** Reads the current versions of the rows with these ids, including rows not yet refreshed. */
-  Map<String, StoredRow> held(Collection<String> oids) {
+  Map<String, StoredRow> storedVersions(Collection<String> oids) {
     refreshForLookup();
-    Map<String, StoredRow> held = new HashMap<>();
+    Map<String, StoredRow> stored = new HashMap<>();
     List<String> all = new ArrayList<>(oids);
-    for (int from = 0; from < all.size(); from += KEYS) {
-      List<String> some = all.subList(from, Math.min(from + KEYS, all.size()));
+    for (int from = 0; from < all.size(); from += KEYS_PER_LOOKUP) {
+      List<String> some = all.subList(from, Math.min(from + KEYS_PER_LOOKUP, all.size()));
       String any = "oid = ?" + " OR oid = ?".repeat(some.size() - 1);
       Reply reply =
           client.run(
@@ -198,9 +201,9 @@ final class CrateTable {
               "SELECT oid, version, _seq_no, _primary_term FROM %s WHERE %s"
                   .formatted(quoted(), any),
               some.toArray());
-      held.putAll(storedRows(reply));
+      stored.putAll(storedRows(reply));
     }
-    return held;
+    return stored;
   }
 
   private static SequencedMap<String, StoredRow> storedRows(Reply reply) {
@@ -238,7 +241,8 @@ final class CrateTable {
   }
 
   /**
-   * The next rows, by id, whose version meets the condition or is missing; no soft-deleted ones.
+   * Returns the next page of rows, ordered by id, whose version is null or meets the condition.
+   * Skips soft-deleted rows.
    */
   SequencedMap<String, StoredRow> page(String condition, String version, Optional<String> after) {
     String select =

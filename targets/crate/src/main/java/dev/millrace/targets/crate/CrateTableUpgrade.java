@@ -32,7 +32,8 @@ final class CrateTableUpgrade implements TableUpgrade {
   private Predicate<Namespace> isOwn = any -> true;
 
   /**
-   * @param retypes the fields that may change their kind; the stored values decide the exact type
+   * @param retypes the fields whose type the user wants to change, such as from number to text; the
+   *     stored values decide the exact column type
    */
   CrateTableUpgrade(
       CrateSettings config, String pipeline, Map<Namespace, Map<String, ColumnType>> retypes) {
@@ -52,7 +53,7 @@ final class CrateTableUpgrade implements TableUpgrade {
   public List<Part> left() {
     columns.clear();
     moves.clear();
-    entries.look();
+    entries.readIfExists();
     List<Part> parts = new ArrayList<>();
     entries.all().entrySet().stream()
         .filter(it -> isOwn.test(it.getKey()) && !it.getValue().isDropping())
@@ -70,15 +71,17 @@ final class CrateTableUpgrade implements TableUpgrade {
     }
     boolean isMoving = !entry.movingFrom().isEmpty();
     String name =
-        isMoving && shape(entry.movingFrom()).isPresent() ? entry.movingFrom() : entry.table();
-    Optional<TableColumns> shape =
-        shape(name).filter(it -> it.takesDocuments() && it.has(TableColumns.MISFIT));
-    if (shape.isEmpty()) {
+        isMoving && columnsOf(entry.movingFrom()).isPresent() ? entry.movingFrom() : entry.table();
+    Optional<TableColumns> existing =
+        columnsOf(name).filter(it -> it.canStoreDocuments() && it.has(TableColumns.MISFIT));
+    if (existing.isEmpty()) {
       return Optional.empty();
     }
     CrateTable table =
-        new CrateTable(client, config.schema(), name, shape.get(), config.tables().softDeletes());
-    ColumnUpgrade upgrade = new ColumnUpgrade(client, table, shape.get(), config.tables().json());
+        new CrateTable(
+            client, config.schema(), name, existing.get(), config.tables().softDeletes());
+    ColumnUpgrade upgrade =
+        new ColumnUpgrade(client, table, existing.get(), config.tables().json());
     if (upgrade.plan(pathsToRetype(namespace), TableDefinition.of(client, config.schema(), name))) {
       columns.put(namespace, upgrade);
     }
@@ -95,7 +98,7 @@ final class CrateTableUpgrade implements TableUpgrade {
     List<String> statements = new ArrayList<>(upgrade.statements());
     String next = isMoving ? entry.table() : newName(namespace, name);
     if (!next.equals(name)) {
-      CatalogEntry move = CatalogEntry.moving(next, entry.arrived(), name);
+      CatalogEntry move = CatalogEntry.moving(next, entry.renameVersion(), name);
       moves.put(namespace, move);
       statements.add(renaming(move));
     }
@@ -114,20 +117,23 @@ final class CrateTableUpgrade implements TableUpgrade {
     return FieldRules.steps(field).stream().map(ColumnForms::columnName).toList();
   }
 
-  /** Whether the entry records the rename of a collection, not that of an interrupted upgrade. */
+  /**
+   * Whether the entry's unfinished table rename comes from a renamed collection, and not from an
+   * interrupted upgrade.
+   */
   private boolean isPartOfRename(CatalogEntry entry) {
     return entries.hasTable(entry.movingFrom());
   }
 
   /** A table keeps its name if another collection has the configured one. */
   private String newName(Namespace namespace, String present) {
-    String name = TableNames.fitting(config.tables().name().of(namespace));
+    String name = TableNames.sanitized(config.tables().name().of(namespace));
     if (name.equals(present)
         || entries.isTaken(name, namespace)
         || moves.values().stream().anyMatch(it -> it.table().equals(name))) {
       return present;
     }
-    if (shape(name).isPresent()) {
+    if (columnsOf(name).isPresent()) {
       throw nameInUse(present, name);
     }
     return name;
@@ -140,7 +146,7 @@ final class CrateTableUpgrade implements TableUpgrade {
             .formatted(present, name));
   }
 
-  private Optional<TableColumns> shape(String table) {
+  private Optional<TableColumns> columnsOf(String table) {
     return TableColumns.of(client, config.schema(), table);
   }
 

@@ -40,7 +40,7 @@ final class CrateTableView implements TableView {
   private final Function<RawValue, String> key;
   private final String pipeline;
   private final CatalogEntries entries;
-  private final DeadLetterTable letters;
+  private final DeadLetterTable deadLetters;
   private final SuspendedTables suspended;
 
   /**
@@ -58,15 +58,15 @@ final class CrateTableView implements TableView {
     this.key = key;
     this.pipeline = pipeline;
     this.entries = new CatalogEntries(client, config.schema());
-    this.letters = new CrateDeadLetterStore(client, config.schema(), pipeline);
+    this.deadLetters = new CrateDeadLetterStore(client, config.schema(), pipeline);
     this.suspended = new SuspendedTables(client, config.schema(), pipeline);
   }
 
   /**
-   * @param isMarking whether the table has {@code deleted_at}, for soft deletes
+   * @param hasDeletedAt whether the table has {@code deleted_at}, for soft deletes
    */
   private record Found(
-      String name, String quoted, boolean isMarking, Column data, boolean isPartitioned) {}
+      String name, String quoted, boolean hasDeletedAt, Column data, boolean isPartitioned) {}
 
   @Override
   public JsonMode json() {
@@ -86,7 +86,8 @@ final class CrateTableView implements TableView {
   }
 
   /**
-   * Answers from the row that was just read: the columns do not show what the server has rejected.
+   * Returns the fields that the document's row lacked in the last call of {@link #rows}. The column
+   * types alone would not show values that the server rejected.
    */
   @Override
   public List<String> missingValues(Namespace namespace, RawValue document) {
@@ -118,12 +119,12 @@ final class CrateTableView implements TableView {
 
   @Override
   public Set<Namespace> collections() {
-    entries.look();
+    entries.readIfExists();
     return entries.all().keySet();
   }
 
   @Override
-  public List<String> keys(Namespace namespace, @Nullable String after, int most) {
+  public List<String> keys(Namespace namespace, @Nullable String after, int limit) {
     if (after == null) {
       known.remove(namespace);
     }
@@ -140,7 +141,7 @@ final class CrateTableView implements TableView {
             "reading keys from",
             it.name(),
             "SELECT oid FROM %s WHERE oid > ?%s ORDER BY oid LIMIT %d"
-                .formatted(it.quoted(), it.isMarking() ? " AND deleted_at IS NULL" : "", most),
+                .formatted(it.quoted(), it.hasDeletedAt() ? " AND deleted_at IS NULL" : "", limit),
             after == null ? "" : after);
     List<String> keys = new ArrayList<>();
     reply.rows().values().forEach(row -> keys.add(row.get(0).asString()));
@@ -149,14 +150,14 @@ final class CrateTableView implements TableView {
 
   /** Counts the rows as of the table's last refresh. */
   @Override
-  public OptionalLong count(Namespace namespace, long most) {
+  public OptionalLong count(Namespace namespace, long limit) {
     return OptionalLong.of(table(namespace).map(this::count).orElse(0L));
   }
 
   private long count(Found table) {
     String sql =
         "SELECT count(*) FROM %s%s"
-            .formatted(table.quoted(), table.isMarking() ? " WHERE deleted_at IS NULL" : "");
+            .formatted(table.quoted(), table.hasDeletedAt() ? " WHERE deleted_at IS NULL" : "");
     return client.run("counting rows of", table.name(), sql).rows().path(0).path(0).asLong(0);
   }
 
@@ -183,7 +184,7 @@ final class CrateTableView implements TableView {
 
   private void rows(Found table, List<String> keys, Shown shown) {
     String columns =
-        "CAST(data AS TEXT), data_misfit, version" + (table.isMarking() ? ", deleted_at" : "");
+        "CAST(data AS TEXT), data_misfit, version" + (table.hasDeletedAt() ? ", deleted_at" : "");
     Set<String> seen = new HashSet<>();
     for (JsonNode row : select(table, columns, keys)) {
       if (row.path(4).isNull() || row.path(4).isMissingNode()) {
@@ -238,10 +239,13 @@ final class CrateTableView implements TableView {
     return text.isNull() ? null : text.asString().getBytes(StandardCharsets.UTF_8);
   }
 
-  /** Ignores a dead letter that a crash left behind after its row was written. */
+  /**
+   * Returns the keys that have a dead letter. Ignores one whose row was written afterwards, which a
+   * crash can leave.
+   */
   @Override
   public Set<String> deadLetters(Namespace namespace, Collection<String> keys) {
-    Map<String, String> versions = letters.versions(namespace, keys);
+    Map<String, String> versions = deadLetters.versions(namespace, keys);
     Set<String> open = new HashSet<>(versions.keySet());
     table(namespace)
         .ifPresent(table ->
@@ -276,23 +280,23 @@ final class CrateTableView implements TableView {
   }
 
   private Optional<Found> find(Namespace namespace) {
-    entries.look();
+    entries.readIfExists();
     return entries
         .of(namespace)
         .map(CatalogEntry::table)
         .flatMap(name ->
             TableColumns.of(client, config.schema(), name)
-                .filter(TableColumns::takesDocuments)
-                .map(shape -> found(name, shape)));
+                .filter(TableColumns::canStoreDocuments)
+                .map(columns -> found(name, columns)));
   }
 
-  private Found found(String name, TableColumns shape) {
+  private Found found(String name, TableColumns columns) {
     return new Found(
         name,
         CrateTable.quoted(config.schema(), name),
-        shape.has(TableColumns.DELETED_AT),
-        shape.data(),
-        shape.isPartitioned());
+        columns.has(TableColumns.DELETED_AT),
+        columns.data(),
+        columns.isPartitioned());
   }
 
   @Override

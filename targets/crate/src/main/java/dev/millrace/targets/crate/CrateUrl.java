@@ -34,22 +34,22 @@ record CrateUrl(
   /** Matches a SQLAlchemy URL without a host, which means localhost. */
   private static final Pattern HOSTLESS = Pattern.compile("crate://([^/?#@]*@)?(?=[/?]|$)");
 
-  private static final int USUAL_PORT = 4200;
+  private static final int DEFAULT_PORT = 4200;
 
   /** Returns empty for an invalid address. */
   static Optional<CrateUrl> parse(String text) {
     try {
       URI uri = new URI(HOSTLESS.matcher(text).replaceFirst("crate://$1localhost"));
-      boolean sound =
+      boolean isValid =
           uri.getHost() != null
               && uri.getPath().matches("crate".equals(uri.getScheme()) ? "(/[^/{}]+){0,2}/?" : "/?")
               && uri.getRawFragment() == null
               && !Addresses.hasUnencodedPassword(text);
       Optional<String> scheme = scheme(uri);
-      if (!sound || scheme.isEmpty()) {
+      if (!isValid || scheme.isEmpty()) {
         return Optional.empty();
       }
-      int port = uri.getPort() < 0 ? USUAL_PORT : uri.getPort();
+      int port = uri.getPort() < 0 ? DEFAULT_PORT : uri.getPort();
       URI node = new URI(scheme.get(), null, uri.getHost(), port, "/", null, null);
       List<String> path =
           Stream.of(uri.getPath().split("/", -1)).filter(it -> !it.isEmpty()).toList();

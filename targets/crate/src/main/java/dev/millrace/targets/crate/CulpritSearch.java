@@ -12,12 +12,12 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Finds out whether single documents cause an unexplained error that persists, or the table does.
- * It writes ever smaller parts of the rows, which is harmless because rows have versions.
+ * Finds out whether single documents or the whole table cause an unknown error that persists. It
+ * bisects the batch; writing a row twice is harmless, because rows have versions.
  */
 final class CulpritSearch {
   /** If more documents of one batch fail, the cause is probably the table or one of its shards. */
-  private static final int MOST = 10;
+  private static final int MAX_CULPRITS = 10;
 
   private final Map<String, Row> rows;
   private final Set<String> known;
@@ -25,7 +25,8 @@ final class CulpritSearch {
   private final Map<String, Row.Misfit> culprits = new LinkedHashMap<>();
 
   /**
-   * @param known the ids that have a dead letter, and need no new evidence
+   * @param known the ids that already have a dead letter; their failures do not count against the
+   *     table
    */
   CulpritSearch(Map<String, Row> rows, Set<String> known, Consumer<Map<String, Row>> write) {
     this.rows = rows;
@@ -58,7 +59,7 @@ final class CulpritSearch {
     errorOf(ids)
         .ifPresent(error -> {
           if (ids.size() == 1) {
-            accuse(ids.getFirst(), error);
+            addCulprit(ids.getFirst(), error);
           } else {
             narrow(ids.subList(0, ids.size() / 2));
             narrow(ids.subList(ids.size() / 2, ids.size()));
@@ -66,13 +67,13 @@ final class CulpritSearch {
         });
   }
 
-  private void accuse(String id, MillraceException error) {
+  private void addCulprit(String id, MillraceException error) {
     // A failed delete has no values that could be the cause.
     byte[] json = json(id).orElseThrow(() -> error);
     culprits.put(
         id,
         new Row.Misfit(row(id).version(), CrateFailures.UNKNOWN, error.failure().message(), json));
-    if (culprits.keySet().stream().filter(it -> !known.contains(it)).count() > MOST) {
+    if (culprits.keySet().stream().filter(it -> !known.contains(it)).count() > MAX_CULPRITS) {
       throw error;
     }
   }

@@ -43,7 +43,10 @@ final class DeadLetters extends DeadLetterRules<CrateClient, RuntimeException> {
 
   private boolean isCreated;
 
-  /** The ids that are automatic retries, and those that were rejected since {@link #beginRows}. */
+  /**
+   * For the rows being written: the ids that are retries of dead letters, and the ids that were
+   * rejected so far.
+   */
   private record Writing(Set<String> retriedIds, Set<String> rejectedIds) {}
 
   DeadLetters(CrateClient client, String schema, String pipeline) {
@@ -62,7 +65,8 @@ final class DeadLetters extends DeadLetterRules<CrateClient, RuntimeException> {
     Optional<DeadLetterId> after = Optional.empty();
     do {
       List<DeadLetter> page = store.page(DeadLetterFilter.ALL, after, PAGE);
-      page.forEach(letter -> versions(letter.namespace()).put(letter.id(), letter.version()));
+      page.forEach(deadLetter ->
+          versions(deadLetter.namespace()).put(deadLetter.id(), deadLetter.version()));
       after = page.size() < PAGE ? Optional.empty() : Optional.of(page.getLast().address());
     } while (after.isPresent());
     restore(countStored(client));
@@ -73,14 +77,14 @@ final class DeadLetters extends DeadLetterRules<CrateClient, RuntimeException> {
     return Set.copyOf(versions(collection).keySet());
   }
 
-  /** As {@link DeadLetterStore#page}, but only the dead letters of unexplained errors. */
+  /** As {@link DeadLetterStore#page}, but only dead letters whose error Millrace does not know. */
   List<DeadLetter> unexplained(DeadLetterFilter filter, Optional<DeadLetterId> after, int limit) {
     return Stream.iterate(
             store.page(filter, after, PAGE),
             page -> !page.isEmpty(),
             page -> store.page(filter, Optional.of(page.getLast().address()), PAGE))
         .flatMap(List::stream)
-        .filter(letter -> letter.code().equals(CrateFailures.UNKNOWN))
+        .filter(deadLetter -> deadLetter.code().equals(CrateFailures.UNKNOWN))
         .limit(limit)
         .toList();
   }
@@ -104,9 +108,10 @@ final class DeadLetters extends DeadLetterRules<CrateClient, RuntimeException> {
 
   void reject(
       DeadLetterId address, String version, String code, String reason, @Nullable String json) {
-    DeadLetter letter = DeadLetter.ofRow(address, Optional.empty(), version, code, reason, json);
-    Writing rows = writing(letter.namespace());
-    rejected(client, List.of(letter), it -> rows.retriedIds().contains(it.id()));
+    DeadLetter deadLetter =
+        DeadLetter.ofRow(address, Optional.empty(), version, code, reason, json);
+    Writing rows = writing(deadLetter.namespace());
+    rejected(client, List.of(deadLetter), it -> rows.retriedIds().contains(it.id()));
     rows.rejectedIds().add(address.id());
   }
 
@@ -122,10 +127,11 @@ final class DeadLetters extends DeadLetterRules<CrateClient, RuntimeException> {
   }
 
   /**
-   * Deletes the dead letters of the rows that were not rejected. A change that is repeated after a
-   * crash leaves a newer dead letter alone.
+   * Deletes the dead letters of the rows that were written. Keeps one that is newer than the row,
+   * which happens if an old change is repeated after a crash.
    *
-   * @param refreshed the ids of rows that replace any version
+   * @param refreshed the ids of re-read documents, whose dead letters are deleted whatever their
+   *     version
    */
   void endRows(Namespace collection, Map<String, Row> rows, Set<String> refreshed) {
     Set<String> rejectedIds = writing(collection).rejectedIds();
@@ -157,9 +163,9 @@ final class DeadLetters extends DeadLetterRules<CrateClient, RuntimeException> {
   }
 
   @Override
-  protected void put(CrateClient client, List<DeadLetter> letters) {
+  protected void put(CrateClient client, List<DeadLetter> deadLetters) {
     create();
-    for (DeadLetter letter : letters) {
+    for (DeadLetter deadLetter : deadLetters) {
       client.run(
           "writing to",
           NAME,
@@ -176,34 +182,34 @@ final class DeadLetters extends DeadLetterRules<CrateClient, RuntimeException> {
           """
               .formatted(table),
           pipeline,
-          letter.namespace().database(),
-          letter.namespace().collection(),
-          letter.id(),
-          letter.version(),
-          letter.code(),
-          letter.reason(),
-          letter.document(),
-          letter.at());
-      versions(letter.namespace())
-          .merge(letter.id(), letter.version(), (a, b) -> a.compareTo(b) > 0 ? a : b);
+          deadLetter.namespace().database(),
+          deadLetter.namespace().collection(),
+          deadLetter.id(),
+          deadLetter.version(),
+          deadLetter.code(),
+          deadLetter.reason(),
+          deadLetter.document(),
+          deadLetter.at());
+      versions(deadLetter.namespace())
+          .merge(deadLetter.id(), deadLetter.version(), (a, b) -> a.compareTo(b) > 0 ? a : b);
     }
   }
 
   @Override
-  protected void updateReasons(CrateClient client, List<DeadLetter> letters) {
-    for (DeadLetter letter : letters) {
+  protected void updateReasons(CrateClient client, List<DeadLetter> deadLetters) {
+    for (DeadLetter deadLetter : deadLetters) {
       client.run(
           "writing to",
           NAME,
           "UPDATE %s SET code = ?, reason = ?, document = ? WHERE %s"
               .formatted(table, DeadLetterTable.OF_DOCUMENT),
-          letter.code(),
-          letter.reason(),
-          letter.document(),
+          deadLetter.code(),
+          deadLetter.reason(),
+          deadLetter.document(),
           pipeline,
-          letter.namespace().database(),
-          letter.namespace().collection(),
-          letter.id());
+          deadLetter.namespace().database(),
+          deadLetter.namespace().collection(),
+          deadLetter.id());
     }
   }
 
@@ -248,7 +254,8 @@ final class DeadLetters extends DeadLetterRules<CrateClient, RuntimeException> {
         pipeline,
         from.database(),
         from.collection());
-    // An insert from a query leaves out failed rows without an error.
+    // CrateDB's INSERT ... SELECT skips failed rows without an error, so check that all have
+    // arrived.
     Set<String> missing = storedIds(from, ids(from));
     missing.removeAll(storedIds(to, missing));
     if (!missing.isEmpty()) {

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param isMisfit whether {@code data_misfit} must store the whole document too
  * @param deletedAt the time of a soft delete; otherwise null
  */
-@SuppressWarnings("ArrayRecordComponent") // never compared
+@SuppressWarnings("ArrayRecordComponent") // equals and hashCode are not used
 record Document(
     String oid,
     String version,

@@ -14,60 +14,61 @@ import org.jspecify.annotations.Nullable;
  */
 final class DocumentFitter {
   /** Lucene's longest term, in bytes of UTF-8. */
-  private static final int TEXT_BYTES = 32_766;
+  private static final int MAX_TEXT_BYTES = 32_766;
 
   /** CrateDB allows 100 levels of nested columns, and {@code data} itself is the first. */
-  private static final int DEPTH = 99;
+  private static final int MAX_DEPTH = 99;
 
   private static final byte[] WRAPPED_DOUBLE =
       "{\"$numberDouble\": \"".getBytes(StandardCharsets.US_ASCII);
 
   private final byte[] json;
-  private final boolean takesNew;
+  private final boolean hasRoom;
   private final @Nullable JsonBuffer out;
 
   /** The field names from the top level down to the current field. */
-  private final String[] path = new String[DEPTH + 1];
+  private final String[] path = new String[MAX_DEPTH + 1];
 
   private int at;
-  private int brings;
-  private String cut = "";
+  private int newColumns;
+  private String firstOmitted = "";
 
   /**
    * The result of fitting a document.
    *
    * @param data the part of the document that fits
-   * @param brings how many columns the document would create, or give their first type
-   * @param cut the first field that does not fit, such as {@code data['a']['b']}; empty if all fit
+   * @param newColumns how many columns the document would create, or give their first type
+   * @param firstOmitted the first field that does not fit, such as {@code data['a']['b']}; empty if
+   *     all fit
    */
-  @SuppressWarnings("ArrayRecordComponent") // never compared
-  record Fit(byte[] data, int brings, String cut) {
-    boolean isCut() {
-      return !cut.isEmpty();
+  @SuppressWarnings("ArrayRecordComponent") // equals and hashCode are not used
+  record Fit(byte[] data, int newColumns, String firstOmitted) {
+    boolean omitsAny() {
+      return !firstOmitted.isEmpty();
     }
   }
 
-  private DocumentFitter(byte[] json, boolean takesNew, @Nullable JsonBuffer out) {
+  private DocumentFitter(byte[] json, boolean hasRoom, @Nullable JsonBuffer out) {
     this.json = json;
-    this.takesNew = takesNew;
+    this.hasRoom = hasRoom;
     this.out = out;
   }
 
   /**
    * @param data the table's column {@code data}
-   * @param takesNew whether the table has room for more columns; if not, new fields do not fit
+   * @param hasRoom whether the table has room for more columns; if not, new fields do not fit
    */
-  static Fit of(byte[] json, Column data, boolean takesNew) {
-    DocumentFitter look = new DocumentFitter(json, takesNew, null);
-    look.document(data);
-    if (look.cut.isEmpty()) {
-      return new Fit(json, look.brings, "");
+  static Fit of(byte[] json, Column data, boolean hasRoom) {
+    DocumentFitter firstPass = new DocumentFitter(json, hasRoom, null);
+    firstPass.document(data);
+    if (firstPass.firstOmitted.isEmpty()) {
+      return new Fit(json, firstPass.newColumns, "");
     }
     // Only this second pass builds a copy, because few documents need one.
     JsonBuffer out = new JsonBuffer(json.length);
-    DocumentFitter rest = new DocumentFitter(json, takesNew, out);
-    rest.document(data);
-    return new Fit(out.toByteArray(), rest.brings, look.cut);
+    DocumentFitter secondPass = new DocumentFitter(json, hasRoom, out);
+    secondPass.document(data);
+    return new Fit(out.toByteArray(), secondPass.newColumns, firstPass.firstOmitted);
   }
 
   private void document(Column data) {
@@ -87,7 +88,7 @@ final class DocumentFitter {
         at += 2;
       }
       int size = out == null ? 0 : out.size();
-      int broughtBefore = brings;
+      int newColumnsBefore = newColumns;
       if (!first) {
         write(',');
         write(' ');
@@ -98,8 +99,8 @@ final class DocumentFitter {
       if (member(column, name, depth + 1)) {
         first = false;
       } else {
-        noteCut(depth, name);
-        brings = broughtBefore;
+        recordOmission(depth, name);
+        newColumns = newColumnsBefore;
         if (out != null) {
           out.truncate(size);
         }
@@ -109,41 +110,42 @@ final class DocumentFitter {
     write('}');
   }
 
-  private void noteCut(int depth, String name) {
-    if (cut.isEmpty()) {
+  private void recordOmission(int depth, String name) {
+    if (firstOmitted.isEmpty()) {
       StringBuilder text = new StringBuilder("data");
       for (int i = 0; i < depth; i++) {
         text.append("['").append(path[i]).append("']");
       }
-      cut = text.append("['").append(name).append("']").toString();
+      firstOmitted = text.append("['").append(name).append("']").toString();
     }
   }
 
   private boolean member(Column object, String name, int depth) {
-    if (depth <= DEPTH) {
+    if (depth <= MAX_DEPTH) {
       path[depth - 1] = name;
     }
     Column column = object.child(name);
     if (column != null) {
-      return known(column, column.dimensions(), depth);
+      return fitExistingColumn(column, column.dimensions(), depth);
     }
-    boolean mayCome = object.type() == Column.Type.OPEN && isName(name) && depth <= DEPTH;
-    return mayCome ? unknown(depth) != Kind.MISFIT : skip();
+    boolean mayAddColumn =
+        object.type() == Column.Type.DYNAMIC && isName(name) && depth <= MAX_DEPTH;
+    return mayAddColumn ? fitNewColumn(depth) != Kind.MISFIT : skip();
   }
 
   /** Reads a value for an existing column, and returns whether it fits. */
-  private boolean known(Column column, int dimensions, int depth) {
+  private boolean fitExistingColumn(Column column, int dimensions, int depth) {
     int start = at;
-    if (json[at] == 'n' || takes(column)) {
-      return whole();
+    if (json[at] == 'n' || acceptsUnchecked(column)) {
+      return copyValue();
     }
     if (column.type() == Column.Type.UNDEFINED) {
-      int hollow = hollow();
+      int emptyDepth = emptyArrayDepth();
       at = start;
-      if (hollow >= 0 && hollow <= dimensions) {
-        return whole();
+      if (emptyDepth >= 0 && emptyDepth <= dimensions) {
+        return copyValue();
       }
-      return unknown(depth) != Kind.MISFIT;
+      return fitNewColumn(depth) != Kind.MISFIT;
     }
     if (dimensions > 0) {
       return json[at] == '[' ? array(column, dimensions - 1, depth) : skip();
@@ -176,9 +178,12 @@ final class DocumentFitter {
     return fits && copied(start);
   }
 
-  /** Stores a rounded value, because the user has declared the lower precision, and reports it. */
+  /**
+   * Writes a rounded value for a {@code REAL} column that the user has declared, and reports the
+   * field as not stored exactly.
+   */
   private boolean rounded(float value, int depth) {
-    noteCut(depth - 1, path[depth - 1]);
+    recordOmission(depth - 1, path[depth - 1]);
     if (out != null) {
       out.ascii(Float.toString(value));
     }
@@ -186,7 +191,7 @@ final class DocumentFitter {
   }
 
   /** Whether the column gets the value unchecked, so that CrateDB decides how to store it. */
-  private boolean takes(Column column) {
+  private boolean acceptsUnchecked(Column column) {
     return switch (column.type()) {
       case OTHER, IGNORED -> true;
       case SCALAR -> json[at] != '{';
@@ -200,7 +205,7 @@ final class DocumentFitter {
     write('[');
     while (json[at] != ']') {
       separator();
-      if (!known(column, dimensions, depth)) {
+      if (!fitExistingColumn(column, dimensions, depth)) {
         at = start;
         return skip();
       }
@@ -242,13 +247,13 @@ final class DocumentFitter {
   }
 
   /** Reads a value that creates a column, or gives a column its first type. */
-  private Kind unknown(int depth) {
+  private Kind fitNewColumn(int depth) {
     int start = at;
-    if (!takesNew || isNotFinite()) {
+    if (!hasRoom || isNotFinite()) {
       skipValue();
       return Kind.MISFIT;
     }
-    brings++;
+    newColumns++;
     return switch (json[at]) {
       case '{' -> {
         object(Column.NEW, depth);
@@ -268,14 +273,15 @@ final class DocumentFitter {
     at++;
     write('[');
     Kind all = Kind.NULL;
-    int before = brings;
-    int most = 0;
+    int before = newColumns;
+    int maxNested = 0;
     while (json[at] != ']') {
       separator();
-      all = all.with(unknown(depth));
-      // The elements share their columns, and the array's is counted already.
-      most = Math.max(most, brings - before - 1);
-      brings = before;
+      all = all.with(fitNewColumn(depth));
+      // All elements share the same nested columns, so count only the element with the most.
+      // Subtract the array's own column.
+      maxNested = Math.max(maxNested, newColumns - before - 1);
+      newColumns = before;
       if (all == Kind.MISFIT) {
         at = start;
         skipValue();
@@ -284,7 +290,7 @@ final class DocumentFitter {
     }
     at++;
     write(']');
-    brings += most;
+    newColumns += maxNested;
     return Kind.ARRAY;
   }
 
@@ -316,7 +322,7 @@ final class DocumentFitter {
   }
 
   /** Returns the array depth of a value that has only nulls and empty arrays; otherwise -1. */
-  private int hollow() {
+  private int emptyArrayDepth() {
     if (json[at] == 'n') {
       at += 4;
       return 0;
@@ -330,7 +336,7 @@ final class DocumentFitter {
       if (json[at] == ',') {
         at += 2;
       }
-      int inner = hollow();
+      int inner = emptyArrayDepth();
       if (inner < 0) {
         return -1;
       }
@@ -370,7 +376,7 @@ final class DocumentFitter {
 
   /** Whether the string that was just read is short enough for an index. */
   private boolean isShort(int start) {
-    if (at - start - 2 <= TEXT_BYTES) {
+    if (at - start - 2 <= MAX_TEXT_BYTES) {
       return true;
     }
     int bytes = 0;
@@ -384,7 +390,7 @@ final class DocumentFitter {
         }
       }
     }
-    return bytes <= TEXT_BYTES;
+    return bytes <= MAX_TEXT_BYTES;
   }
 
   /** Reads a field's name, and moves to its value. */
@@ -392,13 +398,13 @@ final class DocumentFitter {
     int start = at;
     skipString();
     String name = Names.of(json, start, at);
-    // The colon and the space.
+    // Skip the colon and the space.
     at += 2;
     return name;
   }
 
   /** Copies the value unchanged, and returns true. */
-  private boolean whole() {
+  private boolean copyValue() {
     int start = at;
     skipValue();
     return copied(start);

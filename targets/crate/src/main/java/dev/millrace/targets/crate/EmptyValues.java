@@ -40,7 +40,7 @@ final class EmptyValues {
     Map<String, Value> rest = new LinkedHashMap<>();
     fields.forEach((name, field) -> {
       Column child = column.child(name);
-      if (child == null && column.type() != Column.Type.OPEN) {
+      if (child == null && column.type() != Column.Type.DYNAMIC) {
         rest.put(name, field);
       } else if (!isRemoved.test(name, field, child != null)) {
         rest.put(name, without(field, child == null ? Column.NEW : child, isRemoved));

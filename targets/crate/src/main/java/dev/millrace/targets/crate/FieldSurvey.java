@@ -8,8 +8,8 @@ import java.util.Objects;
 
 /** Collects the kinds of values in a field and in those below it, and chooses their columns. */
 final class FieldSurvey {
-  /** Limits the memory for an object whose field names are data. */
-  private static final int MOST_FIELDS = 5_000;
+  /** Limits the memory for an object with ever new field names, such as a map by user id. */
+  private static final int MAX_FIELDS = 5_000;
 
   private enum Kind {
     NUMBER,
@@ -79,7 +79,7 @@ final class FieldSurvey {
   }
 
   private void addChild(String name, Value value, long votes) {
-    if (children.size() < MOST_FIELDS || children.containsKey(name)) {
+    if (children.size() < MAX_FIELDS || children.containsKey(name)) {
       children.computeIfAbsent(name, any -> new FieldSurvey(mode, name)).add(value, 0, votes);
     }
   }
@@ -112,7 +112,7 @@ final class FieldSurvey {
       case OBJECT -> {
         Map<String, Column> columns = new HashMap<>();
         children.forEach((name, child) -> columns.put(name, child.column()));
-        yield new Column(Column.Type.OPEN, dimensions, columns);
+        yield new Column(Column.Type.DYNAMIC, dimensions, columns);
       }
     };
   }
@@ -128,7 +128,7 @@ final class FieldSurvey {
 
   private static Column wrapper(String name, int dimensions) {
     return new Column(
-        Column.Type.OPEN, dimensions, Map.of(name, new Column(Column.Type.TEXT, 0, Map.of())));
+        Column.Type.DYNAMIC, dimensions, Map.of(name, new Column(Column.Type.TEXT, 0, Map.of())));
   }
 
   /** Returns the surveys of the nested fields, by column name. */

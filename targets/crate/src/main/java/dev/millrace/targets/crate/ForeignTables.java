@@ -22,8 +22,8 @@ final class ForeignTables {
   }
 
   /** Whether a table of this name exists and is unsuitable. */
-  boolean isThere(String name) {
-    return shape(name).filter(it -> !it.takesDocuments()).isPresent();
+  boolean exists(String name) {
+    return columnsOf(name).filter(it -> !it.canStoreDocuments()).isPresent();
   }
 
   /**
@@ -31,7 +31,7 @@ final class ForeignTables {
    *
    * @throws MillraceException if the settings do not allow that
    */
-  void clear(String name) {
+  void setAside(String name) {
     if (!config.renamesForeignTables()) {
       throw refused(name);
     }
@@ -58,14 +58,14 @@ final class ForeignTables {
   }
 
   private String freeName(String name) {
-    String free = TableNames.fitting(name + "_before_millrace");
-    for (int i = 2; shape(free).isPresent(); i++) {
-      free = TableNames.fitting(name + "_before_millrace_" + i);
+    String free = TableNames.sanitized(name + "_before_millrace");
+    for (int i = 2; columnsOf(free).isPresent(); i++) {
+      free = TableNames.sanitized(name + "_before_millrace_" + i);
     }
     return free;
   }
 
-  private Optional<TableColumns> shape(String name) {
+  private Optional<TableColumns> columnsOf(String name) {
     return TableColumns.of(client, config.schema(), name);
   }
 

@@ -36,7 +36,10 @@ final class LackingFields {
   }
 
   /**
-   * @param original uses the document's field names; the other two values use column names
+   * Adds the paths at which the stored value differs from the whole one.
+   *
+   * @param original the value with MongoDB's field names; {@code whole} and {@code stored} have
+   *     column names
    */
   private static void collect(
       Value original, Value whole, Value stored, List<String> path, Set<String> paths) {
@@ -44,7 +47,7 @@ final class LackingFields {
       return;
     }
     if (whole instanceof Value.Fields(var fields) && stored instanceof Value.Fields(var present)) {
-      // A number can have gained a wrapper.
+      // The original is no object if a plain number was stored as {"$numberDecimal": ...}.
       Map<String, Value> originals = original instanceof Value.Fields(var named) ? named : fields;
       Map<String, String> names = ColumnForms.fieldsByColumn(originals.keySet());
       fields.forEach((column, value) -> {

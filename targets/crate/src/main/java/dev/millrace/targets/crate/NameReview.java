@@ -13,7 +13,9 @@ import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Compares the names in the catalog with {@code sink.table}. */
+/**
+ * Warns if the names of existing tables differ from those that {@code sink.table} would give them.
+ */
 final class NameReview {
   private static final Logger LOG = LoggerFactory.getLogger(NameReview.class);
 
@@ -45,7 +47,10 @@ final class NameReview {
         : List.of();
   }
 
-  /** Warns if a new table lacks the configured name because another database has it. */
+  /**
+   * Warns if a new table cannot get the configured name, because a collection of another database
+   * uses it.
+   */
   void chosen(Namespace collection, String table) {
     if (template.isOfEachCollection() && !table.equals(configured(collection))) {
       Map<Namespace, String> rivals = entries.names();
@@ -64,7 +69,7 @@ final class NameReview {
   }
 
   private String configured(Namespace collection) {
-    return TableNames.fitting(template.of(collection));
+    return TableNames.sanitized(template.of(collection));
   }
 
   private Map<Namespace, String> tables() {

@@ -13,9 +13,8 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /**
- * Chooses the node for each request. Of several nodes, it uses those in turn that have answered a
- * ping since their last failure. So a frozen node does not hold up each new connection, and a
- * restarted one is used again. Thread-safe.
+ * Chooses the node for each request, round-robin among those that have answered a ping since their
+ * last failure. So a frozen node delays no request, and a restarted one is used again. Thread-safe.
  */
 final class Nodes {
   static final Duration PING_PAUSE = Duration.ofSeconds(10);
@@ -39,7 +38,10 @@ final class Nodes {
     this.nanoClock = nanoClock;
   }
 
-  /** Completes with a node that answers. If none does, each gets its turn, to report its error. */
+  /**
+   * Returns the next node that answers pings. If none does, returns each in turn, so that the
+   * request reports its error.
+   */
   synchronized CompletableFuture<URI> next() {
     if (order.size() == 1) {
       return CompletableFuture.completedFuture(order.getFirst());

@@ -1,7 +1,7 @@
 package dev.millrace.targets.crate;
 
 import dev.millrace.table.RowVersion;
-import dev.millrace.targets.crate.BulkWriter.Refused;
+import dev.millrace.targets.crate.BulkWriter.Rejection;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * and is sent again after the delete. After a crash, the repeated change completes these steps.
  */
 final class PartitionedRows {
-  private static final int ROWS = 1_000;
+  private static final int MAX_ROWS = 1_000;
 
   private final CrateClient client;
   private final CrateTable table;
@@ -37,7 +37,9 @@ final class PartitionedRows {
   }
 
   /**
-   * @param identity the values of {@link #identity()}
+   * An existing row.
+   *
+   * @param identity its primary key, {@code _seq_no} and {@code _primary_term}
    */
   private record Stored(String oid, String version, List<Request.Json> identity) {
     boolean isNewerThan(Map<String, String> versions) {
@@ -46,42 +48,44 @@ final class PartitionedRows {
   }
 
   /** Writes these documents, unless their stored rows are newer. The ids must be distinct. */
-  List<Refused> write(List<Document> documents) {
-    return client.despiteConflicts(table.name(), () -> attempt(documents));
+  List<Rejection> write(List<Document> documents) {
+    return client.retryingConflicts(table.name(), () -> attempt(documents));
   }
 
   /** Empty if a row has changed since it was read. */
-  private Optional<List<Refused>> attempt(List<Document> documents) {
+  private Optional<List<Rejection>> attempt(List<Document> documents) {
     Map<String, String> versions = new HashMap<>();
     documents.forEach(it -> versions.put(it.oid(), it.version()));
     List<Stored> stored = find(versions.keySet());
     Set<String> unchanged = new HashSet<>();
     stored.stream().filter(it -> it.isNewerThan(versions)).forEach(it -> unchanged.add(it.oid()));
 
-    List<Refused> refused = new ArrayList<>();
+    List<Rejection> rejected = new ArrayList<>();
     List<Document> waiting =
-        insert(documents.stream().filter(it -> !unchanged.contains(it.oid())).toList(), refused);
-    refused.forEach(it -> unchanged.add(it.document().oid()));
+        insert(documents.stream().filter(it -> !unchanged.contains(it.oid())).toList(), rejected);
+    rejected.forEach(it -> unchanged.add(it.document().oid()));
     if (!delete(stored.stream().filter(it -> !unchanged.contains(it.oid())).toList())) {
       return Optional.empty();
     }
-    // Only a plain insert tells a conflict from a row that CrateDB drops without an error.
-    for (Document document : insert(waiting, refused)) {
-      Reply reply = client.offer(table.name(), table.insert(), document.row(table));
-      if (reply.refusal().filter(Refusal::isConflict).isPresent()) {
+    // ON CONFLICT DO NOTHING hides why a row was not stored. A plain insert shows whether it was a
+    // conflict.
+    for (Document document : insert(waiting, rejected)) {
+      Reply reply = client.tryWrite(table.name(), table.insert(), document.row(table));
+      if (reply.error().filter(CrateError::isConflict).isPresent()) {
         return Optional.empty();
       }
       if (reply.rowCount() == 0) {
-        refused.add(
-            new Refused(
-                document, reply.refusal().map(Refusal::shown).orElse(SingleRowWriter.NOT_STORED)));
+        rejected.add(
+            new Rejection(
+                document,
+                reply.error().map(CrateError::summary).orElse(SingleRowWriter.NOT_STORED)));
       }
     }
-    return Optional.of(refused);
+    return Optional.of(rejected);
   }
 
   /** Returns the documents for which the insert has done nothing, without an error. */
-  private List<Document> insert(List<Document> documents, List<Refused> refused) {
+  private List<Document> insert(List<Document> documents, List<Rejection> rejected) {
     String sql = table.insert() + " ON CONFLICT DO NOTHING";
     if (documents.isEmpty()) {
       return List.of();
@@ -94,8 +98,8 @@ final class PartitionedRows {
               "writing to",
               table.name(),
               CrateDiagnoses::namesValue);
-      reply.refusal().ifPresent(it -> refused.add(new Refused(only, it.shown())));
-      return reply.refusal().isEmpty() && reply.rowCount() == 0 ? documents : List.of();
+      reply.error().ifPresent(it -> rejected.add(new Rejection(only, it.summary())));
+      return reply.error().isEmpty() && reply.rowCount() == 0 ? documents : List.of();
     }
     List<@Nullable Object[]> rows = new ArrayList<>();
     documents.forEach(it -> rows.add(it.row(table)));
@@ -104,39 +108,40 @@ final class PartitionedRows {
     List<Document> failed = new ArrayList<>();
     for (int i = 0; i < documents.size(); i++) {
       if (!reply.isWritten(i)) {
-        (reply.refusalOf(i).isPresent() ? failed : waiting).add(documents.get(i));
+        (reply.errorOf(i).isPresent() ? failed : waiting).add(documents.get(i));
       }
     }
-    // One row can fail all others, and CrateDB 5.7 gives a reason only for a single statement.
+    // Bisect the failed rows: one row can fail all others, and CrateDB 5.7 gives a reason only for
+    // a single statement.
     int half = failed.size() / 2;
-    waiting.addAll(insert(failed.subList(0, half), refused));
-    waiting.addAll(insert(failed.subList(half, failed.size()), refused));
+    waiting.addAll(insert(failed.subList(0, half), rejected));
+    waiting.addAll(insert(failed.subList(half, failed.size()), rejected));
     return waiting;
   }
 
   /** Deletes the rows that are not newer than these versions, by id. */
-  void remove(Map<String, String> gone) {
-    changeOlder(gone, this::delete);
+  void remove(Map<String, String> deletes) {
+    changeOlder(deletes, this::delete);
   }
 
   /**
    * Like {@link #remove}, for soft deletes. It cannot mark a missing row, which has no partition.
    */
-  void mark(Map<String, String> gone) {
+  void softDelete(Map<String, String> deletes) {
     String update = "UPDATE %s SET version = ?, deleted_at = ?".formatted(table.quoted());
     Function<Stored, Stream<String>> mark =
         row -> {
-          String version = Objects.requireNonNull(gone.get(row.oid()));
+          String version = Objects.requireNonNull(deletes.get(row.oid()));
           return Stream.of(version, RowVersion.instant(version));
         };
-    changeOlder(gone, rows -> change(update, mark, rows));
+    changeOlder(deletes, rows -> change(update, mark, rows));
   }
 
   private void changeOlder(Map<String, String> versions, Predicate<List<Stored>> change) {
     List<String> oids = List.copyOf(versions.keySet());
-    for (int from = 0; from < oids.size(); from += ROWS) {
-      List<String> some = oids.subList(from, Math.min(from + ROWS, oids.size()));
-      client.despiteConflicts(
+    for (int from = 0; from < oids.size(); from += MAX_ROWS) {
+      List<String> some = oids.subList(from, Math.min(from + MAX_ROWS, oids.size()));
+      client.retryingConflicts(
           table.name(),
           () ->
               Optional.of(find(some).stream().filter(it -> !it.isNewerThan(versions)).toList())
@@ -162,13 +167,14 @@ final class PartitionedRows {
         it -> parameters.add(Stream.concat(values.apply(it), it.identity().stream()).toArray()));
     String sql = "%s WHERE %s = ?".formatted(statement, String.join(" = ? AND ", identity()));
     return IntStream.range(0, rows.size())
-        .allMatch(send(sql, parameters, Refusal::isConflict)::isWritten);
+        .allMatch(send(sql, parameters, CrateError::isConflict)::isWritten);
   }
 
-  /** The columns that identify one state of one row. */
+  /** The primary key, and the system columns that change with each write of a row. */
   private List<String> identity() {
     return Stream.concat(
-            table.shape().key().stream().map(Names::quoted), Stream.of("_seq_no", "_primary_term"))
+            table.columns().key().stream().map(Names::quoted),
+            Stream.of("_seq_no", "_primary_term"))
         .toList();
   }
 
@@ -193,11 +199,11 @@ final class PartitionedRows {
     return new Request.Json(Reply.JSON.writeValueAsBytes(value));
   }
 
-  private Reply send(String sql, List<@Nullable Object[]> rows, Predicate<Refusal> isExpected) {
+  private Reply send(String sql, List<@Nullable Object[]> rows, Predicate<CrateError> isExpected) {
     return client.finish(
         client.begin(Request.bulk(sql, rows)),
         "writing to",
         table.name(),
-        isExpected.or(Refusal::hasNoReason));
+        isExpected.or(CrateError::hasNoReason));
   }
 }

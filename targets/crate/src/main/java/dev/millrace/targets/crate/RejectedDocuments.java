@@ -13,7 +13,7 @@ final class RejectedDocuments {
   private static final String CODE = "MR-CRATE-MISFIT";
 
   private final Policy policy;
-  private final DeadLetters letters;
+  private final DeadLetters deadLetters;
   private final LackingValues lacking = new LackingValues();
 
   /** The values of {@code on_misfit}. */
@@ -23,9 +23,9 @@ final class RejectedDocuments {
     STOP
   }
 
-  RejectedDocuments(Policy policy, DeadLetters letters) {
+  RejectedDocuments(Policy policy, DeadLetters deadLetters) {
     this.policy = policy;
-    this.letters = letters;
+    this.deadLetters = deadLetters;
   }
 
   LackingValues lacking() {
@@ -37,18 +37,18 @@ final class RejectedDocuments {
   }
 
   Set<String> deadLetterIds(Namespace namespace) {
-    return letters.ids(namespace);
+    return deadLetters.ids(namespace);
   }
 
-  /** As {@link DeadLetters#originalVersion}. */
+  /** Returns the version of the document's dead letter, if its retry was rejected again. */
   Optional<String> originalVersion(Namespace namespace, String id) {
-    return letters.originalVersion(namespace, id);
+    return deadLetters.originalVersion(namespace, id);
   }
 
   /** Stores the document as a dead letter. */
   void reject(Namespace namespace, Document document, String reason) {
     DeadLetterId address = new DeadLetterId(namespace, document.oid());
-    letters.reject(address, document.version(), CODE, reason, document.text());
+    deadLetters.reject(address, document.version(), CODE, reason, document.text());
   }
 
   /**
@@ -57,7 +57,7 @@ final class RejectedDocuments {
    * @param fitting the document, with the part that the table accepts
    * @return the row to write; empty if the row must be deleted
    */
-  Optional<Document> keep(Namespace namespace, String table, Document fitting, String reason) {
+  Optional<Document> handle(Namespace namespace, String table, Document fitting, String reason) {
     return switch (policy) {
       case TEXT -> Optional.of(fitting);
       case DEAD_LETTER -> {
@@ -73,9 +73,9 @@ final class RejectedDocuments {
   }
 
   /** Stores the dead letter of a document that is not valid BSON, or fails for no known reason. */
-  void keep(DeadLetterId address, Row.Misfit misfit) {
+  void handle(DeadLetterId address, Row.Misfit misfit) {
     byte[] json = misfit.json();
-    letters.reject(
+    deadLetters.reject(
         address,
         misfit.version(),
         misfit.code(),

@@ -13,7 +13,7 @@ final class Reply {
   static final ObjectMapper JSON = new ObjectMapper();
 
   /** The row count that marks a failed row of a bulk request. */
-  private static final long REFUSED = -2;
+  private static final long FAILED_ROW = -2;
 
   private static final int LOWEST_CODE = 4000;
 
@@ -39,22 +39,23 @@ final class Reply {
   }
 
   /** Returns the error of the whole request, if any. */
-  Optional<Refusal> refusal() {
-    return refusal(tree.get("error"));
+  Optional<CrateError> error() {
+    return error(tree.get("error"));
   }
 
   /** Returns the error of the whole request, or those of its rows. */
-  Stream<Refusal> refusals() {
+  Stream<CrateError> errors() {
     return Stream.concat(
-            Stream.of(refusal()),
-            IntStream.range(0, tree.path("results").size()).mapToObj(this::refusalOf))
+            Stream.of(error()),
+            IntStream.range(0, tree.path("results").size()).mapToObj(this::errorOf))
         .flatMap(Optional::stream);
   }
 
-  private static Optional<Refusal> refusal(@Nullable JsonNode error) {
+  private static Optional<CrateError> error(@Nullable JsonNode error) {
     return error == null
         ? Optional.empty()
-        : Optional.of(new Refusal(error.path("code").asInt(0), error.path("message").asString("")));
+        : Optional.of(
+            new CrateError(error.path("code").asInt(0), error.path("message").asString("")));
   }
 
   /** How many rows a single statement changed. */
@@ -73,12 +74,12 @@ final class Reply {
   }
 
   /** Returns the error of this row of a bulk request, if any. */
-  Optional<Refusal> refusalOf(int row) {
+  Optional<CrateError> errorOf(int row) {
     JsonNode result = tree.path("results").path(row);
-    if (result.path("rowcount").asLong(REFUSED) >= 0) {
+    if (result.path("rowcount").asLong(FAILED_ROW) >= 0) {
       return Optional.empty();
     }
-    return refusal(result.get("error"))
-        .or(() -> Optional.of(new Refusal(Refusal.NOT_TOLD, "no reason given")));
+    return error(result.get("error"))
+        .or(() -> Optional.of(new CrateError(CrateError.NO_REASON, "no reason given")));
   }
 }

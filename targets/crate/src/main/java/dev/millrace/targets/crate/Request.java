@@ -12,7 +12,7 @@ final class Request {
   private Request() {}
 
   /** JSON in UTF-8, put into the body as it is. */
-  @SuppressWarnings("ArrayRecordComponent") // never compared
+  @SuppressWarnings("ArrayRecordComponent") // equals and hashCode are not used
   record Json(byte[] utf8) {}
 
   static byte[] of(String sql, @Nullable Object... parameters) {

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * each on the condition that it has not changed since.
  */
 final class RowRemover {
-  private static final int ROWS = 1_000;
+  private static final int MAX_ROWS = 1_000;
 
   private final CrateClient client;
   private final CrateTable table;
@@ -30,18 +30,18 @@ final class RowRemover {
   }
 
   /**
-   * @param gone the version of each delete, by id
+   * @param deletes the version of each delete, by id
    */
-  void remove(Map<String, String> gone) {
+  void remove(Map<String, String> deletes) {
     if (table.isPartitioned()) {
-      new PartitionedRows(client, table).remove(gone);
+      new PartitionedRows(client, table).remove(deletes);
       return;
     }
-    Map<String, String> left = new HashMap<>(gone);
-    client.despiteConflicts(
+    Map<String, String> left = new HashMap<>(deletes);
+    client.retryingConflicts(
         table.name(),
         () -> {
-          left.keySet().retainAll(removeOnce(left, table.held(left.keySet())).keySet());
+          left.keySet().retainAll(removeOnce(left, table.storedVersions(left.keySet())).keySet());
           return Optional.of(left).filter(Map::isEmpty);
         });
   }
@@ -69,14 +69,14 @@ final class RowRemover {
     Optional<String> after = Optional.empty();
     do {
       SequencedMap<String, StoredRow> page = table.page(condition, version, after);
-      Map<String, String> gone = new HashMap<>();
+      Map<String, String> deletes = new HashMap<>();
       page.keySet().stream()
           .filter(oid -> !spared.contains(oid))
-          .forEach(oid -> gone.put(oid, version));
-      if (table.isSoft()) {
-        mark(gone);
+          .forEach(oid -> deletes.put(oid, version));
+      if (table.usesSoftDeletes()) {
+        softDelete(deletes);
       } else {
-        remove(table.isPartitioned() ? gone : removeOnce(gone, page));
+        remove(table.isPartitioned() ? deletes : removeOnce(deletes, page));
       }
       after =
           page.size() < CrateTable.PAGE
@@ -86,25 +86,26 @@ final class RowRemover {
   }
 
   /** Deletes the rows, and returns those that have changed since they were read. */
-  private Map<String, String> removeOnce(Map<String, String> gone, Map<String, StoredRow> stored) {
+  private Map<String, String> removeOnce(
+      Map<String, String> deletes, Map<String, StoredRow> stored) {
     List<@Nullable Object[]> rows = new ArrayList<>();
     List<String> oids = new ArrayList<>();
-    stored.forEach((oid, held) -> {
-      String version = gone.get(oid);
-      if (version != null && held.version().compareTo(version) <= 0) {
+    stored.forEach((oid, row) -> {
+      String version = deletes.get(oid);
+      if (version != null && row.version().compareTo(version) <= 0) {
         oids.add(oid);
-        rows.add(new @Nullable Object[] {oid, held.sequence(), held.term()});
+        rows.add(new @Nullable Object[] {oid, row.sequence(), row.term()});
       }
     });
     Map<String, String> changed = new HashMap<>();
-    for (int from = 0; from < rows.size(); from += ROWS) {
-      int to = Math.min(from + ROWS, rows.size());
+    for (int from = 0; from < rows.size(); from += MAX_ROWS) {
+      int to = Math.min(from + MAX_ROWS, rows.size());
       Reply reply =
           send(table.delete(), rows.subList(from, to), it -> it.isConflict() || it.hasNoReason());
       for (int i = from; i < to; i++) {
         if (!reply.isWritten(i - from)) {
           String oid = oids.get(i);
-          changed.put(oid, gone.getOrDefault(oid, ""));
+          changed.put(oid, deletes.getOrDefault(oid, ""));
         }
       }
     }
@@ -115,23 +116,23 @@ final class RowRemover {
    * Marks rows as deleted. Creates a marked row if there is none, so that a late, older write
    * cannot restore the document.
    *
-   * @param gone the version of each delete, by id
+   * @param deletes the version of each delete, by id
    */
-  void mark(Map<String, String> gone) {
+  void softDelete(Map<String, String> deletes) {
     if (table.isPartitioned()) {
-      new PartitionedRows(client, table).mark(gone);
+      new PartitionedRows(client, table).softDelete(deletes);
       return;
     }
     List<@Nullable Object[]> rows = new ArrayList<>();
-    gone.forEach((oid, version) ->
+    deletes.forEach((oid, version) ->
         rows.add(new @Nullable Object[] {oid, version, RowVersion.instant(version)}));
-    for (int from = 0; from < rows.size(); from += ROWS) {
-      int to = Math.min(from + ROWS, rows.size());
-      send(table.mark(), rows.subList(from, to), any -> false);
+    for (int from = 0; from < rows.size(); from += MAX_ROWS) {
+      int to = Math.min(from + MAX_ROWS, rows.size());
+      send(table.softDelete(), rows.subList(from, to), any -> false);
     }
   }
 
-  private Reply send(String sql, List<@Nullable Object[]> rows, Predicate<Refusal> isExpected) {
+  private Reply send(String sql, List<@Nullable Object[]> rows, Predicate<CrateError> isExpected) {
     return client.finish(
         client.begin(Request.bulk(sql, rows)), "deleting rows from", table.name(), isExpected);
   }

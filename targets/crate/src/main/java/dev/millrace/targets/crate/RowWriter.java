@@ -7,7 +7,7 @@ import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.table.Row;
 import dev.millrace.table.RowVersion;
-import dev.millrace.targets.crate.BulkWriter.Refused;
+import dev.millrace.targets.crate.BulkWriter.Rejection;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -31,33 +31,36 @@ import org.slf4j.LoggerFactory;
 final class RowWriter {
   private static final Logger LOG = LoggerFactory.getLogger(RowWriter.class);
 
-  /** Sorts after every version, and after ordinary text that a user has written in its place. */
-  static final String BEHIND_ALL = "\uffff";
+  /**
+   * A version that sorts after all others, even after arbitrary text that a user has put into the
+   * column {@code version}.
+   */
+  static final String MAX_VERSION = "\uffff";
 
   private final CrateTable table;
   private final Namespace namespace;
-  private final RejectedDocuments misfits;
+  private final RejectedDocuments rejections;
   private final JsonMode mode;
-  private final SingleRowWriter alone;
+  private final SingleRowWriter singleRows;
   private final BulkWriter bulk;
-  private final RowRemover removal;
+  private final RowRemover remover;
 
   /** Whether there is room for more columns. */
-  private boolean takesNew = true;
+  private boolean hasRoom = true;
 
   RowWriter(
       CrateClient client,
       CrateTable table,
       Namespace namespace,
-      RejectedDocuments misfits,
+      RejectedDocuments rejections,
       JsonMode mode) {
     this.mode = mode;
     this.table = table;
     this.namespace = namespace;
-    this.misfits = misfits;
-    this.alone = new SingleRowWriter(client, table);
+    this.rejections = rejections;
+    this.singleRows = new SingleRowWriter(client, table);
     this.bulk = new BulkWriter(client, table);
-    this.removal = new RowRemover(client, table);
+    this.remover = new RowRemover(client, table);
   }
 
   CrateTable table() {
@@ -65,7 +68,7 @@ final class RowWriter {
   }
 
   RowRemover remover() {
-    return removal;
+    return remover;
   }
 
   /** The remaining work of one batch. */
@@ -76,13 +79,13 @@ final class RowWriter {
     /** Documents whose new columns are created by earlier ones, so that they can follow in bulk. */
     private final List<Document> later = new ArrayList<>();
 
-    private final List<Document> bringing = new ArrayList<>();
+    private final List<Document> needingColumns = new ArrayList<>();
 
     /** The rows that lack values, by id. */
     private final Map<String, Document> lacking = new HashMap<>();
 
     /** The version of each delete, by id. */
-    private final Map<String, String> gone = new HashMap<>();
+    private final Map<String, String> deletes = new HashMap<>();
   }
 
   /** Writes the rows; nothing else writes to this table meanwhile. */
@@ -90,14 +93,14 @@ final class RowWriter {
     try {
       writeAll(rows);
     } catch (MillraceException e) {
-      if (!Blame.isUnexplained(e) || !misfits.allowsDeadLetters()) {
+      if (!Blame.isUnexplained(e) || !rejections.allowsDeadLetters()) {
         throw e;
       }
-      // The failing documents keep their existing rows, because nothing shows that a value is
-      // wrong.
-      new CulpritSearch(rows, misfits.deadLetterIds(namespace), this::writeAll)
+      // Documents that cause the unknown error become dead letters. Their old rows stay, because
+      // the error may have nothing to do with their values.
+      new CulpritSearch(rows, rejections.deadLetterIds(namespace), this::writeAll)
           .run(e)
-          .forEach((oid, culprit) -> misfits.keep(new DeadLetterId(namespace, oid), culprit));
+          .forEach((oid, culprit) -> rejections.handle(new DeadLetterId(namespace, oid), culprit));
     }
   }
 
@@ -105,52 +108,52 @@ final class RowWriter {
     Work work = new Work();
     rows.forEach((oid, row) -> {
       switch (row) {
-        case Row.Put put -> sort(document(oid, put.version(), put.json(), null), work);
+        case Row.Put put -> route(document(oid, put.version(), put.json(), null), work);
         case Row.Marked marked ->
-            sort(
+            route(
                 document(
                     oid, marked.version(), marked.json(), RowVersion.instant(marked.version())),
                 work);
-        case Row.Gone gone -> work.gone.put(oid, gone.version());
+        case Row.Gone gone -> work.deletes.put(oid, gone.version());
         case Row.Misfit misfit -> {
-          misfits.keep(new DeadLetterId(namespace, oid), misfit);
-          work.gone.put(oid, misfit.version());
+          rejections.handle(new DeadLetterId(namespace, oid), misfit);
+          work.deletes.put(oid, misfit.version());
         }
       }
     });
     // No bulk request may run while columns are created.
-    settle(work.plain.await(), work);
-    work.bringing.forEach(document -> bring(document, work));
-    settle(bulk.write(work.later), work);
-    if (table.isSoft()) {
-      work.gone.replaceAll(
-          (oid, version) -> misfits.originalVersion(namespace, oid).orElse(version));
-      removal.mark(work.gone);
+    handleRejected(work.plain.await(), work);
+    work.needingColumns.forEach(document -> writeWithNewColumns(document, work));
+    handleRejected(bulk.write(work.later), work);
+    if (table.usesSoftDeletes()) {
+      work.deletes.replaceAll(
+          (oid, version) -> rejections.originalVersion(namespace, oid).orElse(version));
+      remover.softDelete(work.deletes);
     } else {
-      removal.remove(work.gone);
+      remover.remove(work.deletes);
     }
     for (Document row : work.lacking.values()) {
       LackingFields.of(row, table.data(), mode)
-          .forEach(field -> misfits.lacking().add(namespace, table.name(), field));
+          .forEach(field -> rejections.lacking().add(namespace, table.name(), field));
     }
   }
 
   /**
-   * Prepares for re-read documents, which must replace any row: deletes the stored rows with newer
-   * versions. Only a user's own write produces such a version. Other rows stay until they are
-   * overwritten, because a crash in between could leave them missing for a long time.
+   * Deletes stored rows whose version is newer than that of these re-read documents, and which
+   * would therefore not be replaced. Only a user's own write produces such a version. Other rows
+   * are simply overwritten later, so a crash cannot leave them missing.
    */
-  void makeWay(Map<String, Row> rows) {
+  void deleteNewerRows(Map<String, Row> rows) {
     Map<String, String> later = new HashMap<>();
     table
-        .held(rows.keySet())
-        .forEach((oid, held) -> {
+        .storedVersions(rows.keySet())
+        .forEach((oid, stored) -> {
           Row row = rows.get(oid);
-          if (row != null && held.version().compareTo(row.version()) > 0) {
-            later.put(oid, BEHIND_ALL);
+          if (row != null && stored.version().compareTo(row.version()) > 0) {
+            later.put(oid, MAX_VERSION);
           }
         });
-    removal.remove(later);
+    remover.remove(later);
   }
 
   private static Document document(
@@ -158,64 +161,68 @@ final class RowWriter {
     return new Document(oid, version, SurrogatePairs.inUtf8(json), deletedAt);
   }
 
-  private void sort(Document document, Work work) {
-    FittedDocument next = FittedDocument.of(document, table.data(), takesNew, mode);
+  private void route(Document document, Work work) {
+    FittedDocument next = FittedDocument.of(document, table.data(), hasRoom, mode);
     DocumentFitter.Fit fit = next.fit();
     fitted(next.document(), fit, work)
-        .ifPresent(fit.brings() > 0 ? work.bringing::add : work.plain::add);
+        .ifPresent(fit.newColumns() > 0 ? work.needingColumns::add : work.plain::add);
   }
 
   private Optional<Document> fitted(Document document, DocumentFitter.Fit fit, Work work) {
     work.lacking.remove(document.oid());
-    if (fit.brings() > 0 && table.losesEmptyName(document)) {
-      return keep(
+    if (fit.newColumns() > 0 && table.losesEmptyName(document)) {
+      return applyPolicy(
           table.storable(document), "this version of CrateDB accepts no empty field name", work);
     }
-    return fit.isCut()
-        ? keep(document, fit.cut() + " has a name or value that the table does not accept", work)
+    return fit.omitsAny()
+        ? applyPolicy(
+            document,
+            fit.firstOmitted() + " has a name or value that the table does not accept",
+            work)
         : Optional.of(document);
   }
 
   /**
    * Applies {@code on_misfit}. A dead letter's row is removed, so that it shows no outdated state.
    */
-  private Optional<Document> keep(Document document, String reason, Work work) {
-    Optional<Document> kept = misfits.keep(namespace, table.name(), document, reason);
+  private Optional<Document> applyPolicy(Document document, String reason, Work work) {
+    Optional<Document> kept = rejections.handle(namespace, table.name(), document, reason);
     kept.ifPresent(it -> work.lacking.put(it.oid(), it));
     if (kept.isEmpty()) {
-      work.gone.put(document.oid(), document.version());
+      work.deletes.put(document.oid(), document.version());
     }
     return kept;
   }
 
   /** Writes a document that needs new columns, or queues it if earlier ones have created them. */
-  private void bring(Document document, Work work) {
-    FittedDocument next = FittedDocument.of(document, table.data(), takesNew, mode);
+  private void writeWithNewColumns(Document document, Work work) {
+    FittedDocument next = FittedDocument.of(document, table.data(), hasRoom, mode);
     DocumentFitter.Fit fit = next.fit();
     Optional<Document> kept = fitted(next.document(), fit, work);
     if (kept.isEmpty()) {
       return;
     }
-    if (fit.brings() == 0 || bringsOnlyEmptyValues(kept.get())) {
+    if (fit.newColumns() == 0 || addsOnlyEmptyValues(kept.get())) {
       work.later.add(kept.get());
       return;
     }
-    Optional<String> refused = alone.write(kept.get());
-    table.lookAgain();
+    Optional<String> refused = singleRows.write(kept.get());
+    table.reloadColumns();
     refused.ifPresent(reason -> {
-      lookForRoom(fit.brings());
+      checkColumnLimit(fit.newColumns());
       DocumentFitter.Fit rest = DocumentFitter.of(kept.get().fitting(), table.data(), false);
-      keep(kept.get().with(rest.data()), reason, work).ifPresent(work.later::add);
+      applyPolicy(kept.get().with(rest.data()), reason, work).ifPresent(work.later::add);
     });
   }
 
-  private boolean bringsOnlyEmptyValues(Document document) {
-    return DocumentFitter.of(table.storable(document).fitting(), table.data(), true).brings() == 0;
+  private boolean addsOnlyEmptyValues(Document document) {
+    return DocumentFitter.of(table.storable(document).fitting(), table.data(), true).newColumns()
+        == 0;
   }
 
-  private void lookForRoom(int brought) {
-    if (takesNew && !table.hasRoomFor(brought)) {
-      takesNew = false;
+  private void checkColumnLimit(int newColumns) {
+    if (hasRoom && !table.hasRoomFor(newColumns)) {
+      hasRoom = false;
       LOG.warn(
           "MR-CRATE-COLUMNS: table {} has reached its maximum number of columns. Millrace stores further keys only in the column data_misfit",
           table.name());
@@ -223,33 +230,33 @@ final class RowWriter {
   }
 
   /** Handles documents that the server has rejected although they seemed to fit. */
-  private void settle(List<Refused> refused, Work work) {
-    if (refused.isEmpty()) {
+  private void handleRejected(List<Rejection> rejected, Work work) {
+    if (rejected.isEmpty()) {
       return;
     }
-    table.lookAgain();
+    table.reloadColumns();
     Map<String, String> reasons = new HashMap<>();
     List<Document> parts = new ArrayList<>();
-    for (Refused each : refused) {
+    for (Rejection each : rejected) {
       reasons.put(each.document().oid(), each.reason());
       DocumentFitter.Fit fit = DocumentFitter.of(each.document().fitting(), table.data(), false);
-      keep(each.document().with(fit.isCut() ? fit.data() : null), each.reason(), work)
+      applyPolicy(each.document().with(fit.omitsAny() ? fit.data() : null), each.reason(), work)
           .ifPresent(parts::add);
     }
     List<Document> empty = new ArrayList<>();
-    for (Refused each : bulk.write(parts)) {
+    for (Rejection each : bulk.write(parts)) {
       if (table.isPartitioned()) {
         // A row without data would have no partition.
         Document document = each.document();
-        misfits.reject(namespace, document, reasons.getOrDefault(document.oid(), each.reason()));
-        work.gone.put(document.oid(), document.version());
+        rejections.reject(namespace, document, reasons.getOrDefault(document.oid(), each.reason()));
+        work.deletes.put(document.oid(), document.version());
         work.lacking.remove(document.oid());
         continue;
       }
       empty.add(each.document().with(null));
       work.lacking.put(each.document().oid(), empty.getLast());
     }
-    for (Refused each : bulk.write(empty)) {
+    for (Rejection each : bulk.write(empty)) {
       throw Blame.table(
           Failure.fatal(
               "MR-CRATE-REFUSED",

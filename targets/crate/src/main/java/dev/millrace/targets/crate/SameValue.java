@@ -13,7 +13,8 @@ final class SameValue {
       return one.decimalValue().compareTo(other.decimalValue()) == 0;
     }
     if (one.isNumber() && other.isString()) {
-      // A NUMERIC column gets long numbers as text.
+      // Millrace sends a number with many digits to a NUMERIC column as text, and reads it back as
+      // a number.
       return one.doubleValue() == other.asDouble(Double.NaN);
     }
     if (one.isArray() && other.isArray()) {

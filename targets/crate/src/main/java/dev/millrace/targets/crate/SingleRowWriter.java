@@ -8,13 +8,14 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes one document with its own statement, which may create columns. The statement has no {@code
- * CASE}, and instead requires that the row is unchanged since it was read. The document is then
- * read back, because the type that CrateDB gives a new column may alter the value.
+ * Writes one document with its own statement, which may create columns. Instead of comparing
+ * versions in an upsert, it reads the row, and writes only if the row is unchanged since. The
+ * document is then read back, because the type that CrateDB gives a new column may alter the value.
  */
 final class SingleRowWriter {
   /**
-   * The reason for a row count of 0, which is all that a single insert reports for a mixed array.
+   * The reason to report if CrateDB stores no row and returns no error, as for an array of mixed
+   * types.
    */
   static final String NOT_STORED = "CrateDB does not store the document and returns no reason";
 
@@ -32,35 +33,37 @@ final class SingleRowWriter {
    * @return the reason if the table rejects it
    */
   Optional<String> write(Document document) {
-    return client.despiteConflicts(table.name(), () -> attempt(document)).rejection();
+    return client.retryingConflicts(table.name(), () -> attempt(document)).rejection();
   }
 
   private record Result(Optional<String> rejection) {}
 
   /** Empty if the row has changed between the read and the write. */
   private Optional<Result> attempt(Document document) {
-    @Nullable StoredRow held = held(document);
-    if (held != null && held.version().compareTo(document.version()) > 0) {
+    @Nullable StoredRow stored = storedRow(document);
+    if (stored != null && stored.version().compareTo(document.version()) > 0) {
       return accepted();
     }
     if (table.isPartitioned()) {
-      List<BulkWriter.Refused> refused =
+      List<BulkWriter.Rejection> rejected =
           new PartitionedRows(client, table).write(List.of(document));
-      return refused.isEmpty() ? readBack(document) : rejected(refused.getFirst().reason());
+      return rejected.isEmpty() ? readBack(document) : rejected(rejected.getFirst().reason());
     }
-    Reply reply = held == null ? insert(document) : update(document, held);
-    Optional<Refusal> refusal = reply.refusal();
-    if (refusal.isPresent()) {
-      return refusal.get().isConflict() ? Optional.empty() : rejected(refusal.get().shown());
+    Reply reply = stored == null ? insert(document) : update(document, stored);
+    Optional<CrateError> error = reply.error();
+    if (error.isPresent()) {
+      return error.get().isConflict() ? Optional.empty() : rejected(error.get().summary());
     }
     if (reply.rowCount() > 0) {
       return readBack(document);
     }
-    return Objects.equals(held, held(document)) ? rejected(NOT_STORED) : Optional.empty();
+    return Objects.equals(stored, storedRow(document)) ? rejected(NOT_STORED) : Optional.empty();
   }
 
   private Optional<Result> readBack(Document document) {
-    return isThere(document) ? accepted() : rejected("CrateDB changes the value when it stores it");
+    return isStoredUnchanged(document)
+        ? accepted()
+        : rejected("CrateDB changes the value when it stores it");
   }
 
   private static Optional<Result> accepted() {
@@ -77,32 +80,32 @@ final class SingleRowWriter {
     Reply reply = client.finish(sent, "writing to", table.name(), CrateDiagnoses::namesValue);
     return reply.rowCount() > 0
         ? Optional.empty()
-        : Optional.of(reply.refusal().map(Refusal::shown).orElse(NOT_STORED));
+        : Optional.of(reply.error().map(CrateError::summary).orElse(NOT_STORED));
   }
 
-  private @Nullable StoredRow held(Document document) {
-    return table.held(List.of(document.oid())).get(document.oid());
+  private @Nullable StoredRow storedRow(Document document) {
+    return table.storedVersions(List.of(document.oid())).get(document.oid());
   }
 
   private Reply insert(Document document) {
-    return client.offer(table.name(), table.insert(), document.row(table));
+    return client.tryWrite(table.name(), table.insert(), document.row(table));
   }
 
-  private Reply update(Document document, StoredRow held) {
+  private Reply update(Document document, StoredRow stored) {
     @Nullable Object[] row = document.row(table);
     List<@Nullable Object> parameters =
         new ArrayList<>(Arrays.<@Nullable Object>asList(row).subList(1, row.length));
     parameters.add(document.oid());
-    parameters.add(held.sequence());
-    parameters.add(held.term());
-    return client.offer(table.name(), table.update(), parameters.toArray());
+    parameters.add(stored.sequence());
+    parameters.add(stored.term());
+    return client.tryWrite(table.name(), table.update(), parameters.toArray());
   }
 
-  private boolean isThere(Document document) {
+  private boolean isStoredUnchanged(Document document) {
     return table
         .document(document.oid())
         .filter(
-            there -> SameValue.of(there, Reply.JSON.readTree(table.storable(document).fitting())))
+            stored -> SameValue.of(stored, Reply.JSON.readTree(table.storable(document).fitting())))
         .isPresent();
   }
 }

@@ -18,7 +18,7 @@ import tools.jackson.databind.JsonNode;
  */
 final class StateTable {
   private static final String NAME = "millrace_state";
-  private static final int ROUNDS = 10;
+  private static final int MAX_ATTEMPTS = 10;
 
   private final CrateClient client;
   private final String table;
@@ -33,9 +33,9 @@ final class StateTable {
   /**
    * The stored row.
    *
-   * @param place the random id that identifies the target's data
+   * @param dataId the random id that identifies the target's data
    */
-  record State(Term term, String place, StoredRow held) {}
+  record State(Term term, String dataId, StoredRow row) {}
 
   void create() {
     client.run(
@@ -81,15 +81,15 @@ final class StateTable {
    * @throws MillraceException {@code Fenced} if the stored term is higher
    */
   String raise(Term term) {
-    for (int round = 0; round < ROUNDS; round++) {
+    for (int round = 0; round < MAX_ATTEMPTS; round++) {
       Optional<State> before = read();
       if (before.isPresent() && before.get().term().compareTo(term) > 0) {
-        throw lost(term, before.get().term());
+        throw fenced(term, before.get().term());
       }
-      String place = before.map(State::place).orElseGet(() -> UUID.randomUUID().toString());
-      boolean done = before.isPresent() ? replace(term, before.get().held()) : insert(term, place);
+      String dataId = before.map(State::dataId).orElseGet(() -> UUID.randomUUID().toString());
+      boolean done = before.isPresent() ? replace(term, before.get().row()) : insert(term, dataId);
       if (done) {
-        return place;
+        return dataId;
       }
     }
     throw Failure.transientFailure(
@@ -98,36 +98,37 @@ final class StateTable {
         null);
   }
 
-  private boolean insert(Term term, String place) {
+  private boolean insert(Term term, String dataId) {
     return client
-        .offer(
+        .tryWrite(
             NAME,
             "INSERT INTO %s (pipeline, term, place, format) VALUES (?, ?, ?, ?)".formatted(table),
             pipeline,
             term.number(),
-            place,
+            dataId,
             (long) Checkpoint.FORMAT)
-        .refusal()
+        .error()
         .isEmpty();
   }
 
-  private boolean replace(Term term, StoredRow held) {
+  private boolean replace(Term term, StoredRow row) {
     Reply reply =
-        client.offer(
+        client.tryWrite(
             NAME,
             "UPDATE %s SET term = ?, format = ? WHERE pipeline = ? AND _seq_no = ? AND _primary_term = ?"
                 .formatted(table),
             term.number(),
             (long) Checkpoint.FORMAT,
             pipeline,
-            held.sequence(),
-            held.term());
-    return reply.refusal().isEmpty() && reply.rowCount() > 0;
+            row.sequence(),
+            row.term());
+    return reply.error().isEmpty() && reply.rowCount() > 0;
   }
 
   /**
-   * The end of a query that has one row if the term is the newest. Parameters: pipeline and term.
-   * The limit keeps the inner query a lookup by key, which needs no refresh.
+   * Returns the FROM and WHERE clauses of a query that has a row only if the term is still the
+   * newest. Parameters: pipeline and term. LIMIT 1 keeps the inner query a lookup by primary key,
+   * which sees unrefreshed rows.
    */
   String ifNewest() {
     return "FROM (SELECT term FROM %s WHERE pipeline = ? LIMIT 1) newest WHERE term = ?"
@@ -148,17 +149,14 @@ final class StateTable {
           null);
     }
     if (!now.get().term().equals(term)) {
-      throw lost(term, now.get().term());
+      throw fenced(term, now.get().term());
     }
   }
 
-  /**
-   * @param by the newer term
-   */
-  private MillraceException lost(Term term, Term by) {
+  private MillraceException fenced(Term term, Term newer) {
     return Failure.fenced(
         "another instance has taken over pipeline %s, so this one (term %s) no longer writes"
             .formatted(pipeline, term),
-        by);
+        newer);
   }
 }

@@ -53,7 +53,7 @@ final class SuspendedTables extends Suspensions {
     client.run("refreshing", NAME, "REFRESH TABLE " + table);
     String select =
         "SELECT database_name, collection_name, reason, cluster_time FROM %s WHERE pipeline = ? LIMIT %d"
-            .formatted(table, CatalogEntries.MOST);
+            .formatted(table, CatalogEntries.MAX_COLLECTIONS);
     Map<Namespace, Suspension> stored = new HashMap<>();
     for (JsonNode row : client.run("reading from", NAME, select, pipeline).rows()) {
       stored.put(

@@ -11,11 +11,11 @@ import tools.jackson.databind.JsonNode;
 /**
  * The columns of an existing table, including those nested in objects.
  *
- * @param own the top-level columns, by name
+ * @param topLevel the top-level columns, by name
  * @param key the primary key; empty unless it is {@code oid}, alone or with generated columns
  * @param losesEmptyValues whether the server is older than 5.10; see {@link EmptyValues}
  */
-record TableColumns(Map<String, Column> own, List<String> key, boolean losesEmptyValues) {
+record TableColumns(Map<String, Column> topLevel, List<String> key, boolean losesEmptyValues) {
   static final String OID = "oid";
   static final String DATA = "data";
   static final String VERSION = "version";
@@ -48,24 +48,25 @@ record TableColumns(Map<String, Column> own, List<String> key, boolean losesEmpt
     }
     List<String> key = keyOfTable.get();
     boolean isOld = lacksPolicies(columns.rows());
-    // A view has no key, and no definition to ask for.
+    // Skip SHOW CREATE TABLE if there is no key: this may be a view, for which it fails.
     Map<List<String>, String> policies =
         isOld && !key.isEmpty()
             ? TableDefinition.of(client, schema, table).objectPolicies()
             : Map.of();
-    Map<String, Column> own = new HashMap<>();
+    Map<String, Column> topLevel = new HashMap<>();
     for (JsonNode row : columns.rows().values()) {
       if (row.get(1).isEmpty()) {
-        own.put(row.get(0).asString(), Column.of(row.get(2).asString(), policy(row, policies)));
+        topLevel.put(
+            row.get(0).asString(), Column.of(row.get(2).asString(), policy(row, policies)));
       }
     }
     for (JsonNode row : columns.rows().values()) {
-      Column column = own.get(row.get(0).asString());
+      Column column = topLevel.get(row.get(0).asString());
       if (!row.get(1).isEmpty() && column != null) {
         column.put(row.get(1), Column.of(row.get(2).asString(), policy(row, policies)));
       }
     }
-    return Optional.of(new TableColumns(own, key, isOld));
+    return Optional.of(new TableColumns(topLevel, key, isOld));
   }
 
   private static boolean lacksPolicies(JsonNode rows) {
@@ -110,8 +111,8 @@ record TableColumns(Map<String, Column> own, List<String> key, boolean losesEmpt
   }
 
   /**
-   * Confirms an empty result. A starting node lists nothing, so the view must list another table
-   * that is known to exist.
+   * Throws if an empty result from {@code information_schema} cannot be trusted. A starting node
+   * lists nothing, so this checks that a table known to exist is listed.
    */
   private static void confirmAbsence(CrateClient client, String view, String schema, String table) {
     Optional<String> known = client.knownTable().filter(it -> !it.equals(table));
@@ -134,22 +135,22 @@ record TableColumns(Map<String, Column> own, List<String> key, boolean losesEmpt
   }
 
   boolean has(String column) {
-    return own.containsKey(column);
+    return topLevel.containsKey(column);
   }
 
   int count() {
-    return own.values().stream().mapToInt(Column::count).sum();
+    return topLevel.values().stream().mapToInt(Column::count).sum();
   }
 
   /** Whether the table has a usable key and an object column {@code data}. */
-  boolean takesDocuments() {
-    Column data = own.get(DATA);
+  boolean canStoreDocuments() {
+    Column data = topLevel.get(DATA);
     return !key.isEmpty() && data != null && data.isObject() && data.dimensions() == 0;
   }
 
   /** Returns the column {@code data}, which stores the documents. */
   Column data() {
-    Column data = own.get(DATA);
+    Column data = topLevel.get(DATA);
     if (data == null) {
       throw new IllegalStateException("a table without documents was opened");
     }

@@ -38,7 +38,8 @@ record TableDefinition(String sql) {
   }
 
   /**
-   * Whether it has indexes, types or constraints of a user, or other settings than a plain table.
+   * Whether a user has added indexes, column types or constraints, or the table's settings differ
+   * from those of {@code plain}.
    */
   boolean isCustomized(TableDefinition plain) {
     return TOKEN.matcher(sql).results().anyMatch(it -> CUSTOM.contains(it.group()))
@@ -54,7 +55,7 @@ record TableDefinition(String sql) {
         .toList();
   }
 
-  /** The statement that creates a table like this one. Only its first line has the name. */
+  /** Returns the statement that creates a table with this definition under another name. */
   String named(String quoted) {
     return "CREATE TABLE IF NOT EXISTS %s (%s".formatted(quoted, sql.substring(sql.indexOf('\n')));
   }

@@ -6,36 +6,39 @@ import java.util.Locale;
 
 /** Converts names to table names that CrateDB accepts. */
 final class TableNames {
-  /** CrateDB allows 255 bytes, including the schema. The rest is for that and for suffixes. */
-  private static final int BYTES = 180;
+  /**
+   * CrateDB allows 255 bytes for schema and table name together. This leaves room for the schema
+   * and for suffixes.
+   */
+  private static final int MAX_BYTES = 180;
 
   private static final int HASH_DIGITS = 16;
-  private static final String REFUSED = "\"\\/*?<>|,#.";
+  private static final String FORBIDDEN = "\"\\/*?<>|,#.";
 
   private TableNames() {}
 
   /** Replaces forbidden characters with underscores. A long name is cut and ends with a hash. */
-  static String fitting(String name) {
-    StringBuilder fitting = new StringBuilder(name.length());
+  static String sanitized(String name) {
+    StringBuilder sanitized = new StringBuilder(name.length());
     for (int i = 0; i < name.length(); i++) {
       char c = name.charAt(i);
-      boolean refused = REFUSED.indexOf(c) >= 0 || c <= ' ' || c == 0x7f;
+      boolean refused = FORBIDDEN.indexOf(c) >= 0 || c <= ' ' || c == 0x7f;
       boolean refusedFirst = i == 0 && (c == '-' || c == '+');
-      fitting.append(refused || refusedFirst ? '_' : c);
+      sanitized.append(refused || refusedFirst ? '_' : c);
     }
-    return shortened(fitting.toString(), name);
+    return shortened(sanitized.toString(), name);
   }
 
-  private static String shortened(String fitting, String name) {
-    if (bytes(fitting) <= BYTES) {
-      return fitting;
+  private static String shortened(String sanitized, String name) {
+    if (bytes(sanitized) <= MAX_BYTES) {
+      return sanitized;
     }
     String hash = RowKey.sha256(name).substring(0, HASH_DIGITS);
-    int end = fitting.length();
-    while (bytes(fitting.substring(0, end)) > BYTES - HASH_DIGITS - 1) {
-      end = fitting.offsetByCodePoints(end, -1);
+    int end = sanitized.length();
+    while (bytes(sanitized.substring(0, end)) > MAX_BYTES - HASH_DIGITS - 1) {
+      end = sanitized.offsetByCodePoints(end, -1);
     }
-    return fitting.substring(0, end) + "_" + hash;
+    return sanitized.substring(0, end) + "_" + hash;
   }
 
   private static int bytes(String text) {

@@ -15,8 +15,9 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Lets the requests of several tables overlap. Only one task runs at a time, until it waits for an
- * answer. So shared state needs no locks, but can change while a task waits.
+ * Runs tasks cooperatively, so that the requests of several tables overlap. Only one task runs at a
+ * time, and it yields while it waits for CrateDB. So shared state needs no locks, but can change
+ * while a task waits.
  */
 final class Turns {
   /**

@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.Map;
 import tools.jackson.databind.JsonNode;
 
-/** The tables that a user has created or customized. Millrace replaces only their rows. */
+/**
+ * Recognizes and fills tables that a user has created or customized. Millrace never drops these,
+ * and replaces only their rows.
+ */
 final class UserTables {
   private final CrateClient client;
   private final String schema;
@@ -19,7 +22,7 @@ final class UserTables {
 
   /** Whether the table exists, accepts documents, and is not as Millrace creates a table. */
   boolean contains(String name) {
-    if (TableColumns.of(client, schema, name).filter(TableColumns::takesDocuments).isEmpty()) {
+    if (TableColumns.of(client, schema, name).filter(TableColumns::canStoreDocuments).isEmpty()) {
       return false;
     }
     return !hasUsualColumns(name)
@@ -28,9 +31,9 @@ final class UserTables {
   }
 
   /**
-   * Whether the columns have the positions that Millrace gives them in a new table. CrateDB numbers
-   * nested fields too, in order of creation, so a field that a user declared in {@code data} shifts
-   * {@code version}. An adopted table gets Millrace's columns in a different order.
+   * Whether the columns are in the positions of a table that Millrace created. They differ if a
+   * user declared fields in {@code data}, which CrateDB numbers too, or if Millrace added its
+   * columns to an existing table.
    */
   private boolean hasUsualColumns(String name) {
     String select =
@@ -69,13 +72,13 @@ final class UserTables {
    */
   void copy(CrateTable from, RowWriter to, String version) {
     StoredDocuments documents =
-        new StoredDocuments(client, from, from.shape(), StoredDocuments.ALL);
+        new StoredDocuments(client, from, from.columns(), StoredDocuments.ALL);
     for (List<Document> batch = documents.next(); !batch.isEmpty(); batch = documents.next()) {
       Map<String, Row> rows = new LinkedHashMap<>();
       for (Document it : batch) {
         if (it.deletedAt() == null) {
           rows.put(it.oid(), new Row.Put(version, it.json()));
-        } else if (to.table().shape().has(TableColumns.DELETED_AT)) {
+        } else if (to.table().columns().has(TableColumns.DELETED_AT)) {
           rows.put(it.oid(), new Row.Marked(it.version(), it.json()));
         }
       }

@@ -40,7 +40,7 @@ class CrateGuardTest extends CrateFixture {
     bulk(table, "{\"_id\": %d}", "1");
     Reply reply = bulk(table, "{\"_id\": %1$d, \"n\": %1$d}", "2");
     for (int i = 0; i < ROWS; i++) {
-      assertThat(reply.refusalOf(i)).isEmpty();
+      assertThat(reply.errorOf(i)).isEmpty();
     }
     crate.run("REFRESH TABLE " + table);
     assertThat(

@@ -381,7 +381,7 @@ class CrateRepliesTest {
             new RejectedDocuments(
                 OnMisfit.TEXT.policy(), new DeadLetters(asking, "doc", "pipeline")));
     catalog.load();
-    assertThatThrownBy(catalog::vanished).hasMessageContaining("MR-CRATE-AWAY");
+    assertThatThrownBy(catalog::withMissingTables).hasMessageContaining("MR-CRATE-AWAY");
   }
 
   @Test

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class DocumentFitterTest {
-  private final Column data = new Column(Column.Type.OPEN, 0, new HashMap<>());
+  private final Column data = new Column(Column.Type.DYNAMIC, 0, new HashMap<>());
 
   /** A key and its type, as information_schema.columns has them. */
   private DocumentFitterTest with(List<String> path, String type) {
@@ -79,12 +79,12 @@ class DocumentFitterTest {
   void comparesValuesWithTheTypesOfTheirColumns(String type, String value, boolean fits) {
     with(List.of("a"), type).with(List.of("a", "x"), "bigint");
     DocumentFitter.Fit fit = fit("{\"b\": %s, \"a\": %s, \"c\": 1}".formatted("1", value));
-    assertThat(fit.isCut()).isEqualTo(!fits);
-    assertThat(fit.brings()).isEqualTo(2);
+    assertThat(fit.omitsAny()).isEqualTo(!fits);
+    assertThat(fit.newColumns()).isEqualTo(2);
     assertThat(text(fit))
         .isEqualTo(
             fits ? "{\"b\": 1, \"a\": %s, \"c\": 1}".formatted(value) : "{\"b\": 1, \"c\": 1}");
-    assertThat(fit.cut()).isEqualTo(fits ? "" : "data['a']");
+    assertThat(fit.firstOmitted()).isEqualTo(fits ? "" : "data['a']");
   }
 
   @Test
@@ -100,9 +100,10 @@ class DocumentFitterTest {
             {"a": "1, }", "o": {"x": 1, "y": {"z": [1, "]"]}}, "l": [{"x": "q"}, {"x": 2, "w": true}], "a.b": 1}\
             """);
     assertThat(text(fit)).isEqualTo("{\"o\": {\"y\": {}}, \"l\": [{\"x\": \"q\"}, {\"w\": true}]}");
-    assertThat(fit.brings()).isEqualTo(2);
-    assertThat(fit.cut()).isEqualTo("data['a']");
-    assertThat(fit("{\"o\": {\"y\": {\"z.\": 1}}}").cut()).isEqualTo("data['o']['y']['z.']");
+    assertThat(fit.newColumns()).isEqualTo(2);
+    assertThat(fit.firstOmitted()).isEqualTo("data['a']");
+    assertThat(fit("{\"o\": {\"y\": {\"z.\": 1}}}").firstOmitted())
+        .isEqualTo("data['o']['y']['z.']");
   }
 
   @ParameterizedTest
@@ -123,25 +124,26 @@ class DocumentFitterTest {
         "9223372036854775807               | false",
       })
   void checksValuesOfNewColumns(String value, boolean fits) {
-    assertThat(fit("{\"a\": %s}".formatted(value)).isCut()).isEqualTo(!fits);
+    assertThat(fit("{\"a\": %s}".formatted(value)).omitsAny()).isEqualTo(!fits);
   }
 
   @Test
   void countsEachNewColumnOnce() {
     assertThat(
-            fit("{\"a\": [1, 2, 3], \"o\": {\"x\": 1}, \"l\": [{\"x\": 1}, {\"x\": 1}]}").brings())
+            fit("{\"a\": [1, 2, 3], \"o\": {\"x\": 1}, \"l\": [{\"x\": 1}, {\"x\": 1}]}")
+                .newColumns())
         .isEqualTo(5);
   }
 
   @Test
   void treatsAColumnWithoutATypeAsNew() {
     with(List.of("a"), "undefined").with(List.of("l"), "undefined_array");
-    assertThat(fit("{\"a\": null, \"l\": []}").brings()).isZero();
-    assertThat(fit("{\"a\": 1}").brings()).isEqualTo(1);
-    assertThat(fit("{\"l\": [1]}").brings()).isEqualTo(1);
-    assertThat(fit("{\"a\": []}").brings()).isEqualTo(1);
-    assertThat(fit("{\"l\": [[]]}").brings()).isPositive();
-    assertThat(fit("{\"new\": null}").brings()).isEqualTo(1);
+    assertThat(fit("{\"a\": null, \"l\": []}").newColumns()).isZero();
+    assertThat(fit("{\"a\": 1}").newColumns()).isEqualTo(1);
+    assertThat(fit("{\"l\": [1]}").newColumns()).isEqualTo(1);
+    assertThat(fit("{\"a\": []}").newColumns()).isEqualTo(1);
+    assertThat(fit("{\"l\": [[]]}").newColumns()).isPositive();
+    assertThat(fit("{\"new\": null}").newColumns()).isEqualTo(1);
   }
 
   @Test
@@ -150,24 +152,24 @@ class DocumentFitterTest {
     DocumentFitter.Fit fit =
         DocumentFitter.of("{\"b\": [1], \"a\": 1}".getBytes(StandardCharsets.UTF_8), data, false);
     assertThat(text(fit)).isEqualTo("{\"a\": 1}");
-    assertThat(fit.brings()).isZero();
+    assertThat(fit.newColumns()).isZero();
   }
 
   @Test
   void limitsTextsByTheirSizeInTheIndex() {
     String long1 = "x".repeat(32_766);
-    assertThat(fit("{\"a\": \"%s\"}".formatted(long1)).isCut()).isFalse();
-    assertThat(fit("{\"a\": \"%sx\"}".formatted(long1)).isCut()).isTrue();
-    assertThat(fit("{\"a\": \"%s\"}".formatted("\\n".repeat(32_766))).isCut()).isFalse();
-    assertThat(fit("{\"a\": \"%s\"}".formatted("\\u00e9".repeat(16_383))).isCut()).isFalse();
-    assertThat(fit("{\"a\": \"%s\"}".formatted("\\u00e9".repeat(16_384))).isCut()).isTrue();
+    assertThat(fit("{\"a\": \"%s\"}".formatted(long1)).omitsAny()).isFalse();
+    assertThat(fit("{\"a\": \"%sx\"}".formatted(long1)).omitsAny()).isTrue();
+    assertThat(fit("{\"a\": \"%s\"}".formatted("\\n".repeat(32_766))).omitsAny()).isFalse();
+    assertThat(fit("{\"a\": \"%s\"}".formatted("\\u00e9".repeat(16_383))).omitsAny()).isFalse();
+    assertThat(fit("{\"a\": \"%s\"}".formatted("\\u00e9".repeat(16_384))).omitsAny()).isTrue();
   }
 
   @Test
   void limitsTheDepthOfColumns() {
-    assertThat(fit("{\"d\": ".repeat(99) + "1" + "}".repeat(99)).isCut()).isFalse();
-    assertThat(fit("{\"d\": ".repeat(100) + "1" + "}".repeat(100)).isCut()).isTrue();
-    assertThat(fit("{\"d\": ".repeat(300) + "1" + "}".repeat(300)).isCut()).isTrue();
+    assertThat(fit("{\"d\": ".repeat(99) + "1" + "}".repeat(99)).omitsAny()).isFalse();
+    assertThat(fit("{\"d\": ".repeat(100) + "1" + "}".repeat(100)).omitsAny()).isTrue();
+    assertThat(fit("{\"d\": ".repeat(300) + "1" + "}".repeat(300)).omitsAny()).isTrue();
   }
 
   @Test

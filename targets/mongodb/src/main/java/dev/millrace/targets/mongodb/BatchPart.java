@@ -20,7 +20,7 @@ final class BatchPart {
   private final Map<Namespace, Map<String, DocumentEdit>> edits = new LinkedHashMap<>();
   private final Map<Namespace, BsonDocument> created = new HashMap<>();
   private @Nullable CommitPoint commit;
-  private @Nullable CollectionStep ending;
+  private @Nullable CollectionStep step;
   private @Nullable Position through;
 
   /** Returns a collection's edits. The target creates the collection even if they stay empty. */
@@ -36,9 +36,9 @@ final class BatchPart {
    */
   long edit(Namespace namespace, String key, UnaryOperator<@Nullable DocumentEdit> change) {
     Map<String, DocumentEdit> documents = in(namespace);
-    DocumentEdit held = documents.get(key);
-    long before = held == null ? 0 : held.bytes();
-    DocumentEdit next = change.apply(held);
+    DocumentEdit previous = documents.get(key);
+    long before = previous == null ? 0 : previous.bytes();
+    DocumentEdit next = change.apply(previous);
     documents.put(key, next);
     return next.bytes() - before;
   }
@@ -53,15 +53,15 @@ final class BatchPart {
   }
 
   /**
-   * @param at the resume position after this step; null if it is unknown
+   * @param position the resume position after this step; null if it is unknown
    */
-  void endsWith(CollectionStep last, @Nullable Position at) {
-    ending = last;
-    through = at;
+  void endsWith(CollectionStep last, @Nullable Position position) {
+    step = last;
+    through = position;
   }
 
   boolean isEmpty() {
-    return edits.isEmpty() && commit == null && ending == null;
+    return edits.isEmpty() && commit == null && step == null;
   }
 
   Map<Namespace, Map<String, DocumentEdit>> edits() {
@@ -72,8 +72,8 @@ final class BatchPart {
     return Optional.ofNullable(commit);
   }
 
-  Optional<CollectionStep> ending() {
-    return Optional.ofNullable(ending);
+  Optional<CollectionStep> step() {
+    return Optional.ofNullable(step);
   }
 
   Optional<Position> through() {

@@ -44,7 +44,7 @@ final class BsonValues {
         : Optional.empty();
   }
 
-  /** Returns those of the fields that the document has, in the given order. */
+  /** Returns a document with only the listed fields, in the order of the list. */
   static BsonDocument only(BsonDocument document, List<String> fields) {
     BsonDocument some = new BsonDocument();
     fields.stream().filter(document::containsKey).forEach(it -> some.append(it, document.get(it)));

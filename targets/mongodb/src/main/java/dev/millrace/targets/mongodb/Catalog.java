@@ -84,7 +84,7 @@ final class Catalog {
     }
   }
 
-  /** As {@link #list(String)}, for one name. */
+  /** Looks up one name, without indexes and shard key. */
   Optional<Definition> listed(Namespace name) {
     BsonDocument filter = new BsonDocument("name", new BsonString(name.collection()));
     return Optional.ofNullable(list(name.database(), filter).get(name));
@@ -92,11 +92,11 @@ final class Catalog {
 
   /** Reads the whole definition. */
   Optional<Definition> read(Namespace name) {
-    return listed(name).flatMap(this::completed);
+    return listed(name).flatMap(this::withIndexesAndShardKey);
   }
 
   /** Adds indexes and shard key to a listed definition; empty if it was dropped meanwhile. */
-  Optional<Definition> completed(Definition listed) {
+  Optional<Definition> withIndexesAndShardKey(Definition listed) {
     if (listed.kind() == Definition.Kind.VIEW) {
       return Optional.of(listed);
     }
@@ -105,7 +105,7 @@ final class Catalog {
             .listIndexes(BsonDocument.class)
             .map(IndexSpec::new)
             .into(new ArrayList<>());
-    // The driver lists nothing for a missing collection. Only a time series has no index at all.
+    // No indexes means that the collection was dropped, because only a time series can have none.
     if (indexes.isEmpty() && listed.kind() == Definition.Kind.COLLECTION) {
       return Optional.empty();
     }
@@ -198,7 +198,8 @@ final class Catalog {
       }
       return new Definition.ShardKey.Unknown();
     }
-    // MongoDB 8.0 also lists collections that were only moved to another shard.
+    // MongoDB 8.0 lists an unsharded collection as "unsplittable" if it was moved to another
+    // shard.
     if (entry == null || entry.getBoolean("unsplittable", BsonBoolean.FALSE).getValue()) {
       return new Definition.ShardKey.None();
     }

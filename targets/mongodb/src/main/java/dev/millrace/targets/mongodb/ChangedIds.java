@@ -34,7 +34,8 @@ import org.jspecify.annotations.Nullable;
  * names are those of the deployment that it reads.
  */
 final class ChangedIds {
-  private static final Set<String> OF_DOCUMENTS = Set.of("insert", "update", "replace", "delete");
+  private static final Set<String> DOCUMENT_OPERATIONS =
+      Set.of("insert", "update", "replace", "delete");
 
   /** ChangeStreamHistoryLost and CappedPositionLost. */
   private static final Set<Integer> HISTORY_LOST = Set.of(286, 136);
@@ -47,7 +48,7 @@ final class ChangedIds {
    * How long the stream may stand still. An idle shard advances it every 10 to 20 seconds, and a
    * hanging shard causes no error.
    */
-  private static final Duration STALLED = Duration.ofMinutes(2);
+  private static final Duration STALL_LIMIT = Duration.ofMinutes(2);
 
   private final MongoClient client;
   private final String side;
@@ -75,25 +76,26 @@ final class ChangedIds {
   }
 
   /**
-   * Reports the changes from each mark up to the cluster time {@code until}. Throws the driver's
-   * exception if the server does not answer.
+   * Reports each collection's changed ids, from the time of its mark up to the cluster time {@code
+   * until}. Throws the driver's exception if the server does not answer.
    */
   void read(List<HistoryMark> marks, long until) {
     marks.forEach(it -> since.put(it.name(), it.time()));
     while (!since.isEmpty()) {
       long oldest = Collections.min(since.values(), Long::compareUnsigned);
       try {
-        doubtHiddenWrites(oldest);
+        checkHiddenWrites(oldest);
         follow(oldest, until);
         return;
       } catch (MongoServerException e) {
         if (HISTORY_LOST.contains(e.getCode())) {
-          // Give up only the collections with the oldest mark. The oplog may cover the others.
-          doubt(
+          // The oplog does not reach back to the oldest start time. Compare those collections in
+          // full, and try again with the others.
+          requireFullComparison(
               name -> Objects.equals(since.get(name), oldest),
               "the oplog of %s no longer reaches back to the last comparison".formatted(side));
         } else {
-          doubt(any -> true, refusal(e, side, "`read` on database " + database));
+          requireFullComparison(any -> true, refusal(e, side, "`read` on database " + database));
         }
       }
     }
@@ -114,7 +116,7 @@ final class ChangedIds {
    * Searches the oplog for {@code applyOps} writes, which MongoDB 6.0 leaves out of change streams.
    * Skips sharded clusters, because mongos has no such command.
    */
-  private void doubtHiddenWrites(long from) {
+  private void checkHiddenWrites(long from) {
     BsonDocument hello = HistoryMarker.hello(client);
     if (!hello.containsKey("setName")
         || hello.getNumber("maxWireVersion").intValue() >= WIRE_VERSION_OF_7_0) {
@@ -133,10 +135,10 @@ final class ChangedIds {
               .projection(Projections.include("ts"))
               .first()
           != null) {
-        doubt(any -> true, side + " was written to with `applyOps`");
+        requireFullComparison(any -> true, side + " was written to with `applyOps`");
       }
     } catch (MongoServerException e) {
-      doubt(any -> true, refusal(e, side, "`read` on database local"));
+      requireFullComparison(any -> true, refusal(e, side, "`read` on database local"));
     }
   }
 
@@ -146,12 +148,13 @@ final class ChangedIds {
       long advancedAt = System.nanoTime();
       while (!since.isEmpty() && !ClusterTime.isAfter(reached, until)) {
         RawBsonDocument event = events.tryNext();
-        long time = event == null ? timeOf(events.getResumeToken()) : note(event);
+        long time = event == null ? timeOf(events.getResumeToken()) : recordChange(event);
         if (event != null || time != reached) {
           reached = time;
           advancedAt = System.nanoTime();
-        } else if (System.nanoTime() - advancedAt > STALLED.toNanos()) {
-          doubt(any -> true, "the change stream of %s does not advance".formatted(side));
+        } else if (System.nanoTime() - advancedAt > STALL_LIMIT.toNanos()) {
+          requireFullComparison(
+              any -> true, "the change stream of %s does not advance".formatted(side));
         }
       }
     }
@@ -186,17 +189,18 @@ final class ChangedIds {
   }
 
   /** Records the change of an event, and returns its cluster time. */
-  private long note(RawBsonDocument event) {
+  private long recordChange(RawBsonDocument event) {
     long time = event.getTimestamp("clusterTime").getValue();
     Predicate<Namespace> isAfterMark =
         it -> since.containsKey(it) && ClusterTime.isAfter(time, since.get(it));
     Namespace name = collection(event, "ns");
     if (name == null) {
       // The database was dropped, which ends the stream.
-      doubt(any -> true, HistoryMark.replaced(side));
-    } else if (!OF_DOCUMENTS.contains(event.getString("operationType").getValue())) {
+      requireFullComparison(any -> true, HistoryMark.replaced(side));
+    } else if (!DOCUMENT_OPERATIONS.contains(event.getString("operationType").getValue())) {
       Namespace to = collection(event, "to");
-      doubt(isAfterMark.and(it -> it.equals(name) || it.equals(to)), HistoryMark.replaced(side));
+      requireFullComparison(
+          isAfterMark.and(it -> it.equals(name) || it.equals(to)), HistoryMark.replaced(side));
     } else if (isAfterMark.test(name)
         && !changes.add(name, ExactBson.id(ExactBson.encode(event.getDocument("documentKey"))))) {
       since.remove(name);
@@ -211,7 +215,7 @@ final class ChangedIds {
         : null;
   }
 
-  private void doubt(Predicate<Namespace> which, String why) {
+  private void requireFullComparison(Predicate<Namespace> which, String why) {
     for (Namespace name : since.keySet().stream().filter(which).toList()) {
       since.remove(name);
       doubts.add(name, why);

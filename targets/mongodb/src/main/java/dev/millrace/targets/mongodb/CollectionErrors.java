@@ -34,7 +34,7 @@ final class CollectionErrors {
   }
 
   /**
-   * Whether to retry a failed request. If not, the error is attributed to this collection.
+   * Whether to retry a failed request. False means that the collection itself causes the error.
    *
    * @throws RuntimeException if the error needs a new transaction or a new connection
    */
@@ -64,11 +64,11 @@ final class CollectionErrors {
    * Returns why a collection must be suspended, and how the user can fix it.
    *
    * @param e the error from finding the collection or writing to it
-   * @param copying whether snapshots are on, so that skipped changes can be repaired
+   * @param snapshotsOn whether snapshots are on, so that skipped changes can be repaired
    * @throws RuntimeException {@code e} itself if it affects more than this collection, or a
    *     pipeline error if snapshots are off
    */
-  String reason(Namespace source, RuntimeException e, boolean copying) {
+  String reason(Namespace source, RuntimeException e, boolean snapshotsOn) {
     MillraceException failure = failure(source, e);
     String code = failure.failure().code();
     Diagnosis diagnosis = MongoDiagnoses.of(failure, source);
@@ -76,7 +76,7 @@ final class CollectionErrors {
       throw e;
     }
     String reason = code.equals(PRIVILEGE) ? lackOfPrivilege(source) : failure.failure().message();
-    if (!copying) {
+    if (!snapshotsOn) {
       throw code.equals(MISSING) ? failure : Failure.transientFailure(code, reason, e);
     }
     return reason;
@@ -89,15 +89,15 @@ final class CollectionErrors {
   }
 
   private String lackOfPrivilege(Namespace source) {
-    Namespace at = collections.nameOf(source);
+    Namespace targetName = collections.nameOf(source);
     MongoCredential login = uri.getCredential();
     return "%s: the user has no privilege to write to collection %s (code 13). Run in mongosh as an administrator: db.getSiblingDB(\"%s\").grantRolesToUser(\"%s\", [{role: \"readWrite\", db: \"%s\"}])"
         .formatted(
             target.name(),
-            at,
+            targetName,
             login == null ? "admin" : login.getSource(),
             login == null || login.getUserName() == null ? "USER" : login.getUserName(),
-            at.database());
+            targetName.database());
   }
 
   /** Logs that the collection is suspended. */

@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 import org.bson.BsonBinary;
 import org.bson.BsonDocument;
 
-/** Finds many ordinary target collections with one listing for each database. Changes nothing. */
+/** Looks up many target collections with one request for each database. Changes nothing. */
 final class CollectionFinder {
   /** Limited, because each parallel read needs a connection. */
   private static final int READS_AT_ONCE = 16;
@@ -38,27 +38,28 @@ final class CollectionFinder {
    * wrote.
    *
    * @param nameOf maps a source's name to the target's
-   * @param touchedOf maps a target collection's UUID to the name of its helper collection
+   * @param writtenIdsName maps a target collection's UUID to the name of its helper collection
    */
   Map<Namespace, TargetCollection> find(
       List<Namespace> sources,
       UnaryOperator<Namespace> nameOf,
-      Function<BsonBinary, Namespace> touchedOf) {
+      Function<BsonBinary, Namespace> writtenIdsName) {
     Map<Namespace, BsonBinary> uuids = uuids(sources.stream().map(nameOf).toList());
     if (omitsEmpty) {
       removeEmpty(uuids);
     }
-    Map<Namespace, BsonBinary> touched = uuids(uuids.values().stream().map(touchedOf).toList());
+    Map<Namespace, BsonBinary> writtenIds =
+        uuids(uuids.values().stream().map(writtenIdsName).toList());
     Map<Namespace, TargetCollection> found = new HashMap<>();
     for (Namespace source : sources) {
-      Namespace at = nameOf.apply(source);
-      BsonBinary uuid = uuids.get(at);
+      Namespace targetName = nameOf.apply(source);
+      BsonBinary uuid = uuids.get(targetName);
       if (uuid != null) {
-        Namespace ids = touchedOf.apply(uuid);
+        Namespace ids = writtenIdsName.apply(uuid);
         Optional<TargetCollection> itsIds =
-            Optional.ofNullable(touched.get(ids))
+            Optional.ofNullable(writtenIds.get(ids))
                 .map(it -> new TargetCollection(ids, it, Optional.empty()));
-        found.put(source, new TargetCollection(at, uuid, itsIds));
+        found.put(source, new TargetCollection(targetName, uuid, itsIds));
       }
     }
     return found;
@@ -92,19 +93,21 @@ final class CollectionFinder {
     Map<Namespace, CompletableFuture<Boolean>> answers = new HashMap<>();
     try (ExecutorService readers =
         Executors.newFixedThreadPool(READS_AT_ONCE, Thread.ofVirtual().factory())) {
-      for (Namespace at : collections.keySet()) {
-        answers.put(at, CompletableFuture.supplyAsync(() -> hasDocuments(at), readers));
+      for (Namespace targetName : collections.keySet()) {
+        answers.put(
+            targetName, CompletableFuture.supplyAsync(() -> hasDocuments(targetName), readers));
       }
     }
     // A collection whose read has failed, or was interrupted, is left out too.
-    answers.forEach((at, answer) -> {
+    answers.forEach((targetName, answer) -> {
       if (!answer.exceptionally(error -> false).getNow(false)) {
-        collections.remove(at);
+        collections.remove(targetName);
       }
     });
   }
 
-  private boolean hasDocuments(Namespace at) {
-    return target.collection(at).find().projection(TargetClient.BY_ID).limit(1).first() != null;
+  private boolean hasDocuments(Namespace targetName) {
+    return target.collection(targetName).find().projection(TargetClient.BY_ID).limit(1).first()
+        != null;
   }
 }

@@ -27,7 +27,7 @@ final class CollectionRebuild {
   static final String TEMPORARY = "tmp.millrace.";
 
   static final List<String> OPTIONS =
-      Stream.concat(Definition.HARMLESS.stream(), Definition.CAP.stream()).toList();
+      Stream.concat(Definition.INITIAL_OPTIONS.stream(), Definition.CAP.stream()).toList();
 
   private final TargetClient target;
   private final DefinitionWriter writer;
@@ -62,7 +62,7 @@ final class CollectionRebuild {
       MongoCollection<BsonDocument> order) {
     CollectionRebuild rebuild =
         new CollectionRebuild(target, writer, present, withExtras(wanted, present, writer.own()));
-    List<String> refusal = writer.attempt(present, what(why), () -> rebuild.run(order));
+    List<String> refusal = writer.attempt(present, describe(why), () -> rebuild.run(order));
     return refusal.isEmpty() ? rebuild.problems : refusal;
   }
 
@@ -71,7 +71,7 @@ final class CollectionRebuild {
         .formatted(present);
   }
 
-  static String what(String why) {
+  static String describe(String why) {
     return "copy it within the target, to change " + why;
   }
 
@@ -92,9 +92,9 @@ final class CollectionRebuild {
   private void run(MongoCollection<BsonDocument> order) {
     // Copying in the source's order misses documents that were deleted there meanwhile. In that
     // case, copy again in the stored order.
-    boolean whole =
+    boolean isComplete =
         (wanted.isCapped() && fill(copy -> inOrderOf(order, copy))) || fill(this::asStored);
-    if (!whole) {
+    if (!isComplete) {
       problems.add(exceedsCap(present));
     }
     if (problems.isEmpty()) {
@@ -111,7 +111,8 @@ final class CollectionRebuild {
             .append("to", new BsonString(present.name().toString()))
             .append("collectionUUID", temporary.uuid().orElseThrow())
             .append("dropTarget", present.uuid().orElseThrow()));
-    // The pipeline owns an index only if it owned it in the old collection.
+    // Record as Millrace's own only the indexes that were its own before the rebuild, not the
+    // copies of a user's indexes.
     writer.own().forget(temporary);
     writer.own().move(present.uuid().orElseThrow(), temporary.uuid().orElseThrow());
   }
@@ -137,7 +138,7 @@ final class CollectionRebuild {
     return writer
         .catalog()
         .read(wanted.name())
-        .orElseThrow(() -> DroppedCollections.droppedAtOnce(wanted.name(), target.name()));
+        .orElseThrow(() -> DroppedCollections.afterCreation(wanted.name(), target.name()));
   }
 
   private MongoCollection<RawBsonDocument> stored() {
@@ -158,12 +159,12 @@ final class CollectionRebuild {
             .find(RawBsonDocument.class)
             .projection(TargetClient.BY_ID)
             .hint(new BsonDocument("$natural", new BsonInt32(1)))
-            .batchSize(DocumentCopy.MOST_DOCUMENTS);
+            .batchSize(DocumentCopy.MAX_DOCUMENTS);
     try (MongoCursor<RawBsonDocument> all = natural.iterator()) {
       BsonArray ids = new BsonArray();
       while (all.hasNext()) {
         ids.add(ExactBson.id(all.next()));
-        if (ids.size() == DocumentCopy.MOST_DOCUMENTS || !all.hasNext()) {
+        if (ids.size() == DocumentCopy.MAX_DOCUMENTS || !all.hasNext()) {
           inOrderOf(ids, copy);
           ids.clear();
         }
@@ -171,7 +172,10 @@ final class CollectionRebuild {
     }
   }
 
-  /** The server sorts, so that large documents need not be in memory together. */
+  /**
+   * Copies the documents in the order of these ids. The server sorts them, so that they need not be
+   * in memory together.
+   */
   private void inOrderOf(BsonArray ids, DocumentCopy copy) {
     BsonArray search =
         new BsonArray(

@@ -49,7 +49,7 @@ final class CollectionSteps {
   private final StateDocument state;
   private final SuspendedCollections suspended;
   private final CommitDocument commits;
-  private final CollectionErrors troubles;
+  private final CollectionErrors errors;
 
   CollectionSteps(
       TargetClient target,
@@ -58,23 +58,24 @@ final class CollectionSteps {
       StateDocument state,
       SuspendedCollections suspended,
       CommitDocument commits,
-      CollectionErrors troubles) {
+      CollectionErrors errors) {
     this.target = target;
     this.collections = collections;
     this.written = written;
     this.state = state;
     this.suspended = suspended;
     this.commits = commits;
-    this.troubles = troubles;
+    this.errors = errors;
   }
 
   /**
    * The steps that follow a transaction.
    *
    * @param steps in the format of the state document
-   * @param then each collection's UUID after the steps, by source name; empty if it is dropped
+   * @param uuidsAfter each collection's UUID after the steps, by source name; empty if it is
+   *     dropped
    */
-  record Plan(BsonArray steps, Map<Namespace, Optional<BsonBinary>> then) {
+  record Plan(BsonArray steps, Map<Namespace, Optional<BsonBinary>> uuidsAfter) {
     Plan() {
       this(new BsonArray(), new HashMap<>());
     }
@@ -83,30 +84,30 @@ final class CollectionSteps {
   /**
    * Adds a step to the plan.
    *
-   * @param copying whether snapshots are on, which restore any collection that a rename drops
+   * @param snapshotsOn whether snapshots are on, which restore any collection that a rename drops
    */
-  void plan(CollectionStep ending, Plan plan, boolean copying) {
-    switch (ending) {
+  void plan(CollectionStep step, Plan plan, boolean snapshotsOn) {
+    switch (step) {
       case CollectionStep.Drop drop -> {
         findOwn(drop.namespace())
             .ifPresent(it -> plan.steps().add(step("drop", it, drop.namespace())));
-        plan.then().put(drop.namespace(), Optional.empty());
+        plan.uuidsAfter().put(drop.namespace(), Optional.empty());
       }
       case CollectionStep.DropDatabase drop ->
           written
               .ofDatabase(drop.database())
-              .forEach(one -> plan(new CollectionStep.Drop(one), plan, copying));
-      case CollectionStep.Rename rename -> plan(rename, plan, copying);
+              .forEach(one -> plan(new CollectionStep.Drop(one), plan, snapshotsOn));
+      case CollectionStep.Rename rename -> plan(rename, plan, snapshotsOn);
       case CollectionStep.Reset reset -> {
         if (!written.has(reset.namespace()) && !reset.keepsRows()) {
           collections
               .find(reset.namespace())
-              .filter(it -> !collections.isEmpty(it.at()))
+              .filter(it -> !collections.isEmpty(it.name()))
               .ifPresent(this::warnOfSweep);
         }
         TargetCollection it = collections.of(reset.namespace());
         plan.steps().add(step(reset.keepsRows() ? "keep" : "reset", it, reset.namespace()));
-        plan.then().put(reset.namespace(), Optional.of(it.uuid()));
+        plan.uuidsAfter().put(reset.namespace(), Optional.of(it.uuid()));
       }
       case CollectionStep.Sweep sweep ->
           collections
@@ -117,7 +118,7 @@ final class CollectionSteps {
     }
   }
 
-  /** Finds the collection to drop. Ignores a user's view with that name. */
+  /** Finds the target collection; empty also if a user's view has its name. */
   private Optional<TargetCollection> findOwn(Namespace source) {
     try {
       return collections.find(source);
@@ -132,11 +133,11 @@ final class CollectionSteps {
   private void warnOfSweep(TargetCollection it) {
     LOG.warn(
         "MR-MONGODB-OVER: Target collection `{}` ({}) already contains documents. When the snapshot completes, Millrace will DELETE every document in it that does not exist in the source. To keep them, stop the pipeline now and map the collection to another name with `sink.namespaces`.",
-        it.at(),
+        it.name(),
         target.name());
   }
 
-  private void plan(CollectionStep.Rename rename, Plan plan, boolean copying) {
+  private void plan(CollectionStep.Rename rename, Plan plan, boolean snapshotsOn) {
     Namespace to = collections.nameOf(rename.to());
     Optional<TargetCollection> from = collections.find(rename.from());
     Optional<BsonBinary> known = written.uuidOf(rename.from());
@@ -147,16 +148,17 @@ final class CollectionSteps {
               .formatted(target.name(), rename.from()),
           null);
     }
-    if (from.isPresent() && (known.isPresent() || !copying)) {
-      boolean near = from.get().at().database().equals(to.database());
-      if (!from.get().at().equals(to)) {
+    if (from.isPresent() && (known.isPresent() || !snapshotsOn)) {
+      boolean sameDatabase = from.get().name().database().equals(to.database());
+      if (!from.get().name().equals(to)) {
         plan.steps()
             .add(step("rename", from.get(), rename.from(), rename.to()).append("to", document(to)));
       }
-      plan.then().put(rename.from(), Optional.empty());
+      plan.uuidsAfter().put(rename.from(), Optional.empty());
       // A rename to another database copies the collection, which gets a new UUID.
-      plan.then().put(rename.to(), near ? from.map(TargetCollection::uuid) : Optional.empty());
-    } else if (copying) {
+      plan.uuidsAfter()
+          .put(rename.to(), sameDatabase ? from.map(TargetCollection::uuid) : Optional.empty());
+    } else if (snapshotsOn) {
       plan(new CollectionStep.Drop(rename.to()), plan, true);
     } else {
       LOG.warn(
@@ -171,14 +173,14 @@ final class CollectionSteps {
   /**
    * @param sources the source names of the collections that the step affects
    */
-  private static BsonDocument step(String what, TargetCollection at, Namespace... sources) {
+  private static BsonDocument step(String what, TargetCollection collection, Namespace... sources) {
     BsonArray names = new BsonArray();
     for (Namespace source : sources) {
       names.add(new BsonString(source.toString()));
     }
     return new BsonDocument("do", new BsonString(what))
-        .append("at", document(at.at()))
-        .append("uuid", at.uuid())
+        .append("at", document(collection.name()))
+        .append("uuid", collection.uuid())
         .append(SOURCES, names);
   }
 
@@ -195,18 +197,18 @@ final class CollectionSteps {
   /**
    * Runs the steps that are not done yet. Suspends a collection whose step fails.
    *
-   * @param behind the checkpoint that was stored with the plan, or a later one
+   * @param stored the checkpoint that was stored with the plan, or a later one
    */
-  void finish(BsonArray planned, Optional<Checkpoint> behind) {
+  void finish(BsonArray planned, Optional<Checkpoint> stored) {
     for (BsonValue each : planned) {
-      finishOrSuspend(each.asDocument(), behind);
+      finishOrSuspend(each.asDocument(), stored);
     }
     if (!planned.isEmpty()) {
-      collections.forget();
+      collections.clearCache();
     }
   }
 
-  private void finishOrSuspend(BsonDocument step, Optional<Checkpoint> behind) {
+  private void finishOrSuspend(BsonDocument step, Optional<Checkpoint> stored) {
     List<Namespace> sources =
         step.getArray(SOURCES, new BsonArray()).stream()
             .map(it -> Namespace.parse(it.asString().getValue()))
@@ -218,11 +220,11 @@ final class CollectionSteps {
         target.noteProgress();
         return;
       } catch (MongoException | MillraceException e) {
-        if (sources.isEmpty() || behind.isEmpty()) {
+        if (sources.isEmpty() || stored.isEmpty()) {
           throw e;
         }
-        if (!troubles.mayRepeat(sources.getFirst(), e, attempts)) {
-          suspend(sources, e, behind.get());
+        if (!errors.mayRepeat(sources.getFirst(), e, attempts)) {
+          suspend(sources, e, stored.get());
           return;
         }
       }
@@ -232,119 +234,128 @@ final class CollectionSteps {
   private void suspend(List<Namespace> sources, RuntimeException e, Checkpoint checkpoint) {
     Map<Namespace, String> reasons = new HashMap<>();
     for (Namespace source : sources) {
-      reasons.put(source, troubles.reason(source, e, checkpoint.copy().active()));
+      reasons.put(source, errors.reason(source, e, checkpoint.copy().active()));
     }
     target.inTransaction(
         "writing to",
-        in -> {
-          state.demand(in);
+        session -> {
+          state.requireWriter(session);
           suspended.rolledBack();
           commits.begin();
           reasons.forEach((source, reason) -> suspended.suspend(source, reason, checkpoint));
-          suspended.saveIn(in);
+          suspended.saveIn(session);
           if (suspended.preventCommitPoint(checkpoint)) {
-            commits.withdraw(in, "a collection is suspended");
+            commits.withdraw(session, "a collection is suspended");
           }
           return true;
         });
     suspended.committed();
-    commits.done();
-    reasons.forEach(troubles::warn);
+    commits.committed();
+    reasons.forEach(errors::warn);
   }
 
   private void finish(BsonDocument step) {
-    Namespace at = namespace(step.getDocument("at"));
+    Namespace targetName = namespace(step.getDocument("at"));
     BsonBinary uuid = step.getBinary("uuid");
-    Optional<TargetCollection> there = collections.at(at).filter(it -> it.uuid().equals(uuid));
-    if (there.isEmpty()) {
+    Optional<TargetCollection> existing =
+        collections.findByTargetName(targetName).filter(it -> it.uuid().equals(uuid));
+    if (existing.isEmpty()) {
       return;
     }
     switch (step.getString("do").getValue()) {
-      case "drop" -> collections.drop(there.get());
-      case "rename" -> rename(there.get(), namespace(step.getDocument("to")));
-      case "reset" -> collections.beginAnew(there.get());
-      case "keep" -> there.get().touched().ifPresent(collections::drop);
-      case "sweep" -> there.get().touched().ifPresent(touched -> sweep(there.get(), touched));
+      case "drop" -> collections.drop(existing.get());
+      case "rename" -> rename(existing.get(), namespace(step.getDocument("to")));
+      case "reset" -> collections.startRecordingIds(existing.get());
+      case "keep" -> existing.get().writtenIds().ifPresent(collections::drop);
+      case "sweep" ->
+          existing.get().writtenIds().ifPresent(writtenIds -> sweep(existing.get(), writtenIds));
       default -> throw new IllegalStateException("unknown step: " + step);
     }
   }
 
   /** Whether one of the recorded steps concerns this source collection, and is not complete. */
-  static boolean isAnyOpen(BsonArray planned, Namespace source, TargetCollections collections) {
+  static boolean isAnyUnfinished(
+      BsonArray planned, Namespace source, TargetCollections collections) {
     BsonString name = new BsonString(source.toString());
     return planned.stream()
         .map(BsonValue::asDocument)
         .filter(step -> step.getArray(SOURCES, new BsonArray()).contains(name))
         .anyMatch(step ->
             collections
-                .at(namespace(step.getDocument("at")))
+                .findByTargetName(namespace(step.getDocument("at")))
                 .filter(it -> it.uuid().equals(step.getBinary("uuid")))
-                .filter(it -> isOpen(step.getString("do").getValue(), it))
+                .filter(it -> isUnfinished(step.getString("do").getValue(), it))
                 .isPresent());
   }
 
   /** The target collections whose recorded steps are not complete. */
-  static List<Namespace> open(BsonArray planned, TargetCollections collections, Catalog catalog) {
-    List<Namespace> open = new ArrayList<>();
+  static List<Namespace> unfinished(
+      BsonArray planned, TargetCollections collections, Catalog catalog) {
+    List<Namespace> unfinished = new ArrayList<>();
     for (BsonValue each : planned) {
       BsonDocument step = each.asDocument();
-      Namespace at = namespace(step.getDocument("at"));
+      Namespace targetName = namespace(step.getDocument("at"));
       // Asks the catalog first, because a view or a time series may have taken the name.
-      if (catalog.listed(at).flatMap(Definition::uuid).equals(Optional.of(step.getBinary("uuid")))
+      if (catalog
+              .listed(targetName)
+              .flatMap(Definition::uuid)
+              .equals(Optional.of(step.getBinary("uuid")))
           && collections
-              .at(at)
-              .filter(it -> isOpen(step.getString("do").getValue(), it))
+              .findByTargetName(targetName)
+              .filter(it -> isUnfinished(step.getString("do").getValue(), it))
               .isPresent()) {
-        open.add(at);
+        unfinished.add(targetName);
       }
     }
-    return open;
+    return unfinished;
   }
 
   /**
-   * Whether a step is unfinished, given that the collection still has its name. A drop or rename
-   * then has not run. A sweep is unfinished until it has dropped the recorded ids.
+   * Whether a step is unfinished, for a collection that still has the name and UUID that the step
+   * recorded. A drop or rename is then unfinished. Other steps are unfinished while the helper
+   * collection of written ids exists.
    */
-  private static boolean isOpen(String step, TargetCollection collection) {
-    return step.equals("drop") || step.equals("rename") || collection.touched().isPresent();
+  private static boolean isUnfinished(String step, TargetCollection collection) {
+    return step.equals("drop") || step.equals("rename") || collection.writtenIds().isPresent();
   }
 
   private void rename(TargetCollection from, Namespace to) {
     BsonDocument command =
-        new BsonDocument("renameCollection", new BsonString(from.at().toString()))
+        new BsonDocument("renameCollection", new BsonString(from.name().toString()))
             .append("to", new BsonString(to.toString()))
             .append("dropTarget", BsonBoolean.TRUE);
-    if (from.at().database().equals(to.database())) {
+    if (from.name().database().equals(to.database())) {
       // A rename to another database copies the collection, and does not accept a UUID.
       command.append("collectionUUID", from.uuid());
     }
     collections.rename(
         from,
         to,
-        () -> DroppedCollections.unlessGone(() -> target.database("admin").runCommand(command)));
+        () -> DroppedCollections.ignore(() -> target.database("admin").runCommand(command)));
   }
 
   /** Deletes the documents that were not written since the snapshot began. */
-  private void sweep(TargetCollection it, TargetCollection touched) {
+  private void sweep(TargetCollection it, TargetCollection writtenIds) {
     try (MongoCursor<RawBsonDocument> all = ids(it)) {
       List<BsonValue> ids = new ArrayList<>();
       while (all.hasNext()) {
         ids.add(ExactBson.id(all.next()));
         if (ids.size() == IDS_AT_ONCE || !all.hasNext()) {
           target.inTransaction(
-              "deleting documents of " + it.at() + " in", in -> sweep(in, it, touched, ids));
+              "deleting documents of " + it.name() + " in",
+              session -> sweep(session, it, writtenIds, ids));
           ids.clear();
           target.noteProgress();
         }
       }
     }
-    collections.drop(touched);
+    collections.drop(writtenIds);
   }
 
   private MongoCursor<RawBsonDocument> ids(TargetCollection it) {
     FindIterable<RawBsonDocument> all =
         target
-            .collection(it.at())
+            .collection(it.name())
             .find(RawBsonDocument.class)
             .projection(TargetClient.BY_ID)
             .batchSize(IDS_AT_ONCE);
@@ -360,21 +371,24 @@ final class CollectionSteps {
   }
 
   private boolean sweep(
-      ClientSession in, TargetCollection it, TargetCollection touched, List<BsonValue> ids) {
+      ClientSession session,
+      TargetCollection it,
+      TargetCollection writtenIds,
+      List<BsonValue> ids) {
     // Another instance may have completed this sweep and dropped the recorded ids. Fail then, or
     // every document would look outdated.
-    state.demand(in);
-    target.demand(in, touched);
-    Set<String> alive = target.keysOf(in, touched.at(), ids);
-    BsonArray gone = new BsonArray();
-    ids.stream().filter(id -> !alive.contains(CanonicalKey.of(id))).forEach(gone::add);
-    if (!gone.isEmpty()) {
+    state.requireWriter(session);
+    target.requireCollection(session, writtenIds);
+    Set<String> writtenKeys = target.keysOf(session, writtenIds.name(), ids);
+    BsonArray outdated = new BsonArray();
+    ids.stream().filter(id -> !writtenKeys.contains(CanonicalKey.of(id))).forEach(outdated::add);
+    if (!outdated.isEmpty()) {
       BsonDocument delete =
           new BsonDocument(
-                  "q", new BsonDocument("_id", ExactBson.encode(new BsonDocument("$in", gone))))
+                  "q", new BsonDocument("_id", ExactBson.encode(new BsonDocument("$in", outdated))))
               .append("limit", new BsonInt32(0));
       target.write(
-          in,
+          session,
           it,
           "delete",
           "deletes",

@@ -20,22 +20,22 @@ import org.bson.BsonValue;
  */
 final class CollectionWriter {
   private final TargetClient target;
-  private final ClientSession in;
-  private final TargetCollection at;
+  private final ClientSession session;
+  private final TargetCollection collection;
 
-  CollectionWriter(TargetClient target, ClientSession in, TargetCollection at) {
+  CollectionWriter(TargetClient target, ClientSession session, TargetCollection collection) {
     this.target = target;
-    this.in = in;
-    this.at = at;
+    this.session = session;
+    this.collection = collection;
   }
 
   /**
-   * @param there the keys of the documents that exist in the target
-   * @param moving whether to delete the old documents before writing any, so that a unique value
-   *     can move from one document to another
+   * @param existingKeys the keys of the documents that exist in the target
+   * @param deleteFirst whether to delete the old documents before writing any, so that a unique
+   *     value can move from one document to another
    * @throws RejectedDocumentException if the collection rejects a document
    */
-  void write(Map<String, DocumentEdit> edits, Set<String> there, boolean moving) {
+  void write(Map<String, DocumentEdit> edits, Set<String> existingKeys, boolean deleteFirst) {
     List<Statement> deletes = new ArrayList<>();
     List<Statement> inserts = new ArrayList<>();
     List<Statement> replacements = new ArrayList<>();
@@ -43,18 +43,19 @@ final class CollectionWriter {
     edits.forEach((key, edit) -> {
       BsonDocument byId = edit.byId();
       long bytes = edit.bytes();
-      if (edit.base() == DocumentEdit.Base.GONE
-          || (moving && edit.base() != DocumentEdit.Base.FOUND)) {
+      if (edit.base() == DocumentEdit.Base.DELETED
+          || (deleteFirst && edit.base() != DocumentEdit.Base.EXISTING)) {
         deletes.add(
             new Statement(
                 key, new BsonDocument("q", byId).append("limit", new BsonInt32(1)), bytes));
       }
       switch (edit.base()) {
-        case FOUND, GONE -> {}
-        case LITERAL -> replacements.add(new Statement(key, upsert(byId, literally(edit)), bytes));
+        case EXISTING, DELETED -> {}
+        case LITERAL ->
+            replacements.add(new Statement(key, upsert(byId, literalReplacement(edit)), bytes));
         case WHOLE -> {
           BsonDocument document = Objects.requireNonNull(edit.document());
-          if (!moving && there.contains(key)) {
+          if (!deleteFirst && existingKeys.contains(key)) {
             replacements.add(
                 new Statement(key, new BsonDocument("q", byId).append("u", document), bytes));
           } else {
@@ -67,54 +68,61 @@ final class CollectionWriter {
               updates.add(
                   new Statement(key, new BsonDocument("q", byId).append("u", update), bytes)));
     });
-    target.write(in, at, "delete", "deletes", deletes);
-    target.write(in, at, "insert", "documents", inserts);
-    if (target.write(in, at, "update", "updates", replacements) < replacements.size()) {
+    target.write(session, collection, "delete", "deletes", deletes);
+    target.write(session, collection, "insert", "documents", inserts);
+    if (target.write(session, collection, "update", "updates", replacements)
+        < replacements.size()) {
       throw Failure.fatal(
           "MR-MONGODB-SHARD-KEY",
           "the sharded target collection %s did not find a document by its _id. Upgrade the target to MongoDB 8.0, shard the collection by _id, or do not shard it"
-              .formatted(at.at()));
+              .formatted(collection.name()));
     }
-    if (target.write(in, at, "update", "updates", updates) < updates.size()) {
+    if (target.write(session, collection, "update", "updates", updates) < updates.size()) {
       throw Failure.fatal(
           "MR-MONGODB-MISSING",
           "the source updated a document that does not exist in target collection %s. Start with a complete copy of the source, or set `full_document: lookup`"
-              .formatted(at.at()));
+              .formatted(collection.name()));
     }
   }
 
-  /** During a repeated snapshot, records the written ids, so that the final sweep keeps them. */
-  void note(Map<String, DocumentEdit> edits) {
-    at.touched().ifPresent(it -> note(it, edits));
+  /**
+   * If a snapshot runs over existing documents, records the written ids. At its end, Millrace
+   * deletes all documents whose ids are not recorded.
+   */
+  void recordIds(Map<String, DocumentEdit> edits) {
+    collection.writtenIds().ifPresent(it -> recordIds(it, edits));
   }
 
-  private void note(TargetCollection touched, Map<String, DocumentEdit> edits) {
-    List<Statement> alive = new ArrayList<>();
+  private void recordIds(TargetCollection writtenIds, Map<String, DocumentEdit> edits) {
+    List<Statement> idUpserts = new ArrayList<>();
     for (DocumentEdit edit : edits.values()) {
-      if (edit.base() != DocumentEdit.Base.GONE) {
+      if (edit.base() != DocumentEdit.Base.DELETED) {
         BsonDocument byId = edit.byId();
-        alive.add(new Statement(null, upsert(byId, byId), edit.bytes()));
+        idUpserts.add(new Statement(null, upsert(byId, byId), edit.bytes()));
       }
     }
-    target.write(in, touched, "update", "updates", alive);
+    target.write(session, writtenIds, "update", "updates", idUpserts);
   }
 
-  /** Returns the keys that exist in the target, for the edits that need an insert or a replace. */
-  Set<String> there(Map<String, DocumentEdit> edits) {
+  /**
+   * Returns which of the full documents already exist in the target, and so need a replace instead
+   * of an insert.
+   */
+  Set<String> existingKeys(Map<String, DocumentEdit> edits) {
     List<BsonValue> ids = new ArrayList<>();
     for (DocumentEdit edit : edits.values()) {
       if (edit.base() == DocumentEdit.Base.WHOLE) {
         ids.add(edit.id());
       }
     }
-    return target.keysOf(in, at.at(), ids);
+    return target.keysOf(session, collection.name(), ids);
   }
 
   private static BsonDocument upsert(BsonDocument byId, BsonValue update) {
     return new BsonDocument("q", byId).append("u", update).append("upsert", BsonBoolean.TRUE);
   }
 
-  static BsonArray literally(DocumentEdit edit) {
+  static BsonArray literalReplacement(DocumentEdit edit) {
     return new BsonArray(
         List.of(new BsonDocument("$replaceWith", new BsonDocument("$literal", edit.document()))));
   }

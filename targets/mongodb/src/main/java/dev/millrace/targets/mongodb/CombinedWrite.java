@@ -29,11 +29,14 @@ import org.jspecify.annotations.Nullable;
  * <p>This is only a fast path. After any error, {@link CollectionWriter} finds the cause.
  */
 final class CombinedWrite {
-  /** The limit for one collection. Above it, inserts are faster despite their extra round trips. */
-  private static final int MOST_DOCUMENTS = 500;
+  /**
+   * The limit for one collection. For more documents, plain inserts are faster than upserts,
+   * although they need more round trips.
+   */
+  private static final int MAX_DOCUMENTS = 500;
 
   /** Keeps the command within MongoDB's document size limit. */
-  private static final long MOST_BYTES = 12L << 20;
+  private static final long MAX_BYTES = 12L << 20;
 
   /** The estimated overhead of one operation: its field names and options. */
   private static final int OPERATION_BYTES = 100;
@@ -63,45 +66,48 @@ final class CombinedWrite {
 
   /** The operations on one target collection. Deletes come first: they can free unique values. */
   private record Writes(
-      Namespace source, TargetCollection at, List<BsonDocument> deletes, List<Update> updates) {}
+      Namespace source,
+      TargetCollection collection,
+      List<BsonDocument> deletes,
+      List<Update> updates) {}
 
   CombinedWrite(TargetClient target) {
     this.target = target;
   }
 
   /** Returns false, and adds nothing, if the edits are too many or too large. */
-  boolean add(Namespace source, TargetCollection at, Collection<DocumentEdit> edits) {
-    if (edits.size() > MOST_DOCUMENTS) {
+  boolean add(Namespace source, TargetCollection collection, Collection<DocumentEdit> edits) {
+    if (edits.size() > MAX_DOCUMENTS) {
       return false;
     }
     long size = edits.stream().mapToLong(CombinedWrite::bytes).sum();
-    if (bytes + size > MOST_BYTES) {
+    if (bytes + size > MAX_BYTES) {
       return false;
     }
     bytes += size;
-    Writes writes = new Writes(source, at, new ArrayList<>(), new ArrayList<>());
-    List<Update> alive = new ArrayList<>();
+    Writes writes = new Writes(source, collection, new ArrayList<>(), new ArrayList<>());
+    List<Update> idUpserts = new ArrayList<>();
     for (DocumentEdit edit : edits) {
       BsonDocument byId = edit.byId();
       switch (edit.base()) {
-        case FOUND -> {}
-        case GONE -> writes.deletes().add(byId);
+        case EXISTING -> {}
+        case DELETED -> writes.deletes().add(byId);
         case LITERAL ->
-            writes.updates().add(new Update(byId, CollectionWriter.literally(edit), true));
+            writes.updates().add(new Update(byId, CollectionWriter.literalReplacement(edit), true));
         case WHOLE ->
             writes.updates().add(new Update(byId, Objects.requireNonNull(edit.document()), true));
       }
       edit.updates().forEach(update -> writes.updates().add(new Update(byId, update, false)));
-      if (edit.base() != DocumentEdit.Base.GONE) {
-        alive.add(new Update(byId, byId, true));
+      if (edit.base() != DocumentEdit.Base.DELETED) {
+        idUpserts.add(new Update(byId, byId, true));
       }
     }
     all.add(writes);
-    at.touched().ifPresent(it -> all.add(new Writes(source, it, List.of(), alive)));
+    collection.writtenIds().ifPresent(it -> all.add(new Writes(source, it, List.of(), idUpserts)));
     return true;
   }
 
-  /** Estimates an edit's size. Each update repeats the id, and so does the record for a sweep. */
+  /** Estimates an edit's size in the command, in which each of its operations repeats the id. */
   private static long bytes(DocumentEdit edit) {
     long operations = 3L + edit.updates().size();
     return edit.bytes() + operations * (OPERATION_BYTES + idBytes(edit.id()));
@@ -120,15 +126,16 @@ final class CombinedWrite {
    *
    * @throws Failed if the target rejects an operation, or an update finds no document
    */
-  void write(ClientSession in) {
+  void write(ClientSession session) {
     if (target.hasBulkWrite()) {
-      writeAtOnce(in);
+      writeAtOnce(session);
     } else {
-      all.forEach(writes -> attempt(Set.of(writes.source()), () -> writeCollection(in, writes)));
+      all.forEach(
+          writes -> attempt(Set.of(writes.source()), () -> writeCollection(session, writes)));
     }
   }
 
-  private boolean writeCollection(ClientSession in, Writes writes) {
+  private boolean writeCollection(ClientSession session, Writes writes) {
     List<Statement> deletes = new ArrayList<>();
     for (BsonDocument filter : writes.deletes()) {
       deletes.add(statement(new BsonDocument("q", filter).append("limit", new BsonInt32(1))));
@@ -141,8 +148,9 @@ final class CombinedWrite {
                   .append("u", update.change())
                   .append("upsert", BsonBoolean.valueOf(update.isUpsert()))));
     }
-    target.write(in, writes.at(), "delete", "deletes", deletes);
-    return target.write(in, writes.at(), "update", "updates", updates) == updates.size();
+    target.write(session, writes.collection(), "delete", "deletes", deletes);
+    return target.write(session, writes.collection(), "update", "updates", updates)
+        == updates.size();
   }
 
   /** Uses size 0, because all statements together are known to fit into one command. */
@@ -151,15 +159,15 @@ final class CombinedWrite {
   }
 
   /** Sends {@code bulkWrite} as a raw command, because the driver cannot name collection UUIDs. */
-  private void writeAtOnce(ClientSession in) {
+  private void writeAtOnce(ClientSession session) {
     BsonArray collections = new BsonArray();
     BsonArray operations = new BsonArray();
     List<Namespace> sources = new ArrayList<>();
     for (Writes writes : all) {
       BsonInt32 index = new BsonInt32(collections.size());
       collections.add(
-          new BsonDocument("ns", new BsonString(writes.at().at().toString()))
-              .append("collectionUUID", writes.at().uuid()));
+          new BsonDocument("ns", new BsonString(writes.collection().name().toString()))
+              .append("collectionUUID", writes.collection().uuid()));
       for (BsonDocument filter : writes.deletes()) {
         operations.add(new BsonDocument("delete", index).append("filter", filter));
         sources.add(writes.source());
@@ -181,7 +189,7 @@ final class CombinedWrite {
               .append("errorsOnly", BsonBoolean.TRUE);
       attempt(
           all.stream().map(Writes::source).collect(Collectors.toSet()),
-          () -> isComplete(target.bulkWrite(in, command), sources));
+          () -> isComplete(target.bulkWrite(session, command), sources));
     }
   }
 

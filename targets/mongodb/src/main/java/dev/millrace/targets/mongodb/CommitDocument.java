@@ -19,49 +19,52 @@ import org.bson.BsonTimestamp;
  * all target collections are consistent with each other.
  */
 final class CommitDocument {
-  private final Namespace place;
+  private final Namespace namespace;
   private final MongoCollection<BsonDocument> commits;
   private final BsonDocument id;
 
-  /** False only if the stored commit point is known to be inconsistent, which saves an update. */
-  private boolean mayHold = true;
+  /**
+   * False if the stored commit point is already marked as inconsistent, so that {@link #withdraw}
+   * can skip its update.
+   */
+  private boolean mayBeConsistent = true;
 
-  private boolean mayHoldInTransaction = true;
+  private boolean mayBeConsistentInTransaction = true;
 
   CommitDocument(TargetClient target, String ownDatabase, String pipeline) {
-    this.place = new Namespace(ownDatabase, "commits");
-    this.commits = target.collection(place);
+    this.namespace = new Namespace(ownDatabase, "commits");
+    this.commits = target.collection(namespace);
     this.id = new BsonDocument("_id", new BsonString(pipeline));
   }
 
-  Namespace place() {
-    return place;
+  Namespace namespace() {
+    return namespace;
   }
 
   /** Call this at the start of each attempt of a transaction. */
   void begin() {
-    mayHoldInTransaction = mayHold;
+    mayBeConsistentInTransaction = mayBeConsistent;
   }
 
   /** Call this after the transaction has committed. */
-  void done() {
-    mayHold = mayHoldInTransaction;
+  void committed() {
+    mayBeConsistent = mayBeConsistentInTransaction;
   }
 
   /**
    * @param deadLetters how many documents are missing because the target rejected them
    */
-  void write(ClientSession in, CommitPoint point, long deadLetters) {
-    mayHoldInTransaction = point.consistent();
-    boolean any = point.time() != ClusterTime.NONE;
+  void write(ClientSession session, CommitPoint point, long deadLetters) {
+    mayBeConsistentInTransaction = point.consistent();
+    boolean hasTime = point.time() != ClusterTime.NONE;
     BsonArray excluded = new BsonArray();
     point.excluded().forEach(name -> excluded.add(new BsonString(name)));
     commits.replaceOne(
-        in,
+        session,
         id,
         new BsonDocument("consistent", BsonBoolean.valueOf(point.consistent()))
             // MongoDB would replace Timestamp(0, 0) with the current time.
-            .append("clusterTime", any ? new BsonTimestamp(point.time()) : BsonNull.VALUE)
+            .append("clusterTime", hasTime ? new BsonTimestamp(point.time()) : BsonNull.VALUE)
             .append("reason", new BsonString(point.reason()))
             .append("excluded", excluded)
             .append("deadLetters", new BsonInt64(deadLetters)),
@@ -69,13 +72,13 @@ final class CommitDocument {
   }
 
   /** Marks the commit point as no longer consistent, and keeps its time. */
-  void withdraw(ClientSession in, String reason) {
-    if (!mayHoldInTransaction) {
+  void withdraw(ClientSession session, String reason) {
+    if (!mayBeConsistentInTransaction) {
       return;
     }
-    mayHoldInTransaction = false;
+    mayBeConsistentInTransaction = false;
     commits.updateOne(
-        in,
+        session,
         id.clone().append("consistent", BsonBoolean.TRUE),
         new BsonDocument(
             "$set",

@@ -12,8 +12,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the records of a completed cut-over, which are needed to detect later writes to the source.
- * The target's data cannot show these, because applications may be changing it.
+ * Reads what a completed cut-over has recorded, to detect writes that the source received
+ * afterwards. Comparing with the target cannot show these, because applications may be changing the
+ * target.
  */
 final class CompletedCutover {
   private final TargetClient target;
@@ -30,7 +31,9 @@ final class CompletedCutover {
   }
 
   /**
-   * @param series lists the followed time series of the source
+   * Returns empty if no completed cut-over is recorded.
+   *
+   * @param series lists the source's time series that belong to the pipeline
    */
   Optional<Cutover.Completion> read(Supplier<Stream<Definition>> series, TimeSeriesCopy counter) {
     return CutoverRecord.wayBackStart(target.collection(config.states()), pipeline)
@@ -40,7 +43,8 @@ final class CompletedCutover {
                   .read(pipeline).stream()
                       .collect(Collectors.toMap(MovedNames.Moved::original, it -> it));
           Optional<Long> since = wayBackSince(start);
-          // Skip this once the reverse pipeline has started: its cut-over replaces the time series.
+          // Find time series that have gained measurements. Once the reverse pipeline has started,
+          // it may have added them itself, so they prove no late write.
           Set<Namespace> grown =
               since.isPresent()
                   ? Set.of()
@@ -65,7 +69,7 @@ final class CompletedCutover {
    * Millrace's database in the source, because such a user cannot have run it.
    */
   private Optional<Long> wayBackSince(Position start) {
-    return SourceDefinitions.asked(
+    return SourceDefinitions.readSource(
         "the start of the way back",
         () ->
             Catalog.unlessUnauthorized(

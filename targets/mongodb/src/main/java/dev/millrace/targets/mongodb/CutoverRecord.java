@@ -52,12 +52,15 @@ final class CutoverRecord {
         Optional.ofNullable(stage.get(WAY_BACK)).map(text -> text.asString().getValue()));
   }
 
-  /** The source's position at the end of the pipeline. */
+  /** The last checkpoint of the pipeline; empty until a cut-over has ended it. */
   Optional<Checkpoint> last() {
     return field(states, id, LAST).map(it -> Checkpoint.of(it.asDocument()));
   }
 
-  /** The {@link #position} of a complete cut-over; empty if an older version has completed it. */
+  /**
+   * The position in the target's change stream at which the reverse pipeline starts. Empty if the
+   * cut-over is incomplete, or an older Millrace completed it.
+   */
   static Optional<Position> wayBackStart(MongoCollection<BsonDocument> states, String pipeline) {
     return field(states, new BsonDocument("_id", new BsonString(pipeline)), START)
         .map(it -> Position.of(it.asDocument()));
@@ -69,7 +72,7 @@ final class CutoverRecord {
         .map(it -> it.getDocument(FIELD, new BsonDocument()).get(name));
   }
 
-  /** Fails if the user lacks the privilege that {@link #complete} needs. */
+  /** Tests that the user may open a change stream in the target, as {@link #complete} does. */
   void rehearse() {
     states.watch().cursor().close();
   }
@@ -84,7 +87,8 @@ final class CutoverRecord {
 
   /** Returns a position of the target that lies after all changes of the cut-over. */
   private Position position() {
-    // A change stream from this position may repeat the last write, so write something harmless.
+    // A stream that resumes from here may deliver the last write again. Make that a write to
+    // Millrace's own state, not to a user's collection.
     set(new BsonDocument(FIELD + ".at", new BsonDateTime(Instant.now().toEpochMilli())));
     try (MongoChangeStreamCursor<?> changes =
         states.watch().maxAwaitTime(1, TimeUnit.MILLISECONDS).cursor()) {

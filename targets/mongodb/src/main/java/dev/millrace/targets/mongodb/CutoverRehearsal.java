@@ -15,49 +15,53 @@ import java.util.stream.Stream;
  */
 final class CutoverRehearsal {
   private static final List<String> OPTIONS =
-      Stream.of(Definition.HARMLESS, Definition.CAP, Definition.VALIDATION, List.of(IndexSpec.TTL))
+      Stream.of(
+              Definition.INITIAL_OPTIONS,
+              Definition.CAP,
+              Definition.VALIDATION,
+              List.of(IndexSpec.TTL))
           .flatMap(List::stream)
           .toList();
   private static final Definition.ShardKey UNSHARDED = new Definition.ShardKey.None();
 
   private final DefinitionWriter writer;
   private final TimeSeriesCopy series;
-  private final String standIn;
+  private final String temporaryName;
   private final boolean repeats;
-  private final Set<String> tidied = new HashSet<>();
+  private final Set<String> cleanedDatabases = new HashSet<>();
 
   /**
-   * @param repeats whether to try again what an earlier rehearsal has passed
+   * @param repeats whether to also test definitions that have passed an earlier rehearsal
    */
   CutoverRehearsal(
       DefinitionWriter writer, TimeSeriesCopy series, String pipeline, boolean repeats) {
     this.writer = writer;
     this.series = series;
-    this.standIn = CollectionRebuild.TEMPORARY + BsonValues.hash(pipeline);
+    this.temporaryName = CollectionRebuild.TEMPORARY + BsonValues.hash(pipeline);
     this.repeats = repeats;
   }
 
   /** Rehearses one collection, view or time series. Returns what the server has refused. */
   List<String> of(Namespace source, Definition wanted, Optional<Definition> present) {
-    Namespace at = new Namespace(wanted.name().database(), standIn);
-    if (tidied.add(at.database())) {
+    Namespace targetName = new Namespace(wanted.name().database(), temporaryName);
+    if (cleanedDatabases.add(targetName.database())) {
       // A killed command may have left the temporary collection.
-      drop(at);
+      drop(targetName);
     }
     String mark =
         "rehearsed " + BsonValues.hash(text(wanted) + present.map(CutoverRehearsal::text));
     if (isDone(wanted, present) || (!repeats && writer.own().marks(wanted).contains(mark))) {
       return List.of();
     }
-    List<String> refusals = attempt(source, wanted.named(at), present);
-    drop(at);
+    List<String> refusals = attempt(source, wanted.named(targetName), present);
+    drop(targetName);
     if (refusals.isEmpty()) {
       writer.own().add(wanted, mark);
     } else {
       writer.own().remove(wanted, mark);
     }
     return refusals.stream()
-        .map(it -> it.replace(standIn, wanted.name().collection()))
+        .map(it -> it.replace(temporaryName, wanted.name().collection()))
         .distinct()
         .toList();
   }
@@ -73,28 +77,28 @@ final class CutoverRehearsal {
       case COLLECTION ->
           present
               .map(it -> writer.plan(wanted, it, DefinitionPlan.Phase.FINAL))
-              .filter(plan -> plan.steps().isEmpty() && plan.fixed().isEmpty())
+              .filter(plan -> plan.steps().isEmpty() && plan.needingRebuild().isEmpty())
               .isPresent();
     };
   }
 
   private List<String> attempt(Namespace source, Definition wanted, Optional<Definition> present) {
     if (wanted.kind() == Definition.Kind.VIEW) {
-      return create(wanted, Definition.OF_VIEWS);
+      return create(wanted, Definition.VIEW_OPTIONS);
     }
     if (wanted.kind() == Definition.Kind.TIME_SERIES) {
-      List<String> refusals = fromNothing(wanted);
+      List<String> refusals = fromScratch(wanted);
       return refusals.isEmpty() ? series.copySample(source, wanted) : refusals;
     }
     if (present.isEmpty()) {
-      return fromNothing(wanted);
+      return fromScratch(wanted);
     }
-    return writer.plan(wanted, present.get(), DefinitionPlan.Phase.FINAL).fixed().isEmpty()
+    return writer.plan(wanted, present.get(), DefinitionPlan.Phase.FINAL).needingRebuild().isEmpty()
         ? inPlace(wanted, present.get())
-        : fromNothing(CollectionRebuild.withExtras(wanted, present.get(), writer.own()));
+        : fromScratch(CollectionRebuild.withExtras(wanted, present.get(), writer.own()));
   }
 
-  private List<String> fromNothing(Definition wanted) {
+  private List<String> fromScratch(Definition wanted) {
     List<String> refusals = create(wanted, CollectionRebuild.OPTIONS);
     return refusals.isEmpty() ? align(wanted) : refusals;
   }
@@ -112,8 +116,8 @@ final class CutoverRehearsal {
               }
               writer.own().addAll(empty, writer.own().marks(present));
             });
-    // Skip sharding if the collection already has its shard key. It requires a privilege that the
-    // cut-over then does not need.
+    // If the real collection already has its shard key, do not shard the temporary one. That would
+    // require a privilege that the cut-over itself does not need.
     boolean hasKey = wanted.shardKey().equals(present.shardKey());
     return refusals.isEmpty()
         ? align(hasKey ? wanted.with(wanted.options(), wanted.indexes(), UNSHARDED) : wanted)
@@ -134,7 +138,7 @@ final class CutoverRehearsal {
       DefinitionPlan left = writer.plan(wanted, read(wanted), DefinitionPlan.Phase.FINAL);
       refusals.addAll(left.conflicts());
       Stream.concat(
-              left.fixed().stream().map(CollectionRebuild::what),
+              left.needingRebuild().stream().map(CollectionRebuild::describe),
               left.steps().stream().map(DefinitionStep::what))
           .forEach(it ->
               refusals.add(
@@ -149,15 +153,16 @@ final class CutoverRehearsal {
         writer
             .catalog()
             .read(wanted.name())
-            .orElseThrow(() -> DroppedCollections.droppedAtOnce(wanted.name(), "the target"));
+            .orElseThrow(() -> DroppedCollections.afterCreation(wanted.name(), "the target"));
     if (present.kind() == Definition.Kind.TIME_SERIES) {
-      // As in the cut-over, the pipeline then owns the index that the server adds by itself.
+      // The server adds an index to each new time series. Mark the series as Millrace's own, so
+      // that the plan may drop that index.
       writer.own().add(present, writer.catalog().fingerprint(present));
     }
     return present;
   }
 
-  private void drop(Namespace at) {
-    writer.catalog().listed(at).ifPresent(writer::drop);
+  private void drop(Namespace targetName) {
+    writer.catalog().listed(targetName).ifPresent(writer::drop);
   }
 }

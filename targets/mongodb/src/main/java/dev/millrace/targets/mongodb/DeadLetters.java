@@ -57,12 +57,12 @@ final class DeadLetters extends DeadLetterRules<ClientSession, RuntimeException>
   /** Leaves room for the other fields within MongoDB's limit of 16 MiB. */
   private static final int MAX_JSON = 15 << 20;
 
-  private final MongoCollection<BsonDocument> letters;
+  private final MongoCollection<BsonDocument> deadLetters;
   private final String pipeline;
   private final JsonBuffer json = new JsonBuffer();
 
   DeadLetters(TargetClient target, String ownDatabase, String pipeline) {
-    this.letters = target.collection(new Namespace(ownDatabase, NAME));
+    this.deadLetters = target.collection(new Namespace(ownDatabase, NAME));
     this.pipeline = pipeline;
   }
 
@@ -94,14 +94,14 @@ final class DeadLetters extends DeadLetterRules<ClientSession, RuntimeException>
 
   /** Creates the collection if it is missing, and counts the dead letters. */
   void load() {
-    letters.createIndex(
+    deadLetters.createIndex(
         Sorts.ascending(PIPELINE, DATABASE, COLLECTION, ID), new IndexOptions().unique(true));
-    restore(countWith(letters::aggregate));
+    restore(countWith(deadLetters::aggregate));
   }
 
   @Override
   protected Map<Namespace, Long> countStored(ClientSession session) {
-    return countWith(stages -> letters.aggregate(session, stages));
+    return countWith(stages -> deadLetters.aggregate(session, stages));
   }
 
   private Map<Namespace, Long> countWith(Function<List<Bson>, Iterable<BsonDocument>> aggregate) {
@@ -120,10 +120,10 @@ final class DeadLetters extends DeadLetterRules<ClientSession, RuntimeException>
   Set<String> among(ClientSession session, Namespace collection, Collection<String> ids) {
     return ids.isEmpty()
         ? Set.of()
-        : letters
+        : deadLetters
             .find(session, of(pipeline, collection, ids))
             .projection(Projections.include(ID))
-            .map(letter -> letter.getString(ID).getValue())
+            .map(deadLetter -> deadLetter.getString(ID).getValue())
             .into(new HashSet<>());
   }
 
@@ -152,31 +152,35 @@ final class DeadLetters extends DeadLetterRules<ClientSession, RuntimeException>
   @Override
   protected void put(ClientSession session, List<DeadLetter> rejected) {
     List<WriteModel<BsonDocument>> writes = new ArrayList<>();
-    for (DeadLetter letter : rejected) {
-      BsonDocument filter = of(pipeline, letter.address());
+    for (DeadLetter deadLetter : rejected) {
+      BsonDocument filter = of(pipeline, deadLetter.address());
       BsonDocument stored =
-          filter.clone().append(KEY, RawValue.of(letter.key().orElseThrow()).toValue());
-      stored.putAll(versionFields(letter.version()));
-      stored.putAll(reasonFields(letter));
+          filter.clone().append(KEY, RawValue.of(deadLetter.key().orElseThrow()).toValue());
+      stored.putAll(versionFields(deadLetter.version()));
+      stored.putAll(reasonFields(deadLetter));
       writes.add(new ReplaceOneModel<>(filter, stored, new ReplaceOptions().upsert(true)));
     }
-    letters.bulkWrite(session, writes);
+    deadLetters.bulkWrite(session, writes);
   }
 
   @Override
   protected void updateReasons(ClientSession session, List<DeadLetter> retried) {
     List<WriteModel<BsonDocument>> writes = new ArrayList<>();
-    for (DeadLetter letter : retried) {
-      writes.add(new UpdateOneModel<>(of(pipeline, letter.address()), set(reasonFields(letter))));
+    for (DeadLetter deadLetter : retried) {
+      writes.add(
+          new UpdateOneModel<>(of(pipeline, deadLetter.address()), set(reasonFields(deadLetter))));
     }
-    letters.bulkWrite(session, writes);
+    deadLetters.bulkWrite(session, writes);
   }
 
-  /** Records partial updates of rejected documents, and removes their outdated JSON. */
+  /**
+   * Updates the dead letters of documents that received a partial update: sets the new version, and
+   * removes the stored JSON, which is outdated.
+   */
   void outdate(ClientSession session, Namespace collection, Map<String, DocumentEdit> updated) {
     updated.forEach((id, edit) -> {
       BsonDocument fields = versionFields(edit.version()).append(DOCUMENT, BsonNull.VALUE);
-      letters.updateOne(session, of(pipeline, collection, List.of(id)), set(fields));
+      deadLetters.updateOne(session, of(pipeline, collection, List.of(id)), set(fields));
     });
   }
 
@@ -186,10 +190,10 @@ final class DeadLetters extends DeadLetterRules<ClientSession, RuntimeException>
         .append(HAPPENED_AT, new BsonDateTime(millis));
   }
 
-  private static BsonDocument reasonFields(DeadLetter letter) {
-    String document = letter.document();
-    return new BsonDocument(CODE, new BsonString(letter.code()))
-        .append(REASON, new BsonString(letter.reason()))
+  private static BsonDocument reasonFields(DeadLetter deadLetter) {
+    String document = deadLetter.document();
+    return new BsonDocument(CODE, new BsonString(deadLetter.code()))
+        .append(REASON, new BsonString(deadLetter.reason()))
         .append(DOCUMENT, document == null ? BsonNull.VALUE : new BsonString(document));
   }
 
@@ -199,22 +203,22 @@ final class DeadLetters extends DeadLetterRules<ClientSession, RuntimeException>
 
   @Override
   protected boolean delete(ClientSession session, Namespace collection, Collection<String> ids) {
-    return letters.deleteMany(session, of(pipeline, collection, ids)).getDeletedCount() > 0;
+    return deadLetters.deleteMany(session, of(pipeline, collection, ids)).getDeletedCount() > 0;
   }
 
   @Override
   protected void deleteAll(ClientSession session, Namespace collection) {
-    letters.deleteMany(session, of(pipeline, collection));
+    deadLetters.deleteMany(session, of(pipeline, collection));
   }
 
   @Override
   protected void deleteOlder(ClientSession session, Namespace collection, String version) {
-    letters.deleteMany(
+    deadLetters.deleteMany(
         session, Filters.and(of(pipeline, collection), Filters.lt(VERSION, version)));
   }
 
   @Override
   protected void move(ClientSession session, Namespace from, Namespace to) {
-    letters.updateMany(session, of(pipeline, from), set(of(pipeline, to)));
+    deadLetters.updateMany(session, of(pipeline, from), set(of(pipeline, to)));
   }
 }

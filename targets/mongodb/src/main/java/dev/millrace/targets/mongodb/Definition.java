@@ -30,10 +30,10 @@ record Definition(
   static final String VALIDATOR = "validator";
   static final List<String> VALIDATION = List.of(VALIDATOR, "validationLevel", "validationAction");
   static final List<String> CAP = List.of("capped", "size", "max");
-  static final List<String> OF_VIEWS = List.of("viewOn", "pipeline", IndexSpec.COLLATION);
+  static final List<String> VIEW_OPTIONS = List.of("viewOn", "pipeline", IndexSpec.COLLATION);
 
   /** Options that neither reject nor delete documents, and that a new collection gets at once. */
-  static final List<String> HARMLESS =
+  static final List<String> INITIAL_OPTIONS =
       List.of(
           IndexSpec.COLLATION,
           CLUSTERED,
@@ -96,7 +96,10 @@ record Definition(
     return BsonValues.number(options, IndexSpec.TTL);
   }
 
-  /** Begins a command that the server refuses if another collection has taken the name. */
+  /**
+   * Returns a command on this collection. It includes the UUID, so the server refuses it if the
+   * collection was replaced.
+   */
   BsonDocument command(String command) {
     BsonDocument begun = new BsonDocument(command, new BsonString(name.collection()));
     uuid.ifPresent(it -> begun.append("collectionUUID", it));
@@ -124,7 +127,7 @@ record Definition(
   String viewFingerprint() {
     return BsonValues.hash(
         BsonValues.text(
-            BsonValues.only(options, OF_VIEWS)
+            BsonValues.only(options, VIEW_OPTIONS)
                 .append(IndexSpec.COLLATION, IndexSpec.collation(options))));
   }
 

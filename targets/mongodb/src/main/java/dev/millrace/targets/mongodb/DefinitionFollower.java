@@ -34,11 +34,15 @@ final class DefinitionFollower implements AutoCloseable {
   private static final Duration RETRY_AFTER = Duration.ofMinutes(1);
 
   /**
-   * The pause is this many times as long as the pass, which limits the load of many collections.
+   * The pause between two comparisons of all definitions is this multiple of their duration, which
+   * limits the load on the servers.
    */
   private static final int PAUSE_FACTOR = 10;
 
-  /** Marks a collection that the pipeline has filled from its first document. */
+  /**
+   * Recorded in {@link OwnDefinitions} for a collection that was empty when the pipeline first
+   * wrote to it.
+   */
   static final String FILLED = "filled";
 
   private final TargetClient target;
@@ -46,7 +50,7 @@ final class DefinitionFollower implements AutoCloseable {
   private final DefinitionWriter writer;
   private final WrittenCollections written;
   private final TargetNames names;
-  private final boolean all;
+  private final boolean followsAllDefinitions;
   private final Runnable guard;
   private final Thread thread;
   private final Semaphore wakeUps = new Semaphore(0);
@@ -68,7 +72,7 @@ final class DefinitionFollower implements AutoCloseable {
    */
   DefinitionFollower(
       MongoSettings config, String pipeline, SourceDefinitions source, Runnable guard) {
-    this.target = TargetClient.patient(config);
+    this.target = TargetClient.withLongTimeout(config);
     this.source = source;
     this.writer =
         new DefinitionWriter(
@@ -79,14 +83,17 @@ final class DefinitionFollower implements AutoCloseable {
             line -> LOG.info("pipeline {}: target {}", pipeline, line));
     this.written = new WrittenCollections(target, config.database(), pipeline);
     this.names = new TargetNames(config.namespaces());
-    this.all = config.definitions();
+    this.followsAllDefinitions = config.definitions();
     this.guard = guard;
     // Virtual, so that an interrupt ends its wait for the server.
     this.thread =
         Thread.ofVirtual().name("millrace-" + pipeline + "-definitions").unstarted(this::run);
   }
 
-  /** Returns the mark for a target collection that has received this source's indexes. */
+  /**
+   * Returns the text that {@link OwnDefinitions} stores for a target collection once it has the
+   * indexes of this source collection.
+   */
   static String indexedAs(Namespace source) {
     return "indexed as " + source;
   }
@@ -99,7 +106,7 @@ final class DefinitionFollower implements AutoCloseable {
     }
   }
 
-  /** Starts the next pass at once, because a collection was renamed. */
+  /** Compares the definitions again without waiting for the end of the pause. */
   void wake() {
     wakeUps.release();
   }
@@ -130,7 +137,7 @@ final class DefinitionFollower implements AutoCloseable {
 
   private void passOrReport() {
     try {
-      target.answering("following definitions in", this::pass);
+      target.translatingErrors("following definitions in", this::pass);
       lastError = "";
     } catch (RuntimeException e) {
       cutOver =
@@ -153,15 +160,17 @@ final class DefinitionFollower implements AutoCloseable {
     RuntimeException failed = null;
     for (Namespace name : followed) {
       try {
-        Namespace at = names.of(name);
+        Namespace targetName = names.of(name);
         compare(
             name,
             Optional.ofNullable(inSource.computeIfAbsent(name.database(), source::list).get(name)),
             Optional.ofNullable(
-                inTarget.computeIfAbsent(at.database(), writer.catalog()::list).get(at)));
+                inTarget
+                    .computeIfAbsent(targetName.database(), writer.catalog()::list)
+                    .get(targetName)));
       } catch (MongoCommandException e) {
         // Continue with the other collections. It is no error if this one was dropped or renamed.
-        failed = DroppedCollections.isGone(e) ? failed : e;
+        failed = DroppedCollections.causedError(e) ? failed : e;
       } catch (MillraceException e) {
         if (!(e.getCause() instanceof MongoCommandException)) {
           throw e;
@@ -177,7 +186,7 @@ final class DefinitionFollower implements AutoCloseable {
 
   private Set<Namespace> followed() {
     Set<Namespace> followed = new TreeSet<>(written.read().keySet());
-    if (all) {
+    if (followsAllDefinitions) {
       followed.addAll(writer.own().sources());
     }
     copy.collections()
@@ -194,7 +203,7 @@ final class DefinitionFollower implements AutoCloseable {
   private void compare(Namespace name, Optional<Definition> inSource, Optional<Definition> listed) {
     Translation.Wanted wanted =
         inSource
-            .flatMap(source::completed)
+            .flatMap(source::withIndexesAndShardKey)
             .map(it -> source.translated(it, writer.catalog()))
             .orElseGet(() -> new Translation.Wanted(Optional.empty(), List.of(), List.of()));
     Compared last = compared.get(name);
@@ -206,13 +215,14 @@ final class DefinitionFollower implements AutoCloseable {
             || System.nanoTime() - last.atNanos() < RETRY_AFTER.toNanos())) {
       return;
     }
-    List<String> problems = new ArrayList<>(all ? wanted.problems() : List.of());
+    List<String> problems = new ArrayList<>(followsAllDefinitions ? wanted.problems() : List.of());
     problems.addAll(align(name, wanted.definition(), listed));
     problems.stream()
         .filter(it -> last == null || !last.problems().contains(it))
         .forEach(DefinitionFollower::report);
     wanted.omitted().stream()
-        .filter(it -> all && (last == null || !last.wanted().omitted().contains(it)))
+        .filter(
+            it -> followsAllDefinitions && (last == null || !last.wanted().omitted().contains(it)))
         .forEach(it -> report("Millrace leaves out " + it));
     compared.put(name, new Compared(wanted, listed, problems, System.nanoTime()));
   }
@@ -229,12 +239,13 @@ final class DefinitionFollower implements AutoCloseable {
     boolean isCollection = present.equals(Optional.of(Definition.Kind.COLLECTION));
     if (isCollection && kind.equals(present)) {
       return listed
-          .flatMap(writer.catalog()::completed)
+          .flatMap(writer.catalog()::withIndexesAndShardKey)
           .map(it -> alignCollection(name, wanted.orElseThrow(), it))
           .orElse(List.of());
     }
-    if (!all || isCollection) {
-      // Only the pipeline drops collections, and views are followed only with definitions: true.
+    if (!followsAllDefinitions || isCollection) {
+      // The rest handles views and time series, which only `definitions: true` replicates. This
+      // thread never drops a collection.
       return List.of();
     }
     if (kind.equals(Optional.of(Definition.Kind.VIEW))) {
@@ -251,11 +262,11 @@ final class DefinitionFollower implements AutoCloseable {
 
   private List<String> alignCollection(Namespace name, Definition wanted, Definition present) {
     DefinitionPlan plan = writer.plan(wanted, present, DefinitionPlan.Phase.REPLICATING);
-    if (!all) {
+    if (!followsAllDefinitions) {
       return alignInitialIndexes(name, present, plan);
     }
     List<String> problems = new ArrayList<>(plan.conflicts());
-    plan.fixed()
+    plan.needingRebuild()
         .forEach(what ->
             problems.add(
                 "%s of target %s differs from the source's, so the cut-over will take longer to copy it. To avoid that, drop it in the target and run `millrace restart`"

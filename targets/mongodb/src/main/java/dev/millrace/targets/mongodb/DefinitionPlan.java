@@ -14,7 +14,10 @@ import org.bson.BsonValue;
 
 /** Compares a target collection with its wanted definition. It talks to no server. */
 final class DefinitionPlan {
-  /** Only in the final phase may the target get definitions that reject or delete documents. */
+  /**
+   * Before or during the cut-over's last step. Only that step ({@code FINAL}) adds unique
+   * constraints, validators, TTLs and caps.
+   */
   enum Phase {
     REPLICATING,
     FINAL
@@ -32,7 +35,7 @@ final class DefinitionPlan {
   private final boolean ownsValidator;
   private final List<DefinitionStep> steps = new ArrayList<>();
   private final List<String> conflicts = new ArrayList<>();
-  private final List<String> fixed = new ArrayList<>();
+  private final List<String> needingRebuild = new ArrayList<>();
   private final List<String> extras = new ArrayList<>();
 
   /**
@@ -65,8 +68,8 @@ final class DefinitionPlan {
   }
 
   /** Differences that need a new collection, because MongoDB cannot change them in place. */
-  List<String> fixed() {
-    return fixed;
+  List<String> needingRebuild() {
+    return needingRebuild;
   }
 
   /** Definitions that only the target has. Millrace keeps them. */
@@ -74,8 +77,11 @@ final class DefinitionPlan {
     return extras;
   }
 
-  /** Whether the index is unique, and the collection has the same index without that option too. */
-  static boolean hasPlainTwin(IndexSpec index, Definition collection) {
+  /**
+   * Whether the index is unique, and the collection also has a non-unique index that is otherwise
+   * the same.
+   */
+  static boolean hasNonUniqueTwin(IndexSpec index, Definition collection) {
     return index.is(IndexSpec.UNIQUE)
         && collection.indexes().stream()
             .anyMatch(it -> !it.is(IndexSpec.UNIQUE) && it.hasStructureOf(index));
@@ -83,45 +89,51 @@ final class DefinitionPlan {
 
   private void planIndexes(Predicate<IndexSpec> isOwn) {
     Set<String> taken = new HashSet<>();
-    for (IndexSpec has : present.indexes()) {
-      Optional<IndexSpec> same = wanted.index(has.name());
-      if (same.isPresent() && canBecome(has, same.get())) {
-        taken.add(has.name());
-        modify(has, same.get());
-      } else if (isOwn.test(has)) {
-        steps.addFirst(new DefinitionStep.DropIndex(has));
+    for (IndexSpec existing : present.indexes()) {
+      Optional<IndexSpec> same = wanted.index(existing.name());
+      if (same.isPresent() && canBecome(existing, same.get())) {
+        taken.add(existing.name());
+        modify(existing, same.get());
+      } else if (isOwn.test(existing)) {
+        steps.addFirst(new DefinitionStep.DropIndex(existing));
       } else if (same.isPresent()) {
-        taken.add(has.name());
+        taken.add(existing.name());
         conflicts.add(
             "index %s of target %s differs from the source's, and Millrace did not create it. Drop it in the target"
-                .formatted(has.name(), present));
+                .formatted(existing.name(), present));
       } else {
-        extras.add("index %s of %s".formatted(has.name(), present));
+        extras.add("index %s of %s".formatted(existing.name(), present));
       }
     }
-    // A time series gets complete indexes at once. collMod cannot add a TTL to them later, and its
-    // copy receives no changes anyway.
-    boolean whole = phase == Phase.FINAL || wanted.kind() == Definition.Kind.TIME_SERIES;
+    // Indexes of a time series get their TTL at once, because collMod cannot add it later. That is
+    // safe, because no changes are replicated to a time series.
+    boolean withConstraints = phase == Phase.FINAL || wanted.kind() == Definition.Kind.TIME_SERIES;
     for (IndexSpec index : wanted.indexes()) {
-      // Postpone a unique index if it also exists as a non-unique one. Without the option, the
-      // server would refuse it as a duplicate.
-      if (!taken.contains(index.name()) && (whole || !hasPlainTwin(index, wanted))) {
-        steps.add(new DefinitionStep.CreateIndex(whole ? index : index.heldBack()));
+      // During replication, indexes are created without `unique`. Postpone one that would then
+      // equal another index, because the server refuses duplicates.
+      if (!taken.contains(index.name()) && (withConstraints || !hasNonUniqueTwin(index, wanted))) {
+        steps.add(
+            new DefinitionStep.CreateIndex(withConstraints ? index : index.withoutConstraints()));
       }
     }
   }
 
-  /** {@code collMod} can add {@code unique} and a TTL, but cannot remove them. */
-  private boolean canBecome(IndexSpec has, IndexSpec index) {
-    return has.hasStructureOf(index)
-        && (has.is(IndexSpec.UNIQUE) ? index.is(IndexSpec.UNIQUE) : !hasPlainTwin(index, wanted))
-        && (has.ttlSeconds().isEmpty() || index.ttlSeconds().isPresent());
+  /**
+   * Whether {@code collMod} can turn the existing index into the wanted one. It can add {@code
+   * unique} and a TTL, but not remove them.
+   */
+  private boolean canBecome(IndexSpec existing, IndexSpec index) {
+    return existing.hasStructureOf(index)
+        && (existing.is(IndexSpec.UNIQUE)
+            ? index.is(IndexSpec.UNIQUE)
+            : !hasNonUniqueTwin(index, wanted))
+        && (existing.ttlSeconds().isEmpty() || index.ttlSeconds().isPresent());
   }
 
-  private void modify(IndexSpec has, IndexSpec index) {
+  private void modify(IndexSpec existing, IndexSpec index) {
     String name = index.name();
     boolean hidden = index.is(IndexSpec.HIDDEN);
-    if (has.is(IndexSpec.HIDDEN) != hidden) {
+    if (existing.is(IndexSpec.HIDDEN) != hidden) {
       modify(
           (hidden ? "hide" : "unhide") + " index " + name,
           change(name, IndexSpec.HIDDEN, BsonBoolean.valueOf(hidden)));
@@ -130,17 +142,17 @@ final class DefinitionPlan {
       return;
     }
     boolean prepared = index.is(IndexSpec.PREPARE_UNIQUE);
-    if (index.is(IndexSpec.UNIQUE) && !has.is(IndexSpec.UNIQUE)) {
+    if (index.is(IndexSpec.UNIQUE) && !existing.is(IndexSpec.UNIQUE)) {
       modify(
           "make index %s unique".formatted(name),
           change(name, IndexSpec.PREPARE_UNIQUE, BsonBoolean.TRUE),
           change(name, IndexSpec.UNIQUE, BsonBoolean.TRUE));
-    } else if (!index.is(IndexSpec.UNIQUE) && has.is(IndexSpec.PREPARE_UNIQUE) != prepared) {
+    } else if (!index.is(IndexSpec.UNIQUE) && existing.is(IndexSpec.PREPARE_UNIQUE) != prepared) {
       modify(
           "set prepareUnique of index " + name,
           change(name, IndexSpec.PREPARE_UNIQUE, BsonBoolean.valueOf(prepared)));
     }
-    if (!has.ttlSeconds().equals(index.ttlSeconds())) {
+    if (!existing.ttlSeconds().equals(index.ttlSeconds())) {
       modify(
           "turn on the TTL of index " + name,
           change(name, IndexSpec.TTL, new BsonInt64(index.ttlSeconds().orElseThrow())));
@@ -170,12 +182,13 @@ final class DefinitionPlan {
           conflicts.add(
               "the target user may not read the shard key of %s. Grant the role `clusterManager`"
                   .formatted(present));
-      case Definition.ShardKey.By(BsonDocument has) when BsonValues.areSame(has, key) -> {}
-      case Definition.ShardKey.By(BsonDocument has) -> {
-        if (BsonValues.areSame(has, BsonValues.only(key, firstFields(key, has.size())))) {
+      case Definition.ShardKey.By(BsonDocument existing)
+          when BsonValues.areSame(existing, key) -> {}
+      case Definition.ShardKey.By(BsonDocument existing) -> {
+        if (BsonValues.areSame(existing, BsonValues.only(key, firstFields(key, existing.size())))) {
           steps.add(new DefinitionStep.Shard(key, true));
         } else {
-          fixed.add("the shard key");
+          needingRebuild.add("the shard key");
         }
       }
     }
@@ -204,14 +217,14 @@ final class DefinitionPlan {
 
   private void planOptions() {
     BsonDocument options = wanted.options();
-    BsonDocument has = present.options();
-    if (!IndexSpec.collation(options).equals(IndexSpec.collation(has))) {
-      fixed.add("the collation");
+    BsonDocument existing = present.options();
+    if (!IndexSpec.collation(options).equals(IndexSpec.collation(existing))) {
+      needingRebuild.add("the collation");
     }
-    if (options.containsKey(Definition.CLUSTERED) != has.containsKey(Definition.CLUSTERED)) {
-      fixed.add("the clustered index");
+    if (options.containsKey(Definition.CLUSTERED) != existing.containsKey(Definition.CLUSTERED)) {
+      needingRebuild.add("the clustered index");
     }
-    if (hasImages(options) != hasImages(has)) {
+    if (hasImages(options) != hasImages(existing)) {
       BsonDocument images = new BsonDocument("enabled", BsonBoolean.valueOf(hasImages(options)));
       modify("set " + Definition.IMAGES, new BsonDocument(Definition.IMAGES, images));
     }
@@ -219,9 +232,9 @@ final class DefinitionPlan {
       return;
     }
     if (!cap(wanted).equals(cap(present))) {
-      fixed.add("the capped size");
+      needingRebuild.add("the capped size");
     }
-    planValidation(validation(options), validation(has));
+    planValidation(validation(options), validation(existing));
     if (!wanted.ttlSeconds().equals(present.ttlSeconds())) {
       BsonValue seconds =
           wanted.ttlSeconds().<BsonValue>map(BsonInt64::new).orElse(new BsonString("off"));
@@ -229,8 +242,8 @@ final class DefinitionPlan {
     }
   }
 
-  private void planValidation(BsonDocument validation, BsonDocument has) {
-    if (BsonValues.areSame(validation, has)) {
+  private void planValidation(BsonDocument validation, BsonDocument existing) {
+    if (BsonValues.areSame(validation, existing)) {
       return;
     }
     if (wanted.validatorFingerprint().isPresent() || present.validatorFingerprint().isEmpty()) {

@@ -5,7 +5,10 @@ import org.bson.BsonDocument;
 
 /** One change of a target collection's definition. */
 sealed interface DefinitionStep {
-  /** Names the change, and none of the definition's values: {@code create index email_1}. */
+  /**
+   * Describes the change for messages, such as {@code create index email_1}. It quotes no filter or
+   * validator, which may have private values.
+   */
   String what();
 
   record DropIndex(IndexSpec index) implements DefinitionStep {
@@ -23,12 +26,16 @@ sealed interface DefinitionStep {
   }
 
   /**
-   * @param changes the arguments of one {@code collMod} each
+   * Changes options of the collection or of an index.
+   *
+   * @param changes each element has the arguments of one {@code collMod} command
    */
   record Modify(String what, List<BsonDocument> changes) implements DefinitionStep {}
 
   /**
-   * @param refines whether the collection is sharded by a prefix of the key
+   * Sets the shard key.
+   *
+   * @param refines whether the collection is already sharded by a prefix of this key
    */
   record Shard(BsonDocument key, boolean refines) implements DefinitionStep {
     @Override

@@ -56,7 +56,8 @@ final class DefinitionWriter {
   }
 
   DefinitionPlan plan(Definition wanted, Definition present, DefinitionPlan.Phase phase) {
-    // The server adds an index to a new time series. The pipeline owns it if it owns the series.
+    // All indexes of a time series that Millrace created count as its own, including the one that
+    // the server adds.
     Predicate<IndexSpec> isOwn = isOwn(present) ? any -> true : own.indexesOf(present);
     return new DefinitionPlan(wanted, present, isOwn, own.hasValidatorOf(present), phase);
   }
@@ -170,10 +171,13 @@ final class DefinitionWriter {
     run(wanted, "create", Definition.toCreate(wanted.options(), options));
   }
 
-  /** Creates a view or an empty time series, in the place of the pipeline's earlier one. */
+  /**
+   * Creates a view or an empty time series. First drops an existing one if this pipeline created
+   * it; otherwise returns the conflict.
+   */
   List<String> replace(Namespace source, Definition wanted, Optional<Definition> present) {
     if (present.isPresent() && !isOwn(present.get())) {
-      return List.of(inTheWay(present.get(), source));
+      return List.of(nameConflict(present.get(), source));
     }
     return attempt(
         wanted,
@@ -182,7 +186,7 @@ final class DefinitionWriter {
           present.ifPresent(this::drop);
           if (wanted.kind() == Definition.Kind.VIEW) {
             own.add(wanted, wanted.viewFingerprint(), source);
-            create(wanted, Definition.OF_VIEWS);
+            create(wanted, Definition.VIEW_OPTIONS);
           } else {
             createTimeSeries(source, wanted);
           }
@@ -192,12 +196,12 @@ final class DefinitionWriter {
   private void createTimeSeries(Namespace source, Definition wanted) {
     own.remove(wanted, Catalog.ANY_TIME_SERIES);
     own.add(wanted, CREATING, source);
-    create(wanted, Definition.HARMLESS);
+    create(wanted, Definition.INITIAL_OPTIONS);
     own.add(wanted, catalog.fingerprint(wanted));
     own.remove(wanted, CREATING);
   }
 
-  static String inTheWay(Definition present, Namespace source) {
+  static String nameConflict(Definition present, Namespace source) {
     return "the target has a %s that is not Millrace's copy of %s. Drop it in the target, or map the name to another one with `sink.namespaces`"
         .formatted(present, source);
   }
@@ -222,11 +226,11 @@ final class DefinitionWriter {
   }
 
   void drop(Definition present) {
-    DroppedCollections.unlessGone(() -> run(present, "drop", new BsonDocument()));
+    DroppedCollections.ignore(() -> run(present, "drop", new BsonDocument()));
     own.forget(present);
   }
 
-  /** Announces a change and makes it. Returns the refusal, if there is one. */
+  /** Reports a change as progress, and makes it. Returns a message if the server refuses it. */
   List<String> attempt(Definition on, String what, Runnable change) {
     announce(on, what);
     return refusal(on, what, change);
@@ -242,7 +246,7 @@ final class DefinitionWriter {
       change.run();
       return List.of();
     } catch (MongoCommandException e) {
-      if (MongoFailures.isTransient(e) || DroppedCollections.isGone(e)) {
+      if (MongoFailures.isTransient(e) || DroppedCollections.causedError(e)) {
         throw e;
       }
       return List.of(refusal(on, what, e.getErrorCode(), TargetClient.withoutValues(e)));

@@ -31,16 +31,17 @@ final class Deployments {
     if (ObjectId.isValid(id) && ObjectId.isValid(sourceId)) {
       return id.equals(sourceId);
     }
-    try (MongoClient followed = MongoClients.connect(source.reveal())) {
-      BsonDocument here = hello(target);
-      BsonDocument there = hello(followed);
-      if (here.containsKey("setName") || there.containsKey("setName")) {
-        return here.getString("setName", new BsonString(""))
-                .equals(there.getString("setName", new BsonString("")))
-            && !Collections.disjoint(members(here), members(there));
+    try (MongoClient sourceClient = MongoClients.connect(source.reveal())) {
+      BsonDocument ofTarget = hello(target);
+      BsonDocument ofSource = hello(sourceClient);
+      if (ofTarget.containsKey("setName") || ofSource.containsKey("setName")) {
+        return ofTarget
+                .getString("setName", new BsonString(""))
+                .equals(ofSource.getString("setName", new BsonString("")))
+            && !Collections.disjoint(members(ofTarget), members(ofSource));
       }
       Optional<BsonValue> cluster = cluster(target);
-      return cluster.isEmpty() || cluster.equals(cluster(followed));
+      return cluster.isEmpty() || cluster.equals(cluster(sourceClient));
     }
   }
 

@@ -16,8 +16,8 @@ import org.bson.RawBsonDocument;
 
 /** Inserts documents unchanged, outside transactions, into a collection without other writers. */
 final class DocumentCopy {
-  static final int MOST_DOCUMENTS = 1_000;
-  private static final long MOST_BYTES = 8L << 20;
+  static final int MAX_DOCUMENTS = 1_000;
+  private static final long MAX_BYTES = 8L << 20;
 
   private final TargetClient target;
   private final MongoCollection<RawBsonDocument> into;
@@ -44,14 +44,15 @@ final class DocumentCopy {
               new UpdateOptions().upsert(true)));
     }
     bytes += document.length();
-    if (waiting.size() >= MOST_DOCUMENTS || bytes >= MOST_BYTES) {
+    if (waiting.size() >= MAX_DOCUMENTS || bytes >= MAX_BYTES) {
       flush();
     }
   }
 
   void flush() {
     if (!waiting.isEmpty()) {
-      // Only a capped collection has an order, and ordered writes to shards are slow.
+      // Insertion order matters only in a capped collection, and ordered writes to shards are
+      // slow.
       into.bulkWrite(waiting, new BulkWriteOptions().ordered(definition.isCapped()));
       target.noteProgress();
     }

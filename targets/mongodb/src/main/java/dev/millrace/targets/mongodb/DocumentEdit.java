@@ -26,12 +26,12 @@ record DocumentEdit(
     List<RawBsonDocument> updates,
     String version,
     boolean isRetry) {
-  private static final long COST = 300;
+  private static final long OVERHEAD_BYTES = 300;
 
   /** The state of the document before the partial updates. */
   enum Base {
     /** The document that the target already has. */
-    FOUND,
+    EXISTING,
     /** A full document, which is inserted or replaces the existing one. */
     WHOLE,
     /**
@@ -40,17 +40,17 @@ record DocumentEdit(
      */
     LITERAL,
     /** The document is deleted. */
-    GONE
+    DELETED
   }
 
-  static DocumentEdit found(RawValue id, String version) {
+  static DocumentEdit existing(RawValue id, String version) {
     return new DocumentEdit(
-        ExactBson.value(id), Base.FOUND, null, new ArrayList<>(), version, false);
+        ExactBson.value(id), Base.EXISTING, null, new ArrayList<>(), version, false);
   }
 
-  static DocumentEdit gone(RawValue id, String version) {
+  static DocumentEdit deleted(RawValue id, String version) {
     return new DocumentEdit(
-        ExactBson.value(id), Base.GONE, null, new ArrayList<>(), version, false);
+        ExactBson.value(id), Base.DELETED, null, new ArrayList<>(), version, false);
   }
 
   /**
@@ -97,7 +97,7 @@ record DocumentEdit(
 
   /** The approximate size in memory. */
   long bytes() {
-    long bytes = COST + size(document);
+    long bytes = OVERHEAD_BYTES + size(document);
     for (RawBsonDocument update : updates) {
       bytes += size(update);
     }

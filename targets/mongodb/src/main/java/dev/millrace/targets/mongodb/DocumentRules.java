@@ -54,7 +54,9 @@ record DocumentRules(PrivateFields privateFields, Subset subset, boolean deploym
         || treatments(collection, path).findAny().isPresent();
   }
 
-  /** Whether values that differ in the source also differ in the target. */
+  /**
+   * Whether two different values of this field are still different after masking and projection.
+   */
   boolean staysDistinct(Namespace collection, String path) {
     return !isProjectedAway(subset.of(collection), path)
         && treatments(collection, path).allMatch(PrivateFields.Treatment.HASH::equals);
@@ -104,7 +106,7 @@ record DocumentRules(PrivateFields privateFields, Subset subset, boolean deploym
     return mayName(pipeline, privateFields.fields().stream().map(PrivateFields.Field::path));
   }
 
-  /** Whether a validator may judge a document differently in the target. */
+  /** Whether masking or a projection may change which documents this validator accepts. */
   boolean mayAffect(Namespace collection, BsonValue validator) {
     Subset own = subset.of(collection);
     return mayReveal(collection, validator)
@@ -114,7 +116,8 @@ record DocumentRules(PrivateFields privateFields, Subset subset, boolean deploym
 
   /**
    * Whether an expression may refer to one of the paths. Queries and schemas spell paths in many
-   * ways. So, to protect privacy, any key or string counts that contains a path's first segment.
+   * ways, so this errs on the side of privacy: it is true if any key or string has the first
+   * segment of a path.
    */
   private static boolean mayName(BsonValue expression, Stream<String> paths) {
     Set<String> names = paths.map(path -> path.split("\\.")[0]).collect(Collectors.toSet());

@@ -14,22 +14,22 @@ final class DroppedCollections {
   private DroppedCollections() {}
 
   /** Whether the error means that the collection is missing, or has another UUID. */
-  static boolean isGone(MongoException e) {
+  static boolean causedError(MongoException e) {
     return e.getCode() == NAMESPACE_NOT_FOUND || e.getCode() == UUID_MISMATCH;
   }
 
   /** Runs a command, and ignores the error that its collection was dropped or replaced. */
-  static void unlessGone(Runnable command) {
+  static void ignore(Runnable command) {
     try {
       command.run();
     } catch (MongoCommandException e) {
-      if (!isGone(e)) {
+      if (!causedError(e)) {
         throw e;
       }
     }
   }
 
-  static MillraceException droppedAtOnce(Namespace name, String target) {
+  static MillraceException afterCreation(Namespace name, String target) {
     return Failure.transientFailure(
         "MR-MONGODB-GONE",
         "%s: collection %s was dropped right after Millrace created it".formatted(target, name),

@@ -21,7 +21,8 @@ final class Expiry {
   private Expiry() {}
 
   /**
-   * Whether a delete in the source leaves no difference once the target's TTL is on.
+   * Whether a delete in the source can be a TTL expiry: the target's copy of the document has
+   * expired too, or is already deleted.
    *
    * @param source the collection in which the document was deleted
    * @param copy its target collection
@@ -44,7 +45,7 @@ final class Expiry {
     }
     if (source
         .ttlSeconds()
-        .flatMap(ttl -> seconds(id).filter(made -> made <= now - ttl))
+        .flatMap(ttl -> seconds(id).filter(created -> created <= now - ttl))
         .isPresent()) {
       return true;
     }
@@ -63,7 +64,9 @@ final class Expiry {
     Set<String> rules = new HashSet<>();
     collection.ttlSeconds().ifPresent(it -> rules.add(it.toString()));
     for (IndexSpec index : collection.indexes()) {
-      index.ttlSeconds().ifPresent(it -> rules.add(it + " " + index.heldBack().fingerprint()));
+      index
+          .ttlSeconds()
+          .ifPresent(it -> rules.add(it + " " + index.withoutConstraints().fingerprint()));
     }
     return rules;
   }
@@ -72,7 +75,8 @@ final class Expiry {
   private static Optional<Long> seconds(BsonValue id) {
     return switch (id) {
       case BsonDateTime date -> Optional.of(TimeUnit.MILLISECONDS.toSeconds(date.getValue()));
-      case BsonObjectId made -> Optional.of(Integer.toUnsignedLong(made.getValue().getTimestamp()));
+      case BsonObjectId created ->
+          Optional.of(Integer.toUnsignedLong(created.getValue().getTimestamp()));
       default -> Optional.empty();
     };
   }

@@ -18,8 +18,8 @@ import org.bson.BsonTimestamp;
 import org.bson.RawBsonDocument;
 
 /**
- * Creates a {@code HistoryMark} of the present for collections of one deployment. Throws the
- * driver's exceptions.
+ * Records the current UUID, cluster time and server processes of collections, as {@link
+ * HistoryMark}s. Throws the driver's exceptions.
  */
 final class HistoryMarker {
   private static final int LIMIT_MILLIS = 20_000;
@@ -61,10 +61,12 @@ final class HistoryMarker {
   }
 
   /**
-   * Returns a cluster time that includes all acknowledged writes. A linearizable read writes an
-   * oplog entry after them, so even an idle stream passes the time just before that entry. Each
-   * shard has its own clock: a first round of reads finds the latest time, and a second waits until
-   * each shard shows all writes up to it.
+   * Returns a cluster time that includes all acknowledged writes, and that a change stream reaches
+   * without waiting.
+   *
+   * <p>A linearizable read appends a no-op to the oplog, so the time just before that entry
+   * qualifies. Shards have separate clocks, so a second read waits until each has reached the
+   * latest of their times.
    */
   private long now(Set<Namespace> existing) {
     BsonDocument confirmed = new BsonDocument("level", new BsonString("linearizable"));

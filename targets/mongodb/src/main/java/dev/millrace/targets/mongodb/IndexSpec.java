@@ -52,7 +52,10 @@ record IndexSpec(BsonDocument document) {
     return key;
   }
 
-  /** Whether it is part of its collection: the index on {@code _id}, or the clustered index. */
+  /**
+   * Whether MongoDB creates this index with the collection: the index on {@code _id}, or the
+   * clustered index.
+   */
   boolean isBuiltIn() {
     return name().equals("_id_") || document.containsKey("clustered");
   }
@@ -76,7 +79,7 @@ record IndexSpec(BsonDocument document) {
    * Returns the index without unique constraint and TTL, for use during replication. Documents that
    * swap a unique value may arrive in either order, and an expiry arrives as a delete.
    */
-  IndexSpec heldBack() {
+  IndexSpec withoutConstraints() {
     return without(UNIQUE, PREPARE_UNIQUE, TTL);
   }
 
@@ -106,7 +109,8 @@ record IndexSpec(BsonDocument document) {
   }
 
   /**
-   * MongoDB 6.0 lists a wildcard projection as nested documents, newer versions as it was given.
+   * Flattens a wildcard projection to dotted paths, because MongoDB 6.0 lists it as nested
+   * documents, and newer versions as it was given.
    */
   private static void flatten(String prefix, BsonDocument projection, Map<String, Boolean> paths) {
     projection.forEach((name, value) -> {

@@ -52,7 +52,7 @@ final class MongoCutover implements Cutover {
     this.config = config;
     this.pipeline = pipeline;
     this.followed = followed;
-    this.target = TargetClient.patient(config);
+    this.target = TargetClient.withLongTimeout(config);
     this.source =
         new SourceDefinitions(
             config, MongoClients.connect(config.source().reveal(), TargetClient.LONGEST_COMMAND));
@@ -63,8 +63,8 @@ final class MongoCutover implements Cutover {
     this.transactions = new OpenTransactions(source.client(), followed.includes());
   }
 
-  private <T> T answering(Supplier<T> work) {
-    return target.answering("the cut-over to", work);
+  private <T> T translatingErrors(Supplier<T> work) {
+    return target.translatingErrors("the cut-over to", work);
   }
 
   private DefinitionWriter writer(Consumer<String> progress) {
@@ -96,36 +96,36 @@ final class MongoCutover implements Cutover {
   private Stream<Definition> allTimeSeries() {
     return listed()
         .filter(it -> it.kind() == Definition.Kind.TIME_SERIES)
-        .flatMap(it -> source.completed(it).stream());
+        .flatMap(it -> source.withIndexesAndShardKey(it).stream());
   }
 
   private List<Move> moves() {
     return listed()
-        .flatMap(it -> source.completed(it).stream())
+        .flatMap(it -> source.withIndexesAndShardKey(it).stream())
         .map(it -> new Move(it, source.translated(it, catalog)))
         .toList();
   }
 
   @Override
   public Stage stage() {
-    return answering(stages::read);
+    return translatingErrors(stages::read);
   }
 
   @Override
   public List<String> gaps() {
-    return answering(() -> {
+    return translatingErrors(() -> {
       List<String> gaps = new ArrayList<>();
       SuspendedCollections suspended =
           new SuspendedCollections(target, config.database(), pipeline);
       suspended.load();
       new TreeMap<>(suspended.reasons())
           .forEach((name, why) -> gaps.add("collection %s is suspended: %s".formatted(name, why)));
-      DeadLetters letters = new DeadLetters(target, config.database(), pipeline);
-      letters.load();
-      if (letters.count() > 0) {
+      DeadLetters deadLetters = new DeadLetters(target, config.database(), pipeline);
+      deadLetters.load();
+      if (deadLetters.count() > 0) {
         gaps.add(
             "the pipeline has dead letters (%,d): see `millrace deadletters list`"
-                .formatted(letters.count()));
+                .formatted(deadLetters.count()));
       }
       return gaps;
     });
@@ -133,9 +133,9 @@ final class MongoCutover implements Cutover {
 
   @Override
   public List<Namespace> unfinished() {
-    return answering(() ->
-        CollectionSteps.open(
-            new StateDocument(target, config.states(), pipeline).endings(),
+    return translatingErrors(() ->
+        CollectionSteps.unfinished(
+            new StateDocument(target, config.states(), pipeline).steps(),
             new TargetCollections(target, names, config.database(), Optional.empty(), () -> {}),
             catalog));
   }
@@ -150,7 +150,7 @@ final class MongoCutover implements Cutover {
   @Override
   public Set<Namespace> changedSincePrepared() {
     TimeSeriesCopy copy = timeSeries(line -> {});
-    return answering(() ->
+    return translatingErrors(() ->
         allTimeSeries()
             .filter(it -> !hasSameCount(it, copy))
             .map(Definition::name)
@@ -177,8 +177,9 @@ final class MongoCutover implements Cutover {
   @Override
   public boolean hasExpired(Namespace collection, RawValue id, long time) {
     Optional<Definition> definition =
-        withDeletes.computeIfAbsent(collection, it -> source.listed(it).flatMap(source::completed));
-    return answering(() ->
+        withDeletes.computeIfAbsent(
+            collection, it -> source.listed(it).flatMap(source::withIndexesAndShardKey));
+    return translatingErrors(() ->
         definition
             .filter(it ->
                 Expiry.explains(
@@ -188,7 +189,7 @@ final class MongoCutover implements Cutover {
 
   @Override
   public Review review() {
-    return answering(() -> review(moves(), true));
+    return translatingErrors(() -> review(moves(), true));
   }
 
   /**
@@ -228,7 +229,7 @@ final class MongoCutover implements Cutover {
                 && DefinitionWriter.isSameView(wanted, present)) {
               return;
             } else if (present.isPresent() && !writer.isOwn(present.get())) {
-              review.problems().add(DefinitionWriter.inTheWay(present.get(), move.name()));
+              review.problems().add(DefinitionWriter.nameConflict(present.get(), move.name()));
             } else {
               review
                   .steps()
@@ -241,7 +242,7 @@ final class MongoCutover implements Cutover {
     config.altered().leftBehind().forEach(it -> review.notes().add(LEFT_BEHIND + it));
     NotMoved.list(source, config.database(), moves.stream().map(Move::source).toList())
         .forEach(it -> review.notes().add(LEFT_BEHIND + it));
-    transactions.limit().ifPresent(review.notes()::add);
+    transactions.warning().ifPresent(review.notes()::add);
     return review;
   }
 
@@ -254,10 +255,11 @@ final class MongoCutover implements Cutover {
     if (present.isEmpty()) {
       review.steps().add(wanted + ": create it");
     } else if (present.get().kind() != wanted.kind()) {
-      review.problems().add(DefinitionWriter.inTheWay(present.get(), name));
+      review.problems().add(DefinitionWriter.nameConflict(present.get(), name));
     } else {
       DefinitionPlan plan = writer.plan(wanted, present.get(), DefinitionPlan.Phase.FINAL);
-      plan.fixed().forEach(why -> review.steps().add(wanted + ": " + CollectionRebuild.what(why)));
+      plan.needingRebuild()
+          .forEach(why -> review.steps().add(wanted + ": " + CollectionRebuild.describe(why)));
       plan.steps().forEach(step -> review.steps().add(wanted + ": " + step.what()));
       review.problems().addAll(plan.conflicts());
       plan.extras().forEach(it -> review.notes().add("only in the target: " + it));
@@ -266,11 +268,13 @@ final class MongoCutover implements Cutover {
 
   @Override
   public List<String> rehearse() {
-    return answering(() -> rehearse(moves(), true));
+    return translatingErrors(() -> rehearse(moves(), true));
   }
 
   /**
-   * @param repeats whether to try again what a dry run has passed
+   * Tests the changes on temporary collections.
+   *
+   * @param repeats whether to also test definitions that have passed a dry run
    */
   private List<String> rehearse(List<Move> moves, boolean repeats) {
     stages.rehearse();
@@ -305,7 +309,7 @@ final class MongoCutover implements Cutover {
 
   @Override
   public List<String> prepare(Consumer<String> progress) {
-    return answering(() -> {
+    return translatingErrors(() -> {
       List<Move> moves = moves();
       List<String> problems = review(moves, true).problems();
       if (problems.isEmpty()) {
@@ -319,14 +323,14 @@ final class MongoCutover implements Cutover {
 
   @Override
   public List<Estimate> estimates() {
-    return answering(() ->
+    return translatingErrors(() ->
         new StepEstimates(source, writer(line -> {}), timeSeries(line -> {}))
             .of(moves().stream().collect(Collectors.toMap(Move::source, Move::translated))));
   }
 
   @Override
   public void end(Checkpoint last) {
-    answering(() -> {
+    translatingErrors(() -> {
       stages.end(last);
       return true;
     });
@@ -334,7 +338,7 @@ final class MongoCutover implements Cutover {
 
   @Override
   public List<String> turnOn(Consumer<String> progress) {
-    return answering(() -> {
+    return translatingErrors(() -> {
       List<String> problems = align(moves(), DefinitionPlan.Phase.FINAL, progress);
       if (problems.isEmpty()) {
         Review left = review(moves(), false);
@@ -388,19 +392,20 @@ final class MongoCutover implements Cutover {
 
   private List<String> prepare(
       Definition wanted, Optional<Definition> present, DefinitionWriter writer) {
-    // Create a collection that has received no documents. If the source has some, the comparison
-    // reports them.
+    // The pipeline creates no collection that receives no documents, so create it here. If
+    // documents are missing, the later comparison reports them.
     List<String> problems = new ArrayList<>();
     if (present.isEmpty()) {
       problems.addAll(
-          writer.attempt(wanted, "create it", () -> writer.create(wanted, Definition.HARMLESS)));
+          writer.attempt(
+              wanted, "create it", () -> writer.create(wanted, Definition.INITIAL_OPTIONS)));
     }
     present
         .or(() -> catalog.read(wanted.name()))
         .ifPresent(it -> {
           DefinitionPlan last = writer.plan(wanted, it, DefinitionPlan.Phase.FINAL);
           problems.addAll(writer.checkReady(it, !last.steps().isEmpty()));
-          if (last.fixed().isEmpty()) {
+          if (last.needingRebuild().isEmpty()) {
             problems.addAll(
                 writer.apply(
                     it, writer.plan(wanted, it, DefinitionPlan.Phase.REPLICATING).steps()));
@@ -412,35 +417,36 @@ final class MongoCutover implements Cutover {
   private List<String> turnOn(
       Namespace name, Definition wanted, Definition present, DefinitionWriter writer) {
     if (present.kind() != wanted.kind()) {
-      return List.of(DefinitionWriter.inTheWay(present, name));
+      return List.of(DefinitionWriter.nameConflict(present, name));
     }
     List<String> problems = new ArrayList<>(writer.checkReady(present, false));
     DefinitionPlan plan = writer.plan(wanted, present, DefinitionPlan.Phase.FINAL);
     problems.addAll(
-        plan.fixed().isEmpty() || present.kind() != Definition.Kind.COLLECTION
+        plan.needingRebuild().isEmpty() || present.kind() != Definition.Kind.COLLECTION
             ? writer.apply(present, plan.steps())
             : CollectionRebuild.run(
                 target,
                 writer,
                 present,
                 wanted,
-                String.join(" and ", plan.fixed()),
+                String.join(" and ", plan.needingRebuild()),
                 source.collection(name)));
     return problems;
   }
 
   @Override
   public Stage.Complete complete() {
-    return answering(() -> {
+    return translatingErrors(() -> {
       List<Move> moves = moves();
       Stage.Complete stage =
           new Stage.Complete(
               review(moves, false).notes(),
-              // Offer no reverse pipeline if altered documents would replace their originals.
+              // Offer no reverse pipeline for masked or filtered data, which would overwrite the
+              // originals.
               config.altered().isNone() && !moves.isEmpty()
                   ? Optional.of(wayBack(moves))
                   : Optional.empty());
-      moved.store(pipeline, moves.stream().map(it -> evidence(it.source())).toList());
+      moved.store(pipeline, moves.stream().map(it -> movedRecord(it.source())).toList());
       stages.complete(stage);
       return stage;
     });
@@ -460,7 +466,7 @@ final class MongoCutover implements Cutover {
     return new WayBack(config, scope).text(pipeline);
   }
 
-  private MovedNames.Moved evidence(Definition original) {
+  private MovedNames.Moved movedRecord(Definition original) {
     Namespace copy = names.of(original.name());
     return new MovedNames.Moved(
         copy,
@@ -468,7 +474,7 @@ final class MongoCutover implements Cutover {
         original.name(),
         original.uuid(),
         original.kind() == Definition.Kind.COLLECTION
-            ? HoldBack.marks(original)
+            ? DisabledConstraints.marks(original)
             : Set.of(source.fingerprint(original)),
         !Expiry.rules(original).isEmpty(),
         Optional.ofNullable(counts.get(original.name())));
@@ -476,7 +482,7 @@ final class MongoCutover implements Cutover {
 
   @Override
   public Optional<Completion> completion() {
-    return answering(() ->
+    return translatingErrors(() ->
         new CompletedCutover(target, source, config, pipeline)
             .read(this::allTimeSeries, timeSeries(line -> {})));
   }

@@ -31,22 +31,22 @@ final class MongoDeadLetterStore implements DeadLetterStore {
 
   private final TargetClient target;
   private final StateDocument state;
-  private final MongoCollection<BsonDocument> letters;
+  private final MongoCollection<BsonDocument> deadLetters;
   private final String pipeline;
 
   /** Closing the store closes the client. */
   MongoDeadLetterStore(TargetClient target, MongoSettings config, String pipeline) {
     this.target = target;
     this.state = new StateDocument(target, config.states(), pipeline);
-    this.letters = target.collection(new Namespace(config.database(), DeadLetters.NAME));
+    this.deadLetters = target.collection(new Namespace(config.database(), DeadLetters.NAME));
     this.pipeline = pipeline;
   }
 
   private <T> T reading(Supplier<T> work) {
-    return target.answering(
+    return target.translatingErrors(
         "reading dead letters from",
         () -> {
-          state.demandKnown();
+          state.requireKnownFormat();
           return work.get();
         });
   }
@@ -80,7 +80,7 @@ final class MongoDeadLetterStore implements DeadLetterStore {
 
   @Override
   public long count(DeadLetterFilter which) {
-    return reading(() -> letters.countDocuments(filter(which)));
+    return reading(() -> deadLetters.countDocuments(filter(which)));
   }
 
   @Override
@@ -93,7 +93,8 @@ final class MongoDeadLetterStore implements DeadLetterStore {
             Aggregates.match(DeadLetters.of(pipeline)),
             Aggregates.group(name, Accumulators.sum("count", 1)));
     Map<Namespace, Long> counts = new HashMap<>();
-    for (BsonDocument group : reading(() -> letters.aggregate(stages).into(new ArrayList<>()))) {
+    for (BsonDocument group :
+        reading(() -> deadLetters.aggregate(stages).into(new ArrayList<>()))) {
       counts.put(
           DeadLetters.namespace(group.getDocument("_id")), group.getNumber("count").longValue());
     }
@@ -117,23 +118,24 @@ final class MongoDeadLetterStore implements DeadLetterStore {
 
   private List<DeadLetter> list(Bson filter, Bson order, int limit) {
     return reading(() ->
-        letters
+        deadLetters
             .find(filter)
             .projection(WITHOUT_DOCUMENT)
             .sort(order)
             .limit(limit)
             .allowDiskUse(true)
-            .map(MongoDeadLetterStore::letter)
+            .map(MongoDeadLetterStore::deadLetter)
             .into(new ArrayList<>()));
   }
 
   @Override
   public Optional<DeadLetter> find(DeadLetterId address) {
     return reading(() ->
-        Optional.ofNullable(letters.find(of(address)).first()).map(MongoDeadLetterStore::letter));
+        Optional.ofNullable(deadLetters.find(of(address)).first())
+            .map(MongoDeadLetterStore::deadLetter));
   }
 
-  private static DeadLetter letter(BsonDocument found) {
+  private static DeadLetter deadLetter(BsonDocument found) {
     String id = found.getString(DeadLetters.ID).getValue();
     return DeadLetter.ofRow(
         new DeadLetterId(DeadLetters.namespace(found), id),
@@ -151,16 +153,17 @@ final class MongoDeadLetterStore implements DeadLetterStore {
 
   @Override
   public int discard(List<DeadLetter> discarded) {
-    return target.answering(
+    return target.translatingErrors(
         "removing dead letters from",
         () -> {
-          state.demandKnown();
+          state.requireKnownFormat();
           int removed = 0;
-          for (DeadLetter letter : discarded) {
+          for (DeadLetter deadLetter : discarded) {
             Bson its =
                 Filters.and(
-                    of(letter.address()), Filters.eq(DeadLetters.VERSION, letter.version()));
-            removed += (int) letters.deleteOne(its).getDeletedCount();
+                    of(deadLetter.address()),
+                    Filters.eq(DeadLetters.VERSION, deadLetter.version()));
+            removed += (int) deadLetters.deleteOne(its).getDeletedCount();
           }
           return removed;
         });

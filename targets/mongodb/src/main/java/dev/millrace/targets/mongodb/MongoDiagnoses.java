@@ -54,7 +54,10 @@ final class MongoDiagnoses {
         : new Diagnosis.Unexplained(collection);
   }
 
-  /** The driver repeats the transaction if this error reaches it unchanged. */
+  /**
+   * Whether the driver retries the transaction after this error, provided that it is rethrown
+   * unchanged.
+   */
   static boolean isRepeatedByDriver(RuntimeException e) {
     return e instanceof MongoException it
         && it.hasErrorLabel(MongoException.TRANSIENT_TRANSACTION_ERROR_LABEL);

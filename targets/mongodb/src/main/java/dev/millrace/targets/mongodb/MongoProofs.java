@@ -45,7 +45,7 @@ final class MongoProofs implements Proofs, AutoCloseable {
   /**
    * The source or the target.
    *
-   * @param field the field of a mark's facts that belongs to this side
+   * @param field the field in which a {@code Proof.Mark} stores this side's {@link HistoryMark}
    * @param names maps a source collection to its name on this side
    */
   private record Side(String field, Secret uri, UnaryOperator<Namespace> names) {
@@ -72,7 +72,7 @@ final class MongoProofs implements Proofs, AutoCloseable {
 
   @Override
   public Map<Namespace, Proof> read() {
-    return client.answering(
+    return client.translatingErrors(
         "reading earlier comparisons from",
         () -> {
           Map<Namespace, Proof> all = new HashMap<>();
@@ -98,17 +98,17 @@ final class MongoProofs implements Proofs, AutoCloseable {
               new BsonDocument("_id", id), proof.toDocument(), new ReplaceOptions().upsert(true)));
     });
     if (!writes.isEmpty()) {
-      client.answering("storing the comparison in", () -> stored.bulkWrite(writes));
+      client.translatingErrors("storing the comparison in", () -> stored.bulkWrite(writes));
     }
   }
 
   @Override
   public Map<Namespace, Proof.Mark> mark(Set<Namespace> collections, Doubts doubts) {
     Map<Namespace, HistoryMark> inSource =
-        SourceDefinitions.asked(
+        SourceDefinitions.readSource(
             "the source's cluster time", () -> mark(source, sourceClient, collections, doubts));
     Map<Namespace, HistoryMark> inTarget =
-        client.answering(
+        client.translatingErrors(
             "reading the cluster time of",
             () -> mark(target, client.client(), collections, doubts));
     Map<Namespace, Proof.Mark> marks = new HashMap<>();
@@ -160,13 +160,13 @@ final class MongoProofs implements Proofs, AutoCloseable {
       return;
     }
     Proof.Mark present = to.values().iterator().next();
-    SourceDefinitions.asked(
+    SourceDefinitions.readSource(
         "the source's changes",
         () -> {
           follow(source, left, present, changes, leaving);
           return true;
         });
-    client.answering(
+    client.translatingErrors(
         "reading the changes of",
         () -> {
           follow(target, left, present, changes, leaving);

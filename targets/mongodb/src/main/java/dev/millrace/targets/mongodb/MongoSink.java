@@ -23,7 +23,7 @@ import dev.millrace.source.mongo.internal.connection.ServerFacts;
 import dev.millrace.table.DataMark;
 import dev.millrace.table.MissingTables;
 import dev.millrace.table.TableView;
-import dev.millrace.targets.mongodb.PartTransaction.Parts;
+import dev.millrace.targets.mongodb.PartTransaction.Components;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -50,13 +50,13 @@ public final class MongoSink implements TableSink, DeadLetterSink, SuspendingSin
   private final boolean createsEmptyCollections;
   private final TargetCollections collections;
   private final WrittenCollections written;
-  private final DeadLetters letters;
+  private final DeadLetters deadLetters;
   private final DeadLetterStore deadLetterStore;
   private final RetriedDocuments retries = new RetriedDocuments();
   private final SuspendedCollections suspended;
   private final CommitDocument commits;
-  private final Parts parts;
-  private final CollectionSteps endings;
+  private final Components components;
+  private final CollectionSteps steps;
   private final SinkCalls calls;
 
   /** The checkpoint for a first start; empty unless this pipeline reverses a cut-over. */
@@ -65,20 +65,20 @@ public final class MongoSink implements TableSink, DeadLetterSink, SuspendingSin
   /** The target's deployment id, if the user may read it. */
   private String deployment = "";
 
-  private boolean asked;
+  private boolean hasComparedDeployments;
   private volatile boolean fenced;
 
   private MongoSink(MongoSettings config, String pipeline) {
     // Use a long timeout, because a rename to another database copies the whole collection. The
     // engine limits the waits itself.
-    this.target = TargetClient.patient(config);
+    this.target = TargetClient.withLongTimeout(config);
     this.source = config.source();
     this.commits = new CommitDocument(target, config.database(), pipeline);
     this.state = new StateDocument(target, config.states(), pipeline);
     this.createsEmptyCollections = config.definitions();
     this.definitions =
         config.indexes() || config.definitions()
-            ? Optional.of(new SinkDefinitions(target, config, pipeline, state::demandMine))
+            ? Optional.of(new SinkDefinitions(target, config, pipeline, state::requireWriterNow))
             : Optional.empty();
     this.collections =
         new TargetCollections(
@@ -86,25 +86,25 @@ public final class MongoSink implements TableSink, DeadLetterSink, SuspendingSin
             new TargetNames(config.namespaces()),
             config.database(),
             definitions,
-            state::demandMine);
+            state::requireWriterNow);
     this.written = new WrittenCollections(target, config.database(), pipeline);
-    this.letters = new DeadLetters(target, config.database(), pipeline);
+    this.deadLetters = new DeadLetters(target, config.database(), pipeline);
     this.deadLetterStore = new MongoDeadLetterStore(target, config, pipeline);
     this.suspended = new SuspendedCollections(target, config.database(), pipeline);
-    CollectionErrors troubles = new CollectionErrors(target, collections, config.uri().reveal());
-    this.endings =
-        new CollectionSteps(target, collections, written, state, suspended, commits, troubles);
-    this.parts =
-        new Parts(
+    CollectionErrors errors = new CollectionErrors(target, collections, config.uri().reveal());
+    this.steps =
+        new CollectionSteps(target, collections, written, state, suspended, commits, errors);
+    this.components =
+        new Components(
             target,
             state,
             collections,
             written,
-            letters,
+            deadLetters,
             suspended,
             commits,
-            endings,
-            troubles,
+            steps,
+            errors,
             config.misfits());
     this.afterCutover =
         () -> config.wayBackOf().map(new WayBackStart(target, config, pipeline, state)::after);
@@ -154,41 +154,48 @@ public final class MongoSink implements TableSink, DeadLetterSink, SuspendingSin
 
   private Optional<Checkpoint> fenceOnce(Term term, Optional<Checkpoint> stored) {
     ServerFacts facts = target.facts();
-    target.demandTransactions(facts);
+    target.requireTransactions(facts);
     deployment = facts.deployment();
-    StateDocument.Taken taken = state.take(term);
+    StateDocument.Stored taken = state.takeOver(term);
     Optional<Checkpoint> own = taken.checkpoint();
     if (own.isEmpty()) {
       // On a sharded cluster, a transaction cannot create these collections.
-      collections.make(commits.place());
-      collections.make(written.place());
+      collections.create(commits.namespace());
+      collections.create(written.namespace());
     }
-    collections.make(suspended.namespace());
+    collections.create(suspended.namespace());
     suspended.load();
-    letters.load();
-    endings.finish(taken.endings(), own);
-    collections.tidy(written::isNoted);
-    Optional<Checkpoint> holding = DataMark.holding(own, stored, target.name()).or(afterCutover);
-    Set<Namespace> gone = collections.missing(written.read());
-    if (!gone.isEmpty()) {
+    deadLetters.load();
+    steps.finish(taken.steps(), own);
+    collections.dropUnusedIdCollections(written::isInUse);
+    Optional<Checkpoint> resumeFrom = DataMark.holding(own, stored, target.name()).or(afterCutover);
+    Set<Namespace> missing = collections.missing(written.read());
+    if (!missing.isEmpty()) {
       withdrawCommitPoint("a target collection no longer exists");
     }
     fenced = true;
-    follow(holding.map(Checkpoint::copy).orElse(CopyState.NONE));
-    return holding.map(checkpoint -> without(gone, checkpoint).marked(state.batches().mark()));
+    follow(resumeFrom.map(Checkpoint::copy).orElse(CopyState.NONE));
+    return resumeFrom.map(
+        checkpoint -> without(missing, checkpoint).marked(state.batches().mark()));
   }
 
   private void follow(CopyState copy) {
     definitions.ifPresent(it -> it.follower().follow(copy));
   }
 
-  /** The start of a snapshot creates the collection, even if no document follows. */
+  /**
+   * With {@code definitions: true}, the sink must learn of each snapshot's start, to create empty
+   * collections too.
+   */
   @Override
   public boolean needsSnapshotMarkers() {
     return createsEmptyCollections;
   }
 
-  /** Asks for an empty batch, so that an idle pipeline notices a cut-over or lost commits. */
+  /**
+   * Requests an empty batch, so that an idle pipeline notices a cut-over, or that the target has
+   * lost committed batches.
+   */
   @Override
   public boolean needsParcel() {
     return state.batches().isCheckDue()
@@ -198,22 +205,22 @@ public final class MongoSink implements TableSink, DeadLetterSink, SuspendingSin
   private void withdrawCommitPoint(String reason) {
     target.inTransaction(
         "writing to",
-        in -> {
-          state.demand(in);
+        session -> {
+          state.requireWriter(session);
           commits.begin();
-          commits.withdraw(in, reason);
+          commits.withdraw(session, reason);
           return true;
         });
-    commits.done();
+    commits.committed();
   }
 
-  private Checkpoint without(Set<Namespace> gone, Checkpoint checkpoint) {
+  private Checkpoint without(Set<Namespace> missing, Checkpoint checkpoint) {
     return new MissingTables(target.name(), "MR-MONGODB-GONE")
         .leftOut(
-            gone,
+            missing,
             checkpoint,
             ", or, to continue with empty collections, delete their documents from %s"
-                .formatted(written.place()));
+                .formatted(written.namespace()));
   }
 
   @Override
@@ -228,7 +235,7 @@ public final class MongoSink implements TableSink, DeadLetterSink, SuspendingSin
 
   @Override
   public long deadLetters() {
-    return letters.count();
+    return deadLetters.count();
   }
 
   @Override
@@ -260,7 +267,7 @@ public final class MongoSink implements TableSink, DeadLetterSink, SuspendingSin
 
   @Override
   public Parcel newParcel() {
-    return new MongoParcel(retries, this::send);
+    return new MongoBatch(retries, this::send);
   }
 
   private Delivery send(List<BatchPart> parts, Checkpoint through) {
@@ -271,19 +278,20 @@ public final class MongoSink implements TableSink, DeadLetterSink, SuspendingSin
   }
 
   private Checkpoint write(List<BatchPart> parts, Checkpoint through) {
-    return target.answering(
+    return target.translatingErrors(
         "writing to",
         () -> {
-          recognizeSource(through.deployment());
+          compareDeployments(through.deployment());
           refuseIncomplete(through);
           Checkpoint written = through;
           for (BatchPart part : parts) {
             boolean last = part == parts.getLast();
-            // Earlier parts reuse the batch's checkpoint with their own position. They exist only
-            // if snapshots are off, and then checkpoints differ in nothing else.
-            Optional<Checkpoint> then =
+            // Each part stores the batch's checkpoint with the part's own position. That is
+            // correct because a batch has several parts only if snapshots are off, so there is no
+            // snapshot progress to store.
+            Optional<Checkpoint> checkpoint =
                 last ? Optional.of(through) : part.through().map(through::at);
-            written = write(part, then, through).orElse(written);
+            written = write(part, checkpoint, through).orElse(written);
           }
           follow(through.copy());
           return written;
@@ -301,12 +309,12 @@ public final class MongoSink implements TableSink, DeadLetterSink, SuspendingSin
   }
 
   /** Checks once whether the target is the same deployment as the source. */
-  private void recognizeSource(String followed) {
-    if (!asked) {
+  private void compareDeployments(String followed) {
+    if (!hasComparedDeployments) {
       if (Deployments.isSame(target.client(), deployment, source, followed)) {
-        collections.areInSource();
+        collections.markSameDeployment();
       }
-      asked = true;
+      hasComparedDeployments = true;
     }
   }
 
@@ -314,10 +322,10 @@ public final class MongoSink implements TableSink, DeadLetterSink, SuspendingSin
       BatchPart part, Optional<Checkpoint> through, Checkpoint last) {
     definitions.ifPresent(it -> it.expect(part.created()));
     Optional<BatchChain.Link> link = through.map(state.batches()::next);
-    PartTransaction transaction = new PartTransaction(parts, part, link, last);
+    PartTransaction transaction = new PartTransaction(components, part, link, last);
     transaction.write();
     link.ifPresent(state.batches()::committed);
-    endings.finish(transaction.steps(), Optional.of(last));
+    steps.finish(transaction.steps(), Optional.of(last));
     return link.map(BatchChain.Link::checkpoint);
   }
 

@@ -46,14 +46,15 @@ final class MongoTableView implements TableView {
   private final StateDocument state;
   private final TargetCollections collections;
   private final SuspendedCollections suspended;
-  private final Namespace letters;
+  private final Namespace deadLetters;
   private final String pipeline;
   private final JsonBuffer json = new JsonBuffer();
   private @Nullable MongoProofs proofs;
 
   /**
-   * The last listed {@code _id} of each collection, because not every id can be restored exactly
-   * from its key. Shared with {@link #another} view, which may list the next page.
+   * The last {@code _id} that {@link #keys} returned for each collection, after which the next page
+   * begins. Its text form cannot restore every id exactly. Views from {@link #another} share this
+   * map.
    */
   private final Map<Namespace, BsonValue> lastListed;
 
@@ -73,7 +74,7 @@ final class MongoTableView implements TableView {
     this.collections =
         new TargetCollections(target, names, config.database(), Optional.empty(), () -> {});
     this.suspended = new SuspendedCollections(target, config.database(), pipeline);
-    this.letters = new Namespace(config.database(), DeadLetters.NAME);
+    this.deadLetters = new Namespace(config.database(), DeadLetters.NAME);
     this.pipeline = pipeline;
   }
 
@@ -99,11 +100,11 @@ final class MongoTableView implements TableView {
 
   @Override
   public Set<Namespace> collections() {
-    return target.answering("listing the collections in", () -> written.read().keySet());
+    return target.translatingErrors("listing the collections in", () -> written.read().keySet());
   }
 
   @Override
-  public List<String> keys(Namespace namespace, @Nullable String after, int most) {
+  public List<String> keys(Namespace namespace, @Nullable String after, int limit) {
     BsonValue last = lastListed.get(namespace);
     BsonValue from =
         after == null
@@ -113,9 +114,9 @@ final class MongoTableView implements TableView {
       return List.of();
     }
     List<BsonValue> ids =
-        target.answering(
+        target.translatingErrors(
             "reading keys from",
-            () -> idsAfter(target.collection(names.of(namespace)), from, most));
+            () -> idsAfter(target.collection(names.of(namespace)), from, limit));
     if (!ids.isEmpty()) {
       lastListed.put(namespace, ids.getLast());
     }
@@ -127,15 +128,15 @@ final class MongoTableView implements TableView {
    * and {@code $expr} makes the server fetch each document.
    */
   private static List<BsonValue> idsAfter(
-      MongoCollection<BsonDocument> collection, @Nullable BsonValue from, int most) {
+      MongoCollection<BsonDocument> collection, @Nullable BsonValue from, int limit) {
     FindIterable<RawBsonDocument> query =
         collection
             .find(RawBsonDocument.class)
             .projection(TargetClient.BY_ID)
             .sort(TargetClient.BY_ID)
-            .batchSize(most + 1);
+            .batchSize(limit + 1);
     if (from == null) {
-      return query.limit(most).map(ExactBson::id).into(new ArrayList<>());
+      return query.limit(limit).map(ExactBson::id).into(new ArrayList<>());
     }
     String listed = CanonicalKey.of(from);
     List<BsonValue> ids = new ArrayList<>();
@@ -145,7 +146,7 @@ final class MongoTableView implements TableView {
             .hint(TargetClient.BY_ID)
             .min(ExactBson.encode(new BsonDocument("_id", from)))
             .cursor()) {
-      while (ids.size() < most && found.hasNext()) {
+      while (ids.size() < limit && found.hasNext()) {
         BsonValue id = ExactBson.id(found.next());
         if (!ids.isEmpty() || !CanonicalKey.of(id).equals(listed)) {
           ids.add(id);
@@ -153,7 +154,7 @@ final class MongoTableView implements TableView {
       }
     }
     // With a lower bound, the server stops before MaxKey, unless the collection is clustered.
-    if (ids.size() < most
+    if (ids.size() < limit
         && !ids.contains(GREATEST)
         && collection.find(new BsonDocument("_id", GREATEST)).projection(TargetClient.BY_ID).first()
             != null) {
@@ -163,14 +164,17 @@ final class MongoTableView implements TableView {
   }
 
   @Override
-  public OptionalLong count(Namespace namespace, long most) {
+  public OptionalLong count(Namespace namespace, long limit) {
     return OptionalLong.of(
-        target.answering(
+        target.translatingErrors(
             "counting documents in",
             () -> target.collection(names.of(namespace)).estimatedDocumentCount()));
   }
 
-  /** Nearly all documents have the same bytes on both sides, and need no conversion to JSON. */
+  /**
+   * Returns the keys of the documents whose bytes are equal in source and target. These need no
+   * comparison as JSON.
+   */
   @Override
   public Set<String> knownEqual(Namespace namespace, Map<String, RawValue> documents) {
     Map<String, Boolean> same = new HashMap<>();
@@ -193,7 +197,8 @@ final class MongoTableView implements TableView {
   @Override
   public void rows(Namespace namespace, Collection<String> keys, Shown shown) {
     Set<String> seen = new HashSet<>();
-    // Two shards can have the same id. Report the duplicate without content, so that it differs.
+    // Two shards can have the same id. Report the second document without content, so that verify
+    // shows a difference.
     read(namespace, keys, (key, found) -> shown.row(key, seen.add(key) ? text(found) : null, null));
   }
 
@@ -203,7 +208,7 @@ final class MongoTableView implements TableView {
       return;
     }
     List<BsonValue> ids = keys.stream().map(KeyReader::read).toList();
-    target.answering(
+    target.translatingErrors(
         "reading documents from",
         () -> {
           DocumentsById.find(target.client(), names.of(namespace), ids)
@@ -213,7 +218,7 @@ final class MongoTableView implements TableView {
         });
   }
 
-  /** Decodes no other field. The document was found by its {@code _id}, so it has one. */
+  /** Returns the key of the document's {@code _id}, without decoding other fields. */
   private static String keyOf(RawValue document) {
     int field = BsonBytes.findField(document.bytes(), document.offset(), ID);
     return CanonicalKey.of(document.bytes()[field], document.bytes(), field + ID.length + 2);
@@ -227,26 +232,29 @@ final class MongoTableView implements TableView {
 
   @Override
   public Set<String> deadLetters(Namespace namespace, Collection<String> keys) {
-    return target.answering(
+    return target.translatingErrors(
         "reading dead letters from",
         () -> {
           Set<String> found = new HashSet<>();
           target
-              .collection(letters)
+              .collection(deadLetters)
               .find(DeadLetters.of(pipeline, namespace, keys))
               .projection(Projections.include(DeadLetters.ID))
-              .forEach(letter -> found.add(letter.getString(DeadLetters.ID).getValue()));
+              .forEach(deadLetter -> found.add(deadLetter.getString(DeadLetters.ID).getValue()));
           return found;
         });
   }
 
-  /** Checks unfinished steps before suspensions, because a failing step becomes a suspension. */
+  /**
+   * Whether a drop, rename or snapshot of the collection is unfinished, or it is suspended.
+   * Suspensions are read last, because an unfinished step can become one meanwhile.
+   */
   @Override
   public boolean isBehind(Namespace namespace) {
-    return target.answering(
+    return target.translatingErrors(
         "reading the state of the pipeline from",
         () -> {
-          if (CollectionSteps.isAnyOpen(state.endings(), namespace, collections)) {
+          if (CollectionSteps.isAnyUnfinished(state.steps(), namespace, collections)) {
             return true;
           }
           suspended.load();

@@ -181,7 +181,9 @@ public record MongoTarget(
     return true;
   }
 
-  /** A name without a dot is a database. */
+  /**
+   * Returns the keys of {@code sink.namespaces} as patterns: a database becomes {@code database.*}.
+   */
   @Override
   public Map<String, Set<String>> namedCollections() {
     return Map.of(

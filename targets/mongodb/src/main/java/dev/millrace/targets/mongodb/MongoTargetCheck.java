@@ -28,7 +28,7 @@ import org.bson.BsonDocument;
 public final class MongoTargetCheck {
   private final TargetClient target;
   private final TargetCollections collections;
-  private final CollectionErrors troubles;
+  private final CollectionErrors errors;
 
   private MongoTargetCheck(TargetClient target, MongoTarget config) {
     this.target = target;
@@ -39,13 +39,14 @@ public final class MongoTargetCheck {
             config.database(),
             Optional.empty(),
             () -> {});
-    this.troubles = new CollectionErrors(target, collections, config.uri().reveal());
+    this.errors = new CollectionErrors(target, collections, config.uri().reveal());
   }
 
   /** Returns the passed checks and the problems. */
   public static List<Finding> run(MongoTarget config, Trial trial) {
     try (TargetClient target = new TargetClient(config.settings())) {
-      return target.answering("checking", () -> run(target, config, config.source(), trial));
+      return target.translatingErrors(
+          "checking", () -> run(target, config, config.source(), trial));
     } catch (MillraceException e) {
       return List.of(Finding.fault(e.failure()));
     }
@@ -54,23 +55,23 @@ public final class MongoTargetCheck {
   private static List<Finding> run(
       TargetClient target, MongoTarget config, Secret source, Trial trial) {
     ServerFacts facts = target.facts();
-    target.demandTransactions(facts);
+    target.requireTransactions(facts);
     if (!(new CutoverRecord(target, config.settings(), trial.pipeline()).read()
         instanceof Cutover.Stage.Replicating)) {
       throw StateDocument.cutOver(trial.pipeline(), target.name());
     }
     boolean same = isSame(target, facts, source);
     if (same && config.namespaces().isEmpty()) {
-      throw TargetCollections.itself("every collection", target.name());
+      throw TargetCollections.writesToItself("every collection", target.name());
     }
     MongoTargetCheck check = new MongoTargetCheck(target, config);
     if (same) {
-      check.collections.areInSource();
+      check.collections.markSameDeployment();
     }
     List<Finding> findings = new ArrayList<>();
     findings.add(
         Finding.ok("%s supports transactions (%s)".formatted(target.name(), facts.version())));
-    check.undone(in -> check.insertInto(config.settings().states(), in));
+    check.rolledBack(session -> check.insertInto(config.settings().states(), session));
     trial.documents().forEach(document -> check.write(document).ifPresent(findings::add));
     return findings;
   }
@@ -80,7 +81,7 @@ public final class MongoTargetCheck {
       MongoTarget config, String pipeline, Set<Namespace> sources) {
     try (TargetClient target = new TargetClient(config.settings())) {
       TargetCollections collections = new MongoTargetCheck(target, config).collections;
-      return target.answering(
+      return target.translatingErrors(
           "looking for existing documents in",
           () -> {
             WrittenCollections written =
@@ -90,8 +91,8 @@ public final class MongoTargetCheck {
               collections
                   .find(source)
                   .filter(it -> !isOwner(config, pipeline, written.writersOf(it.uuid())))
-                  .filter(it -> !collections.isEmpty(it.at()))
-                  .ifPresent(it -> found.put(source, "collection " + it.at()));
+                  .filter(it -> !collections.isEmpty(it.name()))
+                  .ifPresent(it -> found.put(source, "collection " + it.name()));
             }
             return found;
           });
@@ -129,12 +130,12 @@ public final class MongoTargetCheck {
   }
 
   /** Runs the work in a transaction, and rolls it back. */
-  private void undone(Consumer<ClientSession> work) {
+  private void rolledBack(Consumer<ClientSession> work) {
     target.inTransaction(
         "writing to",
-        in -> {
-          work.accept(in);
-          in.abortTransaction();
+        session -> {
+          work.accept(session);
+          session.abortTransaction();
           return true;
         });
   }
@@ -142,15 +143,15 @@ public final class MongoTargetCheck {
   private Optional<Finding> write(Change.Read document) {
     Namespace source = document.namespace();
     try {
-      Optional<TargetCollection> held = collections.find(source);
-      undone(in -> {
-        if (held.isPresent()) {
+      Optional<TargetCollection> existing = collections.find(source);
+      rolledBack(session -> {
+        if (existing.isPresent()) {
           DocumentEdit edit = DocumentEdit.whole(document.id(), document.document(), "");
           Map<String, DocumentEdit> one = Map.of(CanonicalKey.of(document.id()), edit);
-          CollectionWriter rows = new CollectionWriter(target, in, held.get());
-          rows.write(one, rows.there(one), false);
+          CollectionWriter rows = new CollectionWriter(target, session, existing.get());
+          rows.write(one, rows.existingKeys(one), false);
         } else {
-          insertInto(collections.nameOf(source), in);
+          insertInto(collections.nameOf(source), session);
         }
       });
       return Optional.empty();
@@ -164,12 +165,12 @@ public final class MongoTargetCheck {
           Finding.fault(
               "MR-CHECK-WRITE",
               "documents of %s cannot be written: %s"
-                  .formatted(source, troubles.reason(source, e, true))));
+                  .formatted(source, errors.reason(source, e, true))));
     }
   }
 
   /** Tests an insert. This creates a missing collection, which the rollback removes again. */
-  private void insertInto(Namespace at, ClientSession in) {
-    target.collection(at).insertOne(in, new BsonDocument());
+  private void insertInto(Namespace targetName, ClientSession session) {
+    target.collection(targetName).insertOne(session, new BsonDocument());
   }
 }

@@ -92,7 +92,7 @@ public final class MongoType implements TargetType {
       return Optional.of(server);
     }
     return MongoUri.database(address)
-        // In a path, admin only names the database of the login.
+        // /admin in a URI names the authentication database, not a database to write to.
         .filter(other -> !other.equals(database) && !other.equals("admin"))
         .map(other ->
             new TargetAddress(

@@ -105,7 +105,7 @@ final class MovedNames {
   }
 
   /** Records in the old MongoDB when the reverse pipeline started to write to it. */
-  void noteWayBack(Position start) {
+  void recordWayBack(Position start) {
     if (wayBackSince(start).isEmpty()) {
       records.updateOne(
           wayBack(start),
@@ -114,7 +114,7 @@ final class MovedNames {
     }
   }
 
-  /** The cluster time of the first {@link #noteWayBack}. */
+  /** The cluster time at which the reverse pipeline first started; empty if it has not. */
   Optional<Long> wayBackSince(Position start) {
     return Optional.ofNullable(records.find(wayBack(start)).first())
         .map(it -> it.getTimestamp(AT).getValue());

@@ -37,7 +37,7 @@ final class NotMoved {
         moved.stream()
             .map(one -> one.name().database())
             .collect(Collectors.toCollection(TreeSet::new));
-    return SourceDefinitions.asked(
+    return SourceDefinitions.readSource(
         "what the source has beside its collections",
         () -> {
           it.accounts(databases);

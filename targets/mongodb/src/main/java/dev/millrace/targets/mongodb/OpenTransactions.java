@@ -50,8 +50,8 @@ final class OpenTransactions {
     return open;
   }
 
-  /** A warning, if the list lacks the transactions of other users. */
-  Optional<String> limit() {
+  /** Returns a warning if the source user may not see the transactions of other users. */
+  Optional<String> warning() {
     return operations(true).isPresent()
         ? Optional.empty()
         : Optional.of(
@@ -73,7 +73,10 @@ final class OpenTransactions {
             .into(new ArrayList<>()));
   }
 
-  /** Only the locks name the collections of a transaction. {@code mongos} does not list them. */
+  /**
+   * Lists the server's locks, which alone show the collections that a transaction uses. Empty on
+   * {@code mongos}.
+   */
   private BsonArray locks() {
     return ifAllowed(() ->
             admin
@@ -112,7 +115,7 @@ final class OpenTransactions {
   }
 
   private static <T> Optional<T> ifAllowed(Supplier<T> read) {
-    return SourceDefinitions.asked(
+    return SourceDefinitions.readSource(
         "the open transactions of the source", () -> MongoFailures.unlessRefused(read));
   }
 }

@@ -15,10 +15,10 @@ import org.bson.BsonString;
 import org.bson.BsonValue;
 
 /**
- * Records which indexes, views and time series a pipeline has created, as marks in the collection
- * {@code definitions}. A mark is stored before its object is created, so a crash loses none. Marks
- * of indexes and views are fingerprints, so they do not match a different object that a user
- * creates under the same name.
+ * Records which indexes, views and time series a pipeline has created, because it may drop only
+ * these. Each record in the collection {@code definitions} is a set of texts ("marks"). A mark is
+ * stored before its object is created, so a crash loses none. It is a fingerprint, and so does not
+ * match a different object that a user creates under the same name.
  */
 final class OwnDefinitions {
   private static final String MARKS = "marks";
@@ -62,7 +62,10 @@ final class OwnDefinitions {
     return index -> marks.contains(index.fingerprint());
   }
 
-  /** Whether the pipeline owns the validator. Before its cut-over, only a reverse pipeline can. */
+  /**
+   * Whether the pipeline may remove the collection's validator. Only a reverse pipeline may, for a
+   * validator that the first cut-over has recorded.
+   */
   boolean hasValidatorOf(Definition collection) {
     return collection
         .validatorFingerprint()
@@ -78,7 +81,7 @@ final class OwnDefinitions {
     add(id(it), marks, new BsonDocument());
   }
 
-  /** Also stores which name in the source the view or time series stands for. */
+  /** Adds a mark for a view or time series, and records its name in the source. */
   void add(Definition it, String mark, Namespace source) {
     add(
         id(it),
@@ -111,7 +114,7 @@ final class OwnDefinitions {
     forget(from);
   }
 
-  /** The source's names of the views and time series. */
+  /** Returns the source names of the views and time series that the pipeline has created. */
   Set<Namespace> sources() {
     return records
         .find(Filters.and(Filters.eq("_id.pipeline", pipeline), Filters.exists(SOURCE)))

@@ -24,44 +24,47 @@ import org.bson.BsonBinary;
  * that rejects all writes, which is suspended.
  */
 final class PartTransaction {
-  private final Parts parts;
+  private final Components components;
   private final BatchPart part;
   private final Optional<BatchChain.Link> through;
   private final Checkpoint last;
-  private final Documents documents;
+  private final DocumentWriter documents;
 
   /** The collections to suspend, each with the reason. */
-  private final Map<Namespace, String> troubles = new HashMap<>();
+  private final Map<Namespace, String> toSuspend = new HashMap<>();
 
   /** The collections to suspend that only a snapshot can repair. */
-  private final Set<Namespace> lost = new HashSet<>();
+  private final Set<Namespace> needingSnapshot = new HashSet<>();
 
   private final Map<Namespace, Attempts> attempts = new HashMap<>();
 
   private CollectionSteps.Plan plan = new CollectionSteps.Plan();
-  private Map<Namespace, Optional<BsonBinary>> news = Map.of();
+  private Map<Namespace, Optional<BsonBinary>> changed = Map.of();
 
-  /** The step that follows the transaction, unless it is left out. */
-  private Optional<CollectionStep> ending = Optional.empty();
+  /**
+   * The drop, rename or sweep to run after the transaction; empty if there is none, or its
+   * collection is suspended.
+   */
+  private Optional<CollectionStep> step = Optional.empty();
 
   /** The sink's components that a transaction uses. */
-  record Parts(
+  record Components(
       TargetClient target,
       StateDocument state,
       TargetCollections collections,
       WrittenCollections written,
-      DeadLetters letters,
+      DeadLetters deadLetters,
       SuspendedCollections suspended,
       CommitDocument commits,
-      CollectionSteps endings,
-      CollectionErrors troubles,
+      CollectionSteps steps,
+      CollectionErrors errors,
       MisfitPolicy misfits) {}
 
   /** Asks to repeat the transaction, usually without the document or collection that failed. */
-  static final class Again extends RuntimeException {
+  static final class RetryTransaction extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    Again(Exception cause) {
+    RetryTransaction(Exception cause) {
       super("the transaction begins again", cause, false, false);
     }
   }
@@ -70,25 +73,27 @@ final class PartTransaction {
    * @param through the checkpoint that this transaction stores; empty keeps the stored one
    * @param last the checkpoint of the whole batch
    */
-  PartTransaction(Parts parts, BatchPart part, Optional<BatchChain.Link> through, Checkpoint last) {
-    this.parts = parts;
+  PartTransaction(
+      Components components, BatchPart part, Optional<BatchChain.Link> through, Checkpoint last) {
+    this.components = components;
     this.part = part;
     this.through = through;
     this.last = last;
     this.documents =
-        new Documents(parts, part.edits(), this::isLeftOut, (name, e) -> trouble(Set.of(name), e));
+        new DocumentWriter(
+            components, part.edits(), this::isLeftOut, (name, e) -> handleError(Set.of(name), e));
   }
 
   void write() {
     while (!isWritten()) {
       documents.search();
     }
-    parts.letters().committed();
-    parts.suspended().committed();
-    parts.commits().done();
-    parts.written().areNoted(news);
+    components.deadLetters().committed();
+    components.suspended().committed();
+    components.commits().committed();
+    components.written().committed(changed);
     documents.report();
-    troubles.forEach(parts.troubles()::warn);
+    toSuspend.forEach(components.errors()::warn);
   }
 
   /** Returns the planned steps, for {@link CollectionSteps#finish}. */
@@ -99,56 +104,58 @@ final class PartTransaction {
   private boolean isWritten() {
     try {
       plan();
-      parts.target().inTransaction("writing to", this::write);
+      components.target().inTransaction("writing to", this::write);
       return true;
-    } catch (Again e) {
+    } catch (RetryTransaction e) {
       return false;
     }
   }
 
   private boolean isLeftOut(Namespace name) {
-    return troubles.containsKey(name) || parts.suspended().contains(name);
+    return toSuspend.containsKey(name) || components.suspended().contains(name);
   }
 
   /**
-   * Finds the collections and plans the step. Runs first, because the transaction needs the UUIDs.
+   * Looks up the target collections, and plans the drop, rename or sweep. Runs before the
+   * transaction, which needs the collections' UUIDs.
    */
   private void plan() {
     plan = new CollectionSteps.Plan();
-    parts
+    components
         .collections()
-        .findAhead(part.edits().keySet().stream().filter(parts.written()::has).toList());
+        .preload(part.edits().keySet().stream().filter(components.written()::has).toList());
     for (Namespace name : part.edits().keySet()) {
       if (!isLeftOut(name)) {
-        unlessTroubled(Set.of(name), () -> plan.then().put(name, Optional.of(uuidOf(name))));
+        attempt(Set.of(name), () -> plan.uuidsAfter().put(name, Optional.of(uuidOf(name))));
       }
     }
-    ending = part.ending().filter(this::isPlanned);
-    news = parts.written().news(plan.then());
+    step = part.step().filter(this::isPlanned);
+    changed = components.written().changedEntries(plan.uuidsAfter());
   }
 
   private BsonBinary uuidOf(Namespace name) {
-    if (!parts.written().has(name)) {
-      parts
+    if (!components.written().has(name)) {
+      components
           .collections()
-          .demandAlone(name, it -> parts.written().has(it) || plan.then().containsKey(it));
+          .requireSingleSource(
+              name, it -> components.written().has(it) || plan.uuidsAfter().containsKey(it));
     }
-    return parts.collections().of(name).uuid();
+    return components.collections().of(name).uuid();
   }
 
   private boolean isPlanned(CollectionStep it) {
     return switch (it) {
       case CollectionStep.Drop drop -> isPlanned(it, Set.of(drop.namespace()));
       case CollectionStep.DropDatabase drop -> {
-        for (Namespace name : parts.written().ofDatabase(drop.database())) {
+        for (Namespace name : components.written().ofDatabase(drop.database())) {
           isPlanned(new CollectionStep.Drop(name), Set.of(name));
         }
         yield true;
       }
       case CollectionStep.Rename rename -> isPlanned(it, Set.of(rename.from(), rename.to()));
       case CollectionStep.Reset reset ->
-          !troubles.containsKey(reset.namespace())
-              && parts.suspended().isRepairedBySnapshot(reset.namespace(), reset.since())
+          !toSuspend.containsKey(reset.namespace())
+              && components.suspended().isRepairedBySnapshot(reset.namespace(), reset.since())
               && isPlanned(it, Set.of(reset.namespace()));
       case CollectionStep.Sweep sweep ->
           !isLeftOut(sweep.namespace()) && isPlanned(it, Set.of(sweep.namespace()));
@@ -156,94 +163,101 @@ final class PartTransaction {
   }
 
   private boolean isPlanned(CollectionStep it, Set<Namespace> names) {
-    return unlessTroubled(names, () -> parts.endings().plan(it, plan, last.copy().active()));
+    return attempt(names, () -> components.steps().plan(it, plan, last.copy().active()));
   }
 
-  private boolean unlessTroubled(Set<Namespace> names, Runnable work) {
+  private boolean attempt(Set<Namespace> names, Runnable work) {
     try {
       work.run();
       return true;
     } catch (MongoException | MillraceException e) {
-      trouble(names, e);
+      handleError(names, e);
       return false;
     }
   }
 
   /** Marks these collections for suspension. Throws instead if a retry or reconnect may help. */
-  private void trouble(Set<Namespace> names, RuntimeException e) {
+  private void handleError(Set<Namespace> names, RuntimeException e) {
     Namespace first = Collections.min(names);
-    Attempts its = attempts.computeIfAbsent(first, any -> parts.target().attempts());
-    if (parts.troubles().mayRepeat(first, e, its)) {
-      throw new Again(e);
+    Attempts its = attempts.computeIfAbsent(first, any -> components.target().attempts());
+    if (components.errors().mayRepeat(first, e, its)) {
+      throw new RetryTransaction(e);
     }
     names.forEach(
-        name -> troubles.put(name, parts.troubles().reason(name, e, last.copy().active())));
-    if (parts.troubles().showsLoss(first, e)) {
-      lost.addAll(names);
+        name -> toSuspend.put(name, components.errors().reason(name, e, last.copy().active())));
+    if (components.errors().showsLoss(first, e)) {
+      needingSnapshot.addAll(names);
     }
   }
 
-  private boolean write(ClientSession in) {
+  private boolean write(ClientSession session) {
     // Reset the state of an earlier attempt, because the driver retries after transient errors.
-    parts.letters().rolledBack();
-    parts.suspended().rolledBack();
-    parts.suspended().resume();
-    parts.commits().begin();
-    parts.state().save(in, through, plan.steps());
-    parts.written().note(in, news);
-    documents.write(in);
-    ending.ifPresent(step -> follow(in, step));
-    troubles.forEach((name, reason) -> nameAfterStep(name).ifPresent(it -> suspend(it, reason)));
-    parts.suspended().saveIn(in);
-    parts.letters().prepareCommit(in);
-    // The engine also marks the commit point as inconsistent, but possibly only in a later batch.
+    components.deadLetters().rolledBack();
+    components.suspended().rolledBack();
+    components.suspended().resume();
+    components.commits().begin();
+    components.state().save(session, through, plan.steps());
+    components.written().save(session, changed);
+    documents.write(session);
+    step.ifPresent(it -> applyToState(session, it));
+    toSuspend.forEach((name, reason) -> nameAfterStep(name).ifPresent(it -> suspend(it, reason)));
+    components.suspended().saveIn(session);
+    components.deadLetters().prepareCommit(session);
+    // While a snapshot runs, the collections are not consistent. Record that in this transaction,
+    // because the engine may report it only with a later batch.
     if (last.copy().isAnyPending()) {
-      parts.commits().withdraw(in, "a snapshot is not complete");
+      components.commits().withdraw(session, "a snapshot is not complete");
     }
-    boolean isAnySuspended = parts.suspended().preventCommitPoint(last);
+    boolean isAnySuspended = components.suspended().preventCommitPoint(last);
     part.commit()
         .filter(point -> !point.consistent() || !isAnySuspended)
-        .ifPresent(point -> parts.commits().write(in, point, parts.letters().recount(in)));
+        .ifPresent(point ->
+            components.commits().write(session, point, components.deadLetters().recount(session)));
     if (isAnySuspended) {
-      parts.commits().withdraw(in, "a collection is suspended");
+      components.commits().withdraw(session, "a collection is suspended");
     }
     return true;
   }
 
   private void suspend(Namespace name, String reason) {
-    if (lost.contains(name)) {
-      parts.suspended().suspend(name, reason, last);
+    if (needingSnapshot.contains(name)) {
+      components.suspended().suspend(name, reason, last);
     } else {
-      parts.suspended().leaveOut(name, reason, last);
+      components.suspended().leaveOut(name, reason, last);
     }
   }
 
-  /** Applies a step to the dead letters and suspensions. */
-  private void follow(ClientSession in, CollectionStep step) {
+  /** Moves or removes the dead letters and suspensions that a drop, rename or snapshot affects. */
+  private void applyToState(ClientSession session, CollectionStep step) {
     switch (step) {
       case CollectionStep.Drop drop -> {
-        parts.letters().dropped(in, drop.namespace());
-        parts.suspended().end(drop.namespace());
+        components.deadLetters().dropped(session, drop.namespace());
+        components.suspended().end(drop.namespace());
       }
       case CollectionStep.DropDatabase drop -> {
-        parts.letters().databaseDropped(in, drop.database());
-        parts.suspended().databaseDropped(drop.database());
+        components.deadLetters().databaseDropped(session, drop.database());
+        components.suspended().databaseDropped(drop.database());
       }
       case CollectionStep.Rename rename -> {
-        parts.letters().renamed(in, rename.from(), rename.to());
-        parts.suspended().renamed(rename.from(), rename.to());
+        components.deadLetters().renamed(session, rename.from(), rename.to());
+        components.suspended().renamed(rename.from(), rename.to());
       }
-      case CollectionStep.Reset it -> parts.suspended().snapshotBegins(it.namespace(), it.since());
+      case CollectionStep.Reset it ->
+          components.suspended().snapshotBegins(it.namespace(), it.since());
       case CollectionStep.Sweep it when it.keepsRows() -> {}
-      case CollectionStep.Sweep it -> parts.letters().swept(in, it.namespace(), it.version());
+      case CollectionStep.Sweep it ->
+          components.deadLetters().swept(session, it.namespace(), it.version());
     }
   }
 
-  /** Returns empty if the step that ends this part drops or replaces the collection. */
+  /**
+   * Returns the collection's name after the step that follows the transaction; empty if the step
+   * drops or replaces it.
+   */
   private Optional<Namespace> nameAfterStep(Namespace name) {
-    return ending.isEmpty()
+    return step.isEmpty()
         ? Optional.of(name)
-        : switch (ending.get()) {
+        : switch (step.get()) {
           case CollectionStep.Drop drop when drop.namespace().equals(name) -> Optional.empty();
           case CollectionStep.Rename rename when rename.from().equals(name) ->
               Optional.of(rename.to());

@@ -17,7 +17,7 @@ final class RejectedDocumentException extends RuntimeException {
    * The error codes, other than duplicate keys, that concern a single document. Examples are values
    * that a geospatial index or the server's version does not accept.
    */
-  private static final Set<Integer> OF_DOCUMENTS =
+  private static final Set<Integer> DOCUMENT_ERRORS =
       Set.of(
           VALIDATION,
           2,
@@ -37,7 +37,7 @@ final class RejectedDocumentException extends RuntimeException {
           17280);
 
   /** The fields of a validation error that describe the rules. Others may quote the document. */
-  private static final Set<String> OF_VALIDATORS =
+  private static final Set<String> RULE_FIELDS =
       Set.of(
           "operatorName",
           "title",
@@ -51,7 +51,7 @@ final class RejectedDocumentException extends RuntimeException {
           "specifiedAs",
           "reason");
 
-  private static final int SHOWN = 500;
+  private static final int MAX_RULE_CHARS = 500;
 
   private final String key;
   private final MongoCommandException error;
@@ -66,7 +66,7 @@ final class RejectedDocumentException extends RuntimeException {
   }
 
   static boolean isOfDocument(MongoCommandException error) {
-    return isDuplicate(error) || OF_DOCUMENTS.contains(error.getErrorCode());
+    return isDuplicate(error) || DOCUMENT_ERRORS.contains(error.getErrorCode());
   }
 
   private static boolean isDuplicate(MongoCommandException error) {
@@ -92,34 +92,36 @@ final class RejectedDocumentException extends RuntimeException {
 
   /** Returns the server's message without the document's values. */
   String reason() {
-    String words = TargetClient.withoutValues(error);
+    String message = TargetClient.withoutValues(error);
     if (!isDuplicate()) {
-      int document = words.indexOf('{');
-      words = (document < 0 ? words : words.substring(0, document)).strip();
+      int document = message.indexOf('{');
+      message = (document < 0 ? message : message.substring(0, document)).strip();
     }
-    BsonDocument told = error.getResponse().getDocument("errInfo", new BsonDocument());
-    if (!told.isDocument("details")) {
-      return words;
+    BsonDocument details = error.getResponse().getDocument("errInfo", new BsonDocument());
+    if (!details.isDocument("details")) {
+      return message;
     }
-    String rules = ofValidator(told.getDocument("details")).asDocument().toJson();
-    return words + ": " + (rules.length() > SHOWN ? rules.substring(0, SHOWN) + "…" : rules);
+    String rules = onlyRules(details.getDocument("details")).asDocument().toJson();
+    return message
+        + ": "
+        + (rules.length() > MAX_RULE_CHARS ? rules.substring(0, MAX_RULE_CHARS) + "…" : rules);
   }
 
-  private static BsonValue ofValidator(BsonValue told) {
-    if (told instanceof BsonArray all) {
+  private static BsonValue onlyRules(BsonValue details) {
+    if (details instanceof BsonArray all) {
       BsonArray kept = new BsonArray();
-      all.forEach(each -> kept.add(ofValidator(each)));
+      all.forEach(each -> kept.add(onlyRules(each)));
       return kept;
     }
-    if (told instanceof BsonDocument all) {
+    if (details instanceof BsonDocument all) {
       BsonDocument kept = new BsonDocument();
       all.forEach((name, value) -> {
-        if (OF_VALIDATORS.contains(name)) {
-          kept.append(name, name.equals("specifiedAs") ? value : ofValidator(value));
+        if (RULE_FIELDS.contains(name)) {
+          kept.append(name, name.equals("specifiedAs") ? value : onlyRules(value));
         }
       });
       return kept;
     }
-    return told;
+    return details;
   }
 }

@@ -38,10 +38,10 @@ final class SinkCalls implements AutoCloseable {
   /**
    * Runs a call concurrently with any write in progress, and waits for its result.
    *
-   * @param doing as in {@link TargetClient#answering}
+   * @param activity the activity for error messages, such as "writing to"
    */
-  <T> T call(String doing, Supplier<T> call) {
-    return await(start(others, () -> target.answering(doing, call)));
+  <T> T call(String activity, Supplier<T> call) {
+    return await(start(others, () -> target.translatingErrors(activity, call)));
   }
 
   private synchronized <T> Future<T> start(ExecutorService threads, Supplier<T> call) {

@@ -11,8 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes the changes of definitions that a batch depends on, on the writing thread. {@link
- * DefinitionFollower} makes all others. Used if {@code indexes} or {@code definitions} is set.
+ * Changes the options and indexes that must be right before a batch is written, such as those of a
+ * new collection. {@link DefinitionFollower} makes all other changes in the background. Used if
+ * {@code indexes} or {@code definitions} is set.
  */
 final class SinkDefinitions implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SinkDefinitions.class);
@@ -22,7 +23,7 @@ final class SinkDefinitions implements AutoCloseable {
   private final SourceDefinitions source;
   private final DefinitionWriter writer;
   private final DefinitionFollower follower;
-  private final boolean all;
+  private final boolean followsAllDefinitions;
   private Map<Namespace, BsonDocument> created = Map.of();
 
   /**
@@ -41,16 +42,14 @@ final class SinkDefinitions implements AutoCloseable {
             guard,
             line -> LOG.debug("pipeline {}: target {}", pipeline, line));
     this.follower = new DefinitionFollower(config, pipeline, source, guard);
-    this.all = config.definitions();
+    this.followsAllDefinitions = config.definitions();
   }
 
   DefinitionFollower follower() {
     return follower;
   }
 
-  /**
-   * @param options of the collections that the next transaction creates, from their events
-   */
+  /** Remembers the options from the create events of the next transaction, for {@link #options}. */
   void expect(Map<Namespace, BsonDocument> options) {
     created = options;
   }
@@ -68,27 +67,28 @@ final class SinkDefinitions implements AutoCloseable {
                     .filter(it -> it.kind() == Definition.Kind.COLLECTION)
                     .map(Definition::options))
             .orElseGet(BsonDocument::new);
-    return Definition.toCreate(options, all ? Definition.HARMLESS : WITH_INDEXES);
+    return Definition.toCreate(
+        options, followsAllDefinitions ? Definition.INITIAL_OPTIONS : WITH_INDEXES);
   }
 
   /** Gives a collection its indexes and shard key while it is empty, when that is fast. */
-  void equip(Namespace name, Namespace at) {
+  void createInitialIndexes(Namespace name, Namespace targetName) {
     writer
         .catalog()
-        .read(at)
+        .read(targetName)
         .ifPresent(present -> {
           writer.own().add(present, DefinitionFollower.FILLED);
           source
               .wantedCollection(name, writer.catalog())
-              .ifPresent(wanted -> equip(name, wanted, present));
+              .ifPresent(wanted -> createInitialIndexes(name, wanted, present));
         });
   }
 
-  private void equip(Namespace name, Definition wanted, Definition present) {
+  private void createInitialIndexes(Namespace name, Definition wanted, Definition present) {
     List<DefinitionStep> steps =
         writer.plan(wanted, present, DefinitionPlan.Phase.REPLICATING).steps().stream()
             .filter(it ->
-                all
+                followsAllDefinitions
                     || it instanceof DefinitionStep.DropIndex
                     || it instanceof DefinitionStep.CreateIndex)
             .toList();
@@ -99,15 +99,15 @@ final class SinkDefinitions implements AutoCloseable {
   }
 
   /** Removes a cap until the cut-over, because transactions cannot write to a capped collection. */
-  void removeCap(Namespace at) {
-    if (!all) {
+  void removeCap(Namespace targetName) {
+    if (!followsAllDefinitions) {
       return;
     }
     writer
         .catalog()
-        .listed(at)
+        .listed(targetName)
         .filter(Definition::isCapped)
-        .flatMap(writer.catalog()::completed)
+        .flatMap(writer.catalog()::withIndexesAndShardKey)
         .ifPresent(capped -> {
           DefinitionFollower.report(
               "target %s is capped, so Millrace cannot write to it. Millrace removes the cap, keeps all documents, and sets the source's cap in the cut-over"
@@ -116,14 +116,14 @@ final class SinkDefinitions implements AutoCloseable {
           options.keySet().removeAll(Definition.CAP);
           Definition wanted = capped.with(options, capped.indexes(), capped.shardKey());
           CollectionRebuild.run(
-                  target, writer, capped, wanted, "the capped size", target.collection(at))
+                  target, writer, capped, wanted, "the capped size", target.collection(targetName))
               .forEach(DefinitionFollower::report);
         });
   }
 
   /** Drops the pipeline's indexes that the source no longer has. */
-  void dropObsoleteIndexes(Namespace name, Namespace at) {
-    Optional<Definition> present = writer.catalog().read(at);
+  void dropObsoleteIndexes(Namespace name, Namespace targetName) {
+    Optional<Definition> present = writer.catalog().read(targetName);
     Optional<Definition> wanted = source.wantedCollection(name, writer.catalog());
     if (present.isEmpty() || wanted.isEmpty()) {
       return;
@@ -136,8 +136,8 @@ final class SinkDefinitions implements AutoCloseable {
   }
 
   /** Drops the pipeline's own view or time series of this name. Returns whether there was one. */
-  boolean dropIfOwn(Namespace at) {
-    return all && writer.dropIfOwn(at);
+  boolean dropIfOwn(Namespace targetName) {
+    return followsAllDefinitions && writer.dropIfOwn(targetName);
   }
 
   void dropped(BsonBinary collection) {
@@ -145,7 +145,7 @@ final class SinkDefinitions implements AutoCloseable {
   }
 
   /** Runs a rename, and updates the record of which indexes the pipeline owns. */
-  void around(Runnable rename, BsonBinary collection, Namespace to) {
+  void rename(Runnable rename, BsonBinary collection, Namespace to) {
     dropIfOwn(to);
     Optional<BsonBinary> replaced = writer.catalog().listed(to).flatMap(Definition::uuid);
     rename.run();

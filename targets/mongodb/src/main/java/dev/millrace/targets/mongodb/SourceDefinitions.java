@@ -30,16 +30,18 @@ final class SourceDefinitions implements AutoCloseable {
 
   /** Lists a database, without indexes and shard keys. */
   Map<Namespace, Definition> list(String database) {
-    return asked("the collections of source database " + database, () -> catalog.list(database));
+    return readSource(
+        "the collections of source database " + database, () -> catalog.list(database));
   }
 
   Optional<Definition> listed(Namespace name) {
-    return asked("the options of source collection " + name, () -> catalog.listed(name));
+    return readSource("the options of source collection " + name, () -> catalog.listed(name));
   }
 
   /** Adds indexes and shard key; empty if the collection was dropped meanwhile. */
-  Optional<Definition> completed(Definition listed) {
-    return asked("the indexes of source " + listed, () -> catalog.completed(listed));
+  Optional<Definition> withIndexesAndShardKey(Definition listed) {
+    return readSource(
+        "the indexes of source " + listed, () -> catalog.withIndexesAndShardKey(listed));
   }
 
   Translation.Wanted translated(Definition source, Catalog target) {
@@ -50,17 +52,20 @@ final class SourceDefinitions implements AutoCloseable {
   Optional<Definition> wantedCollection(Namespace name, Catalog target) {
     return listed(name)
         .filter(it -> it.kind() == Definition.Kind.COLLECTION)
-        .flatMap(this::completed)
+        .flatMap(this::withIndexesAndShardKey)
         .flatMap(it -> translated(it, target).definition());
   }
 
-  /** After {@code collMod}, a collection exceeds its smaller cap until the next insert. */
+  /**
+   * Whether a capped collection is larger than its cap. That happens after {@code collMod} has
+   * lowered the cap, until the next insert.
+   */
   boolean exceedsCap(Definition capped) {
-    return asked("the size of source " + capped, () -> catalog.exceeds(capped.name(), capped));
+    return readSource("the size of source " + capped, () -> catalog.exceeds(capped.name(), capped));
   }
 
   String fingerprint(Definition viewOrTimeSeries) {
-    return asked(
+    return readSource(
         "the UUID of source " + viewOrTimeSeries, () -> catalog.fingerprint(viewOrTimeSeries));
   }
 
@@ -73,7 +78,7 @@ final class SourceDefinitions implements AutoCloseable {
   }
 
   /** Runs a read of the source, so that its errors are not taken for the target's. */
-  static <T> T asked(String what, Supplier<T> read) {
+  static <T> T readSource(String what, Supplier<T> read) {
     try {
       return read.get();
     } catch (MongoException e) {

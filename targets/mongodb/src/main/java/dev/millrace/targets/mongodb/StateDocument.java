@@ -29,14 +29,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The pipeline's state in the target: its term, its checkpoint, the session that may write, and the
- * steps to run after the last transaction ("endings"). With {@code checkpoint: sink}, it is also
- * the document of the {@link dev.millrace.checkpoint.mongo.MongoCheckpointStore}.
+ * drops, renames and sweeps to run after the last transaction. With {@code checkpoint: sink}, it is
+ * also the document of the {@link dev.millrace.checkpoint.mongo.MongoCheckpointStore}.
  */
 final class StateDocument {
   static final String CUT_OVER = "MR-MONGODB-CUT-OVER";
 
   static final String CUTOVER_FIELD = "cutover";
-  private static final String ENDINGS = "endings";
+  private static final String STEPS = "endings";
 
   private final TargetClient target;
   private final MongoCollection<BsonDocument> states;
@@ -53,9 +53,9 @@ final class StateDocument {
   /**
    * The stored state at a start.
    *
-   * @param endings the steps to run after the last transaction
+   * @param steps the steps to run after the last transaction
    */
-  record Taken(Optional<Checkpoint> checkpoint, BsonArray endings) {}
+  record Stored(Optional<Checkpoint> checkpoint, BsonArray steps) {}
 
   /**
    * Makes this session the only writer. It first aborts the previous writer's open transaction,
@@ -63,10 +63,10 @@ final class StateDocument {
    *
    * @throws MillraceException {@code Fenced} if the document has a higher term
    */
-  Taken take(Term next) {
+  Stored takeOver(Term next) {
     BsonDocument before = states.find(id()).first();
     if (before != null) {
-      demandKnown(before);
+      requireKnownFormat(before);
       refuseIfCutOver(before);
       // Fails before the takeover if a newer Millrace wrote the checkpoint.
       checkpointIn(before);
@@ -87,18 +87,21 @@ final class StateDocument {
       if (ErrorCategory.fromErrorCode(e.getErrorCode()) != ErrorCategory.DUPLICATE_KEY) {
         throw e;
       }
-      throw lost(next);
+      throw takeoverFailure(next);
     }
     if (found == null) {
-      throw lost(next);
+      throw takeoverFailure(next);
     }
     term = next;
     Optional<Checkpoint> own = checkpointIn(found);
     batches.startAfter(own);
-    return new Taken(own, found.getArray(ENDINGS, new BsonArray()));
+    return new Stored(own, found.getArray(STEPS, new BsonArray()));
   }
 
-  /** The batches since {@link #take}. Each transaction requires the mark of the last one. */
+  /**
+   * Tracks the batches that this session has written. Each transaction checks that the previous
+   * batch is still stored.
+   */
   BatchChain batches() {
     return batches;
   }
@@ -108,21 +111,24 @@ final class StateDocument {
    *
    * @throws MillraceException {@code Outdated} if a newer Millrace wrote it
    */
-  void demandKnown() {
+  void requireKnownFormat() {
     BsonDocument found = states.find(id()).first();
     if (found != null) {
-      demandKnown(found);
+      requireKnownFormat(found);
     }
   }
 
-  /** The steps that follow the last transaction. They stay in the document when they are done. */
-  BsonArray endings() {
+  /**
+   * Reads the drops, renames and sweeps that the last transaction planned. They may be complete
+   * already.
+   */
+  BsonArray steps() {
     BsonDocument found =
-        states.find(id()).projection(new BsonDocument(ENDINGS, new BsonInt32(1))).first();
-    return found == null ? new BsonArray() : found.getArray(ENDINGS, new BsonArray());
+        states.find(id()).projection(new BsonDocument(STEPS, new BsonInt32(1))).first();
+    return found == null ? new BsonArray() : found.getArray(STEPS, new BsonArray());
   }
 
-  private void demandKnown(BsonDocument found) {
+  private void requireKnownFormat(BsonDocument found) {
     Format.demand(
         "the state of pipeline %s in %s".formatted(pipeline.getValue(), target.name()),
         Format.of(found),
@@ -134,32 +140,34 @@ final class StateDocument {
   }
 
   /**
-   * Saves the checkpoint and the endings in the caller's transaction.
+   * Saves the checkpoint and the planned steps in the caller's transaction.
    *
    * @param link empty to keep the stored checkpoint
    * @throws MillraceException {@code Fenced} or {@code Transient} if another session has taken
    *     over; {@code Transient} if the last batch is missing
    */
-  void save(ClientSession session, Optional<BatchChain.Link> link, BsonArray endings) {
-    BsonDocument fields = new BsonDocument(ENDINGS, CheckpointUpdate.literal(endings));
+  void save(ClientSession session, Optional<BatchChain.Link> link, BsonArray steps) {
+    BsonDocument fields = new BsonDocument(STEPS, CheckpointUpdate.literal(steps));
     link.ifPresent(
         it -> fields.append("checkpoint", CheckpointUpdate.expression(it.base(), it.checkpoint())));
     write(session, fields);
   }
 
   /** Fails the transaction if another session has taken over. */
-  void demand(ClientSession session) {
+  void requireWriter(ClientSession session) {
     write(session, new BsonDocument());
   }
 
-  /** Like {@link #demand}, for a change outside a transaction. Any thread may call it. */
-  void demandMine() {
-    if (states.find(mine()).first() == null) {
-      throw lost(term);
+  /**
+   * Throws if another session has taken over. It needs no transaction, and any thread may call it.
+   */
+  void requireWriterNow() {
+    if (states.find(writerFilter()).first() == null) {
+      throw takeoverFailure(term);
     }
   }
 
-  private BsonDocument mine() {
+  private BsonDocument writerFilter() {
     return id().append("term", new BsonInt64(term.number()))
         .append(WritingSession.FIELD, target.session());
   }
@@ -178,12 +186,12 @@ final class StateDocument {
   }
 
   private void write(ClientSession session, BsonDocument fields) {
-    BsonDocument unchanged = mine();
+    BsonDocument unchanged = writerFilter();
     if (!batches.mark().isEmpty()) {
       unchanged.append("checkpoint.mark", new BsonString(batches.mark()));
     }
     if (states.updateOne(session, unchanged, List.of(set(fields))).getMatchedCount() == 0) {
-      demandMine();
+      requireWriterNow();
       throw Continuity.broken(target.name());
     }
   }
@@ -197,14 +205,14 @@ final class StateDocument {
     return new BsonDocument("_id", pipeline);
   }
 
-  private MillraceException lost(Term mine) {
+  private MillraceException takeoverFailure(Term ownTerm) {
     BsonDocument found = states.find(id()).first();
     refuseIfCutOver(found);
     Term by = found == null ? Term.NONE : new Term(found.getNumber("term").longValue());
-    return by.compareTo(mine) > 0
+    return by.compareTo(ownTerm) > 0
         ? Failure.fenced(
             "another instance has taken over pipeline %s, so MongoDB rejects the writes of this one (term %s)"
-                .formatted(pipeline.getValue(), mine),
+                .formatted(pipeline.getValue(), ownTerm),
             by)
         : Failure.transientFailure(
             "MR-MONGODB-STATE",

@@ -14,8 +14,8 @@ import java.util.Optional;
 import org.bson.BsonDocument;
 
 /**
- * Estimates the steps of a cut-over whose time grows with the data. It uses the rates of a small
- * server, because only the step itself could measure them.
+ * Estimates the duration of the cut-over's steps that grow with the data. It assumes the speed of a
+ * small server, because the real speed is unknown until a step runs.
  */
 final class StepEstimates {
   private static final Rate COPY = new Rate(15_000, 15 << 20);
@@ -25,7 +25,8 @@ final class StepEstimates {
   private static final Rate UNIQUE = new Rate(1_000_000, Long.MAX_VALUE);
 
   /**
-   * One check for writes waits this long, until each idle shard writes its periodic oplog entry.
+   * How long it takes to confirm that a sharded source gets no writes: an idle shard advances its
+   * oplog only this often.
    */
   private static final Duration IDLE_SHARDS = Duration.ofSeconds(10);
 
@@ -54,7 +55,8 @@ final class StepEstimates {
    */
   List<Estimate> of(Map<Definition, Translation.Wanted> moves) {
     List<Estimate> all = new ArrayList<>();
-    if (SourceDefinitions.asked("the source's topology", new Catalog(source.client())::isSharded)) {
+    if (SourceDefinitions.readSource(
+        "the source's topology", new Catalog(source.client())::isSharded)) {
       all.add(
           new Estimate(
               "waiting until all shards of the source report no write",
@@ -89,10 +91,10 @@ final class StepEstimates {
   private List<Estimate> ofCollection(Definition wanted, Definition present) {
     DefinitionPlan plan = writer.plan(wanted, present, DefinitionPlan.Phase.FINAL);
     Map<String, Rate> steps = new LinkedHashMap<>();
-    if (plan.fixed().isEmpty()) {
+    if (plan.needingRebuild().isEmpty()) {
       plan.steps().forEach(step -> rate(step).ifPresent(rate -> steps.put(step.what(), rate)));
     } else {
-      steps.put(CollectionRebuild.what(String.join(" and ", plan.fixed())), COPY);
+      steps.put(CollectionRebuild.describe(String.join(" and ", plan.needingRebuild())), COPY);
       wanted.indexes().forEach(it -> steps.put(new DefinitionStep.CreateIndex(it).what(), INDEX));
     }
     if (steps.isEmpty()) {

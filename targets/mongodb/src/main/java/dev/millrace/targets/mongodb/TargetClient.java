@@ -70,14 +70,14 @@ final class TargetClient implements AutoCloseable {
   /** The read timeout for commands whose duration grows with the collection's size. */
   static final Duration LONGEST_COMMAND = Duration.ofDays(7);
 
-  private static final Duration CLOSING = Duration.ofMillis(500);
+  private static final Duration CLOSE_TIMEOUT = Duration.ofMillis(500);
 
   private static final int OUT_OF_DISK_SPACE = 14031;
 
   /** Keeps a command within MongoDB's document size limit. A larger statement is sent alone. */
   private static final long COMMAND_BYTES = 12L << 20;
 
-  private static final TransactionOptions WHOLE =
+  private static final TransactionOptions TRANSACTION_OPTIONS =
       TransactionOptions.builder()
           .readPreference(ReadPreference.primary())
           .readConcern(ReadConcern.SNAPSHOT)
@@ -99,7 +99,7 @@ final class TargetClient implements AutoCloseable {
   }
 
   /** A client whose commands may take long, such as index builds and copies. */
-  static TargetClient patient(MongoSettings config) {
+  static TargetClient withLongTimeout(MongoSettings config) {
     return new TargetClient(config, uri -> MongoClients.connect(uri, LONGEST_COMMAND));
   }
 
@@ -111,7 +111,7 @@ final class TargetClient implements AutoCloseable {
         client.startSession(
             ClientSessionOptions.builder()
                 .causallyConsistent(false)
-                .defaultTransactionOptions(WHOLE)
+                .defaultTransactionOptions(TRANSACTION_OPTIONS)
                 .build());
   }
 
@@ -142,7 +142,10 @@ final class TargetClient implements AutoCloseable {
     return client;
   }
 
-  /** Reads the server's facts. As this is the first request, its errors explain a wrong URI. */
+  /**
+   * Reads the server's version and topology. This is the first request, so its errors include
+   * advice for a wrong URI.
+   */
   ServerFacts facts() {
     try {
       return ServerFacts.ask(client);
@@ -170,7 +173,7 @@ final class TargetClient implements AutoCloseable {
   /**
    * @throws MillraceException {@code MR-MONGODB-STANDALONE} if the server is a standalone
    */
-  void demandTransactions(ServerFacts facts) {
+  void requireTransactions(ServerFacts facts) {
     if (facts.standalone()) {
       throw Failure.fatal(
           "MR-MONGODB-STANDALONE",
@@ -197,10 +200,10 @@ final class TargetClient implements AutoCloseable {
   /**
    * Runs the work in a transaction, and repeats it after a transient error. Not thread-safe.
    *
-   * @param doing for messages, as in "writing to"
+   * @param activity for messages, as in "writing to"
    */
-  <T> T inTransaction(String doing, Function<ClientSession, T> work) {
-    return answering(doing, () -> repeating(work));
+  <T> T inTransaction(String activity, Function<ClientSession, T> work) {
+    return translatingErrors(activity, () -> repeating(work));
   }
 
   private <T> T repeating(Function<ClientSession, T> work) {
@@ -222,20 +225,20 @@ final class TargetClient implements AutoCloseable {
   }
 
   /** Fails the transaction unless the collection still exists with the same UUID. */
-  void demand(ClientSession in, TargetCollection it) {
+  void requireCollection(ClientSession transaction, TargetCollection it) {
     BsonDocument nothing =
         new BsonDocument("q", new BsonDocument("_id", new BsonDocument("$in", new BsonArray())));
     Statement statement = new Statement(null, nothing.append("limit", new BsonInt32(1)), 0);
-    write(in, it, "delete", "deletes", List.of(statement));
+    write(transaction, it, "delete", "deletes", List.of(statement));
   }
 
   /** Returns the canonical keys of those ids that exist, as the open transaction sees them. */
-  Set<String> keysOf(ClientSession in, Namespace at, List<BsonValue> ids) {
+  Set<String> keysOf(ClientSession transaction, Namespace targetName, List<BsonValue> ids) {
     Set<String> keys = new HashSet<>();
     if (!ids.isEmpty()) {
-      collection(at)
+      collection(targetName)
           .find(
-              in,
+              transaction,
               ExactBson.encode(
                   new BsonDocument("_id", new BsonDocument("$in", new BsonArray(ids)))),
               RawBsonDocument.class)
@@ -247,9 +250,10 @@ final class TargetClient implements AutoCloseable {
   }
 
   /**
-   * One document's part of a command.
+   * One insert, update or delete in a write command.
    *
-   * @param key of the document, for {@link RejectedDocumentException}; null for Millrace's own
+   * @param key the document's key, for {@link RejectedDocumentException}; null for Millrace's own
+   *     bookkeeping
    * @param bytes its size, or a little more
    */
   record Statement(@Nullable String key, BsonDocument document, long bytes) {}
@@ -263,8 +267,8 @@ final class TargetClient implements AutoCloseable {
    *     transaction
    */
   int write(
-      ClientSession in,
-      TargetCollection at,
+      ClientSession transaction,
+      TargetCollection collection,
       String command,
       String field,
       List<Statement> statements) {
@@ -273,19 +277,21 @@ final class TargetClient implements AutoCloseable {
     long bytes = 0;
     for (Statement statement : statements) {
       if (bytes + statement.bytes() > COMMAND_BYTES && !some.isEmpty()) {
-        written += writeOnce(in, at, command, field, some);
+        written += writeOnce(transaction, collection, command, field, some);
         some.clear();
         bytes = 0;
       }
       some.add(statement);
       bytes += statement.bytes();
     }
-    return some.isEmpty() ? written : written + writeOnce(in, at, command, field, some);
+    return some.isEmpty()
+        ? written
+        : written + writeOnce(transaction, collection, command, field, some);
   }
 
   private int writeOnce(
-      ClientSession in,
-      TargetCollection at,
+      ClientSession transaction,
+      TargetCollection collection,
       String command,
       String field,
       List<Statement> statements) {
@@ -293,12 +299,12 @@ final class TargetClient implements AutoCloseable {
     statements.forEach(statement -> documents.add(statement.document()));
     BsonDocument reply =
         client
-            .getDatabase(at.at().database())
+            .getDatabase(collection.name().database())
             .runCommand(
-                in,
-                new BsonDocument(command, new BsonString(at.at().collection()))
+                transaction,
+                new BsonDocument(command, new BsonString(collection.name().collection()))
                     .append(field, documents)
-                    .append("collectionUUID", at.uuid()),
+                    .append("collectionUUID", collection.uuid()),
                 BsonDocument.class);
     BsonArray refused = reply.getArray("writeErrors", new BsonArray());
     if (!refused.isEmpty()) {
@@ -321,9 +327,9 @@ final class TargetClient implements AutoCloseable {
                     && it.getMaxWireVersion() >= BULK_WRITE_WIRE_VERSION);
   }
 
-  BsonDocument bulkWrite(ClientSession in, BsonDocument command) {
+  BsonDocument bulkWrite(ClientSession transaction, BsonDocument command) {
     try {
-      return client.getDatabase("admin").runCommand(in, command, BsonDocument.class);
+      return client.getDatabase("admin").runCommand(transaction, command, BsonDocument.class);
     } catch (MongoCommandException e) {
       refusesBulkWrite |=
           NO_SUCH_COMMAND.contains(e.getErrorCode()) || MongoFailures.isRefusedByAtlas(e);
@@ -332,11 +338,11 @@ final class TargetClient implements AutoCloseable {
   }
 
   /** Runs the work, and converts the driver's exceptions to {@link MillraceException}s. */
-  <T> T answering(String doing, Supplier<T> work) {
+  <T> T translatingErrors(String activity, Supplier<T> work) {
     try {
       return work.get();
     } catch (MongoException e) {
-      throw closed ? closed(e) : failure(e, "%s %s".formatted(doing, name));
+      throw closed ? closed(e) : failure(e, "%s %s".formatted(activity, name));
     } catch (IllegalStateException e) {
       // The driver throws this if the client is closed. Otherwise it is a bug in Millrace.
       throw closed ? closed(e) : e;
@@ -349,25 +355,25 @@ final class TargetClient implements AutoCloseable {
   }
 
   /** Classifies a driver's exception as transient or fatal, with an error code of this target. */
-  static MillraceException failure(MongoException e, String doing) {
-    if (DroppedCollections.isGone(e)) {
+  static MillraceException failure(MongoException e, String activity) {
+    if (DroppedCollections.causedError(e)) {
       return Failure.transientFailure(
           "MR-MONGODB-GONE",
-          "%s failed: a target collection was dropped or created again".formatted(doing),
+          "%s failed: a target collection was dropped or created again".formatted(activity),
           e);
     }
     if (e.getCode() == OUT_OF_DISK_SPACE || isOverQuota(e)) {
       return Failure.transientFailure(
           "MR-MONGODB-FULL",
           "%s failed: the target has no space left (code %d: %s)"
-              .formatted(doing, e.getCode(), withoutValues(e)),
+              .formatted(activity, e.getCode(), withoutValues(e)),
           e);
     }
     if (e.getCode() == USER_WRITES_BLOCKED) {
       return Failure.transientFailure(
           "MR-MONGODB-UNAVAILABLE",
           "%s failed: the target blocks writes, as after `millrace cutover --block-writes`. To allow them, run there: %s"
-              .formatted(doing, ALLOW_WRITES),
+              .formatted(activity, ALLOW_WRITES),
           e);
     }
     if (e.getCode() == UNAUTHORIZED) {
@@ -375,11 +381,11 @@ final class TargetClient implements AutoCloseable {
           "MR-MONGODB-PRIVILEGE",
           "%s failed: %s"
               .formatted(
-                  doing,
+                  activity,
                   HandshakeFailures.missingLogin(e).orElse("the user lacks a privilege (code 13)")),
           e);
     }
-    Failure failure = MongoFailures.of(e, doing).failure();
+    Failure failure = MongoFailures.of(e, activity).failure();
     String code = failure.code().replace("MR-SOURCE-", "MR-MONGODB-");
     if (failure instanceof Failure.Transient
         && !failure.code().equals(MongoFailures.UNKNOWN)
@@ -388,14 +394,14 @@ final class TargetClient implements AutoCloseable {
     }
     if (code.equals("MR-MONGODB-CREDENTIALS")) {
       return Failure.fatal(
-          code, "%s failed: %s".formatted(doing, HandshakeFailures.login(e, "the target")), e);
+          code, "%s failed: %s".formatted(activity, HandshakeFailures.login(e, "the target")), e);
     }
     // The driver wraps the server's answer to a login.
     MongoException answer = e.getCause() instanceof MongoCommandException wrapped ? wrapped : e;
     return Failure.transientFailure(
         "MR-MONGODB-REFUSED",
         "%s failed: MongoDB returned error code %d (%s)"
-            .formatted(doing, answer.getCode(), withoutValues(answer)),
+            .formatted(activity, answer.getCode(), withoutValues(answer)),
         e);
   }
 
@@ -406,11 +412,11 @@ final class TargetClient implements AutoCloseable {
 
   /** Returns the server's message, without the values that a duplicate key error quotes. */
   static String withoutValues(MongoException e) {
-    String words =
+    String message =
         e instanceof MongoCommandException refused ? refused.getErrorMessage() : e.getMessage();
-    return words == null
+    return message == null
         ? e.getClass().getSimpleName()
-        : words.replaceFirst("(?s) dup key: .*", "");
+        : message.replaceFirst("(?s) dup key: .*", "");
   }
 
   @Override
@@ -419,7 +425,7 @@ final class TargetClient implements AutoCloseable {
     // The driver ends its sessions first, and would wait for a frozen server to confirm that.
     Thread closing = Thread.ofPlatform().daemon().name("millrace-closing").start(client::close);
     try {
-      closing.join(CLOSING.toMillis());
+      closing.join(CLOSE_TIMEOUT.toMillis());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

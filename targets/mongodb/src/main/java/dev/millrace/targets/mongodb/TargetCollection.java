@@ -7,7 +7,8 @@ import org.bson.BsonBinary;
 /**
  * An existing collection in the target.
  *
- * @param touched the helper collection that lists the ids written during a snapshot over existing
- *     documents, so that all others can be deleted afterwards; empty if no such snapshot is running
+ * @param writtenIds the helper collection that lists the ids written during a snapshot over
+ *     existing documents, so that all others can be deleted afterwards; empty if no such snapshot
+ *     is running
  */
-record TargetCollection(Namespace at, BsonBinary uuid, Optional<TargetCollection> touched) {}
+record TargetCollection(Namespace name, BsonBinary uuid, Optional<TargetCollection> writtenIds) {}

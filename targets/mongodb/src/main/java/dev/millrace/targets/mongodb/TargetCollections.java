@@ -31,9 +31,9 @@ final class TargetCollections {
 
   private static final int NAMESPACE_EXISTS = 48;
 
-  private static final String TOUCHED = "touched_";
-  private static final Pattern TOUCHED_NAME =
-      Pattern.compile(TOUCHED + "([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})");
+  private static final String WRITTEN_IDS_PREFIX = "touched_";
+  private static final Pattern WRITTEN_IDS_NAME =
+      Pattern.compile(WRITTEN_IDS_PREFIX + "([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})");
 
   private static final BsonDocument COLLECTIONS =
       new BsonDocument("type", new BsonString("collection"));
@@ -43,10 +43,10 @@ final class TargetCollections {
   private final String ownDatabase;
   private final Optional<SinkDefinitions> definitions;
   private final Runnable guard;
-  private final Map<Namespace, TargetCollection> held = new HashMap<>();
+  private final Map<Namespace, TargetCollection> cache = new HashMap<>();
 
   /** Whether the target is the same deployment as the source. */
-  private boolean inSource;
+  private boolean isSameDeployment;
 
   /**
    * @param ownDatabase where Millrace's own collections are
@@ -67,46 +67,46 @@ final class TargetCollections {
   }
 
   /** Notes that source and target are one deployment, so each collection needs another name. */
-  void areInSource() {
-    inSource = true;
+  void markSameDeployment() {
+    isSameDeployment = true;
   }
 
   /** Clears the cache of collections. */
-  void forget() {
-    held.clear();
+  void clearCache() {
+    cache.clear();
   }
 
   /** Returns the target collection for a source collection, and creates it if it is missing. */
   TargetCollection of(Namespace source) {
-    TargetCollection known = held.get(source);
+    TargetCollection known = cache.get(source);
     if (known == null) {
-      Namespace at = nameOf(source);
-      definitions.ifPresent(it -> it.removeCap(at));
-      known = at(at).orElseGet(() -> made(source, at));
-      if (definitions.isPresent() && isEmpty(at)) {
+      Namespace targetName = nameOf(source);
+      definitions.ifPresent(it -> it.removeCap(targetName));
+      known = findByTargetName(targetName).orElseGet(() -> createFor(source, targetName));
+      if (definitions.isPresent() && isEmpty(targetName)) {
         // Do this for any empty collection: a crash after its creation can leave it without
         // indexes.
-        definitions.get().equip(source, at);
+        definitions.get().createInitialIndexes(source, targetName);
       }
-      held.put(source, known);
+      cache.put(source, known);
       target.noteProgress();
     }
     return known;
   }
 
   /**
-   * Caches many collections with a few round trips, so that {@link #of} needs none for them. That
-   * method handles errors, and the collections that must be created or changed.
+   * Caches many collections with a few round trips. It skips those that are missing, need a change
+   * or cause an error: {@link #of} handles these later.
    */
-  void findAhead(List<Namespace> sources) {
-    List<Namespace> unknown = sources.stream().filter(it -> !held.containsKey(it)).toList();
+  void preload(List<Namespace> sources) {
+    List<Namespace> unknown = sources.stream().filter(it -> !cache.containsKey(it)).toList();
     if (unknown.size() < 2) {
       return;
     }
     try {
-      held.putAll(
+      cache.putAll(
           new CollectionFinder(target, definitions.isPresent())
-              .find(unknown, this::nameOf, this::touchedOf));
+              .find(unknown, this::nameOf, this::writtenIdsName));
     } catch (MongoException | MillraceException e) {
       LOG.debug("looking for several collections at once", e);
     }
@@ -114,7 +114,7 @@ final class TargetCollections {
 
   /** Like {@link #of}, but bypasses the cache and creates nothing. */
   Optional<TargetCollection> find(Namespace source) {
-    return at(nameOf(source));
+    return findByTargetName(nameOf(source));
   }
 
   /**
@@ -123,29 +123,31 @@ final class TargetCollections {
    * @throws MillraceException {@code MR-MONGODB-ITSELF} if that is the source collection itself
    */
   Namespace nameOf(Namespace source) {
-    Namespace at = names.of(source);
-    if (inSource && at.equals(source)) {
-      throw itself(source.toString(), target.name());
+    Namespace targetName = names.of(source);
+    if (isSameDeployment && targetName.equals(source)) {
+      throw writesToItself(source.toString(), target.name());
     }
-    return at;
+    return targetName;
   }
 
-  static MillraceException itself(String what, String target) {
+  static MillraceException writesToItself(String what, String target) {
     return Failure.fatal(
         "MR-MONGODB-ITSELF",
         "Millrace would write %s to itself, because %s is also the source. Set another `sink.uri`, or map the collections to other names with `sink.namespaces`"
             .formatted(what, target));
   }
 
-  private TargetCollection made(Namespace source, Namespace at) {
+  private TargetCollection createFor(Namespace source, Namespace targetName) {
     guard.run();
-    make(at, definitions.map(it -> it.options(source)).orElseGet(BsonDocument::new));
-    return at(at).orElseThrow(() -> DroppedCollections.droppedAtOnce(at, target.name()));
+    create(targetName, definitions.map(it -> it.options(source)).orElseGet(BsonDocument::new));
+    return findByTargetName(targetName)
+        .orElseThrow(() -> DroppedCollections.afterCreation(targetName, target.name()));
   }
 
   /**
-   * Drops the pipeline's indexes that the source has dropped. Returns true whenever the pipeline
-   * copies indexes, because {@link DefinitionFollower} may just have dropped one.
+   * Drops the pipeline's indexes that the source has dropped, and returns whether a rejected write
+   * is worth retrying. That is always so if the pipeline copies indexes, because the background
+   * thread may just have dropped one.
    */
   boolean dropObsoleteIndexes(Namespace source) {
     definitions.ifPresent(it -> it.dropObsoleteIndexes(source, nameOf(source)));
@@ -154,23 +156,23 @@ final class TargetCollections {
 
   /** Runs the command that renames this collection. */
   void rename(TargetCollection from, Namespace to, Runnable command) {
-    definitions.ifPresentOrElse(it -> it.around(command, from.uuid(), to), command);
+    definitions.ifPresentOrElse(it -> it.rename(command, from.uuid(), to), command);
   }
 
-  boolean isEmpty(Namespace at) {
-    return target.collection(at).find().limit(1).first() == null;
+  boolean isEmpty(Namespace targetName) {
+    return target.collection(targetName).find().limit(1).first() == null;
   }
 
   /** Creates one of Millrace's own collections, if it is missing. */
-  void make(Namespace at) {
-    make(at, new BsonDocument());
+  void create(Namespace targetName) {
+    create(targetName, new BsonDocument());
   }
 
-  private void make(Namespace at, BsonDocument options) {
-    BsonDocument create = new BsonDocument("create", new BsonString(at.collection()));
+  private void create(Namespace targetName, BsonDocument options) {
+    BsonDocument create = new BsonDocument("create", new BsonString(targetName.collection()));
     create.putAll(options);
     try {
-      target.database(at.database()).runCommand(create);
+      target.database(targetName.database()).runCommand(create);
     } catch (MongoCommandException e) {
       if (e.getErrorCode() != NAMESPACE_EXISTS) {
         throw e;
@@ -179,31 +181,31 @@ final class TargetCollections {
   }
 
   /** Looks up a collection by its name in the target. */
-  Optional<TargetCollection> at(Namespace at) {
-    return uuidOf(at)
+  Optional<TargetCollection> findByTargetName(Namespace targetName) {
+    return uuidOf(targetName)
         .map(uuid -> {
-          Namespace touched = touchedOf(uuid);
+          Namespace writtenIds = writtenIdsName(uuid);
           return new TargetCollection(
-              at,
+              targetName,
               uuid,
-              uuidOf(touched).map(it -> new TargetCollection(touched, it, Optional.empty())));
+              uuidOf(writtenIds).map(it -> new TargetCollection(writtenIds, it, Optional.empty())));
         });
   }
 
-  private Namespace touchedOf(BsonBinary uuid) {
-    return new Namespace(ownDatabase, TOUCHED + uuid.asUuid());
+  private Namespace writtenIdsName(BsonBinary uuid) {
+    return new Namespace(ownDatabase, WRITTEN_IDS_PREFIX + uuid.asUuid());
   }
 
   /**
    * Drops the helper collections that snapshots have left for collections no longer in use.
    *
-   * @param isNoted whether any pipeline writes to the collection with this UUID
+   * @param isInUse whether any pipeline writes to the collection with this UUID
    */
-  void tidy(Predicate<BsonBinary> isNoted) {
+  void dropUnusedIdCollections(Predicate<BsonBinary> isInUse) {
     listed(ownDatabase)
         .forEach((name, uuid) -> {
-          Matcher helper = TOUCHED_NAME.matcher(name.collection());
-          if (helper.matches() && !isNoted.test(new BsonBinary(UUID.fromString(helper.group(1))))) {
+          Matcher helper = WRITTEN_IDS_NAME.matcher(name.collection());
+          if (helper.matches() && !isInUse.test(new BsonBinary(UUID.fromString(helper.group(1))))) {
             drop(new TargetCollection(name, uuid, Optional.empty()));
           }
         });
@@ -215,64 +217,64 @@ final class TargetCollections {
    * @param isWritten whether the pipeline has written a given source collection
    * @throws MillraceException {@code MR-MONGODB-MIXED} if there is another one
    */
-  void demandAlone(Namespace source, Predicate<Namespace> isWritten) {
-    Namespace at = nameOf(source);
-    for (Namespace other : names.sourcesOf(at)) {
+  void requireSingleSource(Namespace source, Predicate<Namespace> isWritten) {
+    Namespace targetName = nameOf(source);
+    for (Namespace other : names.sourcesOf(targetName)) {
       if (!other.equals(source) && isWritten.test(other)) {
         throw Failure.fatal(
             "MR-MONGODB-MIXED",
             "collections %s and %s have the same target collection, %s, so their documents would mix. Map one of them to another name with `sink.namespaces`"
-                .formatted(other, source, at));
+                .formatted(other, source, targetName));
       }
     }
   }
 
   /** Starts to record the written ids for a new snapshot, unless the collection is empty. */
-  void beginAnew(TargetCollection it) {
-    it.touched().ifPresent(this::drop);
-    if (!isEmpty(it.at())) {
-      make(touchedOf(it.uuid()));
+  void startRecordingIds(TargetCollection it) {
+    it.writtenIds().ifPresent(this::drop);
+    if (!isEmpty(it.name())) {
+      create(writtenIdsName(it.uuid()));
     }
   }
 
   /** Drops the collection and its helper collection, if they still exist with these UUIDs. */
   void drop(TargetCollection it) {
-    it.touched().ifPresent(this::drop);
-    DroppedCollections.unlessGone(() ->
+    it.writtenIds().ifPresent(this::drop);
+    DroppedCollections.ignore(() ->
         target
-            .database(it.at().database())
+            .database(it.name().database())
             .runCommand(
-                new BsonDocument("drop", new BsonString(it.at().collection()))
+                new BsonDocument("drop", new BsonString(it.name().collection()))
                     .append("collectionUUID", it.uuid())));
     definitions.ifPresent(all -> all.dropped(it.uuid()));
   }
 
-  private Optional<BsonBinary> uuidOf(Namespace at) {
+  private Optional<BsonBinary> uuidOf(Namespace targetName) {
     BsonDocument listed =
         target
-            .database(at.database())
+            .database(targetName.database())
             .listCollections(BsonDocument.class)
-            .filter(new BsonDocument("name", new BsonString(at.collection())))
+            .filter(new BsonDocument("name", new BsonString(targetName.collection())))
             .first();
     if (listed == null) {
       return Optional.empty();
     }
     BsonValue uuid = listed.getDocument("info", new BsonDocument()).get("uuid");
     if (uuid == null || !listed.getString("type").getValue().equals("collection")) {
-      if (definitions.filter(it -> it.dropIfOwn(at)).isPresent()) {
+      if (definitions.filter(it -> it.dropIfOwn(targetName)).isPresent()) {
         return Optional.empty();
       }
-      throw notACollection(at);
+      throw notACollection(targetName);
     }
     return Optional.of(uuid.asBinary());
   }
 
   /** The error for a name that belongs to a view or a time series. */
-  MillraceException notACollection(Namespace at) {
+  MillraceException notACollection(Namespace targetName) {
     return Failure.fatal(
         "MR-MONGODB-VIEW",
         "%s: %s is a view or a time series collection, so Millrace cannot write to it. Drop it, or map the source collection to another name with `sink.namespaces`"
-            .formatted(target.name(), at));
+            .formatted(target.name(), targetName));
   }
 
   /** Returns all source names that map to an existing target collection. */
@@ -284,7 +286,7 @@ final class TargetCollections {
         listedIfAllowed(database)
             .orElse(Map.of())
             .keySet()
-            .forEach(at -> sources.addAll(names.sourcesOf(at)));
+            .forEach(targetName -> sources.addAll(names.sourcesOf(targetName)));
       }
     }
     return sources;
@@ -297,13 +299,13 @@ final class TargetCollections {
    * @param known the expected UUID in the target, by source name
    */
   Set<Namespace> missing(Map<Namespace, BsonBinary> known) {
-    Map<String, Optional<Map<Namespace, BsonBinary>>> there = new HashMap<>();
+    Map<String, Optional<Map<Namespace, BsonBinary>>> listings = new HashMap<>();
     Set<Namespace> missing = new HashSet<>();
     known.forEach((source, uuid) -> {
-      Namespace at = nameOf(source);
-      there
-          .computeIfAbsent(at.database(), this::listedIfAllowed)
-          .filter(listed -> !uuid.equals(listed.get(at)))
+      Namespace targetName = nameOf(source);
+      listings
+          .computeIfAbsent(targetName.database(), this::listedIfAllowed)
+          .filter(listed -> !uuid.equals(listed.get(targetName)))
           .ifPresent(listed -> missing.add(source));
     });
     return missing;

@@ -36,7 +36,7 @@ final class TimeSeriesCopy {
   private final Cutover.Followed followed;
   private final Consumer<String> progress;
 
-  /** The result of {@link #countInSource} for a moment. */
+  /** The number of measurements that a time series had at a given time. */
   record Count(long measurements, Instant at) {}
 
   TimeSeriesCopy(
@@ -64,7 +64,7 @@ final class TimeSeriesCopy {
         writer
             .catalog()
             .read(wanted.name())
-            .orElseThrow(() -> DroppedCollections.droppedAtOnce(wanted.name(), target.name()));
+            .orElseThrow(() -> DroppedCollections.afterCreation(wanted.name(), target.name()));
     problems.addAll(
         writer.apply(empty, writer.plan(wanted, empty, DefinitionPlan.Phase.REPLICATING).steps()));
     problems.addAll(writer.checkReady(empty, wanted.ttlSeconds().isPresent()));
@@ -76,7 +76,7 @@ final class TimeSeriesCopy {
   /** Tests with a sample whether the target accepts measurements after projection and masking. */
   List<String> copySample(Namespace name, Definition into) {
     return writer.attempt(
-        into, "copy the measurements", () -> fill(name, into, DocumentCopy.MOST_DOCUMENTS));
+        into, "copy the measurements", () -> fill(name, into, DocumentCopy.MAX_DOCUMENTS));
   }
 
   private void fill(Namespace name, Definition wanted, int limit) {
@@ -88,7 +88,7 @@ final class TimeSeriesCopy {
             .find(subset.of(name).filter())
             .projection(subset.of(name).projection())
             .limit(limit)
-            .batchSize(DocumentCopy.MOST_DOCUMENTS);
+            .batchSize(DocumentCopy.MAX_DOCUMENTS);
     DocumentCopy copy = new DocumentCopy(target, wanted);
     try (MongoCursor<RawBsonDocument> all = read(what, measurements::iterator)) {
       for (long copied = 1; read(what, all::hasNext); copied++) {
@@ -103,7 +103,7 @@ final class TimeSeriesCopy {
 
   /** Reads from the source. Omits the text of a filter's error, which can quote a private value. */
   private <T> T read(String what, Supplier<T> read) {
-    return SourceDefinitions.asked(
+    return SourceDefinitions.readSource(
         what,
         () -> {
           try {
@@ -122,17 +122,18 @@ final class TimeSeriesCopy {
             source
                 .collection(series.name())
                 .countDocuments(
-                    Filters.and(subset.of(series.name()).filter(), lasting(series, at))));
+                    Filters.and(subset.of(series.name()).filter(), notExpiringSoon(series, at))));
   }
 
   long countInCopy(Definition series, Namespace copy, Instant at) {
-    return target.collection(copy).countDocuments(lasting(series, at));
+    return target.collection(copy).countDocuments(notExpiringSoon(series, at));
   }
 
-  private static Bson lasting(Definition series, Instant at) {
+  private static Bson notExpiringSoon(Definition series, Instant at) {
     String time =
         series.options().getDocument(Definition.TIME_SERIES).getString("timeField").getValue();
-    // Ignore the filters of TTL indexes: they may not match in the target, if fields are masked.
+    // Use the shortest TTL, even that of a partial index, because masking can change what its
+    // filter matches.
     Optional<Long> shortest =
         Stream.concat(
                 Stream.of(series.ttlSeconds()),

@@ -69,7 +69,7 @@ final class Translation {
         .options()
         .forEach((name, value) -> {
           if (Stream.of(
-                  Definition.HARMLESS,
+                  Definition.INITIAL_OPTIONS,
                   Definition.VALIDATION,
                   Definition.CAP,
                   List.of(IndexSpec.TTL))
@@ -118,7 +118,7 @@ final class Translation {
     if (rejects
         || altered.mayReveal(
             name, index.document().getDocument(IndexSpec.FILTER, new BsonDocument()))
-        || (losesUnique && DefinitionPlan.hasPlainTwin(index, source))) {
+        || (losesUnique && DefinitionPlan.hasNonUniqueTwin(index, source))) {
       omit(what, ALTERED);
       return Optional.empty();
     }
@@ -155,7 +155,7 @@ final class Translation {
   }
 
   private Optional<Definition> view() {
-    BsonDocument options = BsonValues.only(source.options(), Definition.OF_VIEWS).clone();
+    BsonDocument options = BsonValues.only(source.options(), Definition.VIEW_OPTIONS).clone();
     BsonArray pipeline = options.getArray("pipeline", new BsonArray());
     if (altered.mayReveal(pipeline)) {
       omitted.add(source + ": its pipeline may contain values of a private field");

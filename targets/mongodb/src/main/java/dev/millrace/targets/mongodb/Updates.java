@@ -29,21 +29,23 @@ final class Updates {
    *     a dollar sign, so that no update can name it. Only MongoDB 6.1 and newer report this
    */
   static List<RawBsonDocument> of(Change.Patch patch) {
-    BsonDocument told =
+    BsonDocument description =
         ExactBson.document(patch.event().raw())
             .getDocument("updateDescription", new BsonDocument());
-    told.getDocument("disambiguatedPaths", new BsonDocument())
-        .forEach((path, names) -> demandPlain(patch, path, names.asArray()));
+    description
+        .getDocument("disambiguatedPaths", new BsonDocument())
+        .forEach((path, names) -> requirePlainNames(patch, path, names.asArray()));
     List<RawBsonDocument> updates = new ArrayList<>();
-    for (BsonValue each : told.getArray("truncatedArrays", new BsonArray())) {
+    for (BsonValue each : description.getArray("truncatedArrays", new BsonArray())) {
       BsonDocument cut = each.asDocument();
       BsonDocument slice =
           new BsonDocument("$each", new BsonArray()).append("$slice", cut.get("newSize"));
       updates.add(raw("$push", new BsonDocument(cut.getString("field").getValue(), slice)));
     }
-    BsonDocument set = told.getDocument("updatedFields", new BsonDocument());
+    BsonDocument set = description.getDocument("updatedFields", new BsonDocument());
     BsonDocument unset = new BsonDocument();
-    told.getArray("removedFields", new BsonArray())
+    description
+        .getArray("removedFields", new BsonArray())
         .forEach(name -> unset.append(name.asString().getValue(), NOTHING));
     if (!unset.isEmpty()) {
       updates.add(raw("$unset", unset));
@@ -58,7 +60,7 @@ final class Updates {
     return ExactBson.encode(new BsonDocument(operator, fields));
   }
 
-  private static void demandPlain(Change.Patch patch, String path, BsonArray names) {
+  private static void requirePlainNames(Change.Patch patch, String path, BsonArray names) {
     for (BsonValue name : names) {
       if (name.isString() && name.asString().getValue().matches(".*\\..*|\\$.*")) {
         throw Failure.fatal(

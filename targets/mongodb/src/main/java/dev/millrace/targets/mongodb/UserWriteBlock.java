@@ -20,7 +20,7 @@ final class UserWriteBlock implements Cutover.WriteBlock {
   private static final String COMMAND = "setUserWriteBlockMode";
 
   /** The command waits for a global lock, and so for all open transactions. */
-  private static final int MOST_MILLIS = 15_000;
+  private static final int TIMEOUT_MILLIS = 15_000;
 
   private final MongoSettings config;
   private final TargetClient target;
@@ -34,12 +34,12 @@ final class UserWriteBlock implements Cutover.WriteBlock {
 
   @Override
   public Optional<String> obstacle() {
-    if (target.answering(
+    if (target.translatingErrors(
         "the cut-over to", () -> Deployments.isSame(target.client(), "", config.source(), ""))) {
       return Optional.of("the target is in the same deployment, so it would reject writes too");
     }
     BsonDocument login =
-        SourceDefinitions.asked(
+        SourceDefinitions.readSource(
             "the privileges of the source user",
             () ->
                 admin
@@ -71,12 +71,12 @@ final class UserWriteBlock implements Cutover.WriteBlock {
       admin.runCommand(
           new BsonDocument(COMMAND, new BsonInt32(1))
               .append("global", BsonBoolean.valueOf(blocked))
-              .append("maxTimeMS", new BsonInt32(MOST_MILLIS)));
+              .append("maxTimeMS", new BsonInt32(TIMEOUT_MILLIS)));
     } catch (MongoExecutionTimeoutException e) {
       throw Failure.fatal(
           "MR-CUTOVER-WRITES",
           "%s did not end within %d s in the source. It waits for the open transactions of all databases"
-              .formatted(COMMAND, MOST_MILLIS / 1000),
+              .formatted(COMMAND, TIMEOUT_MILLIS / 1000),
           e);
     } catch (MongoException e) {
       throw MongoFailures.of(e, (blocked ? "blocking" : "allowing") + " writes in the source");

@@ -66,11 +66,12 @@ final class WayBackScope {
   }
 
   private void reverse(String from, String to) {
-    if (!meets(isDatabase(to) ? to + ALL : to)) {
+    if (!overlapsIncluded(isDatabase(to) ? to + ALL : to)) {
       return;
     }
     namespaces.put(to, from);
-    // Exclude the unmapped name, or two collections would be replicated to the same original.
+    // The target may also have an unrelated collection or database with the original name. Exclude
+    // it, or both would be replicated to the same place.
     if (isDatabase(from)) {
       exclude(from + ALL);
     } else {
@@ -103,14 +104,14 @@ final class WayBackScope {
   }
 
   private void exclude(String pattern) {
-    if (meets(pattern)
+    if (overlapsIncluded(pattern)
         && !NamePattern.matchesAny(excluded, pattern)
         && copies.stream().noneMatch(it -> NamePattern.matches(pattern, it.toString()))) {
       excluded.add(pattern);
     }
   }
 
-  private boolean meets(String pattern) {
+  private boolean overlapsIncluded(String pattern) {
     return included.stream().anyMatch(it -> NamePattern.meet(it, pattern));
   }
 

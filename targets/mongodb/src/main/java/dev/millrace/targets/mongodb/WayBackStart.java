@@ -46,12 +46,13 @@ final class WayBackStart {
             target,
             config,
             pipeline,
-            state::demandMine,
+            state::requireWriterNow,
             line -> LOG.info("pipeline {}: target {}", pipeline, line));
   }
 
   /**
-   * Returns a checkpoint at the cut-over, in which the snapshots of the moved collections are done.
+   * Returns the reverse pipeline's first checkpoint. It resumes at the cut-over, and lists the
+   * moved collections as needing no snapshot.
    *
    * @param ended the name of the pipeline that the cut-over has ended
    */
@@ -59,14 +60,14 @@ final class WayBackStart {
     try (SourceDefinitions source =
         new SourceDefinitions(config, MongoClients.connect(config.source().reveal()))) {
       Position start = position(source.client(), config, ended);
-      new MovedNames(target.client(), config.database()).noteWayBack(start);
+      new MovedNames(target.client(), config.database()).recordWayBack(start);
       LOG.warn(
           "{} accepts duplicate, invalid and expired documents until `millrace cutover` ends this way back, because Millrace turns off its unique indexes, validators and TTL. Run that command before applications return to it",
           target.name());
       Generation generation = new Generation(start.data(), start.clusterTime());
       Map<Namespace, CollectionCopy> copies = new HashMap<>();
       for (MovedNames.Moved moved :
-          SourceDefinitions.asked(
+          SourceDefinitions.readSource(
               "what the cut-over has moved",
               () -> new MovedNames(source.client(), config.database()).read(ended))) {
         original(moved)
@@ -92,7 +93,7 @@ final class WayBackStart {
 
   private static Position position(MongoClient source, MongoSettings config, String ended) {
     Namespace states = config.states();
-    return SourceDefinitions.asked(
+    return SourceDefinitions.readSource(
             "the cut-over of pipeline %s in %s".formatted(ended, states),
             () -> CutoverRecord.wayBackStart(new Catalog(source).collection(states), ended))
         .orElseThrow(() ->
@@ -120,11 +121,11 @@ final class WayBackStart {
     }
     writer.own().addAll(original, moved.marks());
     List<String> refusals = new ArrayList<>();
-    for (HoldBack.Step step : HoldBack.steps(original, moved.marks())) {
+    for (DisabledConstraints.Step step : DisabledConstraints.steps(original, moved.marks())) {
       List<String> refused = writer.apply(original, List.of(step.change()));
       if (!refused.isEmpty()) {
         // Fail if a privilege is missing, before the fallback drops the index.
-        demandNo(writer.checkReady(original, true));
+        failOnRefusals(writer.checkReady(original, true));
         refusals.addAll(
             step.otherwise().map(it -> writer.apply(original, List.of(it))).orElse(refused));
       }
@@ -132,14 +133,14 @@ final class WayBackStart {
     refusals.forEach(DefinitionFollower::report);
     target.inTransaction(
         "writing to",
-        in -> {
-          state.demand(in);
-          written.note(in, Map.of(moved.name(), original.uuid()));
+        session -> {
+          state.requireWriter(session);
+          written.save(session, Map.of(moved.name(), original.uuid()));
           return true;
         });
   }
 
-  private static void demandNo(List<String> refusals) {
+  private static void failOnRefusals(List<String> refusals) {
     if (!refusals.isEmpty()) {
       throw Failure.fatal(CODE, refusals.getFirst());
     }

@@ -18,30 +18,30 @@ import org.bson.BsonString;
  * writes. If one is missing at a start, another program has dropped it.
  */
 final class WrittenCollections {
-  private final MongoCollection<BsonDocument> notes;
+  private final MongoCollection<BsonDocument> records;
   private final BsonString pipeline;
   private final Map<Namespace, BsonBinary> written = new HashMap<>();
 
   WrittenCollections(TargetClient target, String ownDatabase, String pipeline) {
-    this.notes = target.collection(new Namespace(ownDatabase, "collections"));
+    this.records = target.collection(new Namespace(ownDatabase, "collections"));
     this.pipeline = new BsonString(pipeline);
   }
 
   /** The collection that stores these records. */
-  Namespace place() {
-    return Namespace.parse(notes.getNamespace().getFullName());
+  Namespace namespace() {
+    return Namespace.parse(records.getNamespace().getFullName());
   }
 
   /** Whether any pipeline has written to the target collection with this UUID. */
-  boolean isNoted(BsonBinary uuid) {
-    return notes.find(new BsonDocument("uuid", uuid)).first() != null;
+  boolean isInUse(BsonBinary uuid) {
+    return records.find(new BsonDocument("uuid", uuid)).first() != null;
   }
 
   /** The pipelines that have written to a collection of the target, each with the source's name. */
   Map<String, Namespace> writersOf(BsonBinary uuid) {
     Map<String, Namespace> writers = new HashMap<>();
-    for (BsonDocument note : notes.find(new BsonDocument("uuid", uuid))) {
-      BsonDocument id = note.getDocument("_id");
+    for (BsonDocument record : records.find(new BsonDocument("uuid", uuid))) {
+      BsonDocument id = record.getDocument("_id");
       writers.put(
           id.getString("pipeline").getValue(), Namespace.parse(id.getString("source").getValue()));
     }
@@ -51,12 +51,12 @@ final class WrittenCollections {
   /** Reloads the records. Returns each target collection's UUID, by source name. */
   Map<Namespace, BsonBinary> read() {
     written.clear();
-    notes
+    records
         .find(new BsonDocument("_id.pipeline", pipeline))
-        .forEach(note ->
+        .forEach(record ->
             written.put(
-                Namespace.parse(note.getDocument("_id").getString("source").getValue()),
-                note.getBinary("uuid")));
+                Namespace.parse(record.getDocument("_id").getString("source").getValue()),
+                record.getBinary("uuid")));
     return Map.copyOf(written);
   }
 
@@ -77,19 +77,19 @@ final class WrittenCollections {
   }
 
   /**
-   * Returns the entries that differ from the records.
+   * Returns the collections whose stored record must change.
    *
    * @param next each collection's UUID after the transaction and its steps; empty if it is dropped
    */
-  Map<Namespace, Optional<BsonBinary>> news(Map<Namespace, Optional<BsonBinary>> next) {
-    Map<Namespace, Optional<BsonBinary>> news = new HashMap<>(next);
-    news.entrySet().removeIf(it -> it.getValue().equals(uuidOf(it.getKey())));
-    return news;
+  Map<Namespace, Optional<BsonBinary>> changedEntries(Map<Namespace, Optional<BsonBinary>> next) {
+    Map<Namespace, Optional<BsonBinary>> changed = new HashMap<>(next);
+    changed.entrySet().removeIf(it -> it.getValue().equals(uuidOf(it.getKey())));
+    return changed;
   }
 
   /** Stores the changed records in the open transaction. */
-  void note(ClientSession in, Map<Namespace, Optional<BsonBinary>> news) {
-    news.forEach((source, uuid) -> {
+  void save(ClientSession session, Map<Namespace, Optional<BsonBinary>> changed) {
+    changed.forEach((source, uuid) -> {
       BsonDocument id =
           new BsonDocument(
               "_id",
@@ -97,15 +97,15 @@ final class WrittenCollections {
                   .append("source", new BsonString(source.toString())));
       uuid.ifPresentOrElse(
           it ->
-              notes.replaceOne(
-                  in, id, new BsonDocument("uuid", it), new ReplaceOptions().upsert(true)),
-          () -> notes.deleteOne(in, id));
+              records.replaceOne(
+                  session, id, new BsonDocument("uuid", it), new ReplaceOptions().upsert(true)),
+          () -> records.deleteOne(session, id));
     });
   }
 
   /** Updates the records in memory. Call it after the commit. */
-  void areNoted(Map<Namespace, Optional<BsonBinary>> news) {
-    news.forEach((source, uuid) ->
+  void committed(Map<Namespace, Optional<BsonBinary>> changed) {
+    changed.forEach((source, uuid) ->
         uuid.ifPresentOrElse(it -> written.put(source, it), () -> written.remove(source)));
   }
 }

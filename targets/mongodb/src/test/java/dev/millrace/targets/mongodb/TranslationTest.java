@@ -102,7 +102,7 @@ class TranslationTest {
     DefinitionPlan plan =
         new DefinitionPlan(old, present, any -> true, false, DefinitionPlan.Phase.FINAL);
     assertThat(plan.steps()).isEmpty();
-    assertThat(plan.fixed()).isEmpty();
+    assertThat(plan.needingRebuild()).isEmpty();
   }
 
   @Test

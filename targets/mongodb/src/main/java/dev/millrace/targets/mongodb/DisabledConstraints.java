@@ -15,7 +15,7 @@ import org.bson.BsonValue;
  * Plans how to turn off the unique constraints, TTLs and validator of an existing collection.
  * Indexes and validators stay if possible, so that they need no rebuild. It talks to no server.
  */
-final class HoldBack {
+final class DisabledConstraints {
   /** The largest allowed TTL (68 years). It means "off": {@code collMod} cannot remove a TTL. */
   private static final int LONGEST_TTL = Integer.MAX_VALUE;
 
@@ -26,9 +26,12 @@ final class HoldBack {
    */
   record Step(DefinitionStep change, Optional<DefinitionStep> otherwise) {}
 
-  private HoldBack() {}
+  private DisabledConstraints() {}
 
-  /** Returns the fingerprints by which a pipeline owns these definitions, whether on or off. */
+  /**
+   * Returns the fingerprints of a collection's validator and indexes, for {@link OwnDefinitions}. A
+   * unique index has a second one, which matches while its constraint is off.
+   */
   static Set<String> marks(Definition it) {
 
     Set<String> marks = new HashSet<>();
@@ -57,7 +60,7 @@ final class HoldBack {
   }
 
   private static List<Step> steps(IndexSpec index, Definition present) {
-    if (DefinitionPlan.hasPlainTwin(index, present)) {
+    if (DefinitionPlan.hasNonUniqueTwin(index, present)) {
       return List.of(new Step(new DefinitionStep.DropIndex(index), Optional.empty()));
     }
     List<Step> steps = new ArrayList<>();

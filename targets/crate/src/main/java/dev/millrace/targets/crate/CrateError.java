@@ -5,18 +5,18 @@ package dev.millrace.targets.crate;
  *
  * @param code its error code
  */
-record Refusal(int code, String message) {
+record CrateError(int code, String message) {
   /**
    * CrateDB reports a reason only for the first ten rows of a bulk request that a shard rejects.
    */
-  static final int TOLD = 10;
+  static final int MAX_ROW_REASONS = 10;
 
-  static final int NOT_TOLD = 0;
+  static final int NO_REASON = 0;
   static final int DUPLICATE_KEY = 4091;
   static final int VERSION_CONFLICT = 4092;
   static final int DOCUMENT_MISSING = 40411;
 
-  private static final int SHOWN = 300;
+  private static final int MAX_MESSAGE_CHARS = 300;
 
   /** The server's exception: a message has the form {@code Name[text]}. */
   String exception() {
@@ -27,7 +27,7 @@ record Refusal(int code, String message) {
     return exception().equals("ClusterBlockException");
   }
 
-  /** CrateDB 5.7 has no code for the block of a table. */
+  /** Whether the table is blocked for writes. CrateDB 5.7 shows that only in the message. */
   boolean isTableBlock() {
     return code == 5000 && isBlock() && message.contains("FORBIDDEN");
   }
@@ -38,12 +38,15 @@ record Refusal(int code, String message) {
   }
 
   boolean hasNoReason() {
-    return code == NOT_TOLD;
+    return code == NO_REASON;
   }
 
   /** Returns the code and a shortened message, because CrateDB may quote the whole request. */
-  String shown() {
-    String text = message.length() <= SHOWN ? message : message.substring(0, SHOWN) + "…";
+  String summary() {
+    String text =
+        message.length() <= MAX_MESSAGE_CHARS
+            ? message
+            : message.substring(0, MAX_MESSAGE_CHARS) + "…";
     return "%d: %s".formatted(code, text);
   }
 }

@@ -7,8 +7,8 @@ import dev.millrace.deadletters.MisfitPolicy;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
-import dev.millrace.targets.mongodb.PartTransaction.Again;
-import dev.millrace.targets.mongodb.PartTransaction.Parts;
+import dev.millrace.targets.mongodb.PartTransaction.Components;
+import dev.millrace.targets.mongodb.PartTransaction.RetryTransaction;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -26,66 +26,72 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Writes the documents of one transaction, and turns rejected ones into dead letters. */
-final class Documents {
-  private static final Logger LOG = LoggerFactory.getLogger(Documents.class);
-  private static final int SHOWN_ID = 100;
+final class DocumentWriter {
+  private static final Logger LOG = LoggerFactory.getLogger(DocumentWriter.class);
+  private static final int MAX_ID_CHARS = 100;
 
-  /** After this many collections have failed a combined write, each is written by itself. */
-  private static final int MOST_SEPARATE = 3;
+  /**
+   * Once this many collections have made a {@link CombinedWrite} fail, the batch writes every
+   * collection separately.
+   */
+  private static final int MAX_SEPARATE = 3;
 
   /** After this many rejections, small trial transactions search for further ones. */
-  private static final int MANY = 3;
+  private static final int REJECTIONS_BEFORE_SEARCH = 3;
 
   /**
    * The errors of a write that changes a shard key: ShardKeyNotFound, ImmutableField,
    * InvalidOptions, and the code for a query that lacks the shard key.
    */
-  private static final Set<Integer> OF_SHARD_KEYS = Set.of(61, 66, 72, 31025);
+  private static final Set<Integer> SHARD_KEY_ERRORS = Set.of(61, 66, 72, 31025);
 
   private final TargetClient target;
   private final TargetCollections collections;
-  private final DeadLetters letters;
+  private final DeadLetters deadLetters;
   private final MisfitPolicy policy;
   private final Predicate<Namespace> leftOut;
-  private final BiConsumer<Namespace, RuntimeException> troubles;
+  private final BiConsumer<Namespace, RuntimeException> onCollectionError;
   private final List<CollectionEdits> all = new ArrayList<>();
 
-  /** The collections that no {@link CombinedWrite} includes, because one has failed with them. */
+  /**
+   * The collections that may have made a {@link CombinedWrite} fail. They are written separately.
+   */
   private final Set<Namespace> separate = new HashSet<>();
 
   /**
    * @param leftOut selects the suspended collections, which are not written
-   * @param troubles records an error of one collection, and throws any other error
+   * @param onCollectionError records an error of one collection, and throws any other error
    */
-  Documents(
-      Parts parts,
+  DocumentWriter(
+      Components components,
       Map<Namespace, Map<String, DocumentEdit>> edits,
       Predicate<Namespace> leftOut,
-      BiConsumer<Namespace, RuntimeException> troubles) {
-    this.target = parts.target();
-    this.collections = parts.collections();
-    this.letters = parts.letters();
-    this.policy = parts.misfits();
+      BiConsumer<Namespace, RuntimeException> onCollectionError) {
+    this.target = components.target();
+    this.collections = components.collections();
+    this.deadLetters = components.deadLetters();
+    this.policy = components.misfits();
     this.leftOut = leftOut;
-    this.troubles = troubles;
+    this.onCollectionError = onCollectionError;
     edits.forEach((source, its) -> all.add(new CollectionEdits(source, its)));
   }
 
   /**
    * Writes the documents in the open transaction.
    *
-   * @throws Again if a document aborted the transaction; the next call leaves it out
+   * @throws RetryTransaction if a document aborted the transaction; the next call leaves it out
    */
-  void write(ClientSession in) {
+  void write(ClientSession session) {
     List<CollectionEdits> left = written().collect(Collectors.toCollection(ArrayList::new));
-    if (left.size() > 1 && separate.size() < MOST_SEPARATE) {
-      left.removeAll(writeCombined(in, left));
+    if (left.size() > 1 && separate.size() < MAX_SEPARATE) {
+      left.removeAll(writeCombined(session, left));
     }
-    left.forEach(each -> each.write(in));
+    left.forEach(each -> each.write(session));
   }
 
   /** Writes as many collections as possible in one combined write, and returns them. */
-  private List<CollectionEdits> writeCombined(ClientSession in, List<CollectionEdits> candidates) {
+  private List<CollectionEdits> writeCombined(
+      ClientSession session, List<CollectionEdits> candidates) {
     CombinedWrite combined = new CombinedWrite(target);
     List<CollectionEdits> included = new ArrayList<>();
     for (CollectionEdits each : candidates) {
@@ -95,12 +101,12 @@ final class Documents {
       }
     }
     try {
-      combined.write(in);
+      combined.write(session);
     } catch (CombinedWrite.Failed e) {
       separate.addAll(e.suspects());
-      throw new Again(e);
+      throw new RetryTransaction(e);
     }
-    included.forEach(each -> letters.accepted(in, each.source, each.edits.keySet()));
+    included.forEach(each -> deadLetters.accepted(session, each.source, each.edits.keySet()));
     return included;
   }
 
@@ -108,7 +114,10 @@ final class Documents {
     return all.stream().filter(each -> !leftOut.test(each.source));
   }
 
-  /** Searches for further rejected documents in collections that have several. */
+  /**
+   * In each collection that has rejected several documents, finds the other rejected ones before
+   * the transaction is repeated.
+   */
   void search() {
     written().forEach(CollectionEdits::searchOnce);
   }
@@ -119,7 +128,7 @@ final class Documents {
   }
 
   private static String abbreviated(String id) {
-    return id.length() <= SHOWN_ID ? id : id.substring(0, SHOWN_ID) + "…";
+    return id.length() <= MAX_ID_CHARS ? id : id.substring(0, MAX_ID_CHARS) + "…";
   }
 
   private final class CollectionEdits {
@@ -132,7 +141,7 @@ final class Documents {
      * error, because a unique value may have moved from one of these documents to another, and
      * after a replacement could not change a shard key.
      */
-    private boolean moving;
+    private boolean deleteFirst;
 
     private boolean searched;
     private boolean indexesChecked;
@@ -148,41 +157,41 @@ final class Documents {
      */
     boolean isOrdinary() {
       return !separate.contains(source)
-          && !moving
+          && !deleteFirst
           && rejected.isEmpty()
-          && !(letters.mayHaveAny(source)
-              && edits.values().stream().anyMatch(it -> it.base() == DocumentEdit.Base.FOUND));
+          && !(deadLetters.mayHaveAny(source)
+              && edits.values().stream().anyMatch(it -> it.base() == DocumentEdit.Base.EXISTING));
     }
 
     private DocumentEdit edit(String key) {
       return Objects.requireNonNull(edits.get(key));
     }
 
-    void write(ClientSession in) {
+    void write(ClientSession session) {
       Map<String, DocumentEdit> accepted = without(rejected, edits);
-      Map<String, DocumentEdit> unfounded = unfounded(in, accepted);
-      Map<String, DocumentEdit> fitting = without(unfounded, accepted);
+      Map<String, DocumentEdit> updatesOfDeadLetters = updatesOfDeadLetters(session, accepted);
+      Map<String, DocumentEdit> writable = without(updatesOfDeadLetters, accepted);
       try {
-        CollectionWriter rows = new CollectionWriter(target, in, collections.of(source));
-        rows.write(fitting, moving ? Set.of() : rows.there(fitting), moving);
-        rows.note(fitting);
+        CollectionWriter rows = new CollectionWriter(target, session, collections.of(source));
+        rows.write(writable, deleteFirst ? Set.of() : rows.existingKeys(writable), deleteFirst);
+        rows.recordIds(writable);
       } catch (RejectedDocumentException e) {
-        if (e.isDuplicate() ? moving : !mayBeCausedByObsoleteIndex()) {
-          refuse(e);
+        if (e.isDuplicate() ? deleteFirst : !mayBeCausedByObsoleteIndex()) {
+          reject(e);
         }
-        moving |= e.isDuplicate();
-        throw new Again(e);
+        deleteFirst |= e.isDuplicate();
+        throw new RetryTransaction(e);
       } catch (MongoException | MillraceException e) {
-        if (!moving && isOfShardKey(e)) {
-          moving = true;
+        if (!deleteFirst && isOfShardKey(e)) {
+          deleteFirst = true;
         } else {
-          troubles.accept(source, e);
+          onCollectionError.accept(source, e);
         }
-        throw new Again(e);
+        throw new RetryTransaction(e);
       }
-      letters.accepted(in, source, fitting.keySet());
-      letters.rejected(in, List.copyOf(rejected.values()), it -> edit(it.id()).isRetry());
-      letters.outdate(in, source, unfounded);
+      deadLetters.accepted(session, source, writable.keySet());
+      deadLetters.rejected(session, List.copyOf(rejected.values()), it -> edit(it.id()).isRetry());
+      deadLetters.outdate(session, source, updatesOfDeadLetters);
     }
 
     /**
@@ -196,12 +205,13 @@ final class Documents {
     }
 
     /**
-     * A replacement by {@code _id} cannot always change a shard key; a delete and an insert can.
+     * Whether a replace failed because it changes the shard key. A delete and an insert can do
+     * that.
      */
     private static boolean isOfShardKey(RuntimeException e) {
       return e instanceof MillraceException known
           ? known.failure().code().equals("MR-MONGODB-SHARD-KEY")
-          : e instanceof MongoException refused && OF_SHARD_KEYS.contains(refused.getCode());
+          : e instanceof MongoException refused && SHARD_KEY_ERRORS.contains(refused.getCode());
     }
 
     private static Map<String, DocumentEdit> without(
@@ -217,23 +227,25 @@ final class Documents {
     /**
      * Returns the partial updates of documents that have a dead letter, and so cannot be applied.
      */
-    private Map<String, DocumentEdit> unfounded(
-        ClientSession in, Map<String, DocumentEdit> fitting) {
-      if (!letters.mayHaveAny(source)) {
+    private Map<String, DocumentEdit> updatesOfDeadLetters(
+        ClientSession session, Map<String, DocumentEdit> writable) {
+      if (!deadLetters.mayHaveAny(source)) {
         return Map.of();
       }
       List<String> updated = new ArrayList<>();
-      fitting.forEach((key, edit) -> {
-        if (edit.base() == DocumentEdit.Base.FOUND) {
+      writable.forEach((key, edit) -> {
+        if (edit.base() == DocumentEdit.Base.EXISTING) {
           updated.add(key);
         }
       });
-      Map<String, DocumentEdit> unfounded = new LinkedHashMap<>();
-      letters.among(in, source, updated).forEach(key -> unfounded.put(key, edit(key)));
-      return unfounded;
+      Map<String, DocumentEdit> updatesOfDeadLetters = new LinkedHashMap<>();
+      deadLetters
+          .among(session, source, updated)
+          .forEach(key -> updatesOfDeadLetters.put(key, edit(key)));
+      return updatesOfDeadLetters;
     }
 
-    private void refuse(RejectedDocumentException e) {
+    private void reject(RejectedDocumentException e) {
       if (policy == MisfitPolicy.STOP) {
         throw Failure.fatal(
             e.code(),
@@ -246,7 +258,7 @@ final class Documents {
                     e.reason()),
             e);
       }
-      rejected.put(e.key(), letters.deadLetter(source, edit(e.key()), e));
+      rejected.put(e.key(), deadLetters.deadLetter(source, edit(e.key()), e));
       target.noteProgress();
     }
 
@@ -256,7 +268,7 @@ final class Documents {
      * already has documents of this batch: the batch may change the conflicting one.
      */
     void searchOnce() {
-      if (searched || rejected.size() < MANY) {
+      if (searched || rejected.size() < REJECTIONS_BEFORE_SEARCH) {
         return;
       }
       searched = true;
@@ -269,35 +281,37 @@ final class Documents {
         }
       });
       List<BsonValue> ids = edits.values().stream().map(DocumentEdit::id).toList();
-      Set<String> there =
+      Set<String> existingKeys =
           target.inTransaction(
-              "reading from", in -> target.keysOf(in, collections.nameOf(source), ids));
-      int most = 1;
+              "reading from", session -> target.keysOf(session, collections.nameOf(source), ids));
+      int limit = 1;
       while (!left.isEmpty()) {
-        List<String> some = left.subList(0, Math.min(most, left.size()));
-        Optional<RejectedDocumentException> found = attempt(some, there);
+        List<String> some = left.subList(0, Math.min(limit, left.size()));
+        Optional<RejectedDocumentException> found = attempt(some, existingKeys);
         if (found.isEmpty()) {
           some.clear();
-          most *= 2;
+          limit *= 2;
         } else {
           left.remove(found.get().key());
-          most = Math.max(1, most / 2);
-          if (there.isEmpty() || !found.get().isDuplicate()) {
-            refuse(found.get());
+          limit = Math.max(1, limit / 2);
+          if (existingKeys.isEmpty() || !found.get().isDuplicate()) {
+            reject(found.get());
           }
         }
       }
     }
 
-    private Optional<RejectedDocumentException> attempt(List<String> keys, Set<String> there) {
+    private Optional<RejectedDocumentException> attempt(
+        List<String> keys, Set<String> existingKeys) {
       Map<String, DocumentEdit> some = new LinkedHashMap<>();
       keys.forEach(key -> some.put(key, edit(key)));
       try {
         target.inTransaction(
             "writing to",
-            in -> {
-              new CollectionWriter(target, in, collections.of(source)).write(some, there, false);
-              in.abortTransaction();
+            session -> {
+              new CollectionWriter(target, session, collections.of(source))
+                  .write(some, existingKeys, false);
+              session.abortTransaction();
               return true;
             });
         return Optional.empty();

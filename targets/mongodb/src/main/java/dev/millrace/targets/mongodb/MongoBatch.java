@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * A batch for the MongoDB target. It merges the changes of each document into one edit, and begins
  * a new part after each operation on a whole collection, such as a drop or a rename.
  */
-final class MongoParcel extends CountingParcel {
+final class MongoBatch extends CountingParcel {
   private static final int MAX_CHANGES = 5_000;
   private static final long MAX_BYTES = 8L << 20;
 
@@ -31,22 +31,25 @@ final class MongoParcel extends CountingParcel {
   private static final int MAX_COLLECTIONS = 100;
 
   private final RetriedDocuments retries;
-  private final BiFunction<List<BatchPart>, Checkpoint, Delivery> sending;
+  private final BiFunction<List<BatchPart>, Checkpoint, Delivery> sender;
   private final List<BatchPart> parts = new ArrayList<>(List.of(new BatchPart()));
 
-  /** The newest change event in the batch, whose position a snapshot's reset or sweep uses. */
+  /**
+   * The newest change event in the batch. The start and end of a snapshot have no resume position
+   * of their own, and use this event's.
+   */
   private @Nullable Event last;
 
-  private @Nullable String copyVersion;
+  private @Nullable String snapshotVersion;
   private long lastCopiedAt;
 
   /**
-   * @param sending receives the parts in order, and the checkpoint to store with the last one
+   * @param sender receives the parts in order, and the checkpoint to store with the last one
    */
-  MongoParcel(RetriedDocuments retries, BiFunction<List<BatchPart>, Checkpoint, Delivery> sending) {
+  MongoBatch(RetriedDocuments retries, BiFunction<List<BatchPart>, Checkpoint, Delivery> sender) {
     super(MAX_CHANGES, MAX_BYTES);
     this.retries = retries;
-    this.sending = sending;
+    this.sender = sender;
   }
 
   @Override
@@ -66,9 +69,9 @@ final class MongoParcel extends CountingParcel {
   private long convert(Change change) {
     return switch (change) {
       case Change.Upsert upsert -> put(upsert, upsert.document(), RowVersion.of(upsert.event()));
-      case Change.Read read -> put(read, read.document(), copyVersion(read.copiedAt()));
+      case Change.Read read -> put(read, read.document(), snapshotVersion(read.copiedAt()));
       case Change.Renewed renewed ->
-          put(renewed, renewed.document(), copyVersion(renewed.copiedAt()));
+          put(renewed, renewed.document(), snapshotVersion(renewed.copiedAt()));
       case Change.Delete delete -> put(delete, null, RowVersion.of(delete.event()));
       case Change.Patch patch -> patch(patch);
       case Change.Created created -> {
@@ -90,7 +93,9 @@ final class MongoParcel extends CountingParcel {
       case Change.Swept swept ->
           end(
               new CollectionStep.Sweep(
-                  swept.namespace(), copyVersion(swept.generation().since()), swept.keepsRows()),
+                  swept.namespace(),
+                  snapshotVersion(swept.generation().since()),
+                  swept.keepsRows()),
               last);
       case Change.Committed committed -> {
         parts.getLast().committed(committed.point());
@@ -100,39 +105,39 @@ final class MongoParcel extends CountingParcel {
   }
 
   /**
-   * Returns the new collection's options from its event. Empty if MongoDB did not report the
-   * collection's documents, because the event may then be a rename, which has no options.
+   * Returns the options from a collection's create event. Empty for a collection that appeared with
+   * its documents, as by a rename, because such an event has no options.
    */
   private static Optional<BsonDocument> options(Change.Created created) {
     return created.contents() == Change.Created.Contents.UNREPORTED
         ? Optional.empty()
         : Optional.ofNullable(created.event().raw().toDocument().get("operationDescription"))
-            .map(it -> BsonValues.only(it.asDocument(), Definition.HARMLESS).clone());
+            .map(it -> BsonValues.only(it.asDocument(), Definition.INITIAL_OPTIONS).clone());
   }
 
   /** Caches the version, which is the same for all documents of a snapshot chunk. */
-  private String copyVersion(long copiedAt) {
-    if (copyVersion == null || copiedAt != lastCopiedAt) {
+  private String snapshotVersion(long copiedAt) {
+    if (snapshotVersion == null || copiedAt != lastCopiedAt) {
       lastCopiedAt = copiedAt;
-      copyVersion = RowVersion.afterAll(copiedAt);
+      snapshotVersion = RowVersion.afterAll(copiedAt);
     }
-    return copyVersion;
+    return snapshotVersion;
   }
 
   private long put(Change.OnDocument change, @Nullable RawValue document, String version) {
     DocumentEdit edit =
         document == null
-            ? DocumentEdit.gone(change.id(), version)
+            ? DocumentEdit.deleted(change.id(), version)
             : DocumentEdit.whole(change.id(), document, version);
     boolean isRetry = retries.arrived(change);
-    // It counts as a retry only if the document has no other change in this part. Otherwise its
-    // dead letter needs a new version, or a sweep would remove it.
+    // The retry of a dead letter keeps its old version. If the document has really changed too,
+    // the version must advance, or the end of a snapshot would delete the dead letter as outdated.
     return parts
         .getLast()
         .edit(
             change.namespace(),
             CanonicalKey.of(change.id()),
-            held -> isRetry && held == null ? edit.asRetry() : edit);
+            previous -> isRetry && previous == null ? edit.asRetry() : edit);
   }
 
   private long patch(Change.Patch patch) {
@@ -144,14 +149,14 @@ final class MongoParcel extends CountingParcel {
         .edit(
             patch.namespace(),
             CanonicalKey.of(patch.id()),
-            held ->
-                (held == null ? DocumentEdit.found(patch.id(), version) : held)
+            previous ->
+                (previous == null ? DocumentEdit.existing(patch.id(), version) : previous)
                     .then(updates, version));
   }
 
   /** Ends the current part with this step. Returns 0, the number of bytes that this adds. */
-  private long end(CollectionStep ending, @Nullable Event at) {
-    parts.getLast().endsWith(ending, at == null ? null : at.position());
+  private long end(CollectionStep step, @Nullable Event at) {
+    parts.getLast().endsWith(step, at == null ? null : at.position());
     parts.add(new BatchPart());
     return 0;
   }
@@ -166,6 +171,6 @@ final class MongoParcel extends CountingParcel {
     if (parts.size() > 1 && parts.getLast().isEmpty()) {
       parts.removeLast();
     }
-    return sending.apply(parts, through);
+    return sender.apply(parts, through);
   }
 }
