@@ -1,5 +1,7 @@
 package dev.millrace.targets.crate;
 
+import dev.millrace.targets.crate.writing.RejectedDocuments;
+
 /** What happens to a document that CrateDB rejects as it is. */
 public enum OnMisfit {
   /** The row has the whole document in {@code data_misfit}, and what fits in {@code data}. */

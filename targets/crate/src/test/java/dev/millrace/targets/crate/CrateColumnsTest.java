@@ -12,6 +12,8 @@ import dev.millrace.table.TableName;
 import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableUpgrade;
 import dev.millrace.table.TableView;
+import dev.millrace.targets.crate.client.Reply;
+import dev.millrace.targets.crate.values.SameValue;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

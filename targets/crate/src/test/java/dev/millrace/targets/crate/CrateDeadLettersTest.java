@@ -15,6 +15,7 @@ import dev.millrace.sink.Sink;
 import dev.millrace.table.TableName;
 import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableView;
+import dev.millrace.targets.crate.state.DeadLetters;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

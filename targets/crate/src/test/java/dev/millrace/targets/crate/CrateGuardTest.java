@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.millrace.model.Change;
 import dev.millrace.model.Generation;
 import dev.millrace.sink.Sink;
+import dev.millrace.targets.crate.client.Reply;
+import dev.millrace.targets.crate.client.Request;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

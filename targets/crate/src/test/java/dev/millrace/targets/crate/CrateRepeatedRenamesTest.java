@@ -8,6 +8,7 @@ import dev.millrace.model.Namespace;
 import dev.millrace.sink.Sink;
 import dev.millrace.table.TableName;
 import dev.millrace.table.TableOptions;
+import dev.millrace.targets.crate.client.CrateHttp;
 import dev.millrace.testing.Patience;
 import java.net.http.HttpClient;
 import java.util.List;

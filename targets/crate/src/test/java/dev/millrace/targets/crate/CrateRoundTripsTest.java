@@ -10,6 +10,7 @@ import dev.millrace.model.Failure;
 import dev.millrace.model.Namespace;
 import dev.millrace.sink.Sink;
 import dev.millrace.table.TableOptions;
+import dev.millrace.targets.crate.client.CrateHttp;
 import dev.millrace.testing.Patience;
 import java.io.IOException;
 import java.net.InetAddress;

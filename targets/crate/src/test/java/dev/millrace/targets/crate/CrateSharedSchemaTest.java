@@ -5,6 +5,7 @@ import dev.millrace.sink.Sink;
 import dev.millrace.table.TableName;
 import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableUpgrade;
+import dev.millrace.targets.crate.client.CrateHttp;
 import dev.millrace.testing.Patience;
 import dev.millrace.testing.SystemTest;
 import java.net.http.HttpClient;

@@ -5,6 +5,7 @@ import com.sun.net.httpserver.HttpServer;
 import dev.millrace.settings.DatabaseLogin;
 import dev.millrace.settings.Secret;
 import dev.millrace.table.TableOptions;
+import dev.millrace.targets.crate.client.Reply;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

@@ -2,6 +2,7 @@ package dev.millrace.targets.mongodb;
 
 import dev.millrace.source.PrivateFields;
 import dev.millrace.source.Subset;
+import dev.millrace.targets.mongodb.client.DocumentRules;
 
 /**
  * The masking, filters and projections by which the target's documents differ from the source's.

@@ -17,6 +17,8 @@ import dev.millrace.targets.MovableTarget;
 import dev.millrace.targets.TransactionalTarget;
 import dev.millrace.targets.Trial;
 import dev.millrace.targets.VerifiableTarget;
+import dev.millrace.targets.mongodb.client.MongoSettings;
+import dev.millrace.targets.mongodb.cutover.MongoCutover;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

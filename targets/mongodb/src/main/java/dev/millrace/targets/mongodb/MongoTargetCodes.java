@@ -3,6 +3,8 @@ package dev.millrace.targets.mongodb;
 import dev.millrace.codes.Code;
 import dev.millrace.codes.CodeSection;
 import dev.millrace.codes.Reaction;
+import dev.millrace.targets.mongodb.cutover.WayBackStart;
+import dev.millrace.targets.mongodb.state.StateDocument;
 import java.util.List;
 
 /** The error codes of the MongoDB target. */

@@ -15,6 +15,7 @@ import dev.millrace.targets.Target;
 import dev.millrace.targets.TargetAddress;
 import dev.millrace.targets.TargetContext;
 import dev.millrace.targets.TargetType;
+import dev.millrace.targets.mongodb.client.MongoSettings;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

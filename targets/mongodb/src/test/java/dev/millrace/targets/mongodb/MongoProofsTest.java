@@ -16,6 +16,7 @@ import dev.millrace.settings.Secret;
 import dev.millrace.table.Proof;
 import dev.millrace.table.Proofs;
 import dev.millrace.table.TableView;
+import dev.millrace.targets.mongodb.comparison.HistoryMark;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.SystemTest;
 import java.util.ArrayList;

@@ -11,6 +11,7 @@ import dev.millrace.model.ExactBson;
 import dev.millrace.model.Generation;
 import dev.millrace.model.Namespace;
 import dev.millrace.sink.Sink;
+import dev.millrace.targets.mongodb.definitions.DocumentCopy;
 import dev.millrace.testing.DeliveryCost;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.SinkContractTest;

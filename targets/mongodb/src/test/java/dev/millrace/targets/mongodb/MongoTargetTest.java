@@ -34,6 +34,7 @@ import dev.millrace.sink.Sink;
 import dev.millrace.source.mongo.internal.connection.ServerFacts;
 import dev.millrace.targets.Cutover;
 import dev.millrace.targets.Trial;
+import dev.millrace.targets.mongodb.client.TargetClient;
 import dev.millrace.testing.Changes;
 import dev.millrace.testing.CopyStates;
 import dev.millrace.testing.NeedsServers;

@@ -3,6 +3,9 @@ package dev.millrace.targets.mongodb;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.model.Namespace;
+import dev.millrace.targets.mongodb.client.TargetClient;
+import dev.millrace.targets.mongodb.definitions.Definition;
+import dev.millrace.targets.mongodb.definitions.DefinitionWriter;
 import dev.millrace.testing.NeedsServers;
 import java.util.List;
 import java.util.Optional;

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.millrace.model.Namespace;
 import dev.millrace.settings.Secret;
 import dev.millrace.targets.Cutover;
+import dev.millrace.targets.mongodb.cutover.WayBack;
+import dev.millrace.targets.mongodb.cutover.WayBackScope;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;

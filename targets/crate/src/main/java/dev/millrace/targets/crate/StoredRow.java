@@ -1,8 +1,0 @@
-package dev.millrace.targets.crate;
-
-/**
- * The current state of a stored row, whether or not it is refreshed.
- *
- * @param sequence its {@code _seq_no}. A conditional write compares this and {@code _primary_term}
- */
-record StoredRow(String version, long sequence, long term) {}

@@ -1,0 +1,22 @@
+package dev.millrace.targets.crate.client;
+
+import dev.millrace.settings.DatabaseLogin;
+import dev.millrace.table.TableOptions;
+import java.net.URI;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The target's settings, as the packages below the public {@code CrateTarget} receive them.
+ *
+ * @param indexesFields whether new tables get an indexed column for each field of the documents
+ * @param renamesForeignTables whether an existing table without the required key is renamed instead
+ *     of refused
+ */
+public record CrateSettings(
+    List<URI> nodes,
+    Optional<DatabaseLogin> login,
+    String schema,
+    TableOptions tables,
+    boolean indexesFields,
+    boolean renamesForeignTables) {}

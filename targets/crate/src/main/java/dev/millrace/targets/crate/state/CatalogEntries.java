@@ -1,0 +1,204 @@
+package dev.millrace.targets.crate.state;
+
+import dev.millrace.model.Failure;
+import dev.millrace.model.Namespace;
+import dev.millrace.table.TableName;
+import dev.millrace.targets.crate.client.CrateClient;
+import dev.millrace.targets.crate.client.CrateFailures;
+import dev.millrace.targets.crate.client.Reply;
+import dev.millrace.targets.crate.tables.CrateTable;
+import dev.millrace.targets.crate.tables.TableColumns;
+import dev.millrace.targets.crate.tables.TableNames;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * Reads and writes {@code millrace_collections}, and keeps its rows in memory. All pipelines of a
+ * schema share this table, so a pipeline must {@link #claim} a name before it creates a table.
+ */
+public final class CatalogEntries {
+  public static final String NAME = "millrace_collections";
+
+  /** A LIMIT above any real number of collections. Without one, CrateDB returns 10,000 rows. */
+  public static final long MAX_COLLECTIONS = 1_000_000;
+
+  /** The value of {@code pending} in a row that only reserves a name. */
+  private static final String CLAIM = "claim";
+
+  private final CrateClient client;
+  private final String schema;
+  private final String table;
+  private final Map<Namespace, CatalogEntry> entries = new LinkedHashMap<>();
+
+  /**
+   * The table name in each row, including claims and rows that other pipelines have added since the
+   * start.
+   */
+  private final Map<Namespace, String> names = new HashMap<>();
+
+  public CatalogEntries(CrateClient client, String schema) {
+    this.client = client;
+    this.schema = schema;
+    this.table = CrateTable.quoted(schema, NAME);
+  }
+
+  public void load() {
+    client.run(
+        "creating",
+        NAME,
+        """
+        CREATE TABLE IF NOT EXISTS %s (
+          database_name TEXT, collection_name TEXT, table_name TEXT, arrived TEXT, pending TEXT,
+          PRIMARY KEY (database_name, collection_name))
+        CLUSTERED INTO 1 SHARDS
+        """
+            .formatted(table));
+    read();
+  }
+
+  /** Like {@link #load}, but does not create a missing table. */
+  public void readIfExists() {
+    if (TableColumns.of(client, schema, NAME).isPresent()) {
+      read();
+    }
+  }
+
+  /**
+   * Returns an unused table name. Tries the configured one, then {@code database.collection}, then
+   * that with leading underscores.
+   */
+  public String freeName(TableName configured, Namespace namespace) {
+    String name = TableNames.sanitized(configured.of(namespace));
+    if (isTaken(name, namespace)) {
+      name = TableNames.sanitized(namespace.toString());
+    }
+    while (isTaken(name, namespace)) {
+      name = TableNames.sanitized("_" + name);
+    }
+    return name;
+  }
+
+  /** Whether the name is reserved, or belongs to another collection than this one. */
+  public boolean isTaken(String name, Namespace collection) {
+    return TableNames.isReserved(name)
+        || names.entrySet().stream()
+            .anyMatch(it -> it.getValue().equals(name) && !it.getKey().equals(collection));
+  }
+
+  /**
+   * Reserves an unused name for a collection without an entry, until {@link #put} confirms it.
+   * CrateDB has no unique constraint beside the primary key. So each pipeline first writes its
+   * claim and then reads all rows: of two with the same name, at least one sees the other and
+   * chooses again.
+   */
+  public String claim(TableName configured, Namespace namespace) {
+    while (true) {
+      String name = freeName(configured, namespace);
+      client.run(
+          "writing to",
+          NAME,
+          """
+          INSERT INTO %s (database_name, collection_name, table_name, arrived, pending)
+          VALUES (?, ?, ?, '', ?) ON CONFLICT (database_name, collection_name) DO UPDATE
+          SET table_name = CASE WHEN pending = excluded.pending THEN excluded.table_name ELSE table_name END
+          """
+              .formatted(table),
+          namespace.database(),
+          namespace.collection(),
+          name,
+          CLAIM);
+      CatalogEntry stored = readRows().get(namespace);
+      if (stored == null) {
+        throw Failure.transientFailure(
+            CrateFailures.UNKNOWN, "CrateDB did not store a row in " + table, null);
+      }
+      if (!stored.pending().equals(CLAIM) || !isTaken(stored.table(), namespace)) {
+        return stored.table();
+      }
+    }
+  }
+
+  /** Reads which names other pipelines have taken meanwhile. The entries stay as they are. */
+  public void reloadNames() {
+    readRows();
+  }
+
+  /** Returns a copy of the table names of all pipelines, including those that are only claimed. */
+  public Map<Namespace, String> names() {
+    return new HashMap<>(names);
+  }
+
+  private void read() {
+    Map<Namespace, CatalogEntry> rows = readRows();
+    rows.values().removeIf(it -> it.pending().equals(CLAIM));
+    entries.clear();
+    entries.putAll(rows);
+  }
+
+  private Map<Namespace, CatalogEntry> readRows() {
+    client.run("refreshing", NAME, "REFRESH TABLE " + table);
+    Reply reply =
+        client.run(
+            "reading from",
+            NAME,
+            "SELECT database_name, collection_name, table_name, arrived, pending FROM %s ORDER BY 1, 2 LIMIT %d"
+                .formatted(table, MAX_COLLECTIONS));
+    client.knowsTable(NAME);
+    Map<Namespace, CatalogEntry> rows = new LinkedHashMap<>();
+    for (JsonNode row : reply.rows().values()) {
+      rows.put(
+          new Namespace(row.get(0).asString(), row.get(1).asString()),
+          new CatalogEntry(row.get(2).asString(), row.get(3).asString(), row.get(4).asString()));
+    }
+    names.clear();
+    rows.forEach((collection, row) -> names.put(collection, row.table()));
+    return rows;
+  }
+
+  /** Returns a copy of all entries. */
+  public Map<Namespace, CatalogEntry> all() {
+    return Map.copyOf(entries);
+  }
+
+  public Optional<CatalogEntry> of(Namespace namespace) {
+    return Optional.ofNullable(entries.get(namespace));
+  }
+
+  public boolean hasTable(String name) {
+    return entries.values().stream().anyMatch(entry -> entry.table().equals(name));
+  }
+
+  public void put(Namespace namespace, CatalogEntry entry) {
+    client.run(
+        "writing to",
+        NAME,
+        """
+        INSERT INTO %s (database_name, collection_name, table_name, arrived, pending)
+        VALUES (?, ?, ?, ?, ?)
+        ON CONFLICT (database_name, collection_name) DO UPDATE SET
+          table_name = excluded.table_name, arrived = excluded.arrived, pending = excluded.pending
+        """
+            .formatted(table),
+        namespace.database(),
+        namespace.collection(),
+        entry.table(),
+        entry.renameVersion(),
+        entry.pending());
+    entries.put(namespace, entry);
+    names.put(namespace, entry.table());
+  }
+
+  public void remove(Namespace namespace) {
+    client.run(
+        "deleting from",
+        NAME,
+        "DELETE FROM %s WHERE database_name = ? AND collection_name = ?".formatted(table),
+        namespace.database(),
+        namespace.collection());
+    entries.remove(namespace);
+    names.remove(namespace);
+  }
+}

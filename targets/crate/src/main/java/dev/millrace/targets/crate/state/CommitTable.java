@@ -1,0 +1,112 @@
+package dev.millrace.targets.crate.state;
+
+import dev.millrace.json.JsonBuffer;
+import dev.millrace.model.ClusterTime;
+import dev.millrace.model.CommitPoint;
+import dev.millrace.model.Failure;
+import dev.millrace.model.Term;
+import dev.millrace.table.RowVersion;
+import dev.millrace.targets.crate.client.CrateClient;
+import dev.millrace.targets.crate.client.CrateFailures;
+import dev.millrace.targets.crate.client.Reply;
+import dev.millrace.targets.crate.client.Request;
+import dev.millrace.targets.crate.tables.CrateTable;
+import java.util.Optional;
+
+/** Writes a pipeline's newest commit point to {@code millrace_commits}. */
+public final class CommitTable {
+  private static final String NAME = "millrace_commits";
+
+  private final CrateClient client;
+  private final String table;
+  private final String pipeline;
+  private final StateTable state;
+
+  /**
+   * The commit point at the last {@code REFRESH TABLE}. Every query sees this one or a later one.
+   */
+  private Optional<CommitPoint> refreshed = Optional.empty();
+
+  public CommitTable(CrateClient client, String schema, String pipeline, StateTable state) {
+    this.state = state;
+    this.client = client;
+    this.table = CrateTable.quoted(schema, NAME);
+    this.pipeline = pipeline;
+  }
+
+  public void create() {
+    client.run(
+        "creating",
+        NAME,
+        """
+        CREATE TABLE IF NOT EXISTS %s (
+          pipeline TEXT PRIMARY KEY, committed_at TIMESTAMP WITH TIME ZONE, cluster_time TEXT,
+          consistent BOOLEAN, reason TEXT, excluded ARRAY(TEXT))
+        CLUSTERED INTO 1 SHARDS
+        """
+            .formatted(table));
+  }
+
+  /** Writes the commit point, or throws if another instance has taken over. */
+  public void write(CommitPoint point, Term term) {
+    boolean hasTime = point.time() != ClusterTime.NONE;
+    Reply reply =
+        client.run(
+            "writing to",
+            NAME,
+            """
+            INSERT INTO %s (pipeline, committed_at, cluster_time, consistent, reason, excluded)
+            (SELECT ?::TEXT, ?::TIMESTAMPTZ, ?::TEXT, ?::BOOLEAN, ?::TEXT, ?::ARRAY(TEXT) %s)
+            ON CONFLICT (pipeline) DO UPDATE SET
+              committed_at = excluded.committed_at, cluster_time = excluded.cluster_time,
+              consistent = excluded.consistent, reason = excluded.reason, excluded = excluded.excluded
+            """
+                .formatted(table, state.ifNewest()),
+            pipeline,
+            hasTime ? ClusterTime.iso(point.time()) : null,
+            hasTime ? RowVersion.digits(point.time()) : null,
+            point.consistent(),
+            point.reason(),
+            excluded(point),
+            pipeline,
+            term.number());
+    if (reply.rowCount() != 1) {
+      state.check(term);
+      // CrateDB's INSERT ... SELECT skips a failed row without an error.
+      throw Failure.transientFailure(
+          CrateFailures.UNKNOWN, "CrateDB did not store a row in " + table, null);
+    }
+    if (refreshed.filter(it -> staysTrue(it, point)).isEmpty()) {
+      client.run("refreshing", NAME, "REFRESH TABLE " + table);
+      refreshed = Optional.of(point);
+    }
+  }
+
+  /**
+   * Whether the earlier commit point is still true, so that the later one needs no immediate {@code
+   * REFRESH TABLE}.
+   */
+  private static boolean staysTrue(CommitPoint earlier, CommitPoint later) {
+    return earlier.consistent()
+        && later.consistent()
+        && earlier.excluded().equals(later.excluded());
+  }
+
+  /** Marks the commit point as no longer consistent. */
+  public void withdraw(String reason) {
+    refreshed = Optional.empty();
+    String sql = "UPDATE %s SET consistent = false, reason = ? WHERE pipeline = ?".formatted(table);
+    client.run("writing to", NAME, sql, reason, pipeline);
+    client.run("refreshing", NAME, "REFRESH TABLE " + table);
+  }
+
+  private static Request.Json excluded(CommitPoint point) {
+    JsonBuffer json = new JsonBuffer(64).ascii('[');
+    String separator = "";
+    for (String name : point.excluded()) {
+      json.ascii(separator).quoted(name);
+      separator = ", ";
+    }
+    return new Request.Json(json.ascii(']').toByteArray());
+  }
+}

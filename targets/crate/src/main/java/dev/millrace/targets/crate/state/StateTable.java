@@ -1,0 +1,166 @@
+package dev.millrace.targets.crate.state;
+
+import dev.millrace.model.Checkpoint;
+import dev.millrace.model.Failure;
+import dev.millrace.model.MillraceException;
+import dev.millrace.model.Term;
+import dev.millrace.targets.crate.client.CrateClient;
+import dev.millrace.targets.crate.client.Reply;
+import dev.millrace.targets.crate.tables.CrateTable;
+import dev.millrace.targets.crate.tables.StoredRow;
+import java.util.Optional;
+import java.util.UUID;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * A pipeline's row in {@code millrace_state}: the newest term, and a random id that is chosen when
+ * the row is created. Each checkpoint has this id as its mark, so Millrace notices if the target
+ * was replaced.
+ *
+ * <p>The term is raised by compare-and-set. Writes of rows do not check it, so an old leader
+ * notices a takeover only at the start of its next batch.
+ */
+public final class StateTable {
+  private static final String NAME = "millrace_state";
+  private static final int MAX_ATTEMPTS = 10;
+
+  private final CrateClient client;
+  private final String table;
+  private final String pipeline;
+
+  public StateTable(CrateClient client, String schema, String pipeline) {
+    this.client = client;
+    this.table = CrateTable.quoted(schema, NAME);
+    this.pipeline = pipeline;
+  }
+
+  /**
+   * The stored row.
+   *
+   * @param dataId the random id that identifies the target's data
+   */
+  public record State(Term term, String dataId, StoredRow row) {}
+
+  public void create() {
+    client.run(
+        "creating",
+        NAME,
+        """
+        CREATE TABLE IF NOT EXISTS %s (
+          pipeline TEXT PRIMARY KEY, term BIGINT, place TEXT, format INTEGER)
+        CLUSTERED INTO 1 SHARDS
+        """
+            .formatted(table));
+  }
+
+  /** Returns empty if the pipeline has no row. */
+  public Optional<State> read() {
+    Reply reply =
+        client.run(
+            "reading from",
+            NAME,
+            "SELECT term, place, format, _seq_no, _primary_term FROM %s WHERE pipeline = ?"
+                .formatted(table),
+            pipeline);
+    if (reply.rows().isEmpty()) {
+      return Optional.empty();
+    }
+    JsonNode row = reply.rows().get(0);
+    if (row.get(2).asInt() > Checkpoint.FORMAT) {
+      throw Failure.outdated(
+          "a newer version of Millrace stored the state of pipeline %s: its format is %d, and this version reads formats up to %d"
+              .formatted(pipeline, row.get(2).asInt(), Checkpoint.FORMAT));
+    }
+    return Optional.of(
+        new State(
+            new Term(row.get(0).asLong()),
+            row.get(1).asString(),
+            new StoredRow("", row.get(3).asLong(), row.get(4).asLong())));
+  }
+
+  /**
+   * Raises the stored term to this one.
+   *
+   * @return the random id that identifies the target's data
+   * @throws MillraceException {@code Fenced} if the stored term is higher
+   */
+  public String raise(Term term) {
+    for (int round = 0; round < MAX_ATTEMPTS; round++) {
+      Optional<State> before = read();
+      if (before.isPresent() && before.get().term().compareTo(term) > 0) {
+        throw fenced(term, before.get().term());
+      }
+      String dataId = before.map(State::dataId).orElseGet(() -> UUID.randomUUID().toString());
+      boolean done = before.isPresent() ? replace(term, before.get().row()) : insert(term, dataId);
+      if (done) {
+        return dataId;
+      }
+    }
+    throw Failure.transientFailure(
+        "MR-CRATE-CONTENDED",
+        "other instances keep taking over pipeline %s".formatted(pipeline),
+        null);
+  }
+
+  private boolean insert(Term term, String dataId) {
+    return client
+        .tryWrite(
+            NAME,
+            "INSERT INTO %s (pipeline, term, place, format) VALUES (?, ?, ?, ?)".formatted(table),
+            pipeline,
+            term.number(),
+            dataId,
+            (long) Checkpoint.FORMAT)
+        .error()
+        .isEmpty();
+  }
+
+  private boolean replace(Term term, StoredRow row) {
+    Reply reply =
+        client.tryWrite(
+            NAME,
+            "UPDATE %s SET term = ?, format = ? WHERE pipeline = ? AND _seq_no = ? AND _primary_term = ?"
+                .formatted(table),
+            term.number(),
+            (long) Checkpoint.FORMAT,
+            pipeline,
+            row.sequence(),
+            row.term());
+    return reply.error().isEmpty() && reply.rowCount() > 0;
+  }
+
+  /**
+   * Returns the FROM and WHERE clauses of a query that has a row only if the term is still the
+   * newest. Parameters: pipeline and term. LIMIT 1 keeps the inner query a lookup by primary key,
+   * which sees unrefreshed rows.
+   */
+  String ifNewest() {
+    return "FROM (SELECT term FROM %s WHERE pipeline = ? LIMIT 1) newest WHERE term = ?"
+        .formatted(table);
+  }
+
+  /**
+   * Checks that this term is still the newest.
+   *
+   * @throws MillraceException {@code Fenced} if it is not
+   */
+  public void check(Term term) {
+    Optional<State> now = read();
+    if (now.isEmpty()) {
+      throw Failure.transientFailure(
+          "MR-CRATE-TABLE-GONE",
+          "the row of pipeline %s in table %s was deleted".formatted(pipeline, NAME),
+          null);
+    }
+    if (!now.get().term().equals(term)) {
+      throw fenced(term, now.get().term());
+    }
+  }
+
+  private MillraceException fenced(Term term, Term newer) {
+    return Failure.fenced(
+        "another instance has taken over pipeline %s, so this one (term %s) no longer writes"
+            .formatted(pipeline, term),
+        newer);
+  }
+}

@@ -1,0 +1,266 @@
+package dev.millrace.targets.crate.tables;
+
+import dev.millrace.targets.crate.client.CrateClient;
+import dev.millrace.targets.crate.client.Reply;
+import dev.millrace.targets.crate.client.Request;
+import dev.millrace.targets.crate.values.Column;
+import dev.millrace.targets.crate.values.EmptyValues;
+import dev.millrace.targets.crate.values.Names;
+import dev.millrace.targets.crate.values.Value;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SequencedMap;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+
+/** One collection's table: its statements and queries. */
+public final class CrateTable {
+  /**
+   * The number of ids in one lookup. They are joined with {@code OR}, which finds a new row at
+   * once. A list of ids would find it only after CrateDB has refreshed the table.
+   */
+  private static final int KEYS_PER_LOOKUP = 100;
+
+  public static final int PAGE = 10_000;
+
+  private final CrateClient client;
+  private final String schema;
+  private final String name;
+  private final boolean softDeletes;
+  private final boolean hasDeletedAt;
+  private TableColumns columns;
+
+  public CrateTable(
+      CrateClient client, String schema, String name, TableColumns columns, boolean softDeletes) {
+    this.client = client;
+    this.schema = schema;
+    this.name = name;
+    this.columns = columns;
+    this.softDeletes = softDeletes;
+    this.hasDeletedAt = columns.has(TableColumns.DELETED_AT);
+  }
+
+  public String name() {
+    return name;
+  }
+
+  public String quoted() {
+    return quoted(schema, name);
+  }
+
+  public static String quoted(String schema, String name) {
+    return Names.quoted(schema) + "." + Names.quoted(name);
+  }
+
+  public static boolean hasRows(CrateClient client, String schema, String table) {
+    if (TableColumns.of(client, schema, table).isEmpty()) {
+      return false;
+    }
+    String quoted = quoted(schema, table);
+    client.runLong("refreshing", table, "REFRESH TABLE " + quoted);
+    return !client
+        .run("reading from", table, "SELECT 1 FROM %s LIMIT 1".formatted(quoted))
+        .rows()
+        .isEmpty();
+  }
+
+  public TableColumns columns() {
+    return columns;
+  }
+
+  public boolean isPartitioned() {
+    return columns.isPartitioned();
+  }
+
+  /**
+   * For servers before 5.10, removes the nulls, empty arrays and empty names that {@code data}
+   * cannot hold. {@code data_misfit} then stores the whole document.
+   */
+  public Document storable(Document document) {
+    if (!columns.losesEmptyValues() || document.data() == null) {
+      return document;
+    }
+    Value whole = Value.parse(document.fitting());
+    Value rest = EmptyValues.removedFrom(EmptyValues.withoutEmptyNames(whole, data()), data());
+    return rest.equals(whole) ? document : document.with(rest.json());
+  }
+
+  /** Whether {@link #storable} leaves out a field because its name is empty. */
+  public boolean losesEmptyName(Document document) {
+    if (!columns.losesEmptyValues()) {
+      return false;
+    }
+    Value whole = Value.parse(document.fitting());
+    return !EmptyValues.withoutEmptyNames(whole, data()).equals(whole);
+  }
+
+  public boolean usesSoftDeletes() {
+    return softDeletes;
+  }
+
+  /** Returns the column {@code data}, as it was last read. */
+  public Column data() {
+    return columns.data();
+  }
+
+  /** Reads the table's columns again. */
+  public void reloadColumns() {
+    columns.readAgain(client, schema, name).ifPresent(now -> columns = now);
+  }
+
+  /** Whether the table's limit allows this many more columns. */
+  public boolean hasRoomFor(int more) {
+    Reply limit =
+        client.run(
+            "reading the settings of",
+            name,
+            "SELECT settings['mapping']['total_fields']['limit'] FROM information_schema.tables"
+                + " WHERE table_schema = ? AND table_name = ?",
+            schema,
+            name);
+    long maxColumns = limit.rows().path(0).path(0).asLong(Long.MAX_VALUE);
+    return columns.count() + more <= maxColumns;
+  }
+
+  private String columnList() {
+    return "oid, data, version, data_misfit" + (hasDeletedAt ? ", deleted_at" : "");
+  }
+
+  private String placeholders() {
+    return hasDeletedAt ? "?, ?, ?, ?, ?" : "?, ?, ?, ?";
+  }
+
+  /** Returns an upsert that keeps a row with a newer version. Parameters: {@link Document#row}. */
+  public String upsert() {
+    StringBuilder sets = new StringBuilder();
+    for (String column : List.of(TableColumns.DATA, TableColumns.MISFIT, TableColumns.DELETED_AT)) {
+      if (hasDeletedAt || !column.equals(TableColumns.DELETED_AT)) {
+        sets.append(
+            "%s = CASE WHEN excluded.version >= coalesce(version, '') THEN excluded.%s ELSE %s END, "
+                .formatted(column, column, column));
+      }
+    }
+    return "INSERT INTO %s (%s) VALUES (%s) ON CONFLICT (oid) DO UPDATE SET %sversion = greatest(version, excluded.version)"
+        .formatted(quoted(), columnList(), placeholders(), sets);
+  }
+
+  /** Parameters: {@link Document#row}. */
+  public String insert() {
+    return "INSERT INTO %s (%s) VALUES (%s)".formatted(quoted(), columnList(), placeholders());
+  }
+
+  /** Returns an insert that skips an existing row. Parameters: {@link Document#row}. */
+  public String insertIfAbsent() {
+    return insert() + " ON CONFLICT (oid) DO NOTHING";
+  }
+
+  /**
+   * Returns an update of a row that has not changed since it was read. Parameters: {@link
+   * Document#row} without the id; then the id, {@code _seq_no} and {@code _primary_term}.
+   */
+  public String update() {
+    return "UPDATE %s SET data = ?, version = ?, data_misfit = ?%s WHERE oid = ? AND _seq_no = ? AND _primary_term = ?"
+        .formatted(quoted(), hasDeletedAt ? ", deleted_at = ?" : "");
+  }
+
+  /** Parameters: the stored row's id, {@code _seq_no} and {@code _primary_term}. */
+  public String delete() {
+    return "DELETE FROM %s WHERE oid = ? AND _seq_no = ? AND _primary_term = ?".formatted(quoted());
+  }
+
+  /**
+   * Returns a soft delete, which keeps the row's data. Parameters: id, version, time of deletion.
+   */
+  public String softDelete() {
+    return "INSERT INTO %s (oid, version, deleted_at) VALUES (?, ?, ?) ON CONFLICT (oid) DO UPDATE SET deleted_at = CASE WHEN excluded.version >= coalesce(version, '') THEN excluded.deleted_at ELSE deleted_at END, version = greatest(version, excluded.version)"
+        .formatted(quoted());
+  }
+
+  /** Returns the parameters of an insert or upsert. */
+  @Nullable Object[] row(
+      String oid,
+      Request.@Nullable Json data,
+      String version,
+      @Nullable String misfit,
+      @Nullable String deletedAt) {
+    return hasDeletedAt
+        ? new @Nullable Object[] {oid, data, version, misfit, deletedAt}
+        : new @Nullable Object[] {oid, data, version, misfit};
+  }
+
+  /** Reads the current versions of the rows with these ids, including rows not yet refreshed. */
+  public Map<String, StoredRow> storedVersions(Collection<String> oids) {
+    refreshForLookup();
+    Map<String, StoredRow> stored = new HashMap<>();
+    List<String> all = new ArrayList<>(oids);
+    for (int from = 0; from < all.size(); from += KEYS_PER_LOOKUP) {
+      List<String> some = all.subList(from, Math.min(from + KEYS_PER_LOOKUP, all.size()));
+      String any = "oid = ?" + " OR oid = ?".repeat(some.size() - 1);
+      Reply reply =
+          client.run(
+              "reading from",
+              name,
+              "SELECT oid, version, _seq_no, _primary_term FROM %s WHERE %s"
+                  .formatted(quoted(), any),
+              some.toArray());
+      stored.putAll(storedRows(reply));
+    }
+    return stored;
+  }
+
+  private static SequencedMap<String, StoredRow> storedRows(Reply reply) {
+    SequencedMap<String, StoredRow> rows = new LinkedHashMap<>();
+    for (JsonNode row : reply.rows().values()) {
+      String version = row.get(1).isNull() ? "" : row.get(1).asString();
+      rows.put(
+          row.get(0).asString(), new StoredRow(version, row.get(2).asLong(), row.get(3).asLong()));
+    }
+    return rows;
+  }
+
+  /** Reads the row's current {@code data}. */
+  public Optional<JsonNode> document(String oid) {
+    refreshForLookup();
+    Reply reply =
+        client.run(
+            "reading from", name, "SELECT data FROM %s WHERE oid = ?".formatted(quoted()), oid);
+    return reply.rows().isEmpty() ? Optional.empty() : Optional.of(reply.rows().get(0).get(0));
+  }
+
+  /**
+   * Refreshes a partitioned table. Only a lookup by the whole primary key sees unrefreshed rows,
+   * and there the id is just a part of the key.
+   */
+  private void refreshForLookup() {
+    if (isPartitioned()) {
+      refresh();
+    }
+  }
+
+  /** Makes all rows visible to {@link #page}. */
+  public void refresh() {
+    client.runLong("refreshing", name, "REFRESH TABLE " + quoted());
+  }
+
+  /**
+   * Returns the next page of rows, ordered by id, whose version is null or meets the condition.
+   * Skips soft-deleted rows.
+   */
+  public SequencedMap<String, StoredRow> page(
+      String condition, String version, Optional<String> after) {
+    String select =
+        "SELECT oid, version, _seq_no, _primary_term FROM %s WHERE (%s OR version IS NULL) AND oid %s ?%s ORDER BY oid LIMIT %d"
+            .formatted(
+                quoted(),
+                condition,
+                after.isPresent() ? ">" : ">=",
+                softDeletes ? " AND deleted_at IS NULL" : "",
+                PAGE);
+    return storedRows(client.runLong("reading from", name, select, version, after.orElse("")));
+  }
+}

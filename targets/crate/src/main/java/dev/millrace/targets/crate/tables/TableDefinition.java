@@ -1,0 +1,90 @@
+package dev.millrace.targets.crate.tables;
+
+import dev.millrace.targets.crate.client.CrateClient;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** The result of {@code SHOW CREATE TABLE}, in which every name is quoted. */
+public record TableDefinition(String sql) {
+  private static final Pattern TOKEN =
+      Pattern.compile(
+          "(?<name>(?:\"[^\"]*+\")++)|'[^']*+'|OBJECT\\((?<policy>[A-Z]+)\\)|\\w++|[(),]");
+
+  /** Keywords that appear in a definition only if a user has customized the table. */
+  private static final Set<String> CUSTOM =
+      Set.of(
+          "FULLTEXT",
+          "GENERATED",
+          "DEFAULT",
+          "CHECK",
+          "GEO_POINT",
+          "GEO_SHAPE",
+          "FLOAT_VECTOR",
+          "IP",
+          "VARCHAR",
+          "INTEGER",
+          "SMALLINT",
+          "REAL");
+
+  public static TableDefinition of(CrateClient client, String schema, String table) {
+    String show = "SHOW CREATE TABLE " + CrateTable.quoted(schema, table);
+    return new TableDefinition(
+        client.run("reading the definition of", table, show).rows().get(0).get(0).asString());
+  }
+
+  /**
+   * Whether a user has added indexes, column types or constraints, or the table's settings differ
+   * from those of {@code plain}.
+   */
+  public boolean isCustomized(TableDefinition plain) {
+    return TOKEN.matcher(sql).results().anyMatch(it -> CUSTOM.contains(it.group()))
+        || !sql.contains("\"data_misfit\" TEXT INDEX OFF")
+        || !settings().equals(plain.settings());
+  }
+
+  /** Returns the table's settings, except {@code blocks.*}, which the server sets itself. */
+  private List<String> settings() {
+    return sql.lines()
+        .dropWhile(line -> !line.startsWith("WITH ("))
+        .filter(line -> !line.contains("\"blocks."))
+        .toList();
+  }
+
+  /** Returns the statement that creates a table with this definition under another name. */
+  public String named(String quoted) {
+    return "CREATE TABLE IF NOT EXISTS %s (%s".formatted(quoted, sql.substring(sql.indexOf('\n')));
+  }
+
+  /**
+   * The policy of each object by its path: {@code dynamic}, {@code strict} or {@code ignored}.
+   * Before CrateDB 5.10, {@code information_schema} does not have it.
+   */
+  Map<List<String>, String> objectPolicies() {
+    Map<List<String>, String> policies = new HashMap<>();
+    // For each open parenthesis, the path of the column that is being defined in it.
+    List<List<String>> paths = new ArrayList<>(List.of(List.of()));
+    String previous = "";
+    for (Matcher token = TOKEN.matcher(sql); token.find(); previous = token.group()) {
+      String text = token.group();
+      if (text.equals("(")) {
+        paths.add(paths.getLast());
+      } else if (text.equals(")")) {
+        paths.removeLast();
+      } else if (token.group("policy") != null) {
+        policies.putIfAbsent(paths.getLast(), token.group("policy").toLowerCase(Locale.ROOT));
+      } else if (token.group("name") != null && (previous.equals("(") || previous.equals(","))) {
+        paths.removeLast();
+        List<String> path = new ArrayList<>(paths.getLast());
+        path.add(text.substring(1, text.length() - 1).replace("\"\"", "\""));
+        paths.add(path);
+      }
+    }
+    return policies;
+  }
+}

@@ -1,0 +1,158 @@
+package dev.millrace.targets.crate.upgrade;
+
+import dev.millrace.targets.crate.values.Column;
+import dev.millrace.targets.crate.values.ColumnForms;
+import dev.millrace.targets.crate.values.FieldSurvey;
+import dev.millrace.targets.crate.values.Names;
+import dev.millrace.targets.crate.values.Value;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Changes the type of a column in {@code data}. CrateDB cannot do that in place, so a second
+ * column, the successor, is filled and then takes the name.
+ */
+record ColumnChange(List<String> path, Column type) {
+  private static final String SUCCESSOR = "__millrace_upgrade";
+
+  /** The types that CrateDB infers from values. All others were declared by a user. */
+  private static final Set<Column.Type> INFERRED =
+      Set.of(
+          Column.Type.BIGINT,
+          Column.Type.DOUBLE,
+          Column.Type.TEXT,
+          Column.Type.BOOLEAN,
+          Column.Type.DYNAMIC,
+          Column.Type.UNDEFINED);
+
+  /**
+   * Finds the columns that cannot hold all their field's values, although another type could.
+   *
+   * @param retypes the columns that may change to any type, which can break queries. Others only
+   *     change between number types
+   */
+  static List<ColumnChange> below(
+      List<String> parent, Column object, FieldSurvey survey, Set<List<String>> retypes) {
+    List<ColumnChange> changes = new ArrayList<>();
+    survey
+        .children()
+        .forEach((name, values) -> {
+          Column column = object.child(name);
+          if (column == null
+              || column.type() == Column.Type.UNDEFINED
+              || object.type() != Column.Type.DYNAMIC) {
+            return;
+          }
+          List<String> path = append(parent, name);
+          Column better = values.columnToReplace(column);
+          if (!values.suits(column)
+              && values.suits(better)
+              && isInferred(column)
+              && (retypes.contains(path) || areNumbers(column, better))) {
+            changes.add(new ColumnChange(path, better));
+          } else {
+            changes.addAll(below(path, column, values, retypes));
+          }
+        });
+    return changes;
+  }
+
+  private static boolean isInferred(Column column) {
+    return INFERRED.contains(column.type())
+        && column.children().values().stream().allMatch(ColumnChange::isInferred);
+  }
+
+  private static boolean areNumbers(Column one, Column other) {
+    return one.dimensions() == other.dimensions()
+        && Set.of(Column.Type.BIGINT, Column.Type.DOUBLE)
+            .containsAll(List.of(one.type(), other.type()));
+  }
+
+  /** Returns the SQL names of the temporary columns that an interrupted upgrade has left. */
+  static List<String> leftovers(List<String> parent, Column object) {
+    List<String> found = new ArrayList<>();
+    object
+        .children()
+        .forEach((name, child) -> {
+          List<String> path = append(parent, name);
+          found.addAll(
+              name.endsWith(SUCCESSOR)
+                  ? List.of("data" + subscripts(path))
+                  : leftovers(path, child));
+        });
+    return found;
+  }
+
+  private static List<String> append(List<String> parent, String name) {
+    return Stream.concat(parent.stream(), Stream.of(name)).toList();
+  }
+
+  private static String subscripts(List<String> path) {
+    return path.stream()
+        .map(name -> "['" + name.replace("'", "''") + "']")
+        .collect(Collectors.joining());
+  }
+
+  String column() {
+    return "data" + subscripts(path);
+  }
+
+  List<String> successor() {
+    return append(path.subList(0, path.size() - 1), path.getLast() + SUCCESSOR);
+  }
+
+  /** The statements that replace the column with its successor. */
+  List<String> statements(String table) {
+    return List.of(
+        "ALTER TABLE %s DROP COLUMN %s".formatted(table, column()),
+        "ALTER TABLE %s RENAME COLUMN data%s TO %s"
+            .formatted(table, subscripts(successor()), column()));
+  }
+
+  /**
+   * Whether dropping the column would lose a user's index, constraint, option or generated column.
+   * To be safe, it is also true if a column of the same name in another object has an option.
+   *
+   * @param definition the result of {@code SHOW CREATE TABLE}
+   */
+  boolean isCustomizedIn(String definition) {
+    Pattern declaration =
+        Pattern.compile(
+            "(?m)^( {4,})" + Pattern.quote(Names.quoted(path.getLast())) + "(.*(?:\n\\1[ )].*)*+)");
+    Pattern option = Pattern.compile(" (NOT NULL|INDEX|STORAGE|DEFAULT|GENERATED|VARCHAR)\\b");
+    return definition.contains(subscripts(path))
+        || declaration
+            .matcher(definition)
+            .results()
+            .anyMatch(it -> option.matcher(it.group(2)).find());
+  }
+
+  /** Adds a copy of the field to the document, with the successor's name. */
+  Value copiedIn(Value document) {
+    return copiedIn(document, 0);
+  }
+
+  private Value copiedIn(Value value, int depth) {
+    if (value instanceof Value.Elements(var elements)) {
+      return new Value.Elements(elements.stream().map(it -> copiedIn(it, depth)).toList());
+    }
+    if (!(value instanceof Value.Fields(var fields))) {
+      return value;
+    }
+    Map<String, Value> copy = new LinkedHashMap<>(fields);
+    boolean isLast = depth == path.size() - 1;
+    String name = ColumnForms.fieldsByColumn(fields.keySet()).get(path.get(depth));
+    if (name != null) {
+      Value field = Objects.requireNonNull(fields.get(name));
+      copy.put(isLast ? successor().getLast() : name, isLast ? field : copiedIn(field, depth + 1));
+    }
+    return new Value.Fields(copy);
+  }
+}

@@ -1,0 +1,294 @@
+package dev.millrace.targets.crate.upgrade;
+
+import dev.millrace.json.JsonMode;
+import dev.millrace.model.Failure;
+import dev.millrace.table.ColumnType;
+import dev.millrace.targets.crate.client.CrateClient;
+import dev.millrace.targets.crate.client.Reply;
+import dev.millrace.targets.crate.tables.CrateTable;
+import dev.millrace.targets.crate.tables.Document;
+import dev.millrace.targets.crate.tables.LackingFields;
+import dev.millrace.targets.crate.tables.StoredDocuments;
+import dev.millrace.targets.crate.tables.TableColumns;
+import dev.millrace.targets.crate.tables.TableDefinition;
+import dev.millrace.targets.crate.values.Column;
+import dev.millrace.targets.crate.values.ColumnForms;
+import dev.millrace.targets.crate.values.DocumentFitter;
+import dev.millrace.targets.crate.values.FieldSurvey;
+import dev.millrace.targets.crate.values.Value;
+import dev.millrace.targets.crate.writing.BulkWriter;
+import dev.millrace.targets.crate.writing.SingleRowWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Changes the types of one table's columns, and fills in the values that the old types could not
+ * hold.
+ *
+ * <ol>
+ *   <li>Each row is written with its whole document in {@code data_misfit}, and with its values in
+ *       temporary columns of the new types.
+ *   <li>The temporary columns replace the old ones.
+ *   <li>Each row's {@code data} is rebuilt from {@code data_misfit}.
+ * </ol>
+ *
+ * <p>Every row has its whole document at all times, so no progress needs to be stored. After an
+ * interruption the pipeline can run, and the next upgrade plans again from the rows.
+ */
+final class ColumnUpgrade {
+  private static final Logger LOG = LoggerFactory.getLogger(ColumnUpgrade.class);
+
+  private final CrateClient client;
+  private final CrateTable table;
+  private final TableColumns columns;
+  private final JsonMode mode;
+  private final FieldSurvey survey;
+  private final List<ColumnChange> changes = new ArrayList<>();
+  private final List<String> cleanup = new ArrayList<>();
+  private final StoredDocuments toCopy;
+  private final StoredDocuments toRefill;
+  private long rows;
+  private long misfitRows;
+  private long bytes;
+
+  /** How often each row is written: twice for a change of type. */
+  private int passes = 1;
+
+  private long writes;
+
+  ColumnUpgrade(CrateClient client, CrateTable table, TableColumns columns, JsonMode mode) {
+    this.client = client;
+    this.table = table;
+    this.columns = columns;
+    this.mode = mode;
+    this.survey = new FieldSurvey(mode, TableColumns.DATA);
+    this.toCopy = documents(StoredDocuments.ALL);
+    this.toRefill = documents(StoredDocuments.MISFITS);
+  }
+
+  private StoredDocuments documents(String condition) {
+    return new StoredDocuments(client, table, columns, condition);
+  }
+
+  /** Reads the table, and returns whether there is anything to do. */
+  boolean plan(Set<List<String>> retypes, TableDefinition definition) {
+    ColumnChange.leftovers(List.of(), table.data())
+        .forEach(it -> cleanup.add("ALTER TABLE %s DROP COLUMN %s".formatted(table.quoted(), it)));
+    if (documents(StoredDocuments.MISFITS).next().isEmpty()) {
+      return !cleanup.isEmpty();
+    }
+    if (table.isPartitioned()) {
+      // Rewriting a row of a partitioned table deletes it first, so a crash would lose it.
+      LOG.warn(
+          "MR-CRATE-MISMATCH: table {} keeps its types, because it is partitioned. If it lacks values, change its columns and run `millrace snapshot`",
+          table.name());
+      return !cleanup.isEmpty();
+    }
+    documents(StoredDocuments.ALL)
+        .forEach(row -> {
+          Value document = Value.parse(row.json());
+          if (row.deletedAt() == null) {
+            survey.add(document);
+          } else {
+            survey.addArchived(document);
+          }
+          rows++;
+          misfitRows += row.isMisfit() ? 1 : 0;
+          bytes += row.json().length;
+        });
+    chooseChanges(retypes, definition.sql());
+    passes = changes.isEmpty() ? 1 : 2;
+    return !cleanup.isEmpty() || !changes.isEmpty() || canRefill();
+  }
+
+  private void chooseChanges(Set<List<String>> retypes, String definition) {
+    for (ColumnChange change : ColumnChange.below(List.of(), table.data(), survey, retypes)) {
+      if (change.isCustomizedIn(definition)) {
+        LOG.warn(
+            "MR-CRATE-MISMATCH: column {} of table {} keeps its type and still lacks values, because you have defined an index, a constraint or a generated column on it. Create the table again with another type",
+            change.column(),
+            table.name());
+      } else {
+        changes.add(change);
+      }
+    }
+  }
+
+  private boolean canRefill() {
+    StoredDocuments misfits = documents(StoredDocuments.MISFITS);
+    for (List<Document> batch = misfits.next(); !batch.isEmpty(); batch = misfits.next()) {
+      if (!refilled(batch).isEmpty()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /**
+   * Whether the upgrade gives the field's column the requested type, with room for all its values.
+   * True if the field has no column.
+   */
+  boolean achieves(List<String> path, ColumnType type) {
+    Column column = table.data();
+    FieldSurvey values = survey;
+    for (String name : path) {
+      column = column.child(name);
+      if (column == null) {
+        return true;
+      }
+      values = values.children().getOrDefault(name, new FieldSurvey(mode, name));
+    }
+    Column result =
+        changes.stream()
+            .filter(it -> it.path().equals(path))
+            .map(ColumnChange::type)
+            .findFirst()
+            .orElse(column);
+    // A user can request text or JSON for any values, so check that the column really gets that
+    // type.
+    return values.suits(result)
+        && switch (type) {
+          case TEXT -> result.type() == Column.Type.TEXT;
+          case JSON -> result.isObject() || result.dimensions() > 0;
+          default -> true;
+        };
+  }
+
+  /** The rows to write: all for a change of type, otherwise those with {@code data_misfit}. */
+  long rows() {
+    return changes.isEmpty() ? misfitRows : rows;
+  }
+
+  long bytes() {
+    return bytes;
+  }
+
+  List<String> statements() {
+    List<String> statements = new ArrayList<>(cleanup);
+    changes.forEach(change -> statements.addAll(change.statements(table.quoted())));
+    return statements;
+  }
+
+  /**
+   * Rewrites the next rows, and returns the progress as a number of rows; 0 at the end. All results
+   * add up to {@link #rows()}, even if each row is written twice.
+   */
+  long step() {
+    long before = writes / passes;
+    long written;
+    do {
+      written = writeBatch();
+      writes += written;
+    } while (written > 0 && writes / passes == before);
+    return writes / passes - before;
+  }
+
+  /** Returns the number of rows that it has handled; 0 at the end. */
+  private long writeBatch() {
+    alter(cleanup);
+    cleanup.clear();
+    if (!changes.isEmpty()) {
+      List<Document> batch = toCopy.next();
+      if (!batch.isEmpty()) {
+        copy(batch);
+        return batch.size();
+      }
+      table.refresh();
+      alter(statements());
+      changes.clear();
+    }
+    List<Document> batch = toRefill.next();
+    // A row that the server rejects stays as it is, and verify reports what it lacks.
+    write(refilled(batch));
+    if (batch.isEmpty()) {
+      table.refresh();
+    }
+    return batch.size();
+  }
+
+  private void alter(List<String> statements) {
+    if (!statements.isEmpty()) {
+      statements.forEach(sql -> client.run("changing a column of", table.name(), sql));
+      table.reloadColumns();
+    }
+  }
+
+  private void copy(List<Document> batch) {
+    Column complete = table.data().completedBy(successorsOnly());
+    // Skip rows without data: the server has rejected their whole document, and would again.
+    write(
+            batch.stream()
+                .filter(row -> row.data() != null)
+                .map(row -> withSuccessors(row, complete))
+                .toList())
+        .ifPresent(reason -> {
+          throw Failure.fatal(
+              "MR-CRATE-REFUSED",
+              "table %s rejected a row with the new columns (%s), so it keeps its types. Check its constraints and its limit of columns, then run the command again"
+                  .formatted(table.name(), reason));
+        });
+  }
+
+  private Column successorsOnly() {
+    Column successors = Column.of("object", "dynamic");
+    changes.forEach(it -> successors.put(Reply.JSON.valueToTree(it.successor()), it.type()));
+    return successors;
+  }
+
+  private Document withSuccessors(Document row, Column planned) {
+    Value document = Value.parse(row.json());
+    for (ColumnChange change : changes) {
+      document = change.copiedIn(document);
+    }
+    return row.with(fit(ColumnForms.of(document.json(), planned, mode), planned, false).data());
+  }
+
+  /** Returns the new state of the rows that gain a value or no longer need {@code data_misfit}. */
+  private List<Document> refilled(List<Document> batch) {
+    Column complete = table.data().completedBy(survey.column());
+    boolean hasRoom = table.hasRoomFor(complete.count() - table.data().count());
+    Column planned = hasRoom ? complete : table.data();
+    List<Document> better = new ArrayList<>();
+    for (Document row : batch) {
+      ColumnForms.Rewritten rewritten = ColumnForms.of(row.json(), planned, mode);
+      DocumentFitter.Fit fit = fit(rewritten, planned, hasRoom);
+      Document next =
+          table.storable(row.with(fit.data(), fit.omitsAny() || rewritten.needsOriginal()));
+      if (!next.isMisfit()
+          || !LackingFields.of(next, planned, mode).equals(LackingFields.of(row, planned, mode))) {
+        better.add(next);
+      }
+    }
+    return better;
+  }
+
+  private static DocumentFitter.Fit fit(
+      ColumnForms.Rewritten rewritten, Column planned, boolean hasRoom) {
+    return DocumentFitter.of(rewritten.document().json(), planned, hasRoom);
+  }
+
+  /**
+   * Writes the documents, and returns the reason for the first rejection, if any. Unlike {@code
+   * RowWriter}, it never removes a rejected row or value.
+   */
+  private Optional<String> write(List<Document> documents) {
+    List<String> reasons = new ArrayList<>();
+    List<Document> bulk = new ArrayList<>();
+    for (Document document : documents) {
+      Optional<String> rejection = Optional.empty();
+      if (DocumentFitter.of(document.fitting(), table.data(), true).newColumns() > 0) {
+        // A new column's type may alter a value, so this first write also stores the whole
+        // document in data_misfit.
+        rejection = new SingleRowWriter(client, table).write(document.with(document.data()));
+        table.reloadColumns();
+      }
+      rejection.ifPresentOrElse(reasons::add, () -> bulk.add(document));
+    }
+    new BulkWriter(client, table).write(bulk).forEach(it -> reasons.add(it.reason()));
+    return reasons.stream().findFirst();
+  }
+}

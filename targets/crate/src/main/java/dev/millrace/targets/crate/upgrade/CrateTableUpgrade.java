@@ -1,0 +1,202 @@
+package dev.millrace.targets.crate.upgrade;
+
+import dev.millrace.model.Failure;
+import dev.millrace.model.MillraceException;
+import dev.millrace.model.Namespace;
+import dev.millrace.model.Term;
+import dev.millrace.table.ColumnType;
+import dev.millrace.table.FieldRules;
+import dev.millrace.table.TableUpgrade;
+import dev.millrace.targets.crate.client.CrateClient;
+import dev.millrace.targets.crate.client.CrateSettings;
+import dev.millrace.targets.crate.state.CatalogEntries;
+import dev.millrace.targets.crate.state.CatalogEntry;
+import dev.millrace.targets.crate.state.StateTable;
+import dev.millrace.targets.crate.tables.CrateTable;
+import dev.millrace.targets.crate.tables.TableColumns;
+import dev.millrace.targets.crate.tables.TableDefinition;
+import dev.millrace.targets.crate.tables.TableNames;
+import dev.millrace.targets.crate.values.ColumnForms;
+import dev.millrace.targets.crate.values.Names;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * Gives the tables of a pipeline the column types that their values need, and their configured
+ * names.
+ */
+public final class CrateTableUpgrade implements TableUpgrade {
+  private final CrateSettings config;
+  private final CrateClient client;
+  private final StateTable state;
+  private final CatalogEntries entries;
+  private final Map<Namespace, ColumnUpgrade> columns = new HashMap<>();
+  private final Map<Namespace, CatalogEntry> moves = new HashMap<>();
+  private final Map<Namespace, Map<String, ColumnType>> retypes;
+  private Predicate<Namespace> isOwn = any -> true;
+
+  /**
+   * @param retypes the fields whose type the user wants to change, such as from number to text; the
+   *     stored values decide the exact column type
+   */
+  public CrateTableUpgrade(
+      CrateSettings config, String pipeline, Map<Namespace, Map<String, ColumnType>> retypes) {
+    this.retypes = retypes;
+    this.config = config;
+    this.client = new CrateClient(config);
+    this.state = new StateTable(client, config.schema(), pipeline);
+    this.entries = new CatalogEntries(client, config.schema());
+  }
+
+  @Override
+  public void limitTo(Predicate<Namespace> collections) {
+    isOwn = collections;
+  }
+
+  @Override
+  public List<Part> left() {
+    columns.clear();
+    moves.clear();
+    entries.readIfExists();
+    List<Part> parts = new ArrayList<>();
+    entries.all().entrySet().stream()
+        .filter(it -> isOwn.test(it.getKey()) && !it.getValue().isDropping())
+        .sorted(Comparator.comparing(it -> it.getKey().toString()))
+        .forEach(it -> plan(it.getKey(), it.getValue()).ifPresent(parts::add));
+    return parts;
+  }
+
+  private Optional<Part> plan(Namespace namespace, CatalogEntry entry) {
+    if (isPartOfRename(entry)) {
+      throw Failure.fatal(
+          "MR-CRATE-TABLE-NAME",
+          "the pipeline stopped while it was renaming table %s. Start it, so that it completes that; then stop it and run the command again"
+              .formatted(entry.movingFrom()));
+    }
+    boolean isMoving = !entry.movingFrom().isEmpty();
+    String name =
+        isMoving && columnsOf(entry.movingFrom()).isPresent() ? entry.movingFrom() : entry.table();
+    Optional<TableColumns> existing =
+        columnsOf(name).filter(it -> it.canStoreDocuments() && it.has(TableColumns.MISFIT));
+    if (existing.isEmpty()) {
+      return Optional.empty();
+    }
+    CrateTable table =
+        new CrateTable(
+            client, config.schema(), name, existing.get(), config.tables().softDeletes());
+    ColumnUpgrade upgrade =
+        new ColumnUpgrade(client, table, existing.get(), config.tables().json());
+    if (upgrade.plan(pathsToRetype(namespace), TableDefinition.of(client, config.schema(), name))) {
+      columns.put(namespace, upgrade);
+    }
+    retypes
+        .getOrDefault(namespace, Map.of())
+        .forEach((field, type) -> {
+          if (!upgrade.achieves(path(field), type)) {
+            throw Failure.fatal(
+                "MR-CRATE-REFUSED",
+                "field %s of table %s cannot become %s, so nothing has changed. In CrateDB, all stored values must have that type, and the column must not be one that you have defined. Convert the values in MongoDB, let the pipeline deliver them, and run the command again"
+                    .formatted(field, name, type.word()));
+          }
+        });
+    List<String> statements = new ArrayList<>(upgrade.statements());
+    String next = isMoving ? entry.table() : newName(namespace, name);
+    if (!next.equals(name)) {
+      CatalogEntry move = CatalogEntry.moving(next, entry.renameVersion(), name);
+      moves.put(namespace, move);
+      statements.add(renaming(move));
+    }
+    return columns.containsKey(namespace) || moves.containsKey(namespace)
+        ? Optional.of(new Part(namespace, name, upgrade.rows(), upgrade.bytes(), statements))
+        : Optional.empty();
+  }
+
+  private Set<List<String>> pathsToRetype(Namespace namespace) {
+    return retypes.getOrDefault(namespace, Map.of()).keySet().stream()
+        .map(CrateTableUpgrade::path)
+        .collect(Collectors.toSet());
+  }
+
+  private static List<String> path(String field) {
+    return FieldRules.steps(field).stream().map(ColumnForms::columnName).toList();
+  }
+
+  /**
+   * Whether the entry's unfinished table rename comes from a renamed collection, and not from an
+   * interrupted upgrade.
+   */
+  private boolean isPartOfRename(CatalogEntry entry) {
+    return entries.hasTable(entry.movingFrom());
+  }
+
+  /** A table keeps its name if another collection has the configured one. */
+  private String newName(Namespace namespace, String present) {
+    String name = TableNames.sanitized(config.tables().name().of(namespace));
+    if (name.equals(present)
+        || entries.isTaken(name, namespace)
+        || moves.values().stream().anyMatch(it -> it.table().equals(name))) {
+      return present;
+    }
+    if (columnsOf(name).isPresent()) {
+      throw nameInUse(present, name);
+    }
+    return name;
+  }
+
+  private static MillraceException nameInUse(String present, String name) {
+    return Failure.fatal(
+        "MR-CRATE-TABLE-NAME",
+        "table %s cannot get the name %s, because another table has it. Rename that table, or change `table`"
+            .formatted(present, name));
+  }
+
+  private Optional<TableColumns> columnsOf(String table) {
+    return TableColumns.of(client, config.schema(), table);
+  }
+
+  private String renaming(CatalogEntry move) {
+    return "ALTER TABLE %s RENAME TO %s"
+        .formatted(
+            CrateTable.quoted(config.schema(), move.movingFrom()), Names.quoted(move.table()));
+  }
+
+  @Override
+  public long step(Term term, Part part) {
+    state.raise(term);
+    ColumnUpgrade upgrade = columns.get(part.namespace());
+    long rows = upgrade == null ? 0 : upgrade.step();
+    if (rows == 0) {
+      columns.remove(part.namespace());
+      CatalogEntry move = moves.remove(part.namespace());
+      if (move != null) {
+        // Another pipeline may have taken the name while the rows were rewritten.
+        entries.reloadNames();
+        if (entries.isTaken(move.table(), part.namespace())) {
+          throw nameInUse(move.movingFrom(), move.table());
+        }
+        // Recorded first, so that the next upgrade or start completes it.
+        entries.put(part.namespace(), move);
+        client.run("renaming", move.movingFrom(), renaming(move));
+        entries.put(part.namespace(), move.moved());
+      }
+    }
+    return rows;
+  }
+
+  @Override
+  public void complete(Term term) {
+    state.raise(term);
+  }
+
+  @Override
+  public void close() {
+    client.close();
+  }
+}

@@ -1,0 +1,55 @@
+package dev.millrace.targets.crate.values;
+
+import dev.millrace.targets.crate.client.Reply;
+import java.nio.charset.StandardCharsets;
+import java.util.Set;
+
+/** Reads field names from JSON, and quotes names for SQL. */
+public final class Names {
+  private static final Set<String> WRAPPERS =
+      Set.of(
+          "$binary",
+          "$code",
+          "$date",
+          "$dbPointer",
+          "$maxKey",
+          "$minKey",
+          "$numberDecimal",
+          "$numberDouble",
+          "$numberInt",
+          "$numberLong",
+          "$oid",
+          "$regularExpression",
+          "$scope",
+          "$symbol",
+          "$timestamp",
+          "$undefined");
+
+  private Names() {}
+
+  /** Whether Extended JSON marks a type with this name. Fields can begin with a dollar sign too. */
+  public static boolean isWrapper(String name) {
+    return WRAPPERS.contains(name);
+  }
+
+  /** Decodes the JSON string in this range, which includes its quotes. */
+  static String of(byte[] json, int start, int end) {
+    boolean ascii = true;
+    for (int i = start + 1; i < end - 1; i++) {
+      if (json[i] == '\\') {
+        return Reply.JSON.readValue(json, start, end - start, String.class);
+      }
+      ascii &= json[i] >= 0;
+    }
+    return new String(
+        json,
+        start + 1,
+        end - start - 2,
+        ascii ? StandardCharsets.ISO_8859_1 : StandardCharsets.UTF_8);
+  }
+
+  /** Quotes a SQL identifier. */
+  public static String quoted(String name) {
+    return '"' + name.replace("\"", "\"\"") + '"';
+  }
+}

@@ -1,0 +1,44 @@
+package dev.millrace.targets.crate.writing;
+
+import dev.millrace.model.Namespace;
+import dev.millrace.table.ColumnAdvice;
+import dev.millrace.table.MissingValues;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Counts the values that a sink has left out of {@code data}, and warns once for each field.
+ * Thread-safe.
+ */
+public final class LackingValues {
+  private static final Logger LOG = LoggerFactory.getLogger(LackingValues.class);
+
+  private final MissingValues byField = new MissingValues();
+  private final AtomicLong total = new AtomicLong();
+
+  void add(Namespace namespace, String table, String field) {
+    total.incrementAndGet();
+    if (byField.add(namespace, field, 1)) {
+      LOG.warn(
+          "MR-CRATE-MISMATCH: queries of table {} miss values of field {}, because `data` cannot hold them exactly. `data_misfit` has these documents. {}",
+          table,
+          MissingValues.inSentence(field),
+          ColumnAdvice.retyping(namespace, field));
+    }
+  }
+
+  /** Resets the counts of a collection whose rows are removed. */
+  void forget(Namespace namespace) {
+    byField.forget(namespace);
+  }
+
+  public Map<Namespace, Map<String, Long>> byField() {
+    return byField.counts();
+  }
+
+  public long total() {
+    return total.get();
+  }
+}

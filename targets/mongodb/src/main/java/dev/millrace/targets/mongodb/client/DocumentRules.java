@@ -1,0 +1,142 @@
+package dev.millrace.targets.mongodb.client;
+
+import dev.millrace.model.Namespace;
+import dev.millrace.source.PrivateFields;
+import dev.millrace.source.Subset;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.bson.BsonArray;
+import org.bson.BsonDocument;
+import org.bson.BsonString;
+import org.bson.BsonValue;
+
+/**
+ * Finds the fields that masking or a projection changes or removes. An index, validator or view on
+ * such a field can reveal its original values, or reject the altered documents.
+ *
+ * @param deployment whether the rules name collections with their database
+ */
+public record DocumentRules(PrivateFields privateFields, Subset subset, boolean deployment) {
+
+  /** Keywords with which an expression can test a field without naming it. */
+  private static final Set<String> OF_ANY_FIELD =
+      Set.of("ROOT", "CURRENT", "patternProperties", "minProperties");
+
+  /** Whether the target has exactly the documents of the source. */
+  public boolean isNone() {
+    return privateFields.isNone() && subset.isAll();
+  }
+
+  /** Describes the documents, fields and values that the target does not receive. */
+  public List<String> leftBehind() {
+    List<String> parts = new ArrayList<>();
+    if (subset.filtersAny()) {
+      parts.add("documents that do not match " + setting("filter"));
+    }
+    if (subset.projectsAny()) {
+      parts.add("fields that " + setting("projection") + " leaves out");
+    }
+    if (!privateFields.isNone()) {
+      parts.add("the original values of private fields");
+    }
+    return parts;
+  }
+
+  private String setting(String key) {
+    return (subset.rules().isEmpty() ? "`source.%s`" : "their collection's `%s`").formatted(key);
+  }
+
+  public boolean isAltered(Namespace collection, String path) {
+    return isProjectedAway(subset.of(collection), path)
+        || treatments(collection, path).findAny().isPresent();
+  }
+
+  /**
+   * Whether two different values of this field are still different after masking and projection.
+   */
+  public boolean staysDistinct(Namespace collection, String path) {
+    return !isProjectedAway(subset.of(collection), path)
+        && treatments(collection, path).allMatch(PrivateFields.Treatment.HASH::equals);
+  }
+
+  private Stream<PrivateFields.Treatment> treatments(Namespace collection, String path) {
+    return privateFields.of(collection, deployment).stream()
+        .filter(field -> overlap(field.path(), path))
+        .map(PrivateFields.Field::treatment);
+  }
+
+  private static boolean isProjectedAway(Subset subset, String path) {
+    if (!subset.isProjecting() || overlap("_id", path)) {
+      return false;
+    }
+    Stream<String> named = subset.projection().keySet().stream();
+    return subset.isExcluding()
+        ? named.anyMatch(it -> overlap(it, path))
+        : named.noneMatch(it -> (path + ".").startsWith(it + "."));
+  }
+
+  /** Whether one path is the other, or lies inside it. Array indexes do not count. */
+  private static boolean overlap(String one, String other) {
+    List<String> first = names(one);
+    List<String> second = names(other);
+    int common = Math.min(first.size(), second.size());
+    return first.subList(0, common).equals(second.subList(0, common));
+  }
+
+  private static List<String> names(String path) {
+    return Stream.of(path.split("\\."))
+        .filter(name -> !name.matches("\\d+") && !name.equals(PrivateFields.EVERY))
+        .toList();
+  }
+
+  /** Whether a filter may contain the value of one of the collection's private fields. */
+  public boolean mayReveal(Namespace collection, BsonValue filter) {
+    return mayName(
+        filter, privateFields.of(collection, deployment).stream().map(PrivateFields.Field::path));
+  }
+
+  /**
+   * Like {@link #mayReveal(Namespace, BsonValue)}, for an aggregation pipeline, which can read any
+   * collection.
+   */
+  public boolean mayReveal(BsonValue pipeline) {
+    return mayName(pipeline, privateFields.fields().stream().map(PrivateFields.Field::path));
+  }
+
+  /** Whether masking or a projection may change which documents this validator accepts. */
+  public boolean mayAffect(Namespace collection, BsonValue validator) {
+    Subset own = subset.of(collection);
+    return mayReveal(collection, validator)
+        || (own.isProjecting()
+            && (!own.isExcluding() || mayName(validator, own.projection().keySet().stream())));
+  }
+
+  /**
+   * Whether an expression may refer to one of the paths. Queries and schemas spell paths in many
+   * ways, so this errs on the side of privacy: it is true if any key or string has the first
+   * segment of a path.
+   */
+  private static boolean mayName(BsonValue expression, Stream<String> paths) {
+    Set<String> names = paths.map(path -> path.split("\\.")[0]).collect(Collectors.toSet());
+    return !names.isEmpty()
+        && words(expression)
+            .flatMap(word -> Stream.of(word.split("[.$]")))
+            .anyMatch(part -> names.contains(part) || OF_ANY_FIELD.contains(part));
+  }
+
+  private static Stream<String> words(BsonValue value) {
+    return switch (value) {
+      case BsonString text -> Stream.of(text.getValue());
+      case BsonArray array -> array.stream().flatMap(DocumentRules::words);
+      case BsonDocument document when document.isDocument("additionalProperties") ->
+          OF_ANY_FIELD.stream();
+      case BsonDocument document ->
+          Stream.concat(
+              document.keySet().stream(), document.values().stream().flatMap(DocumentRules::words));
+      default -> Stream.empty();
+    };
+  }
+}

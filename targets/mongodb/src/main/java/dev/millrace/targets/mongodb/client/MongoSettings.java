@@ -1,0 +1,30 @@
+package dev.millrace.targets.mongodb.client;
+
+import dev.millrace.deadletters.MisfitPolicy;
+import dev.millrace.model.Namespace;
+import dev.millrace.settings.Secret;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The target's settings, as the packages below the public {@code MongoTarget} receive them. That
+ * record describes each one.
+ */
+public record MongoSettings(
+    Secret uri,
+    Secret source,
+    Map<String, String> namespaces,
+    String database,
+    boolean indexes,
+    MisfitPolicy misfits,
+    boolean definitions,
+    DocumentRules altered,
+    Optional<String> wayBackOf) {
+  /** The value of {@code sink.type}. */
+  public static final String TYPE = "mongodb";
+
+  /** The collection that has one state document for each pipeline. */
+  public Namespace states() {
+    return new Namespace(database, "state");
+  }
+}

@@ -1,0 +1,94 @@
+package dev.millrace.targets.mongodb.cutover;
+
+import com.mongodb.MongoException;
+import com.mongodb.MongoExecutionTimeoutException;
+import com.mongodb.client.MongoClient;
+import com.mongodb.client.MongoDatabase;
+import dev.millrace.model.Failure;
+import dev.millrace.source.mongo.internal.connection.MongoFailures;
+import dev.millrace.targets.Cutover;
+import dev.millrace.targets.mongodb.client.Deployments;
+import dev.millrace.targets.mongodb.client.MongoSettings;
+import dev.millrace.targets.mongodb.client.TargetClient;
+import dev.millrace.targets.mongodb.definitions.SourceDefinitions;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.bson.BsonBoolean;
+import org.bson.BsonDocument;
+import org.bson.BsonInt32;
+import org.bson.BsonString;
+
+/** Blocks writes in the whole source deployment with {@code setUserWriteBlockMode}. */
+final class UserWriteBlock implements Cutover.WriteBlock {
+
+  private static final String COMMAND = "setUserWriteBlockMode";
+
+  /** The command waits for a global lock, and so for all open transactions. */
+  private static final int TIMEOUT_MILLIS = 15_000;
+
+  private final MongoSettings config;
+  private final TargetClient target;
+  private final MongoDatabase admin;
+
+  UserWriteBlock(MongoSettings config, TargetClient target, MongoClient source) {
+    this.config = config;
+    this.target = target;
+    this.admin = source.getDatabase("admin");
+  }
+
+  @Override
+  public Optional<String> obstacle() {
+    if (target.translatingErrors(
+        "the cut-over to", () -> Deployments.isSame(target.client(), "", config.source(), ""))) {
+      return Optional.of("the target is in the same deployment, so it would reject writes too");
+    }
+    BsonDocument login =
+        SourceDefinitions.readSource(
+            "the privileges of the source user",
+            () ->
+                admin
+                    .runCommand(
+                        BsonDocument.parse("{connectionStatus: 1, showPrivileges: true}"),
+                        BsonDocument.class)
+                    .getDocument("authInfo"));
+    if (login.getArray("authenticatedUsers").isEmpty()
+        || login.getArray("authenticatedUserPrivileges").stream()
+            .anyMatch(it -> allowsBlock(it.asDocument()))) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        "the source user lacks the privilege {resource: {cluster: true}, actions: [\"%s\"]}. Grant a role that has it"
+            .formatted(COMMAND));
+  }
+
+  private static boolean allowsBlock(BsonDocument privilege) {
+    return Stream.of("cluster", "anyResource")
+            .anyMatch(privilege.getDocument("resource")::containsKey)
+        && Stream.of(COMMAND, "anyAction")
+            .map(BsonString::new)
+            .anyMatch(privilege.getArray("actions")::contains);
+  }
+
+  @Override
+  public void set(boolean blocked) {
+    try {
+      admin.runCommand(
+          new BsonDocument(COMMAND, new BsonInt32(1))
+              .append("global", BsonBoolean.valueOf(blocked))
+              .append("maxTimeMS", new BsonInt32(TIMEOUT_MILLIS)));
+    } catch (MongoExecutionTimeoutException e) {
+      throw Failure.fatal(
+          "MR-CUTOVER-WRITES",
+          "%s did not end within %d s in the source. It waits for the open transactions of all databases"
+              .formatted(COMMAND, TIMEOUT_MILLIS / 1000),
+          e);
+    } catch (MongoException e) {
+      throw MongoFailures.of(e, (blocked ? "blocking" : "allowing") + " writes in the source");
+    }
+  }
+
+  @Override
+  public String undo() {
+    return TargetClient.ALLOW_WRITES;
+  }
+}

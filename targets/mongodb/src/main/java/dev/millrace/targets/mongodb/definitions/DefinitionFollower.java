@@ -1,0 +1,316 @@
+package dev.millrace.targets.mongodb.definitions;
+
+import com.mongodb.MongoCommandException;
+import dev.millrace.model.CollectionCopy;
+import dev.millrace.model.CopyState;
+import dev.millrace.model.MillraceException;
+import dev.millrace.model.Namespace;
+import dev.millrace.targets.mongodb.client.DroppedCollections;
+import dev.millrace.targets.mongodb.client.MongoSettings;
+import dev.millrace.targets.mongodb.client.TargetClient;
+import dev.millrace.targets.mongodb.client.TargetNames;
+import dev.millrace.targets.mongodb.state.StateDocument;
+import dev.millrace.targets.mongodb.state.WrittenCollections;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the target's indexes, options and views equal to the source's. It has its own thread and
+ * connection, because an index can take hours to build.
+ *
+ * <p>It compares states instead of applying events. So it misses nothing after a crash or a lost
+ * oplog, and it also sees rolling index builds. While the pipeline lags, a name may mean different
+ * collections in source and target; a later pass corrects that. It never creates or drops a
+ * collection, because those steps must stay in order with the changes.
+ */
+public final class DefinitionFollower implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(DefinitionFollower.class);
+  private static final Duration SHORTEST_PAUSE = Duration.ofSeconds(2);
+  private static final Duration LONGEST_PAUSE = Duration.ofMinutes(5);
+  private static final Duration RETRY_AFTER = Duration.ofMinutes(1);
+
+  /**
+   * The pause between two comparisons of all definitions is this multiple of their duration, which
+   * limits the load on the servers.
+   */
+  private static final int PAUSE_FACTOR = 10;
+
+  /**
+   * Recorded in {@link OwnDefinitions} for a collection that was empty when the pipeline first
+   * wrote to it.
+   */
+  static final String FILLED = "filled";
+
+  private final TargetClient target;
+  private final SourceDefinitions source;
+  private final DefinitionWriter writer;
+  private final WrittenCollections written;
+  private final TargetNames names;
+  private final boolean followsAllDefinitions;
+  private final Runnable guard;
+  private final Thread thread;
+  private final Semaphore wakeUps = new Semaphore(0);
+  private final Map<Namespace, Compared> compared = new HashMap<>();
+  private volatile CopyState copy = CopyState.NONE;
+  private volatile boolean closed;
+  private volatile boolean cutOver;
+  private String lastError = "";
+
+  /** A collection's last comparison. It is repeated after a problem, or if either side changes. */
+  private record Compared(
+      Translation.Wanted wanted,
+      Optional<Definition> listed,
+      List<String> problems,
+      long atNanos) {}
+
+  /**
+   * @param guard throws if this process may no longer change the target
+   */
+  DefinitionFollower(
+      MongoSettings config, String pipeline, SourceDefinitions source, Runnable guard) {
+    this.target = TargetClient.withLongTimeout(config);
+    this.source = source;
+    this.writer =
+        new DefinitionWriter(
+            target,
+            config,
+            pipeline,
+            guard,
+            line -> LOG.info("pipeline {}: target {}", pipeline, line));
+    this.written = new WrittenCollections(target, config.database(), pipeline);
+    this.names = new TargetNames(config.namespaces());
+    this.followsAllDefinitions = config.definitions();
+    this.guard = guard;
+    // Virtual, so that an interrupt ends its wait for the server.
+    this.thread =
+        Thread.ofVirtual().name("millrace-" + pipeline + "-definitions").unstarted(this::run);
+  }
+
+  /**
+   * Returns the text that {@link OwnDefinitions} stores for a target collection once it has the
+   * indexes of this source collection.
+   */
+  static String indexedAs(Namespace source) {
+    return "indexed as " + source;
+  }
+
+  /** Sets the collections and views to follow, and starts the thread at the first call. */
+  public void follow(CopyState next) {
+    copy = next;
+    if (thread.getState() == Thread.State.NEW) {
+      thread.start();
+    }
+  }
+
+  /** Compares the definitions again without waiting for the end of the pause. */
+  void wake() {
+    wakeUps.release();
+  }
+
+  /** Whether a cut-over has ended the pipeline. */
+  public boolean isCutOver() {
+    return cutOver;
+  }
+
+  private void run() {
+    try {
+      while (!closed && !cutOver) {
+        long begun = System.nanoTime();
+        passOrReport();
+        long pause =
+            Math.clamp(
+                (System.nanoTime() - begun) * PAUSE_FACTOR,
+                SHORTEST_PAUSE.toNanos(),
+                LONGEST_PAUSE.toNanos());
+        if (wakeUps.tryAcquire(pause, TimeUnit.NANOSECONDS)) {
+          wakeUps.drainPermits();
+        }
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void passOrReport() {
+    try {
+      target.translatingErrors("following definitions in", this::pass);
+      lastError = "";
+    } catch (RuntimeException e) {
+      cutOver =
+          e instanceof MillraceException known
+              && known.failure().code().equals(StateDocument.CUT_OVER);
+      String error = String.valueOf(e.getMessage());
+      if (!closed && !cutOver && !error.equals(lastError)) {
+        report(error);
+      }
+      lastError = error;
+    }
+  }
+
+  private boolean pass() {
+    guard.run();
+    Map<String, Map<Namespace, Definition>> inSource = new HashMap<>();
+    Map<String, Map<Namespace, Definition>> inTarget = new HashMap<>();
+    Set<Namespace> followed = followed();
+    compared.keySet().retainAll(followed);
+    RuntimeException failed = null;
+    for (Namespace name : followed) {
+      try {
+        Namespace targetName = names.of(name);
+        compare(
+            name,
+            Optional.ofNullable(inSource.computeIfAbsent(name.database(), source::list).get(name)),
+            Optional.ofNullable(
+                inTarget
+                    .computeIfAbsent(targetName.database(), writer.catalog()::list)
+                    .get(targetName)));
+      } catch (MongoCommandException e) {
+        // Continue with the other collections. It is no error if this one was dropped or renamed.
+        failed = DroppedCollections.causedError(e) ? failed : e;
+      } catch (MillraceException e) {
+        if (!(e.getCause() instanceof MongoCommandException)) {
+          throw e;
+        }
+        failed = e;
+      }
+    }
+    if (failed != null) {
+      throw failed;
+    }
+    return true;
+  }
+
+  private Set<Namespace> followed() {
+    Set<Namespace> followed = new TreeSet<>(written.read().keySet());
+    if (followsAllDefinitions) {
+      followed.addAll(writer.own().sources());
+    }
+    copy.collections()
+        .forEach((name, state) -> {
+          if (state.status() == CollectionCopy.Status.LEFT) {
+            followed.remove(name);
+          } else if (!state.isPending()) {
+            followed.add(name);
+          }
+        });
+    return followed;
+  }
+
+  private void compare(Namespace name, Optional<Definition> inSource, Optional<Definition> listed) {
+    Translation.Wanted wanted =
+        inSource
+            .flatMap(source::withIndexesAndShardKey)
+            .map(it -> source.translated(it, writer.catalog()))
+            .orElseGet(() -> new Translation.Wanted(Optional.empty(), List.of(), List.of()));
+    Compared last = compared.get(name);
+    // isSame also compares the field order of index keys, which BsonDocument.equals ignores.
+    if (last != null
+        && isSame(last.wanted(), wanted)
+        && last.listed().equals(listed)
+        && (last.problems().isEmpty()
+            || System.nanoTime() - last.atNanos() < RETRY_AFTER.toNanos())) {
+      return;
+    }
+    List<String> problems = new ArrayList<>(followsAllDefinitions ? wanted.problems() : List.of());
+    problems.addAll(align(name, wanted.definition(), listed));
+    problems.stream()
+        .filter(it -> last == null || !last.problems().contains(it))
+        .forEach(DefinitionFollower::report);
+    wanted.omitted().stream()
+        .filter(
+            it -> followsAllDefinitions && (last == null || !last.wanted().omitted().contains(it)))
+        .forEach(it -> report("Millrace leaves out " + it));
+    compared.put(name, new Compared(wanted, listed, problems, System.nanoTime()));
+  }
+
+  private static boolean isSame(Translation.Wanted one, Translation.Wanted other) {
+    return one.equals(other)
+        && one.definition().map(Definition::keys).equals(other.definition().map(Definition::keys));
+  }
+
+  private List<String> align(
+      Namespace name, Optional<Definition> wanted, Optional<Definition> listed) {
+    Optional<Definition.Kind> kind = wanted.map(Definition::kind);
+    Optional<Definition.Kind> present = listed.map(Definition::kind);
+    boolean isCollection = present.equals(Optional.of(Definition.Kind.COLLECTION));
+    if (isCollection && kind.equals(present)) {
+      return listed
+          .flatMap(writer.catalog()::withIndexesAndShardKey)
+          .map(it -> alignCollection(name, wanted.orElseThrow(), it))
+          .orElse(List.of());
+    }
+    if (!followsAllDefinitions || isCollection) {
+      // The rest handles views and time series, which only `definitions: true` replicates. This
+      // thread never drops a collection.
+      return List.of();
+    }
+    if (kind.equals(Optional.of(Definition.Kind.VIEW))) {
+      Definition view = wanted.orElseThrow();
+      return DefinitionWriter.isSameView(view, listed)
+          ? List.of()
+          : writer.replace(name, view, listed);
+    }
+    if (listed.isPresent() && !kind.equals(present)) {
+      writer.dropIfOwn(listed.get().name());
+    }
+    return List.of();
+  }
+
+  private List<String> alignCollection(Namespace name, Definition wanted, Definition present) {
+    DefinitionPlan plan = writer.plan(wanted, present, DefinitionPlan.Phase.REPLICATING);
+    if (!followsAllDefinitions) {
+      return alignInitialIndexes(name, present, plan);
+    }
+    List<String> problems = new ArrayList<>(plan.conflicts());
+    plan.needingRebuild()
+        .forEach(what ->
+            problems.add(
+                "%s of target %s differs from the source's, so the cut-over will take longer to copy it. To avoid that, drop it in the target and run `millrace restart`"
+                    .formatted(what, present)));
+    problems.addAll(writer.apply(present, plan.steps()));
+    return problems;
+  }
+
+  /**
+   * For {@code indexes: true}: copies the source's indexes once, and again if the collection gets a
+   * new name, as after {@code $out}.
+   */
+  private List<String> alignInitialIndexes(
+      Namespace name, Definition present, DefinitionPlan plan) {
+    Set<String> marks = writer.own().marks(present);
+    boolean isNew = marks.contains(FILLED) && !marks.contains(indexedAs(name));
+    List<String> refusals =
+        writer.apply(
+            present,
+            plan.steps().stream()
+                .filter(it ->
+                    it instanceof DefinitionStep.DropIndex
+                        || (isNew && it instanceof DefinitionStep.CreateIndex))
+                .toList());
+    if (isNew && refusals.isEmpty()) {
+      writer.own().add(present, indexedAs(name));
+    }
+    return refusals;
+  }
+
+  public static void report(String problem) {
+    LOG.warn("MR-MONGODB-DEFINITION: {}", problem);
+  }
+
+  @Override
+  public void close() {
+    closed = true;
+    thread.interrupt();
+    target.close();
+  }
+}

@@ -1,0 +1,89 @@
+package dev.millrace.targets.mongodb.state;
+
+import com.mongodb.client.ClientSession;
+import com.mongodb.client.MongoCollection;
+import com.mongodb.client.model.ReplaceOptions;
+import dev.millrace.model.ClusterTime;
+import dev.millrace.model.CommitPoint;
+import dev.millrace.model.Namespace;
+import dev.millrace.targets.mongodb.client.TargetClient;
+import org.bson.BsonArray;
+import org.bson.BsonBoolean;
+import org.bson.BsonDocument;
+import org.bson.BsonInt64;
+import org.bson.BsonNull;
+import org.bson.BsonString;
+import org.bson.BsonTimestamp;
+
+/**
+ * Stores the pipeline's commit point in the collection {@code commits}: the cluster time at which
+ * all target collections are consistent with each other.
+ */
+public final class CommitDocument {
+  private final Namespace namespace;
+  private final MongoCollection<BsonDocument> commits;
+  private final BsonDocument id;
+
+  /**
+   * False if the stored commit point is already marked as inconsistent, so that {@link #withdraw}
+   * can skip its update.
+   */
+  private boolean mayBeConsistent = true;
+
+  private boolean mayBeConsistentInTransaction = true;
+
+  public CommitDocument(TargetClient target, String ownDatabase, String pipeline) {
+    this.namespace = new Namespace(ownDatabase, "commits");
+    this.commits = target.collection(namespace);
+    this.id = new BsonDocument("_id", new BsonString(pipeline));
+  }
+
+  public Namespace namespace() {
+    return namespace;
+  }
+
+  /** Call this at the start of each attempt of a transaction. */
+  public void begin() {
+    mayBeConsistentInTransaction = mayBeConsistent;
+  }
+
+  /** Call this after the transaction has committed. */
+  public void committed() {
+    mayBeConsistent = mayBeConsistentInTransaction;
+  }
+
+  /**
+   * @param deadLetters how many documents are missing because the target rejected them
+   */
+  public void write(ClientSession session, CommitPoint point, long deadLetters) {
+    mayBeConsistentInTransaction = point.consistent();
+    boolean hasTime = point.time() != ClusterTime.NONE;
+    BsonArray excluded = new BsonArray();
+    point.excluded().forEach(name -> excluded.add(new BsonString(name)));
+    commits.replaceOne(
+        session,
+        id,
+        new BsonDocument("consistent", BsonBoolean.valueOf(point.consistent()))
+            // MongoDB would replace Timestamp(0, 0) with the current time.
+            .append("clusterTime", hasTime ? new BsonTimestamp(point.time()) : BsonNull.VALUE)
+            .append("reason", new BsonString(point.reason()))
+            .append("excluded", excluded)
+            .append("deadLetters", new BsonInt64(deadLetters)),
+        new ReplaceOptions().upsert(true));
+  }
+
+  /** Marks the commit point as no longer consistent, and keeps its time. */
+  public void withdraw(ClientSession session, String reason) {
+    if (!mayBeConsistentInTransaction) {
+      return;
+    }
+    mayBeConsistentInTransaction = false;
+    commits.updateOne(
+        session,
+        id.clone().append("consistent", BsonBoolean.TRUE),
+        new BsonDocument(
+            "$set",
+            new BsonDocument("consistent", BsonBoolean.FALSE)
+                .append("reason", new BsonString(reason))));
+  }
+}

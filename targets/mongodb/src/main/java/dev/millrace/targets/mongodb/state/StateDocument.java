@@ -1,0 +1,224 @@
+package dev.millrace.targets.mongodb.state;
+
+import com.mongodb.ErrorCategory;
+import com.mongodb.MongoCommandException;
+import com.mongodb.client.ClientSession;
+import com.mongodb.client.MongoCollection;
+import com.mongodb.client.model.FindOneAndUpdateOptions;
+import com.mongodb.client.model.ReturnDocument;
+import dev.millrace.checkpoint.internal.BatchChain;
+import dev.millrace.checkpoint.internal.CheckpointUpdate;
+import dev.millrace.checkpoint.internal.Continuity;
+import dev.millrace.checkpoint.mongo.WritingSession;
+import dev.millrace.model.Checkpoint;
+import dev.millrace.model.Failure;
+import dev.millrace.model.Format;
+import dev.millrace.model.MillraceException;
+import dev.millrace.model.Namespace;
+import dev.millrace.model.Term;
+import dev.millrace.targets.mongodb.client.TargetClient;
+import java.util.List;
+import java.util.Optional;
+import org.bson.BsonArray;
+import org.bson.BsonBoolean;
+import org.bson.BsonDocument;
+import org.bson.BsonInt32;
+import org.bson.BsonInt64;
+import org.bson.BsonObjectId;
+import org.bson.BsonString;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The pipeline's state in the target: its term, its checkpoint, the session that may write, and the
+ * drops, renames and sweeps to run after the last transaction. With {@code checkpoint: sink}, it is
+ * also the document of the {@link dev.millrace.checkpoint.mongo.MongoCheckpointStore}.
+ */
+public final class StateDocument {
+  public static final String CUT_OVER = "MR-MONGODB-CUT-OVER";
+
+  public static final String CUTOVER_FIELD = "cutover";
+  private static final String STEPS = "endings";
+
+  private final TargetClient target;
+  private final MongoCollection<BsonDocument> states;
+  private final BsonString pipeline;
+  private final BatchChain batches = new BatchChain(System::nanoTime);
+  private Term term = Term.NONE;
+
+  public StateDocument(TargetClient target, Namespace states, String pipeline) {
+    this.target = target;
+    this.states = target.collection(states);
+    this.pipeline = new BsonString(pipeline);
+  }
+
+  /**
+   * The stored state at a start.
+   *
+   * @param steps the steps to run after the last transaction
+   */
+  public record Stored(Optional<Checkpoint> checkpoint, BsonArray steps) {}
+
+  /**
+   * Makes this session the only writer. It first aborts the previous writer's open transaction,
+   * which would lock the document for a minute.
+   *
+   * @throws MillraceException {@code Fenced} if the document has a higher term
+   */
+  public Stored takeOver(Term next) {
+    BsonDocument before = states.find(id()).first();
+    if (before != null) {
+      requireKnownFormat(before);
+      refuseIfCutOver(before);
+      // Fails before the takeover if a newer Millrace wrote the checkpoint.
+      checkpointIn(before);
+    }
+    WritingSession.end(target.client(), before);
+    BsonDocument found;
+    try {
+      found =
+          states.findOneAndUpdate(
+              id().append("term", new BsonDocument("$lte", new BsonInt64(next.number())))
+                  .append(CUTOVER_FIELD, new BsonDocument("$exists", BsonBoolean.FALSE)),
+              set(
+                  new BsonDocument("term", new BsonInt64(next.number()))
+                      .append("format", new BsonInt32(Checkpoint.FORMAT))
+                      .append(WritingSession.FIELD, target.session())),
+              new FindOneAndUpdateOptions().upsert(true).returnDocument(ReturnDocument.AFTER));
+    } catch (MongoCommandException e) {
+      if (ErrorCategory.fromErrorCode(e.getErrorCode()) != ErrorCategory.DUPLICATE_KEY) {
+        throw e;
+      }
+      throw takeoverFailure(next);
+    }
+    if (found == null) {
+      throw takeoverFailure(next);
+    }
+    term = next;
+    Optional<Checkpoint> own = checkpointIn(found);
+    batches.startAfter(own);
+    return new Stored(own, found.getArray(STEPS, new BsonArray()));
+  }
+
+  /**
+   * Tracks the batches that this session has written. Each transaction checks that the previous
+   * batch is still stored.
+   */
+  public BatchChain batches() {
+    return batches;
+  }
+
+  /**
+   * Checks that this version can read the stored format.
+   *
+   * @throws MillraceException {@code Outdated} if a newer Millrace wrote it
+   */
+  void requireKnownFormat() {
+    BsonDocument found = states.find(id()).first();
+    if (found != null) {
+      requireKnownFormat(found);
+    }
+  }
+
+  /**
+   * Reads the drops, renames and sweeps that the last transaction planned. They may be complete
+   * already.
+   */
+  public BsonArray steps() {
+    BsonDocument found =
+        states.find(id()).projection(new BsonDocument(STEPS, new BsonInt32(1))).first();
+    return found == null ? new BsonArray() : found.getArray(STEPS, new BsonArray());
+  }
+
+  private void requireKnownFormat(BsonDocument found) {
+    Format.demand(
+        "the state of pipeline %s in %s".formatted(pipeline.getValue(), target.name()),
+        Format.of(found),
+        Checkpoint.FORMAT);
+  }
+
+  private static Optional<Checkpoint> checkpointIn(BsonDocument found) {
+    return Optional.ofNullable(found.get("checkpoint")).map(it -> Checkpoint.of(it.asDocument()));
+  }
+
+  /**
+   * Saves the checkpoint and the planned steps in the caller's transaction.
+   *
+   * @param link empty to keep the stored checkpoint
+   * @throws MillraceException {@code Fenced} or {@code Transient} if another session has taken
+   *     over; {@code Transient} if the last batch is missing
+   */
+  public void save(ClientSession session, Optional<BatchChain.Link> link, BsonArray steps) {
+    BsonDocument fields = new BsonDocument(STEPS, CheckpointUpdate.literal(steps));
+    link.ifPresent(
+        it -> fields.append("checkpoint", CheckpointUpdate.expression(it.base(), it.checkpoint())));
+    write(session, fields);
+  }
+
+  /** Fails the transaction if another session has taken over. */
+  public void requireWriter(ClientSession session) {
+    write(session, new BsonDocument());
+  }
+
+  /**
+   * Throws if another session has taken over. It needs no transaction, and any thread may call it.
+   */
+  public void requireWriterNow() {
+    if (states.find(writerFilter()).first() == null) {
+      throw takeoverFailure(term);
+    }
+  }
+
+  private BsonDocument writerFilter() {
+    return id().append("term", new BsonInt64(term.number()))
+        .append(WritingSession.FIELD, target.session());
+  }
+
+  private void refuseIfCutOver(@Nullable BsonDocument found) {
+    if (found != null && found.containsKey(CUTOVER_FIELD)) {
+      throw cutOver(pipeline.getValue(), target.name());
+    }
+  }
+
+  public static MillraceException cutOver(String pipeline, String target) {
+    return Failure.fatal(
+        CUT_OVER,
+        "`millrace cutover` has ended pipeline %s, so it may not write to %s again"
+            .formatted(pipeline, target));
+  }
+
+  private void write(ClientSession session, BsonDocument fields) {
+    BsonDocument unchanged = writerFilter();
+    if (!batches.mark().isEmpty()) {
+      unchanged.append("checkpoint.mark", new BsonString(batches.mark()));
+    }
+    if (states.updateOne(session, unchanged, List.of(set(fields))).getMatchedCount() == 0) {
+      requireWriterNow();
+      throw Continuity.broken(target.name());
+    }
+  }
+
+  /** Gives each write a new id, by which the checkpoint store detects a concurrent change. */
+  private static BsonDocument set(BsonDocument fields) {
+    return new BsonDocument("$set", fields.append("write", new BsonObjectId()));
+  }
+
+  private BsonDocument id() {
+    return new BsonDocument("_id", pipeline);
+  }
+
+  private MillraceException takeoverFailure(Term ownTerm) {
+    BsonDocument found = states.find(id()).first();
+    refuseIfCutOver(found);
+    Term by = found == null ? Term.NONE : new Term(found.getNumber("term").longValue());
+    return by.compareTo(ownTerm) > 0
+        ? Failure.fenced(
+            "another instance has taken over pipeline %s, so MongoDB rejects the writes of this one (term %s)"
+                .formatted(pipeline.getValue(), ownTerm),
+            by)
+        : Failure.transientFailure(
+            "MR-MONGODB-STATE",
+            "another process changed the state of pipeline %s in %s"
+                .formatted(pipeline.getValue(), target.name()),
+            null);
+  }
+}

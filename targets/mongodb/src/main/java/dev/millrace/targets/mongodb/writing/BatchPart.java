@@ -1,0 +1,83 @@
+package dev.millrace.targets.mongodb.writing;
+
+import dev.millrace.model.CommitPoint;
+import dev.millrace.model.Namespace;
+import dev.millrace.model.Position;
+import dev.millrace.targets.mongodb.client.DocumentEdit;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import org.bson.BsonDocument;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The part of a batch that one transaction writes: the last state of each changed document, and
+ * optionally a commit point. It can end with a {@code CollectionStep}, which runs after the
+ * transaction.
+ */
+public final class BatchPart {
+  private final Map<Namespace, Map<String, DocumentEdit>> edits = new LinkedHashMap<>();
+  private final Map<Namespace, BsonDocument> created = new HashMap<>();
+  private @Nullable CommitPoint commit;
+  private @Nullable CollectionStep step;
+  private @Nullable Position through;
+
+  /** Returns a collection's edits. The target creates the collection even if they stay empty. */
+  Map<String, DocumentEdit> in(Namespace namespace) {
+    return edits.computeIfAbsent(namespace, any -> new LinkedHashMap<>());
+  }
+
+  /**
+   * Adds or replaces the edit of a document.
+   *
+   * @param change receives the document's previous edit in this part, or null
+   * @return by how many bytes the part has grown
+   */
+  long edit(Namespace namespace, String key, UnaryOperator<@Nullable DocumentEdit> change) {
+    Map<String, DocumentEdit> documents = in(namespace);
+    DocumentEdit previous = documents.get(key);
+    long before = previous == null ? 0 : previous.bytes();
+    DocumentEdit next = change.apply(previous);
+    documents.put(key, next);
+    return next.bytes() - before;
+  }
+
+  /** The options that collections were created with in the source, if their events have them. */
+  public Map<Namespace, BsonDocument> created() {
+    return created;
+  }
+
+  void committed(CommitPoint point) {
+    commit = point;
+  }
+
+  /**
+   * @param position the resume position after this step; null if it is unknown
+   */
+  void endsWith(CollectionStep last, @Nullable Position position) {
+    step = last;
+    through = position;
+  }
+
+  boolean isEmpty() {
+    return edits.isEmpty() && commit == null && step == null;
+  }
+
+  Map<Namespace, Map<String, DocumentEdit>> edits() {
+    return edits;
+  }
+
+  Optional<CommitPoint> commit() {
+    return Optional.ofNullable(commit);
+  }
+
+  Optional<CollectionStep> step() {
+    return Optional.ofNullable(step);
+  }
+
+  public Optional<Position> through() {
+    return Optional.ofNullable(through);
+  }
+}

@@ -1,0 +1,31 @@
+package dev.millrace.targets.mongodb.writing;
+
+import dev.millrace.model.Namespace;
+
+/**
+ * An operation on a whole collection, which runs after the preceding documents are written.
+ * Collections have their source names.
+ */
+sealed interface CollectionStep {
+  record Drop(Namespace namespace) implements CollectionStep {}
+
+  record Rename(Namespace from, Namespace to) implements CollectionStep {}
+
+  record DropDatabase(String database) implements CollectionStep {}
+
+  /**
+   * A new snapshot begins. The target records the ids of the documents written from now on, so that
+   * {@link Sweep} keeps them.
+   *
+   * @param since the cluster time at which the snapshot begins
+   */
+  record Reset(Namespace namespace, long since, boolean keepsRows) implements CollectionStep {}
+
+  /**
+   * A snapshot is complete. Unless {@code keepsRows} is set, the target deletes the documents that
+   * were not written since the {@link Reset}.
+   *
+   * @param version dead letters with an older version belong to documents that no longer exist
+   */
+  record Sweep(Namespace namespace, String version, boolean keepsRows) implements CollectionStep {}
+}

@@ -1,0 +1,408 @@
+package dev.millrace.targets.mongodb.writing;
+
+import com.mongodb.MongoCommandException;
+import com.mongodb.MongoException;
+import com.mongodb.client.ClientSession;
+import com.mongodb.client.FindIterable;
+import com.mongodb.client.MongoCursor;
+import dev.millrace.json.CanonicalKey;
+import dev.millrace.model.Checkpoint;
+import dev.millrace.model.ExactBson;
+import dev.millrace.model.Failure;
+import dev.millrace.model.MillraceException;
+import dev.millrace.model.Namespace;
+import dev.millrace.sink.internal.Escalation.Attempts;
+import dev.millrace.source.mongo.internal.connection.MongoFailures;
+import dev.millrace.targets.mongodb.client.DroppedCollections;
+import dev.millrace.targets.mongodb.client.TargetClient;
+import dev.millrace.targets.mongodb.client.TargetCollection;
+import dev.millrace.targets.mongodb.definitions.Catalog;
+import dev.millrace.targets.mongodb.definitions.Definition;
+import dev.millrace.targets.mongodb.state.CommitDocument;
+import dev.millrace.targets.mongodb.state.StateDocument;
+import dev.millrace.targets.mongodb.state.SuspendedCollections;
+import dev.millrace.targets.mongodb.state.WrittenCollections;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.bson.BsonArray;
+import org.bson.BsonBinary;
+import org.bson.BsonBoolean;
+import org.bson.BsonDocument;
+import org.bson.BsonInt32;
+import org.bson.BsonString;
+import org.bson.BsonValue;
+import org.bson.RawBsonDocument;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Drops, renames and sweeps collections outside the batch's transaction. A sweep deletes the
+ * documents that a new snapshot did not write. The preceding transaction records each step, and a
+ * start repeats the recorded steps. Repeating is safe, because each step names its collection by
+ * UUID.
+ */
+public final class CollectionSteps {
+  private static final Logger LOG = LoggerFactory.getLogger(CollectionSteps.class);
+  private static final int IDS_AT_ONCE = 1_000;
+
+  /** The field with a step's source collections. Older versions of Millrace did not store it. */
+  private static final String SOURCES = "sources";
+
+  private final TargetClient target;
+  private final TargetCollections collections;
+  private final WrittenCollections written;
+  private final StateDocument state;
+  private final SuspendedCollections suspended;
+  private final CommitDocument commits;
+  private final CollectionErrors errors;
+
+  public CollectionSteps(
+      TargetClient target,
+      TargetCollections collections,
+      WrittenCollections written,
+      StateDocument state,
+      SuspendedCollections suspended,
+      CommitDocument commits,
+      CollectionErrors errors) {
+    this.target = target;
+    this.collections = collections;
+    this.written = written;
+    this.state = state;
+    this.suspended = suspended;
+    this.commits = commits;
+    this.errors = errors;
+  }
+
+  /**
+   * The steps that follow a transaction.
+   *
+   * @param steps in the format of the state document
+   * @param uuidsAfter each collection's UUID after the steps, by source name; empty if it is
+   *     dropped
+   */
+  record Plan(BsonArray steps, Map<Namespace, Optional<BsonBinary>> uuidsAfter) {
+    Plan() {
+      this(new BsonArray(), new HashMap<>());
+    }
+  }
+
+  /**
+   * Adds a step to the plan.
+   *
+   * @param snapshotsOn whether snapshots are on, which restore any collection that a rename drops
+   */
+  void plan(CollectionStep step, Plan plan, boolean snapshotsOn) {
+    switch (step) {
+      case CollectionStep.Drop drop -> {
+        findOwn(drop.namespace())
+            .ifPresent(it -> plan.steps().add(step("drop", it, drop.namespace())));
+        plan.uuidsAfter().put(drop.namespace(), Optional.empty());
+      }
+      case CollectionStep.DropDatabase drop ->
+          written
+              .ofDatabase(drop.database())
+              .forEach(one -> plan(new CollectionStep.Drop(one), plan, snapshotsOn));
+      case CollectionStep.Rename rename -> plan(rename, plan, snapshotsOn);
+      case CollectionStep.Reset reset -> {
+        if (!written.has(reset.namespace()) && !reset.keepsRows()) {
+          collections
+              .find(reset.namespace())
+              .filter(it -> !collections.isEmpty(it.name()))
+              .ifPresent(this::warnOfSweep);
+        }
+        TargetCollection it = collections.of(reset.namespace());
+        plan.steps().add(step(reset.keepsRows() ? "keep" : "reset", it, reset.namespace()));
+        plan.uuidsAfter().put(reset.namespace(), Optional.of(it.uuid()));
+      }
+      case CollectionStep.Sweep sweep ->
+          collections
+              .find(sweep.namespace())
+              .ifPresent(it ->
+                  plan.steps()
+                      .add(step(sweep.keepsRows() ? "keep" : "sweep", it, sweep.namespace())));
+    }
+  }
+
+  /** Finds the target collection; empty also if a user's view has its name. */
+  private Optional<TargetCollection> findOwn(Namespace source) {
+    try {
+      return collections.find(source);
+    } catch (MillraceException e) {
+      if (e.failure().code().equals("MR-MONGODB-VIEW")) {
+        return Optional.empty();
+      }
+      throw e;
+    }
+  }
+
+  private void warnOfSweep(TargetCollection it) {
+    LOG.warn(
+        "MR-MONGODB-OVER: Target collection `{}` ({}) already contains documents. When the snapshot completes, Millrace will DELETE every document in it that does not exist in the source. To keep them, stop the pipeline now and map the collection to another name with `sink.namespaces`.",
+        it.name(),
+        target.name());
+  }
+
+  private void plan(CollectionStep.Rename rename, Plan plan, boolean snapshotsOn) {
+    Namespace to = collections.nameOf(rename.to());
+    Optional<TargetCollection> from = collections.find(rename.from());
+    Optional<BsonBinary> known = written.uuidOf(rename.from());
+    if (known.isPresent() && !known.equals(from.map(TargetCollection::uuid))) {
+      throw Failure.transientFailure(
+          "MR-MONGODB-GONE",
+          "%s: the target collection of %s was dropped before Millrace could rename it"
+              .formatted(target.name(), rename.from()),
+          null);
+    }
+    if (from.isPresent() && (known.isPresent() || !snapshotsOn)) {
+      boolean sameDatabase = from.get().name().database().equals(to.database());
+      if (!from.get().name().equals(to)) {
+        plan.steps()
+            .add(step("rename", from.get(), rename.from(), rename.to()).append("to", document(to)));
+      }
+      plan.uuidsAfter().put(rename.from(), Optional.empty());
+      // A rename to another database copies the collection, which gets a new UUID.
+      plan.uuidsAfter()
+          .put(rename.to(), sameDatabase ? from.map(TargetCollection::uuid) : Optional.empty());
+    } else if (snapshotsOn) {
+      plan(new CollectionStep.Drop(rename.to()), plan, true);
+    } else {
+      LOG.warn(
+          "MR-MONGODB-RENAME: {}: the source renamed collection {} to {}, but the target has no collection to rename. Millrace leaves target collection {} unchanged",
+          target.name(),
+          rename.from(),
+          rename.to(),
+          to);
+    }
+  }
+
+  /**
+   * @param sources the source names of the collections that the step affects
+   */
+  private static BsonDocument step(String what, TargetCollection collection, Namespace... sources) {
+    BsonArray names = new BsonArray();
+    for (Namespace source : sources) {
+      names.add(new BsonString(source.toString()));
+    }
+    return new BsonDocument("do", new BsonString(what))
+        .append("at", document(collection.name()))
+        .append("uuid", collection.uuid())
+        .append(SOURCES, names);
+  }
+
+  private static BsonDocument document(Namespace namespace) {
+    return new BsonDocument("db", new BsonString(namespace.database()))
+        .append("coll", new BsonString(namespace.collection()));
+  }
+
+  private static Namespace namespace(BsonDocument document) {
+    return new Namespace(
+        document.getString("db").getValue(), document.getString("coll").getValue());
+  }
+
+  /**
+   * Runs the steps that are not done yet. Suspends a collection whose step fails.
+   *
+   * @param stored the checkpoint that was stored with the plan, or a later one
+   */
+  public void finish(BsonArray planned, Optional<Checkpoint> stored) {
+    for (BsonValue each : planned) {
+      finishOrSuspend(each.asDocument(), stored);
+    }
+    if (!planned.isEmpty()) {
+      collections.clearCache();
+    }
+  }
+
+  private void finishOrSuspend(BsonDocument step, Optional<Checkpoint> stored) {
+    List<Namespace> sources =
+        step.getArray(SOURCES, new BsonArray()).stream()
+            .map(it -> Namespace.parse(it.asString().getValue()))
+            .toList();
+    Attempts attempts = target.attempts();
+    while (true) {
+      try {
+        finish(step);
+        target.noteProgress();
+        return;
+      } catch (MongoException | MillraceException e) {
+        if (sources.isEmpty() || stored.isEmpty()) {
+          throw e;
+        }
+        if (!errors.mayRepeat(sources.getFirst(), e, attempts)) {
+          suspend(sources, e, stored.get());
+          return;
+        }
+      }
+    }
+  }
+
+  private void suspend(List<Namespace> sources, RuntimeException e, Checkpoint checkpoint) {
+    Map<Namespace, String> reasons = new HashMap<>();
+    for (Namespace source : sources) {
+      reasons.put(source, errors.reason(source, e, checkpoint.copy().active()));
+    }
+    target.inTransaction(
+        "writing to",
+        session -> {
+          state.requireWriter(session);
+          suspended.rolledBack();
+          commits.begin();
+          reasons.forEach((source, reason) -> suspended.suspend(source, reason, checkpoint));
+          suspended.saveIn(session);
+          if (suspended.preventCommitPoint(checkpoint)) {
+            commits.withdraw(session, "a collection is suspended");
+          }
+          return true;
+        });
+    suspended.committed();
+    commits.committed();
+    reasons.forEach(errors::warn);
+  }
+
+  private void finish(BsonDocument step) {
+    Namespace targetName = namespace(step.getDocument("at"));
+    BsonBinary uuid = step.getBinary("uuid");
+    Optional<TargetCollection> existing =
+        collections.findByTargetName(targetName).filter(it -> it.uuid().equals(uuid));
+    if (existing.isEmpty()) {
+      return;
+    }
+    switch (step.getString("do").getValue()) {
+      case "drop" -> collections.drop(existing.get());
+      case "rename" -> rename(existing.get(), namespace(step.getDocument("to")));
+      case "reset" -> collections.startRecordingIds(existing.get());
+      case "keep" -> existing.get().writtenIds().ifPresent(collections::drop);
+      case "sweep" ->
+          existing.get().writtenIds().ifPresent(writtenIds -> sweep(existing.get(), writtenIds));
+      default -> throw new IllegalStateException("unknown step: " + step);
+    }
+  }
+
+  /** Whether one of the recorded steps concerns this source collection, and is not complete. */
+  public static boolean isAnyUnfinished(
+      BsonArray planned, Namespace source, TargetCollections collections) {
+    BsonString name = new BsonString(source.toString());
+    return planned.stream()
+        .map(BsonValue::asDocument)
+        .filter(step -> step.getArray(SOURCES, new BsonArray()).contains(name))
+        .anyMatch(step ->
+            collections
+                .findByTargetName(namespace(step.getDocument("at")))
+                .filter(it -> it.uuid().equals(step.getBinary("uuid")))
+                .filter(it -> isUnfinished(step.getString("do").getValue(), it))
+                .isPresent());
+  }
+
+  /** The target collections whose recorded steps are not complete. */
+  public static List<Namespace> unfinished(
+      BsonArray planned, TargetCollections collections, Catalog catalog) {
+    List<Namespace> unfinished = new ArrayList<>();
+    for (BsonValue each : planned) {
+      BsonDocument step = each.asDocument();
+      Namespace targetName = namespace(step.getDocument("at"));
+      // Asks the catalog first, because a view or a time series may have taken the name.
+      if (catalog
+              .listed(targetName)
+              .flatMap(Definition::uuid)
+              .equals(Optional.of(step.getBinary("uuid")))
+          && collections
+              .findByTargetName(targetName)
+              .filter(it -> isUnfinished(step.getString("do").getValue(), it))
+              .isPresent()) {
+        unfinished.add(targetName);
+      }
+    }
+    return unfinished;
+  }
+
+  /**
+   * Whether a step is unfinished, for a collection that still has the name and UUID that the step
+   * recorded. A drop or rename is then unfinished. Other steps are unfinished while the helper
+   * collection of written ids exists.
+   */
+  private static boolean isUnfinished(String step, TargetCollection collection) {
+    return step.equals("drop") || step.equals("rename") || collection.writtenIds().isPresent();
+  }
+
+  private void rename(TargetCollection from, Namespace to) {
+    BsonDocument command =
+        new BsonDocument("renameCollection", new BsonString(from.name().toString()))
+            .append("to", new BsonString(to.toString()))
+            .append("dropTarget", BsonBoolean.TRUE);
+    if (from.name().database().equals(to.database())) {
+      // A rename to another database copies the collection, and does not accept a UUID.
+      command.append("collectionUUID", from.uuid());
+    }
+    collections.rename(
+        from,
+        to,
+        () -> DroppedCollections.ignore(() -> target.database("admin").runCommand(command)));
+  }
+
+  /** Deletes the documents that were not written since the snapshot began. */
+  private void sweep(TargetCollection it, TargetCollection writtenIds) {
+    try (MongoCursor<RawBsonDocument> all = ids(it)) {
+      List<BsonValue> ids = new ArrayList<>();
+      while (all.hasNext()) {
+        ids.add(ExactBson.id(all.next()));
+        if (ids.size() == IDS_AT_ONCE || !all.hasNext()) {
+          target.inTransaction(
+              "deleting documents of " + it.name() + " in",
+              session -> sweep(session, it, writtenIds, ids));
+          ids.clear();
+          target.noteProgress();
+        }
+      }
+    }
+    collections.drop(writtenIds);
+  }
+
+  private MongoCursor<RawBsonDocument> ids(TargetCollection it) {
+    FindIterable<RawBsonDocument> all =
+        target
+            .collection(it.name())
+            .find(RawBsonDocument.class)
+            .projection(TargetClient.BY_ID)
+            .batchSize(IDS_AT_ONCE);
+    try {
+      return all.noCursorTimeout(true).iterator();
+    } catch (MongoCommandException e) {
+      if (!MongoFailures.isRefusedByAtlas(e)) {
+        throw e;
+      }
+      // Atlas Free and Flex clusters do not allow such cursors.
+      return all.noCursorTimeout(false).iterator();
+    }
+  }
+
+  private boolean sweep(
+      ClientSession session,
+      TargetCollection it,
+      TargetCollection writtenIds,
+      List<BsonValue> ids) {
+    // Another instance may have completed this sweep and dropped the recorded ids. Fail then, or
+    // every document would look outdated.
+    state.requireWriter(session);
+    target.requireCollection(session, writtenIds);
+    Set<String> writtenKeys = target.keysOf(session, writtenIds.name(), ids);
+    BsonArray outdated = new BsonArray();
+    ids.stream().filter(id -> !writtenKeys.contains(CanonicalKey.of(id))).forEach(outdated::add);
+    if (!outdated.isEmpty()) {
+      BsonDocument delete =
+          new BsonDocument(
+                  "q", new BsonDocument("_id", ExactBson.encode(new BsonDocument("$in", outdated))))
+              .append("limit", new BsonInt32(0));
+      target.write(
+          session,
+          it,
+          "delete",
+          "deletes",
+          List.of(new TargetClient.Statement(null, delete, IDS_AT_ONCE)));
+    }
+    return true;
+  }
+}

@@ -1,0 +1,335 @@
+package dev.millrace.targets.mongodb.writing;
+
+import com.mongodb.MongoCommandException;
+import com.mongodb.MongoException;
+import dev.millrace.model.Failure;
+import dev.millrace.model.MillraceException;
+import dev.millrace.model.Namespace;
+import dev.millrace.targets.mongodb.client.DroppedCollections;
+import dev.millrace.targets.mongodb.client.TargetClient;
+import dev.millrace.targets.mongodb.client.TargetCollection;
+import dev.millrace.targets.mongodb.client.TargetNames;
+import dev.millrace.targets.mongodb.definitions.Catalog;
+import dev.millrace.targets.mongodb.definitions.SinkDefinitions;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.bson.BsonBinary;
+import org.bson.BsonDocument;
+import org.bson.BsonString;
+import org.bson.BsonValue;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds each target collection on first use, and creates it if it is missing. From then on its UUID
+ * identifies it, so Millrace notices if another program drops and recreates it.
+ */
+public final class TargetCollections {
+  private static final Logger LOG = LoggerFactory.getLogger(TargetCollections.class);
+
+  private static final int NAMESPACE_EXISTS = 48;
+
+  private static final String WRITTEN_IDS_PREFIX = "touched_";
+  private static final Pattern WRITTEN_IDS_NAME =
+      Pattern.compile(WRITTEN_IDS_PREFIX + "([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})");
+
+  private static final BsonDocument COLLECTIONS =
+      new BsonDocument("type", new BsonString("collection"));
+
+  private final TargetClient target;
+  private final TargetNames names;
+  private final String ownDatabase;
+  private final Optional<SinkDefinitions> definitions;
+  private final Runnable guard;
+  private final Map<Namespace, TargetCollection> cache = new HashMap<>();
+
+  /** Whether the target is the same deployment as the source. */
+  private boolean isSameDeployment;
+
+  /**
+   * @param ownDatabase where Millrace's own collections are
+   * @param definitions empty if new collections get no indexes and options
+   * @param guard throws if this process may no longer change the target
+   */
+  public TargetCollections(
+      TargetClient target,
+      TargetNames names,
+      String ownDatabase,
+      Optional<SinkDefinitions> definitions,
+      Runnable guard) {
+    this.target = target;
+    this.names = names;
+    this.ownDatabase = ownDatabase;
+    this.definitions = definitions;
+    this.guard = guard;
+  }
+
+  /** Notes that source and target are one deployment, so each collection needs another name. */
+  public void markSameDeployment() {
+    isSameDeployment = true;
+  }
+
+  /** Clears the cache of collections. */
+  void clearCache() {
+    cache.clear();
+  }
+
+  /** Returns the target collection for a source collection, and creates it if it is missing. */
+  TargetCollection of(Namespace source) {
+    TargetCollection known = cache.get(source);
+    if (known == null) {
+      Namespace targetName = nameOf(source);
+      definitions.ifPresent(it -> it.removeCap(targetName));
+      known = findByTargetName(targetName).orElseGet(() -> createFor(source, targetName));
+      if (definitions.isPresent() && isEmpty(targetName)) {
+        // Do this for any empty collection: a crash after its creation can leave it without
+        // indexes.
+        definitions.get().createInitialIndexes(source, targetName);
+      }
+      cache.put(source, known);
+      target.noteProgress();
+    }
+    return known;
+  }
+
+  /**
+   * Caches many collections with a few round trips. It skips those that are missing, need a change
+   * or cause an error: {@link #of} handles these later.
+   */
+  void preload(List<Namespace> sources) {
+    List<Namespace> unknown = sources.stream().filter(it -> !cache.containsKey(it)).toList();
+    if (unknown.size() < 2) {
+      return;
+    }
+    try {
+      cache.putAll(
+          new CollectionFinder(target, definitions.isPresent())
+              .find(unknown, this::nameOf, this::writtenIdsName));
+    } catch (MongoException | MillraceException e) {
+      LOG.debug("looking for several collections at once", e);
+    }
+  }
+
+  /** Like {@link #of}, but bypasses the cache and creates nothing. */
+  public Optional<TargetCollection> find(Namespace source) {
+    return findByTargetName(nameOf(source));
+  }
+
+  /**
+   * Returns the target name of a source collection.
+   *
+   * @throws MillraceException {@code MR-MONGODB-ITSELF} if that is the source collection itself
+   */
+  public Namespace nameOf(Namespace source) {
+    Namespace targetName = names.of(source);
+    if (isSameDeployment && targetName.equals(source)) {
+      throw writesToItself(source.toString(), target.name());
+    }
+    return targetName;
+  }
+
+  public static MillraceException writesToItself(String what, String target) {
+    return Failure.fatal(
+        "MR-MONGODB-ITSELF",
+        "Millrace would write %s to itself, because %s is also the source. Set another `sink.uri`, or map the collections to other names with `sink.namespaces`"
+            .formatted(what, target));
+  }
+
+  private TargetCollection createFor(Namespace source, Namespace targetName) {
+    guard.run();
+    create(targetName, definitions.map(it -> it.options(source)).orElseGet(BsonDocument::new));
+    return findByTargetName(targetName)
+        .orElseThrow(() -> DroppedCollections.afterCreation(targetName, target.name()));
+  }
+
+  /**
+   * Drops the pipeline's indexes that the source has dropped, and returns whether a rejected write
+   * is worth retrying. That is always so if the pipeline copies indexes, because the background
+   * thread may just have dropped one.
+   */
+  boolean dropObsoleteIndexes(Namespace source) {
+    definitions.ifPresent(it -> it.dropObsoleteIndexes(source, nameOf(source)));
+    return definitions.isPresent();
+  }
+
+  /** Runs the command that renames this collection. */
+  void rename(TargetCollection from, Namespace to, Runnable command) {
+    definitions.ifPresentOrElse(it -> it.rename(command, from.uuid(), to), command);
+  }
+
+  public boolean isEmpty(Namespace targetName) {
+    return target.collection(targetName).find().limit(1).first() == null;
+  }
+
+  /** Creates one of Millrace's own collections, if it is missing. */
+  public void create(Namespace targetName) {
+    create(targetName, new BsonDocument());
+  }
+
+  private void create(Namespace targetName, BsonDocument options) {
+    BsonDocument create = new BsonDocument("create", new BsonString(targetName.collection()));
+    create.putAll(options);
+    try {
+      target.database(targetName.database()).runCommand(create);
+    } catch (MongoCommandException e) {
+      if (e.getErrorCode() != NAMESPACE_EXISTS) {
+        throw e;
+      }
+    }
+  }
+
+  /** Looks up a collection by its name in the target. */
+  Optional<TargetCollection> findByTargetName(Namespace targetName) {
+    return uuidOf(targetName)
+        .map(uuid -> {
+          Namespace writtenIds = writtenIdsName(uuid);
+          return new TargetCollection(
+              targetName,
+              uuid,
+              uuidOf(writtenIds).map(it -> new TargetCollection(writtenIds, it, Optional.empty())));
+        });
+  }
+
+  private Namespace writtenIdsName(BsonBinary uuid) {
+    return new Namespace(ownDatabase, WRITTEN_IDS_PREFIX + uuid.asUuid());
+  }
+
+  /**
+   * Drops the helper collections that snapshots have left for collections no longer in use.
+   *
+   * @param isInUse whether any pipeline writes to the collection with this UUID
+   */
+  public void dropUnusedIdCollections(Predicate<BsonBinary> isInUse) {
+    listed(ownDatabase)
+        .forEach((name, uuid) -> {
+          Matcher helper = WRITTEN_IDS_NAME.matcher(name.collection());
+          if (helper.matches() && !isInUse.test(new BsonBinary(UUID.fromString(helper.group(1))))) {
+            drop(new TargetCollection(name, uuid, Optional.empty()));
+          }
+        });
+  }
+
+  /**
+   * Checks that no other source collection is written to the same target collection.
+   *
+   * @param isWritten whether the pipeline has written a given source collection
+   * @throws MillraceException {@code MR-MONGODB-MIXED} if there is another one
+   */
+  void requireSingleSource(Namespace source, Predicate<Namespace> isWritten) {
+    Namespace targetName = nameOf(source);
+    for (Namespace other : names.sourcesOf(targetName)) {
+      if (!other.equals(source) && isWritten.test(other)) {
+        throw Failure.fatal(
+            "MR-MONGODB-MIXED",
+            "collections %s and %s have the same target collection, %s, so their documents would mix. Map one of them to another name with `sink.namespaces`"
+                .formatted(other, source, targetName));
+      }
+    }
+  }
+
+  /** Starts to record the written ids for a new snapshot, unless the collection is empty. */
+  void startRecordingIds(TargetCollection it) {
+    it.writtenIds().ifPresent(this::drop);
+    if (!isEmpty(it.name())) {
+      create(writtenIdsName(it.uuid()));
+    }
+  }
+
+  /** Drops the collection and its helper collection, if they still exist with these UUIDs. */
+  void drop(TargetCollection it) {
+    it.writtenIds().ifPresent(this::drop);
+    DroppedCollections.ignore(() ->
+        target
+            .database(it.name().database())
+            .runCommand(
+                new BsonDocument("drop", new BsonString(it.name().collection()))
+                    .append("collectionUUID", it.uuid())));
+    definitions.ifPresent(all -> all.dropped(it.uuid()));
+  }
+
+  private Optional<BsonBinary> uuidOf(Namespace targetName) {
+    BsonDocument listed =
+        target
+            .database(targetName.database())
+            .listCollections(BsonDocument.class)
+            .filter(new BsonDocument("name", new BsonString(targetName.collection())))
+            .first();
+    if (listed == null) {
+      return Optional.empty();
+    }
+    BsonValue uuid = listed.getDocument("info", new BsonDocument()).get("uuid");
+    if (uuid == null || !listed.getString("type").getValue().equals("collection")) {
+      if (definitions.filter(it -> it.dropIfOwn(targetName)).isPresent()) {
+        return Optional.empty();
+      }
+      throw notACollection(targetName);
+    }
+    return Optional.of(uuid.asBinary());
+  }
+
+  /** The error for a name that belongs to a view or a time series. */
+  MillraceException notACollection(Namespace targetName) {
+    return Failure.fatal(
+        "MR-MONGODB-VIEW",
+        "%s: %s is a view or a time series collection, so Millrace cannot write to it. Drop it, or map the source collection to another name with `sink.namespaces`"
+            .formatted(target.name(), targetName));
+  }
+
+  /** Returns all source names that map to an existing target collection. */
+  public Set<Namespace> sources() {
+    Set<Namespace> sources = new HashSet<>();
+    for (String database : target.client().listDatabaseNames()) {
+      if (!Set.of("admin", "config", "local", ownDatabase).contains(database)) {
+        // With `clusterMonitor`, a user sees the names of all databases.
+        listedIfAllowed(database)
+            .orElse(Map.of())
+            .keySet()
+            .forEach(targetName -> sources.addAll(names.sourcesOf(targetName)));
+      }
+    }
+    return sources;
+  }
+
+  /**
+   * Returns the collections that were dropped or replaced in the target. Skips databases that the
+   * user may not list.
+   *
+   * @param known the expected UUID in the target, by source name
+   */
+  public Set<Namespace> missing(Map<Namespace, BsonBinary> known) {
+    Map<String, Optional<Map<Namespace, BsonBinary>>> listings = new HashMap<>();
+    Set<Namespace> missing = new HashSet<>();
+    known.forEach((source, uuid) -> {
+      Namespace targetName = nameOf(source);
+      listings
+          .computeIfAbsent(targetName.database(), this::listedIfAllowed)
+          .filter(listed -> !uuid.equals(listed.get(targetName)))
+          .ifPresent(listed -> missing.add(source));
+    });
+    return missing;
+  }
+
+  private Optional<Map<Namespace, BsonBinary>> listedIfAllowed(String database) {
+    return Catalog.unlessUnauthorized(() -> Optional.of(listed(database)));
+  }
+
+  private Map<Namespace, BsonBinary> listed(String database) {
+    Map<Namespace, BsonBinary> listed = new HashMap<>();
+    for (BsonDocument each :
+        target.database(database).listCollections(BsonDocument.class).filter(COLLECTIONS)) {
+      String name = each.getString("name").getValue();
+      if (!name.startsWith("system.")) {
+        listed.put(new Namespace(database, name), each.getDocument("info").getBinary("uuid"));
+      }
+    }
+    return listed;
+  }
+}
