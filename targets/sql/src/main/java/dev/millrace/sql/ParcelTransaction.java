@@ -119,6 +119,7 @@ final class ParcelTransaction {
       apply(step);
     }
     settle();
+    tables.sweeps().endBatch(through.copy());
     for (Namespace damaged : cascades.damaged()) {
       keys().reachedByDeletes(damaged).forEach(child -> restore(child, damaged));
     }

@@ -220,16 +220,30 @@ final class StateTable {
   }
 
   /**
-   * @param hasNotes the SQL condition for {@link #FORMAT_WITH_NOTES}
+   * Records that a snapshot may skip unchanged rows. Older versions of Millrace, whose sweep would
+   * delete these rows, then refuse to start.
    */
-  void setFormat(Connection connection, String hasNotes) throws SQLException {
-    String format =
-        "CASE WHEN %s THEN %d ELSE %d END"
-            .formatted(hasNotes, FORMAT_WITH_NOTES, Checkpoint.FORMAT);
+  void raiseFormat(Connection connection) throws SQLException {
+    setFormat(connection, FORMAT_WITH_NOTES, "TRUE");
+  }
+
+  /** Undoes {@link #raiseFormat} if the SQL condition holds. */
+  void lowerFormat(Connection connection, String condition) throws SQLException {
+    setFormat(connection, Checkpoint.FORMAT, condition);
+  }
+
+  boolean isFormatRaised(Connection connection) throws SQLException {
+    return Queries.any(
+        connection,
+        "SELECT 1 FROM %s WHERE pipeline = ? AND format = %d".formatted(table(), FORMAT_WITH_NOTES),
+        pipeline);
+  }
+
+  private void setFormat(Connection connection, int format, String condition) throws SQLException {
     Queries.enqueue(
         connection,
-        "UPDATE %1$s SET format = %2$s WHERE pipeline = ? AND format <> %2$s"
-            .formatted(table(), format),
+        "UPDATE %1$s SET format = %2$d WHERE pipeline = ? AND format <> %2$d AND %3$s"
+            .formatted(table(), format, condition),
         pipeline);
   }
 

@@ -1,5 +1,6 @@
 package dev.millrace.sql;
 
+import dev.millrace.model.CopyState;
 import dev.millrace.model.Namespace;
 import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableStep;
@@ -93,12 +94,31 @@ final class Sweeps {
         unchanged.swept(namespace, step.version());
         table.snapshotBeganOrEnded();
       }
+      case UNKNOWN -> {
+        if (table.isVersioned() && rows(table).ranges().isAny(olderThan(step.version()))) {
+          repeatSnapshot(namespace, "table millrace_sweeps has no record of its snapshot");
+        } else {
+          sweep(table, step, Optional.empty(), oneByOne);
+        }
+      }
       case LOST ->
-          tables
-              .incomplete()
-              .put(namespace, "table millrace_unchanged_rows was emptied during its snapshot");
+          repeatSnapshot(
+              namespace, "table millrace_unchanged_rows was emptied during its snapshot");
       case USED -> {}
     }
+  }
+
+  void endBatch(CopyState snapshots) throws SQLException {
+    unchanged.lowerFormatIfDone(snapshots);
+  }
+
+  private void repeatSnapshot(Namespace namespace, String reason) {
+    tables.incomplete().put(namespace, reason);
+  }
+
+  /** Excludes rows with exactly this version, which the snapshot has read at its start time. */
+  private static String olderThan(String version) {
+    return "coalesce(version, '') < '%s'".formatted(version);
   }
 
   /**
@@ -110,9 +130,7 @@ final class Sweeps {
     Namespace namespace = step.namespace();
     String version = step.version();
     String name = table.shape().name();
-    // Keep rows with exactly this version: the snapshot read them at its start time.
-    String earlier =
-        table.isVersioned() ? "coalesce(version, '') < '%s'".formatted(version) : TableRows.ALL;
+    String earlier = table.isVersioned() ? olderThan(version) : TableRows.ALL;
     String unseen =
         noted.map(it -> "%s AND %s < '%s'".formatted(earlier, it, version)).orElse(earlier);
     if (table.isVersioned() && !step.keepsRows()) {

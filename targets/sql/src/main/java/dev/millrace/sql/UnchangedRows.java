@@ -1,5 +1,6 @@
 package dev.millrace.sql;
 
+import dev.millrace.model.CopyState;
 import dev.millrace.model.Namespace;
 import dev.millrace.table.RowKey;
 import java.sql.Connection;
@@ -29,16 +30,25 @@ final class UnchangedRows {
   private final Dialect dialect;
   private final Connection connection;
   private final String pipeline;
+  private final StateTable state;
   private final String sweeps;
   private final String notes;
 
-  /** What a sweep can rely on. */
+  /** Whether a snapshot has ended since the state's format was last lowered. */
+  private boolean mayLowerFormat;
+
+  /** What shows a sweep which rows the snapshot has found. */
   enum Evidence {
     /** The snapshot has written all its rows. */
     VERSIONS,
     VERSIONS_AND_NOTES,
     /** Another program has deleted the notes. */
     LOST,
+    /**
+     * Neither table mentions the snapshot, although the pipeline has written notes. Either this
+     * snapshot needed none, or another program has emptied both tables.
+     */
+    UNKNOWN,
     /** The same sweep has already run, and has deleted the notes. */
     USED
   }
@@ -47,6 +57,7 @@ final class UnchangedRows {
     this.dialect = dialect;
     this.connection = connection;
     this.pipeline = pipeline;
+    this.state = new StateTable(dialect, pipeline);
     this.sweeps = dialect.quoted(SWEEPS);
     this.notes = dialect.quoted(NOTES);
   }
@@ -84,8 +95,8 @@ final class UnchangedRows {
 
   /** Lets the snapshot that begins leave unchanged rows alone. */
   void begin(Namespace collection) throws SQLException {
-    // A user may have dropped the table of notes.
-    createNotes();
+    // A user may have dropped the tables.
+    create();
     Queries.enqueue(
         connection,
         "INSERT INTO %s VALUES (?, ?, NULL) ON CONFLICT (collection_key) DO UPDATE SET swept_version = NULL"
@@ -93,7 +104,7 @@ final class UnchangedRows {
         key(collection),
         pipeline);
     add(collection, "", List.of(SENTINEL));
-    updateFormat();
+    state.raiseFormat(connection);
   }
 
   /** Whether a snapshot of the collection is between {@link #begin} and its sweep. */
@@ -123,20 +134,29 @@ final class UnchangedRows {
 
   Evidence evidence(Namespace collection, String version) throws SQLException {
     createNotes();
-    // One query for both tables, because another program can have emptied either.
-    List<String> found =
-        Queries.texts(
-            connection,
-            "SELECT coalesce(swept_version, '') FROM %1$s WHERE %3$s UNION ALL SELECT 'notes' FROM %2$s WHERE %3$s AND id = ?"
-                .formatted(sweeps, notes, of(collection)),
-            SENTINEL);
-    if (found.contains("notes")) {
+    mayLowerFormat = true;
+    if (lockSentinel(collection)) {
       return Evidence.VERSIONS_AND_NOTES;
     }
-    if (found.contains("")) {
+    Optional<String> swept = sweptVersion(collection);
+    if (swept.filter(String::isEmpty).isPresent()) {
       return Evidence.LOST;
     }
-    return found.contains(version) ? Evidence.USED : Evidence.VERSIONS;
+    if (swept.filter(version::equals).isPresent()) {
+      return Evidence.USED;
+    }
+    return state.isFormatRaised(connection) ? Evidence.UNKNOWN : Evidence.VERSIONS;
+  }
+
+  /**
+   * Returns false if it is missing. The lock keeps others from emptying the table during the sweep.
+   */
+  private boolean lockSentinel(Namespace collection) throws SQLException {
+    return Queries.any(
+        connection,
+        "SELECT 1 FROM %s WHERE %s AND id = ? %s"
+            .formatted(notes, of(collection), dialect.locks().forUpdateClause()),
+        SENTINEL);
   }
 
   /** An expression for the noted version of a table's row. It is the empty text without a note. */
@@ -166,18 +186,22 @@ final class UnchangedRows {
     if (dialect.metadata().exists(connection, NOTES)) {
       new KeyRanges(connection, dialect, NOTES).within(of(collection)).deleteAll();
     }
-    updateFormat();
+    mayLowerFormat = true;
   }
 
   /**
-   * Raises the state's format while notes exist, so that older versions of Millrace refuse to
-   * start. Their sweep would delete the unchanged rows.
+   * Restores the state's usual format once no sweep is due. Call it at the end of each batch. It
+   * asks the checkpoint too, because a user may have emptied {@code millrace_sweeps}.
    */
-  private void updateFormat() throws SQLException {
-    new StateTable(dialect, pipeline)
-        .setFormat(
-            connection,
-            "EXISTS (SELECT 1 FROM %s WHERE pipeline = %s AND swept_version IS NULL)"
-                .formatted(sweeps, dialect.dml().literal(pipeline)));
+  void lowerFormatIfDone(CopyState snapshots) throws SQLException {
+    if (mayLowerFormat
+        && snapshots.collections().values().stream()
+            .noneMatch(it -> it.isPending() && it.replaces())) {
+      mayLowerFormat = false;
+      state.lowerFormat(
+          connection,
+          "NOT EXISTS (SELECT 1 FROM %s WHERE pipeline = %s AND swept_version IS NULL)"
+              .formatted(sweeps, dialect.dml().literal(pipeline)));
+    }
   }
 }

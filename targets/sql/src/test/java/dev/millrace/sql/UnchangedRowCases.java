@@ -4,8 +4,11 @@ import static dev.millrace.sql.ColumnSetup.settings;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.model.Change;
+import dev.millrace.model.CollectionCopy;
+import dev.millrace.model.CopyState;
 import dev.millrace.model.Generation;
 import dev.millrace.model.Namespace;
+import dev.millrace.sink.Parcel;
 import dev.millrace.table.TableOptions;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -152,6 +155,55 @@ public abstract class UnchangedRowCases extends ColumnFixture {
     read(snapshot, B);
     sweep(snapshot);
     assertThat(lines("SELECT id FROM orders")).hasSize(3);
+    assertThat(sink.suspended()).containsOnlyKeys(ORDERS);
+  }
+
+  private void emptyBothTables() {
+    execute("DELETE FROM millrace_sweeps");
+    execute("DELETE FROM millrace_unchanged_rows");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void removesNothingUntilTheNextSnapshotIfBothTablesAreEmptied(boolean restarts) {
+    fill(settings("{}"));
+    Generation snapshot = begin(A);
+    emptyBothTables();
+    if (restarts) {
+      restart(settings("{}"));
+    }
+    read(snapshot, B);
+    sweep(snapshot);
+
+    assertThat(lines("SELECT id FROM orders")).hasSize(3);
+    assertThat(sink.suspended()).containsOnlyKeys(ORDERS);
+
+    sweep(begin(A, B));
+    assertThat(ids()).containsExactly("a", "b");
+    assertNoNotes();
+  }
+
+  @Test
+  void noticesThatBothTablesWereEmptiedAfterOtherSnapshotsHaveEnded() {
+    Namespace filled = new Namespace("shop", "filled");
+    Namespace empty = new Namespace("shop", "empty");
+    fill(settings("{}"));
+    deliver(source.update(filled, BsonDocument.parse(C)));
+    Generation snapshot = begin(A, B);
+    emptyBothTables();
+
+    Parcel batch = sink.newParcel();
+    for (Namespace other : List.of(filled, empty)) {
+      batch.add(new Change.Reset(other, snapshot));
+      batch.add(new Change.Swept(other, snapshot));
+    }
+    CopyState ordersPending =
+        CopyState.NEW.with(Map.of(ORDERS, CollectionCopy.pending(null, snapshot, true)));
+    batch.send(source.checkpoint(TERM).with(ordersPending)).await();
+    sweep(snapshot);
+
+    assertThat(lines("SELECT id FROM orders")).hasSize(3);
+    assertThat(lines("SELECT id FROM filled")).isEmpty();
     assertThat(sink.suspended()).containsOnlyKeys(ORDERS);
   }
 
