@@ -54,7 +54,7 @@ final class AdoptedTables {
         database,
         name,
         namespace,
-        ExistingRows.effect(config),
+        effect(config),
         names.unused(name + BEFORE));
   }
 
@@ -104,5 +104,12 @@ final class AdoptedTables {
       emptied.putAll(wereEmptied);
       foreign.removeAll(wereEmptied.values());
     };
+  }
+
+  /** Returns the words that complete the warning "a snapshot … every row without a document". */
+  static String effect(TableOptions config) {
+    return config.keepsRows()
+        ? "will REPLACE rows with the same id. The others stay, but `millrace snapshot` would DELETE"
+        : "will DELETE";
   }
 }

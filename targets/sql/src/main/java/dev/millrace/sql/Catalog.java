@@ -1,20 +1,15 @@
 package dev.millrace.sql;
 
-import dev.millrace.model.Failure;
 import dev.millrace.model.Finding;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
-import dev.millrace.table.Cell;
 import dev.millrace.table.Row;
 import dev.millrace.table.TableOptions;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,22 +26,8 @@ import org.slf4j.LoggerFactory;
 final class Catalog {
   private static final Logger LOG = LoggerFactory.getLogger(Catalog.class);
 
-  /**
-   * Limits the open tables. Their prepared statements take about 10 KiB each, and a deployment may
-   * have ten thousand collections.
-   */
-  private static final int MAX_OPEN = 200;
-
-  /**
-   * A remote database has a higher limit: opening a table costs round trips, and an open table
-   * holds no prepared statements.
-   */
-  private static final int MAX_OPEN_REMOTE = 2_000;
-
-  private final String database;
   private final Dialect dialect;
   private final Connection connection;
-  private final StatementQueue queue;
   private final TableOptions config;
 
   /** The collections that get a new snapshot, because a user has dropped their tables. */
@@ -70,13 +51,8 @@ final class Catalog {
 
   private final Map<Namespace, String> incomplete = new LinkedHashMap<>();
 
-  /** Least recently used first. */
-  private final Map<Namespace, Table> open = new LinkedHashMap<>(16, 0.75f, true);
-
-  /** Creates a catalog for a caller that only reads. */
-  Catalog(Database database, Connection connection, TableOptions config) {
-    this(database, connection, config, false, "");
-  }
+  private final OpenTables open;
+  private final TableDefinitions definitions;
 
   /**
    * @param typed whether tables have columns for fields
@@ -87,10 +63,9 @@ final class Catalog {
       TableOptions config,
       boolean typed,
       String pipeline) {
-    this.database = database.name();
     this.dialect = database.dialect();
     this.connection = connection;
-    this.queue = StatementQueue.of(connection);
+    this.open = new OpenTables(dialect, connection);
     this.config = config;
     this.names = new TableNames(dialect, connection, config.name());
     this.warnings = new ColumnWarnings(database, this::fillBySnapshot);
@@ -110,7 +85,7 @@ final class Catalog {
             : Optional.empty();
     this.parts =
         new CatalogParts(
-            this.database,
+            database.name(),
             dialect,
             connection,
             config,
@@ -119,6 +94,7 @@ final class Catalog {
             privateRows,
             postponed,
             this.typed);
+    this.definitions = new TableDefinitions(parts);
     this.foreignKeys = new ForeignKeyCatalog(parts);
     this.rowSecurity = new RowSecurity(parts);
     this.adopted = new AdoptedTables(parts);
@@ -220,45 +196,41 @@ final class Catalog {
       String name =
           known.isPresent() ? known.get() : enter(namespace, names.free(namespace), first);
       if (vanished.contains(namespace) && !dialect.metadata().exists(connection, name)) {
-        make(namespace, name, first);
+        definitions.create(namespace, name, first);
         madeAgain.add(namespace);
       }
-      closeEldest();
-      OptionalColumns columns = columns(name);
-      Optional<Table.Typed> fields =
-          typed.isPresent() ? Optional.of(typed.get().open(namespace, name)) : Optional.empty();
-      TableShape shape =
-          new TableShape(
-              name,
-              columns,
-              config.softDeletes(),
-              fields.map(it -> it.columns().present()),
-              fields.map(it -> it.columns().waiting()).orElse(List.of()));
-      List<RelatedRows> related =
-          typed.isPresent() ? typed.get().related(namespace, shape) : List.of();
-      for (RelatedRows each : related) {
-        each.lacks().ifPresent(reason -> incomplete.put(namespace, reason));
-      }
-      if (!keepsPrivateNotes) {
-        privateRows.opened(
-            namespace, name, related.stream().anyMatch(HistoryTable.class::isInstance));
-      }
-      table = new Table(connection, dialect, shape, fields, related);
-      if (unchanged.isPresent()) {
-        table.compareSnapshots(namespace, unchanged.get());
-      }
+      open.makeRoom();
+      table = openTable(namespace, name);
       open.put(namespace, table);
     }
     return table;
   }
 
-  TableShape shape(String name) throws SQLException {
-    OptionalColumns columns = columns(name);
-    return new TableShape(name, columns, config.softDeletes(), fieldColumns(name));
-  }
-
-  private Optional<List<FieldColumn>> fieldColumns(String name) throws SQLException {
-    return typed.isPresent() ? Optional.of(typed.get().columns(name)) : Optional.empty();
+  private Table openTable(Namespace namespace, String name) throws SQLException {
+    OptionalColumns columns = definitions.columns(name);
+    Optional<Table.Typed> fields =
+        typed.isPresent() ? Optional.of(typed.get().open(namespace, name)) : Optional.empty();
+    TableShape shape =
+        new TableShape(
+            name,
+            columns,
+            config.softDeletes(),
+            fields.map(it -> it.columns().present()),
+            fields.map(it -> it.columns().waiting()).orElse(List.of()));
+    List<RelatedRows> related =
+        typed.isPresent() ? typed.get().related(namespace, shape) : List.of();
+    for (RelatedRows each : related) {
+      each.lacks().ifPresent(reason -> incomplete.put(namespace, reason));
+    }
+    if (!keepsPrivateNotes) {
+      privateRows.opened(
+          namespace, name, related.stream().anyMatch(HistoryTable.class::isInstance));
+    }
+    Table table = new Table(connection, dialect, shape, fields, related);
+    if (unchanged.isPresent()) {
+      table.compareSnapshots(namespace, unchanged.get());
+    }
+    return table;
   }
 
   /** Returns the collection's table, after adding columns for the new fields of these rows. */
@@ -266,23 +238,10 @@ final class Catalog {
     Table table = tableFor(rows, namespace);
     if (typed.isPresent()) {
       typed.get().reviewImages(table.columns());
-      table = withColumns(table, namespace, typed.get().plan(table.columns(), cells(rows)));
+      table = withColumns(table, namespace, typed.get().plan(table.columns(), RowCells.of(rows)));
     }
     table.prepare(rows);
     return table;
-  }
-
-  static List<List<Cell>> cells(Collection<Row> rows) {
-    List<List<Cell>> cells = new ArrayList<>(rows.size());
-    for (Row row : rows) {
-      switch (row) {
-        case Row.Put put -> cells.add(put.fields().cells());
-        case Row.Marked marked -> cells.add(marked.fields().cells());
-        case Row.Gone gone -> {}
-        case Row.Misfit misfit -> {}
-      }
-    }
-    return cells;
   }
 
   Table withColumns(Table table, Namespace namespace, ColumnPlan plan) throws SQLException {
@@ -295,23 +254,15 @@ final class Catalog {
     boolean isUnused =
         shape.columns().versioned()
             && !rows(name, shape.columns()).isAny(TableRows.ALL)
-            && attachments(name).isEmpty();
+            && definitions.attachments(name).isEmpty();
     typed.get().add(table.columns(), plan, isUnused);
     return table(namespace);
-  }
-
-  /** Describes what users would lose if the table were dropped, such as views and indexes. */
-  List<String> attachments(String name) throws SQLException {
-    return dialect
-        .metadata()
-        .attachments(
-            connection, name, typed.isPresent() ? typed.get().ownColumns(name) : List.of());
   }
 
   /** Assigns a table to the collection. Creates it, or adopts an existing one of this name. */
   String enter(Namespace namespace, String name, Collection<Row> first) throws SQLException {
     if (!dialect.metadata().exists(connection, name)) {
-      make(namespace, name, first);
+      definitions.create(namespace, name, first);
     } else if (inventory().hasRows(name)) {
       adopted.add(namespace, name);
     }
@@ -329,53 +280,17 @@ final class Catalog {
     return new TableRows(connection, dialect, name, columns);
   }
 
-  void make(Namespace namespace, String name, Collection<Row> first) throws SQLException {
-    privateRows.renewed(namespace, name);
-    if (typed.isPresent()) {
-      typed.get().make(namespace, name, cells(first));
-    } else {
-      Queries.enqueue(
-          connection,
-          "CREATE TABLE %s (%s, %s, %s%s)"
-              .formatted(
-                  dialect.quoted(name),
-                  dialect.ddl().keyColumn(),
-                  dialect.ddl().documentColumn(),
-                  dialect.ddl().versionColumn(),
-                  config.softDeletes() ? ", deleted_at " + dialect.ddl().timestampType() : ""));
-    }
-  }
-
-  /** Returns the table's optional columns. Adds {@code deleted_at} if soft deletes need it. */
-  OptionalColumns columns(String name) throws SQLException {
-    OptionalColumns columns =
-        dialect
-            .metadata()
-            .optionalColumns(connection, name)
-            .orElseThrow(() ->
-                Failure.fatal(
-                    dialect.code("TABLE"),
-                    "%s: \"%s\" already exists, but is not a table with the columns that Millrace needs (id TEXT PRIMARY KEY, document, version). Rename it, or choose other table names with `sink.table`"
-                        .formatted(database, name)));
-    if (typed.isPresent()) {
-      typed.get().addOwnColumns(name);
-    }
-    if (config.softDeletes() && !columns.marking()) {
-      parts
-          .postponed()
-          .exclusive()
-          .require(
-              name,
-              dialect
-                  .ddl()
-                  .addColumnsSql(name, List.of("deleted_at " + dialect.ddl().timestampType())));
-      return columns.withMarks();
-    }
-    return columns;
-  }
-
   Optional<TableShape> shapeIfOpen(Namespace namespace) {
     return Optional.ofNullable(open.get(namespace)).map(Table::shape);
+  }
+
+  void close(Namespace namespace) throws SQLException {
+    open.close(namespace);
+  }
+
+  /** Returns the open tables whose standard columns another program has changed. */
+  Set<Namespace> altered() throws SQLException {
+    return open.altered();
   }
 
   TableInventory inventory() {
@@ -391,11 +306,6 @@ final class Catalog {
     return vanished.contains(namespace);
   }
 
-  /** Whether a sink has ever written to this database. */
-  boolean isThere() throws SQLException {
-    return names.isThere();
-  }
-
   /** All collections with their tables' names. */
   Map<Namespace, String> known() throws SQLException {
     return names.known();
@@ -408,41 +318,6 @@ final class Catalog {
   /** Collections whose tables lack something that only a new snapshot brings, with the reasons. */
   Map<Namespace, String> incomplete() {
     return incomplete;
-  }
-
-  private void closeEldest() throws SQLException {
-    if (open.size() >= (queue.canHold() ? MAX_OPEN_REMOTE : MAX_OPEN)) {
-      Iterator<Table> tables = open.values().iterator();
-      Table eldest = tables.next();
-      tables.remove();
-      eldest.close();
-    }
-  }
-
-  void close(Namespace namespace) throws SQLException {
-    Table table = open.remove(namespace);
-    if (table != null) {
-      table.close();
-    }
-  }
-
-  /**
-   * Returns the collections whose {@code OptionalColumns} another program has changed since their
-   * tables were opened. Ignores tables that do not exist, as after a rollback.
-   */
-  Set<Namespace> altered() throws SQLException {
-    Set<Namespace> found = new LinkedHashSet<>();
-    queue.together(
-        open.entrySet(),
-        entry -> {
-          TableShape shape = entry.getValue().shape();
-          Optional<OptionalColumns> now =
-              dialect.metadata().optionalColumns(connection, shape.name());
-          if (now.isPresent() && !now.get().equals(shape.columns())) {
-            found.add(entry.getKey());
-          }
-        });
-    return found;
   }
 
   /** Whether the collection has a table with the columns that Millrace needs. */
@@ -507,7 +382,7 @@ final class Catalog {
 
   /** Discards the cached state after a rollback of the whole transaction. */
   void forget() {
-    Set<Namespace> all = new HashSet<>(open.keySet());
+    Set<Namespace> all = new HashSet<>(open.collections());
     all.addAll(adopted.emptied());
     forget(all);
     incomplete.clear();

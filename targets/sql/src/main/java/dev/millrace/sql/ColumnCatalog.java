@@ -91,18 +91,9 @@ final class ColumnCatalog {
     return all;
   }
 
-  /**
-   * A column with its recorded state.
-   *
-   * @param isMissing whether rows may have been written while the table lacked the column
-   * @param privatePaths the private fields of which the column has no clear values; empty if an
-   *     older version of Millrace did not record them
-   */
-  record Entry(FieldColumn column, boolean isMissing, Optional<List<String>> privatePaths) {}
-
   /** Like {@link #of}, with each column's recorded state. Call {@link #create} first. */
-  List<Entry> entries(String table) throws SQLException {
-    List<Entry> entries = new ArrayList<>();
+  List<ColumnEntry> entries(String table) throws SQLException {
+    List<ColumnEntry> entries = new ArrayList<>();
     Queries.select(
         connection,
         sql(
@@ -112,8 +103,8 @@ final class ColumnCatalog {
     return entries;
   }
 
-  private Entry entry(ResultSet row) throws SQLException {
-    return new Entry(
+  private ColumnEntry entry(ResultSet row) throws SQLException {
+    return new ColumnEntry(
         row.getBoolean(4) ? column(row).asMap() : column(row),
         row.getBoolean(5),
         Optional.ofNullable(row.getString(6)).map(it -> dialect.original(it).lines().toList()));
@@ -221,7 +212,7 @@ final class ColumnCatalog {
   /** Like {@link #of}, and sets {@link FieldColumn#isMap}. Works before {@link #create} too. */
   List<FieldColumn> withMaps(String table) throws SQLException {
     return dialect.metadata().hasColumn(connection, NAME, "is_map")
-        ? entries(table).stream().map(Entry::column).toList()
+        ? entries(table).stream().map(ColumnEntry::column).toList()
         : of(table);
   }
 

@@ -62,8 +62,8 @@ public final class ColumnChooser {
       Map<String, List<Cell>> rows,
       boolean replacesAll) {
     FieldRules rules = options.rules().of(collection);
-    List<ColumnCatalog.Entry> entries =
-        known.stream().map(it -> new ColumnCatalog.Entry(it, false, Optional.empty())).toList();
+    List<ColumnEntry> entries =
+        known.stream().map(it -> new ColumnEntry(it, false, Optional.empty())).toList();
     TableColumns columns = new TableColumns(collection, table, "", rules, entries, taken);
     ColumnPlan plan = planner.plan(columns, List.copyOf(rows.values()), replacesAll);
     Map<String, ColumnType> fields = new LinkedHashMap<>(plan.fields());

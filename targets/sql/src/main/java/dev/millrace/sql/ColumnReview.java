@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * Finds and reports columns whose values can differ from the documents. It runs when a table is
@@ -57,10 +58,10 @@ final class ColumnReview {
    */
   TableColumns open(Namespace namespace, String name, String prefix) throws SQLException {
     FieldRules rules = options.rules().of(namespace);
-    List<ColumnCatalog.Entry> entries = catalog.entries(name);
+    List<ColumnEntry> entries = catalog.entries(name);
     Map<String, String> types = dialect.metadata().columnTypes(connection, name);
     Set<String> lateFields =
-        entries.stream().anyMatch(ColumnCatalog.Entry::isMissing)
+        entries.stream().anyMatch(ColumnEntry::isMissing)
             ? late.postponed().claimFields(name)
             : Set.of();
     TableColumns table =
@@ -92,11 +93,11 @@ final class ColumnReview {
     return dialect.columnValues().definition(column.type()).split(" ", 2)[0];
   }
 
-  private void noteMissing(TableColumns table, List<ColumnCatalog.Entry> entries, Set<String> names)
+  private void noteMissing(TableColumns table, List<ColumnEntry> entries, Set<String> names)
       throws SQLException {
     List<FieldColumn> missing = new ArrayList<>();
     List<FieldColumn> restored = new ArrayList<>();
-    for (ColumnCatalog.Entry entry : entries) {
+    for (ColumnEntry entry : entries) {
       FieldColumn column = entry.column();
       if (table.isLate(column.field())) {
         continue;
@@ -181,7 +182,7 @@ final class ColumnReview {
    */
   void idsWritten(TableColumns table, Collection<String> ids) throws SQLException {
     if (TextIds.areNeededFor(table, ids)
-        || (reviewedIds.add(table.name()) && TextIds.areNeededIn(table, dialect, connection))) {
+        || (reviewedIds.add(table.name()) && hasUnjoinableIds(table, dialect, connection))) {
       warnings.idsDoNotJoin(table);
     }
   }
@@ -224,5 +225,17 @@ final class ColumnReview {
           "its rows come from a table with other columns (%s)"
               .formatted(ColumnWarnings.names(lacking)));
     }
+  }
+
+  /** Whether a join on {@code id} would miss a stored row. Reads ranges of the primary key. */
+  static boolean hasUnjoinableIds(TableColumns table, Dialect dialect, Connection connection)
+      throws SQLException {
+    String ranges =
+        TextIds.unjoinable(table).stream()
+            .map(it ->
+                "SELECT 1 FROM %s WHERE id >= '%s' AND id < '%s#'"
+                    .formatted(dialect.quoted(table.name()), it, it.substring(0, it.length() - 1)))
+            .collect(Collectors.joining(" UNION ALL "));
+    return !ranges.isEmpty() && Queries.any(connection, ranges + " LIMIT 1");
   }
 }

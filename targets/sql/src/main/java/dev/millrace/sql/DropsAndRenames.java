@@ -33,6 +33,7 @@ final class DropsAndRenames {
   private static final Duration RENAME_WAIT = Duration.ofMillis(400);
 
   private final Catalog tables;
+  private final TableDefinitions definitions;
   private final String database;
   private final Dialect dialect;
   private final Connection connection;
@@ -44,6 +45,7 @@ final class DropsAndRenames {
 
   DropsAndRenames(Catalog tables, CatalogParts parts) {
     this.tables = tables;
+    this.definitions = new TableDefinitions(parts);
     this.database = parts.database();
     this.dialect = parts.dialect();
     this.connection = parts.connection();
@@ -99,7 +101,7 @@ final class DropsAndRenames {
       return;
     }
     dropRelated(namespace, name.get(), version);
-    List<String> attached = new ArrayList<>(tables.attachments(name.get()));
+    List<String> attached = new ArrayList<>(definitions.attachments(name.get()));
     if (isRefill && hasOlderNames(namespace, name.get()) && tables.hasOwnColumns(namespace)) {
       attached.add("its names, which queries use");
     }
@@ -120,9 +122,7 @@ final class DropsAndRenames {
         namespace,
         name.get(),
         shown(attached));
-    tables
-        .rows(name.get(), tables.columns(name.get()))
-        .delete(tables, namespace, version, oneByOne);
+    tables.rows(name.get(), definitions.columns(name.get())).delete(namespace, version, oneByOne);
   }
 
   /** Whether a table whose drop was postponed is still unused, so that it can be dropped now. */
@@ -134,7 +134,7 @@ final class DropsAndRenames {
       return false;
     }
     if (!owner.isChildTable()) {
-      return tables.attachments(owner.table()).isEmpty();
+      return definitions.attachments(owner.table()).isEmpty();
     }
     List<String> own = new ArrayList<>(List.of(ChildTables.PARENT, ChildTables.POSITION));
     own.addAll(typed.orElseThrow().ownColumns(owner.table()));
@@ -171,9 +171,9 @@ final class DropsAndRenames {
     if (typed.isPresent() && typed.get().rules(namespace).hasRelatedTables()) {
       if (!dialect.metadata().exists(connection, name)) {
         // A user dropped the table, but its history and child tables still exist.
-        tables.make(namespace, name, List.of());
+        definitions.create(namespace, name, List.of());
       }
-      for (RelatedRows each : typed.get().related(namespace, tables.shape(name))) {
+      for (RelatedRows each : typed.get().related(namespace, definitions.shape(name))) {
         each.dropped(version);
         each.close();
       }
@@ -241,14 +241,8 @@ final class DropsAndRenames {
             String delete =
                 "DELETE FROM %s WHERE %s".formatted(dialect.quoted(name.get()), missing);
             tables
-                .rows(name.get(), tables.columns(name.get()))
-                .remove(
-                    ranges -> ranges.execute(delete),
-                    missing,
-                    tables,
-                    to,
-                    step.version(),
-                    oneByOne);
+                .rows(name.get(), definitions.columns(name.get()))
+                .remove(ranges -> ranges.execute(delete), missing, to, step.version(), oneByOne);
           }
         });
   }
@@ -278,7 +272,7 @@ final class DropsAndRenames {
             to, () -> bringRows(arriving.get(), from, to, version, oneByOne, afterCopy));
     tables.close(to);
     if (typed.get().hasHistory(to)) {
-      typed.get().arrived(tables.shape(tables.nameOf(to).orElseThrow()), version);
+      typed.get().arrived(definitions.shape(tables.nameOf(to).orElseThrow()), version);
     }
   }
 
@@ -291,14 +285,14 @@ final class DropsAndRenames {
       Task afterCopy)
       throws SQLException {
     if (tables.nameOf(to).isPresent() || !move(name, from, to, version)) {
-      TableShape arrived = tables.shape(name);
+      TableShape arrived = definitions.shape(name);
       Table target = tables.table(to);
       if (typed.isPresent()) {
         Table.Typed source = typed.get().open(from, arrived.name());
         target = withColumnsOf(source.columns(), target, to);
         source.review().copied(source.columns(), target.columns());
       }
-      new TableRows(connection, dialect, arrived).copy(tables, to, target.shape(), oneByOne);
+      new TableRows(connection, dialect, arrived).copy(to, target.shape(), oneByOne);
       afterCopy.run();
       remove(from, version, oneByOne, false);
     }
@@ -353,7 +347,7 @@ final class DropsAndRenames {
     }
     if (!dialect.metadata().exists(connection, next)
         && typed.map(it -> it.haveSameNames(from, to)).orElse(true)
-        && tables.attachments(name).isEmpty()
+        && definitions.attachments(name).isEmpty()
         && renames(name, next, from, version)) {
       if (typed.isPresent()) {
         typed.get().rename(name, next);

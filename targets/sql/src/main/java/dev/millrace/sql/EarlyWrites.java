@@ -9,7 +9,9 @@ import dev.millrace.table.TableStep;
 import dev.millrace.table.internal.EarlyRows;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.LongPredicate;
 
 /**
@@ -29,7 +31,10 @@ public final class EarlyWrites {
 
   /** Call it before the transaction, when all that the catalog knows is committed. */
   static EarlyWrites of(
-      List<TableStep> steps, BatchChain.Link link, Catalog catalog, ColumnRules rules) {
+      List<TableStep> steps,
+      BatchChain.Link link,
+      Function<Namespace, Optional<TableShape>> openTables,
+      ColumnRules rules) {
     if (link.base().isEmpty()) {
       return NONE;
     }
@@ -38,7 +43,7 @@ public final class EarlyWrites {
     for (Namespace name : withoutRefreshes(steps)) {
       if (early.continuesSnapshot(name) && hasOneTable(rules.of(name))) {
         // A row must be committed together with the note that it waits for a column.
-        catalog.shapeIfOpen(name).filter(it -> it.waiting().isEmpty()).ifPresent(tables::add);
+        openTables.apply(name).filter(it -> it.waiting().isEmpty()).ifPresent(tables::add);
       }
     }
     return new EarlyWrites(tables, early::covers);

@@ -5,6 +5,7 @@ import dev.millrace.model.CopyState;
 import dev.millrace.model.Finding;
 import dev.millrace.model.Namespace;
 import dev.millrace.table.TableOptions;
+import java.sql.Connection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -33,8 +34,7 @@ public final class ExistingRows {
                   ? Optional.<String>empty()
                   : of(
                       config,
-                      new Catalog(database, connection, config)
-                          .inventory()
+                      inventory(database, connection, config)
                           .filled(dialect.metadata().tableNames(connection)),
                       "do not start the pipeline before you choose");
             });
@@ -59,7 +59,7 @@ public final class ExistingRows {
           for (CopyState other : all.values()) {
             owned.removeIf(it -> ClusterTime.isAfter(other.since(it), own.since(it)));
           }
-          return new Catalog(database, connection, config).inventory().foreign(collections, owned);
+          return inventory(database, connection, config).foreign(collections, owned);
         });
   }
 
@@ -78,14 +78,15 @@ public final class ExistingRows {
                 .formatted(
                     String.join(", ", names.subList(0, Math.min(SHOWN, names.size()))),
                     more > 0 ? " and %d more".formatted(more) : "",
-                    effect(config),
+                    AdoptedTables.effect(config),
                     advice));
   }
 
-  /** Returns the words that complete the warning "a snapshot … every row without a document". */
-  static String effect(TableOptions config) {
-    return config.keepsRows()
-        ? "will REPLACE rows with the same id. The others stay, but `millrace snapshot` would DELETE"
-        : "will DELETE";
+  private static TableInventory inventory(
+      Database database, Connection connection, TableOptions config) {
+    return new TableInventory(
+        database.dialect(),
+        connection,
+        new TableNames(database.dialect(), connection, config.name()));
   }
 }

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.bson.BsonArray;
 import org.jspecify.annotations.Nullable;
 
 /** Puts the cells of documents into the columns of one table. */
@@ -68,7 +69,7 @@ public final class FieldValues {
   @SuppressWarnings("ArrayRecordComponent") // never compared
   public record Fitted(@Nullable Object[] stored, @Nullable String mismatches) {
     List<String> missingFields() {
-      return mismatches == null ? List.of() : StoredCells.fieldNames(mismatches);
+      return mismatches == null ? List.of() : fieldNames(mismatches);
     }
   }
 
@@ -223,5 +224,10 @@ public final class FieldValues {
   /** False for NaN and the infinities, which JSON cannot express as numbers. */
   private static boolean isNumber(String text) {
     return !text.isEmpty() && Character.isDigit(text.charAt(text.length() - 1));
+  }
+
+  /** Parses the value of {@code _mismatches}. */
+  public static List<String> fieldNames(String mismatches) {
+    return BsonArray.parse(mismatches).stream().map(name -> name.asString().getValue()).toList();
   }
 }

@@ -86,14 +86,14 @@ final class HistoryColumns {
 
   /** Returns the history's columns by field, without those that a user has dropped. */
   private Map<String, FieldColumn> known(Set<String> present) throws SQLException {
-    List<ColumnCatalog.Entry> entries = catalog.entries(name);
+    List<ColumnEntry> entries = catalog.entries(name);
     Set<String> lateHere =
-        entries.stream().anyMatch(ColumnCatalog.Entry::isMissing)
+        entries.stream().anyMatch(ColumnEntry::isMissing)
             ? late.postponed().claimFields(name)
             : Set.of();
     Map<String, FieldColumn> known = new HashMap<>();
     entries.stream()
-        .map(ColumnCatalog.Entry::column)
+        .map(ColumnEntry::column)
         .filter(it -> present.contains(it.name()) || lateHere.contains(it.field()))
         .forEach(it -> known.put(it.field(), it));
     return known;

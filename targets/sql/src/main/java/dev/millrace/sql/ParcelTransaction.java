@@ -126,7 +126,7 @@ final class ParcelTransaction {
     for (CommitPoint point : points) {
       parts.commits().write(connection, point, parts.letters().recount(connection));
     }
-    parts.suspended().addIncomplete(connection, parts.tables(), through);
+    parts.suspended().addIncomplete(connection, tables.incomplete(), through);
     parts.suspended().saveIn(connection);
     parts.letters().prepareCommit(connection);
     if (isAnySuspended()) {
@@ -266,13 +266,17 @@ final class ParcelTransaction {
     waiting.settle(row -> true);
   }
 
+  private void oneByOne(TableStep.Rows rows) throws SQLException {
+    parts.rows().oneByOne(connection, tables, rows);
+  }
+
   private void reset(TableStep.Reset reset) {
     Namespace name = reset.namespace();
     jobs.addReset(
         reset,
         () -> {
           waiting.settle(row -> row.collection().equals(name));
-          tables.sweeps().reset(reset, parts.rows()::oneByOne);
+          tables.sweeps().reset(reset, this::oneByOne);
           if (!reset.keepsRows() && !tables.table(name).isVersioned()) {
             tables.rowSecurity().noteRemoval(name);
             restoreAfterCascades(name, tables.foreignKeys().read());
@@ -294,7 +298,7 @@ final class ParcelTransaction {
             parts.letters().swept(connection, name, sweep.version());
             tables.rowSecurity().noteRemoval(name);
           }
-          tables.sweeps().sweep(sweep, parts.rows()::oneByOne);
+          tables.sweeps().sweep(sweep, this::oneByOne);
         });
   }
 
@@ -313,11 +317,9 @@ final class ParcelTransaction {
           tables.rowSecurity().verify();
           parts.letters().renamed(connection, from, to);
           if (keys.isReferenced(to)) {
-            tables
-                .dropsAndRenames()
-                .refillReferenced(rename, isSnapshotDue, parts.rows()::oneByOne);
+            tables.dropsAndRenames().refillReferenced(rename, isSnapshotDue, this::oneByOne);
           } else {
-            tables.dropsAndRenames().rename(from, to, rename.version(), parts.rows()::oneByOne);
+            tables.dropsAndRenames().rename(from, to, rename.version(), this::oneByOne);
           }
           parts.suspended().renamed(from, to);
           restoreAfterCascades(from, keys);
@@ -345,7 +347,7 @@ final class ParcelTransaction {
           tables.rowSecurity().noteDrop(name);
           tables.rowSecurity().verify();
           parts.letters().dropped(connection, name);
-          tables.dropsAndRenames().drop(name, version, parts.rows()::oneByOne);
+          tables.dropsAndRenames().drop(name, version, this::oneByOne);
           parts.suspended().end(name);
           if (tables.dropsAndRenames().deletesRows()) {
             restoreAfterCascades(name, keys);

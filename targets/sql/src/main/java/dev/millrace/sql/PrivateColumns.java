@@ -92,7 +92,7 @@ final class PrivateColumns {
         oldRows.isEmpty() ? List.of() : dialect.metadata().columnNames(connection, table);
     List<FieldColumn> clear = new ArrayList<>();
     List<FieldColumn> unknown = new ArrayList<>();
-    for (ColumnCatalog.Entry entry : catalog.entries(table)) {
+    for (ColumnEntry entry : catalog.entries(table)) {
       FieldColumn column = entry.column();
       List<String> hidden = hiddenIn(prefix, column);
       if (present.contains(column.name())

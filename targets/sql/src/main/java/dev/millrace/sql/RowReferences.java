@@ -91,7 +91,7 @@ record RowReferences(Dialect dialect, Connection connection, Catalog tables, For
     if (column.equals("id")) {
       return Stream.of(row.id());
     }
-    List<Cell> cells = Catalog.cells(List.of(row.row())).getFirst();
+    List<Cell> cells = RowCells.of(List.of(row.row())).getFirst();
     return shape.fields().orElse(List.of()).stream()
         .filter(it -> it.name().equals(column))
         .flatMap(it -> cells.stream().filter(cell -> cell.field().equals(it.field())))

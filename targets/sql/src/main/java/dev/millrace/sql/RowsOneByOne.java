@@ -1,7 +1,6 @@
 package dev.millrace.sql;
 
 import dev.millrace.table.TableStep;
-import java.sql.Connection;
 import java.sql.SQLException;
 
 /**
@@ -10,5 +9,5 @@ import java.sql.SQLException;
  */
 @FunctionalInterface
 interface RowsOneByOne {
-  void write(Connection connection, Catalog tables, TableStep.Rows rows) throws SQLException;
+  void write(TableStep.Rows rows) throws SQLException;
 }

@@ -113,7 +113,7 @@ public final class SqlTableUpgrade implements TableUpgrade {
         connection -> {
           Layout layout = state.layout(connection);
           List<Part> parts = new ArrayList<>();
-          Catalog tables = new Catalog(database, connection, config);
+          TableNames tables = new TableNames(dialect(), connection, config.name());
           if (!tables.isThere()) {
             return parts;
           }
@@ -140,13 +140,9 @@ public final class SqlTableUpgrade implements TableUpgrade {
   }
 
   /** Returns this pipeline's tables. Other pipelines may use the same schema. */
-  private Map<Namespace, String> own(Connection connection, Catalog tables) throws SQLException {
-    Map<Namespace, String> own = tables.known();
+  private Map<Namespace, String> own(Connection connection, TableNames tables) throws SQLException {
     Optional<Checkpoint> checkpoint = state.read(connection).flatMap(Stored::checkpoint);
-    if (checkpoint.isPresent()) {
-      own.keySet().retainAll(SqlSink.own(tables, checkpoint.get()));
-    }
-    return own;
+    return checkpoint.isPresent() ? tables.ofPipeline(checkpoint.get()) : tables.known();
   }
 
   private ChangedTypes changedTypes(Connection connection) {
@@ -175,7 +171,7 @@ public final class SqlTableUpgrade implements TableUpgrade {
         table,
         rows,
         bytes / Math.max(1, sample.size()) * rows,
-        typed.upgrading(namespace, table, Catalog.cells(sample)));
+        typed.upgrading(namespace, table, RowCells.of(sample)));
   }
 
   /** Returns the SQL condition for rows whose field columns are not filled yet. */

@@ -203,8 +203,8 @@ public final class SqlTableView implements TableView {
     return database.read(
         "listing the tables in",
         connection -> {
-          Catalog catalog = new Catalog(database, connection, config);
-          return catalog.isThere() ? catalog.known().keySet() : Set.of();
+          TableNames names = new TableNames(database.dialect(), connection, config.name());
+          return names.isThere() ? names.known().keySet() : Set.of();
         });
   }
 
@@ -419,8 +419,8 @@ public final class SqlTableView implements TableView {
 
   /** Returns the collection's table; empty if it is missing or lacks Millrace's columns. */
   private Optional<Found> table(Connection connection, Namespace namespace) throws SQLException {
-    Catalog catalog = new Catalog(database, connection, config);
-    Optional<String> name = catalog.isThere() ? catalog.nameOf(namespace) : Optional.empty();
+    TableNames names = new TableNames(database.dialect(), connection, config.name());
+    Optional<String> name = names.isThere() ? names.of(namespace) : Optional.empty();
     if (name.isEmpty()) {
       return Optional.empty();
     }

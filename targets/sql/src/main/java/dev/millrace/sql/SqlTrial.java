@@ -71,8 +71,8 @@ public final class SqlTrial {
         database.read(
             "reading the names of tables in",
             connection -> {
-              Catalog catalog = new Catalog(database, connection, config);
-              return catalog.isThere() ? catalog.known().keySet() : Set.of();
+              TableNames names = new TableNames(database.dialect(), connection, config.name());
+              return names.isThere() ? names.known().keySet() : Set.of();
             });
     return trial.documents().stream()
         .map(Change.Read::namespace)

@@ -10,7 +10,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.bson.BsonArray;
 import org.bson.BsonInvalidOperationException;
 import org.bson.json.JsonParseException;
 import org.jspecify.annotations.Nullable;
@@ -55,7 +54,7 @@ final class StoredCells {
     }
     try {
       List<String> known =
-          fieldNames(stored).stream()
+          FieldValues.fieldNames(stored).stream()
               .filter(name -> fields.stream().anyMatch(column -> column.field().equals(name)))
               .toList();
       return known.isEmpty() ? null : FieldValues.array(known);
@@ -68,14 +67,10 @@ final class StoredCells {
   /** Parses {@code _mismatches}. Returns no fields if another program wrote an invalid value. */
   static List<String> fieldNamesIfValid(@Nullable String mismatches) {
     try {
-      return mismatches == null ? List.of() : fieldNames(mismatches);
+      return mismatches == null ? List.of() : FieldValues.fieldNames(mismatches);
     } catch (JsonParseException | BsonInvalidOperationException e) {
       return List.of();
     }
-  }
-
-  static List<String> fieldNames(String mismatches) {
-    return BsonArray.parse(mismatches).stream().map(name -> name.asString().getValue()).toList();
   }
 
   /** Converts a stored row back to cells. A field that did not fit gets a cell without a value. */
@@ -101,7 +96,7 @@ final class StoredCells {
       }
     }
     if (held.mismatches() != null) {
-      for (String field : fieldNames(held.mismatches())) {
+      for (String field : FieldValues.fieldNames(held.mismatches())) {
         cells.add(new Cell(field, types.getOrDefault(field, ColumnType.TEXT), null));
       }
     }
@@ -122,7 +117,7 @@ final class StoredCells {
     Map<String, Long> counts = new HashMap<>();
     StatementQueue.RowReader reader =
         row -> {
-          for (String field : fieldNames(row.getString(1))) {
+          for (String field : FieldValues.fieldNames(row.getString(1))) {
             counts.merge(field, row.getLong(2), Long::sum);
           }
         };

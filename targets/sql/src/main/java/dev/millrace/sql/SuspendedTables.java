@@ -161,9 +161,9 @@ final class SuspendedTables extends Suspensions {
   /**
    * Suspends incomplete tables, so that they get new snapshots. Only warns if snapshots are off.
    */
-  void addIncomplete(Connection connection, Catalog tables, Checkpoint through)
+  void addIncomplete(Connection connection, Map<Namespace, String> incomplete, Checkpoint through)
       throws SQLException {
-    for (Map.Entry<Namespace, String> entry : tables.incomplete().entrySet()) {
+    for (Map.Entry<Namespace, String> entry : incomplete.entrySet()) {
       Namespace name = entry.getKey();
       CollectionCopy copy = through.copy().collections().get(name);
       if (copy != null && copy.status() == CollectionCopy.Status.LEFT) {
@@ -180,6 +180,6 @@ final class SuspendedTables extends Suspensions {
             entry.getValue());
       }
     }
-    tables.incomplete().clear();
+    incomplete.clear();
   }
 }

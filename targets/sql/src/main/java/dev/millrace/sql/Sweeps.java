@@ -41,7 +41,7 @@ final class Sweeps {
     tables.mismatches().cleared(step.namespace());
     Namespace namespace = step.namespace();
     Table table = tables.table(namespace);
-    if (typed.isPresent() && TextIds.areNeededIn(table.columns(), dialect, connection)) {
+    if (typed.isPresent() && ColumnReview.hasUnjoinableIds(table.columns(), dialect, connection)) {
       // Add the column for text ids now: every row needs a value, so only a snapshot can fill it.
       table = tables.withColumns(table, namespace, TextIds.COLUMN);
     }
@@ -170,7 +170,6 @@ final class Sweeps {
         .remove(
             ranges -> table.removeAll(ranges, condition, version),
             config.softDeletes() ? condition + " AND deleted_at IS NULL" : condition,
-            tables,
             namespace,
             version,
             oneByOne);

@@ -38,7 +38,7 @@ final class TableColumns {
       String name,
       String prefix,
       FieldRules rules,
-      List<ColumnCatalog.Entry> entries,
+      List<ColumnEntry> entries,
       Set<String> names) {
     this(namespace, name, prefix, rules, entries, names, Set.of());
   }
@@ -51,7 +51,7 @@ final class TableColumns {
       String name,
       String prefix,
       FieldRules rules,
-      List<ColumnCatalog.Entry> entries,
+      List<ColumnEntry> entries,
       Set<String> names,
       Set<String> late) {
     this.namespace = namespace;
@@ -61,15 +61,12 @@ final class TableColumns {
     this.late = late;
     this.waiting =
         entries.stream()
-            .map(ColumnCatalog.Entry::column)
+            .map(ColumnEntry::column)
             .filter(it -> late.contains(it.field()) && !names.contains(it.name()))
             .toList();
     this.present =
-        entries.stream()
-            .map(ColumnCatalog.Entry::column)
-            .filter(it -> names.contains(it.name()))
-            .toList();
-    for (ColumnCatalog.Entry entry : entries) {
+        entries.stream().map(ColumnEntry::column).filter(it -> names.contains(it.name())).toList();
+    for (ColumnEntry entry : entries) {
       String field = entry.column().field();
       byField.put(field, entry.column());
       flattened.addAll(FieldPaths.parents(field));

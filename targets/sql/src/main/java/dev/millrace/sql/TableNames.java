@@ -1,5 +1,6 @@
 package dev.millrace.sql;
 
+import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Finding;
 import dev.millrace.model.Namespace;
 import dev.millrace.source.PrivateFields;
@@ -73,6 +74,18 @@ final class TableNames {
                     dialect.original(row.getString(1)), dialect.original(row.getString(2))),
                 row.getString(3)));
     return known;
+  }
+
+  /**
+   * Returns the tables of the pipeline with this checkpoint. Without snapshots a checkpoint lists
+   * no collections, so the result then includes the tables of other pipelines.
+   */
+  Map<Namespace, String> ofPipeline(Checkpoint checkpoint) throws SQLException {
+    Map<Namespace, String> tables = known();
+    if (!checkpoint.copy().collections().isEmpty()) {
+      tables.keySet().retainAll(checkpoint.copy().collections().keySet());
+    }
+    return tables;
   }
 
   /** Returns the table names of all collections. */

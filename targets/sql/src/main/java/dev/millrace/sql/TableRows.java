@@ -62,11 +62,6 @@ final class TableRows {
   }
 
   @FunctionalInterface
-  interface Statements {
-    void run() throws SQLException;
-  }
-
-  @FunctionalInterface
   interface InRanges {
     void run(KeyRanges ranges) throws SQLException;
   }
@@ -76,9 +71,8 @@ final class TableRows {
   }
 
   /** Deletes all rows, regardless of their versions. */
-  void delete(Catalog tables, Namespace namespace, String version, RowsOneByOne oneByOne)
-      throws SQLException {
-    remove(KeyRanges::deleteAll, ALL, tables, namespace, version, oneByOne);
+  void delete(Namespace namespace, String version, RowsOneByOne oneByOne) throws SQLException {
+    remove(KeyRanges::deleteAll, ALL, namespace, version, oneByOne);
   }
 
   /**
@@ -88,12 +82,7 @@ final class TableRows {
    * @param condition selects the same rows, to remove them one by one if {@code all} is rejected
    */
   void remove(
-      InRanges all,
-      String condition,
-      Catalog tables,
-      Namespace namespace,
-      String version,
-      RowsOneByOne oneByOne)
+      InRanges all, String condition, Namespace namespace, String version, RowsOneByOne oneByOne)
       throws SQLException {
     if (!isAccepted(all)) {
       ranges()
@@ -103,7 +92,7 @@ final class TableRows {
                   each(
                       NO_DOCUMENT,
                       range + " AND " + condition,
-                      rows(tables, namespace, oneByOne),
+                      rows(namespace, oneByOne),
                       (held, document, marked, fields) ->
                           new Row.Gone(held.compareTo(version) > 0 ? held : version)));
     }
@@ -125,8 +114,7 @@ final class TableRows {
    * Copies all rows to another table, replacing rows with the same id. A row without a version
    * counts as the oldest. Soft-deleted rows are left out if that table has no {@code deleted_at}.
    */
-  void copy(Catalog tables, Namespace namespace, TableShape to, RowsOneByOne oneByOne)
-      throws SQLException {
+  void copy(Namespace namespace, TableShape to, RowsOneByOne oneByOne) throws SQLException {
     boolean mayDuplicate =
         !to.columns().hasUniqueId() && isAny(connection, dialect.quoted(to.name()), ALL);
     if (mayDuplicate
@@ -141,8 +129,6 @@ final class TableRows {
           // has marked as deleted.
           rows ->
               oneByOne.write(
-                  connection,
-                  tables,
                   new TableStep.Rows(
                       Map.of(namespace, rows), Map.of(namespace, rows.keySet()), false)),
           (version, document, marked, fields) -> {
@@ -242,7 +228,7 @@ final class TableRows {
    * Runs the statements. Undoes them and returns false after a rejected row or a timeout.
    * Statements that are held back fail later, and the sink then repeats them without holding them.
    */
-  private boolean succeeds(Statements statements) throws SQLException {
+  private boolean succeeds(StatementQueue.Task statements) throws SQLException {
     if (StatementQueue.of(connection).isHolding()) {
       statements.run();
       return true;
@@ -268,10 +254,8 @@ final class TableRows {
     void write(Map<String, Row> rows) throws SQLException;
   }
 
-  private Rows rows(Catalog tables, Namespace namespace, RowsOneByOne oneByOne) {
-    return rows ->
-        oneByOne.write(
-            connection, tables, new TableStep.Rows(Map.of(namespace, rows), Map.of(), false));
+  private Rows rows(Namespace namespace, RowsOneByOne oneByOne) {
+    return rows -> oneByOne.write(new TableStep.Rows(Map.of(namespace, rows), Map.of(), false));
   }
 
   private void each(String document, String condition, Rows written, Made made)

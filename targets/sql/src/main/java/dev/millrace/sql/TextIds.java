@@ -2,14 +2,11 @@ package dev.millrace.sql;
 
 import dev.millrace.table.ColumnType;
 import dev.millrace.table.FieldRules;
-import java.sql.Connection;
-import java.sql.SQLException;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
-import java.util.stream.Collectors;
 
 /**
  * Decides whether a table needs a column for {@link FieldRules#ID_AS_TEXT}. The column {@code id}
@@ -48,23 +45,11 @@ final class TextIds {
     return false;
   }
 
-  /** Whether a join would miss a stored row for that reason. Reads ranges of the primary key. */
-  static boolean areNeededIn(TableColumns table, Dialect dialect, Connection connection)
-      throws SQLException {
-    String ranges =
-        unjoinable(table).stream()
-            .map(it ->
-                "SELECT 1 FROM %s WHERE id >= '%s' AND id < '%s#'"
-                    .formatted(dialect.quoted(table.name()), it, it.substring(0, it.length() - 1)))
-            .collect(Collectors.joining(" UNION ALL "));
-    return !ranges.isEmpty() && Queries.any(connection, ranges + " LIMIT 1");
-  }
-
   /**
    * Returns the prefixes of the ids that no column can join. Each ends with a quote, so {@code #},
    * the next character, gives the upper bound of its range.
    */
-  private static List<String> unjoinable(TableColumns table) {
+  static List<String> unjoinable(TableColumns table) {
     if (table.column(FieldRules.ID_AS_TEXT).isPresent()
         || !table.rules().hasColumn(FieldRules.ID)) {
       return List.of();

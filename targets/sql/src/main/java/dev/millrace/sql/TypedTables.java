@@ -367,7 +367,7 @@ final class TypedTables {
   }
 
   /** Runs the statements. If they open the collection's table, it does not update its history. */
-  void withoutHistory(Namespace namespace, TableRows.Statements statements) throws SQLException {
+  void withoutHistory(Namespace namespace, StatementQueue.Task statements) throws SQLException {
     pausedHistories.add(namespace);
     try {
       statements.run();
