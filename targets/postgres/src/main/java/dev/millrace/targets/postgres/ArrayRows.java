@@ -41,7 +41,7 @@ final class ArrayRows {
   void addFields(List<FieldColumn> fields) {
     for (FieldColumn field : fields) {
       add(
-          PostgresDialect.quote(field.name()),
+          Identifiers.quote(field.name()),
           field.type().isBytes() ? "bytea" : "text",
           it -> PostgresValues.cast(field.type(), it));
     }

@@ -1,6 +1,7 @@
 package dev.millrace.targets.postgres;
 
 import dev.millrace.model.MillraceException;
+import dev.millrace.sql.Dialect;
 import dev.millrace.sql.Queries;
 import dev.millrace.sql.StatementQueue;
 import dev.millrace.sql.TableShape;
@@ -36,7 +37,7 @@ final class ParallelWrite {
   private static final String IN_FAILED_TRANSACTION = "25P02";
 
   private final Connection main;
-  private final PostgresDialect dialect;
+  private final Dialect dialect;
   private final String pipeline;
   private final TableShape table;
   private final SideConnections sides;
@@ -65,11 +66,7 @@ final class ParallelWrite {
   }
 
   ParallelWrite(
-      Connection main,
-      PostgresDialect dialect,
-      TableShape table,
-      SideConnections sides,
-      Writer writer) {
+      Connection main, Dialect dialect, TableShape table, SideConnections sides, Writer writer) {
     this.main = main;
     this.dialect = dialect;
     this.pipeline = sides.pipeline();

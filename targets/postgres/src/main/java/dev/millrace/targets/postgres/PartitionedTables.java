@@ -1,5 +1,6 @@
 package dev.millrace.targets.postgres;
 
+import dev.millrace.sql.Dialect;
 import dev.millrace.sql.KeyRanges;
 import dev.millrace.sql.Queries;
 import dev.millrace.table.ColumnType;
@@ -59,7 +60,7 @@ final class PartitionedTables {
    * @return the type to write; empty if the field needs a new column
    */
   static Optional<ColumnType> preparedType(
-      Connection connection, PostgresDialect dialect, String table, String column, ColumnType found)
+      Connection connection, Dialect dialect, String table, String column, ColumnType found)
       throws SQLException {
     List<String> role = Queries.texts(connection, ROLE_OF_COLUMN, dialect.quoted(table), column);
     if (role.isEmpty()) {
@@ -71,7 +72,7 @@ final class PartitionedTables {
     }
     boolean fits =
         dialect.columnValues().definition(found).split(" ", 2)[0].equalsIgnoreCase(declared);
-    String hasValue = PostgresDialect.quote(column) + " IS NOT NULL";
+    String hasValue = Identifiers.quote(column) + " IS NOT NULL";
     return fits && !new KeyRanges(connection, dialect, table).isAny(hasValue)
         ? Optional.of(found)
         : Optional.empty();

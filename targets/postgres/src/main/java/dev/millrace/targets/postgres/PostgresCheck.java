@@ -72,6 +72,6 @@ public final class PostgresCheck {
   }
 
   private static String quoted(String name) {
-    return PostgresDialect.quote(name);
+    return Identifiers.quote(name);
   }
 }

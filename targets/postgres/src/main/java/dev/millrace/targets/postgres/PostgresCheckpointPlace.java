@@ -26,6 +26,6 @@ record PostgresCheckpointPlace(PostgresTarget config, String pipeline)
 
   @Override
   public MillraceException closed() {
-    return PostgresDatabase.closed(PostgresUrl.of(config, pipeline).shown(), null);
+    return PostgresDatabase.closed(config.driverUrl(pipeline).shown(), null);
   }
 }

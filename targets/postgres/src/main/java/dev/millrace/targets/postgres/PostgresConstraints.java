@@ -155,7 +155,7 @@ record PostgresConstraints(PostgresDialect dialect) implements SqlConstraints {
                 Stream.of("document"),
                 table.fields().orElse(List.of()).stream().map(FieldColumn::name))
             .filter(unique::containsKey)
-            .map(column -> PostgresDialect.quote(column) + " = " + unique.get(column))
+            .map(column -> Identifiers.quote(column) + " = " + unique.get(column))
             .collect(Collectors.joining(", "));
     if (!sets.isEmpty()) {
       ArrayParameters parameters = new ArrayParameters(connection);

@@ -3,7 +3,6 @@ package dev.millrace.targets.postgres;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.RawValue;
-import dev.millrace.sql.Database;
 import dev.millrace.sql.Dialect;
 import dev.millrace.sql.EarlyWrites;
 import dev.millrace.sql.Queries;
@@ -26,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * connection may stay open forever. So the server ends a session of Millrace that is idle in a
  * transaction for ten seconds. Another instance that waits for the lock ends it after one second.
  */
-final class PostgresDatabase implements Database {
+final class PostgresDatabase implements SideDatabase {
   /**
    * Longer keys are hashed, because an index entry can have only 2,704 bytes, a third of a page.
    */
@@ -79,7 +78,7 @@ final class PostgresDatabase implements Database {
 
   /** Connects without a limit for silence, because the engine watches a sink. */
   static PostgresDatabase openForSink(PostgresTarget config, String pipeline) {
-    PostgresUrl url = PostgresUrl.of(config, pipeline);
+    PostgresUrl url = config.driverUrl(pipeline);
     PostgresSession session = PostgresSession.open(url);
     try {
       SideConnections sides =
@@ -135,7 +134,7 @@ final class PostgresDatabase implements Database {
   boolean createSchema(Connection it) throws SQLException {
     boolean missing = !hasSchema(it);
     if (missing) {
-      execute("CREATE SCHEMA " + PostgresDialect.quote(dialect.schema()));
+      execute("CREATE SCHEMA " + Identifiers.quote(dialect.schema()));
     }
     return missing;
   }
@@ -173,8 +172,8 @@ final class PostgresDatabase implements Database {
     }
   }
 
-  /** Whether others can still connect. Several pipelines may have connected at the same time. */
-  boolean leavesRoomForOthers() {
+  @Override
+  public boolean leavesRoomForOthers() {
     return write("counting the connections of", ConnectionLimits::spare) >= 0
         && !session.isPoolExhausted();
   }

@@ -1,6 +1,6 @@
 package dev.millrace.targets.postgres;
 
-import static dev.millrace.targets.postgres.PostgresDialect.quote;
+import static dev.millrace.targets.postgres.Identifiers.quote;
 
 import dev.millrace.sql.ExclusiveStatements;
 import dev.millrace.sql.FieldColumn;
@@ -96,7 +96,7 @@ record PostgresDdl(PostgresDialect dialect) implements SqlDdl {
         .formatted(
             quote(name),
             dialect.quoted(table),
-            String.join(", ", columns.stream().map(PostgresDialect::quote).toList()));
+            String.join(", ", columns.stream().map(Identifiers::quote).toList()));
   }
 
   @Override

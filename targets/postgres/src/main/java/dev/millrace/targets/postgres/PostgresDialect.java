@@ -26,10 +26,6 @@ record PostgresDialect(String schema, ServerEncoding encoding) implements Dialec
     this(schema, ServerEncoding.UNICODE);
   }
 
-  static String quote(String name) {
-    return '"' + name.replace("\"", "\"\"") + '"';
-  }
-
   @Override
   public SqlDdl ddl() {
     return new PostgresDdl(this);
@@ -72,7 +68,7 @@ record PostgresDialect(String schema, ServerEncoding encoding) implements Dialec
 
   @Override
   public String quoted(String table) {
-    return quote(schema) + "." + quote(table);
+    return Identifiers.quote(schema) + "." + Identifiers.quote(table);
   }
 
   @Override
@@ -116,6 +112,6 @@ record PostgresDialect(String schema, ServerEncoding encoding) implements Dialec
 
   @Override
   public String quotedColumn(String name) {
-    return quote(name);
+    return Identifiers.quote(name);
   }
 }

@@ -1,5 +1,6 @@
 package dev.millrace.targets.postgres;
 
+import dev.millrace.sql.Dialect;
 import dev.millrace.sql.ElementRange;
 import dev.millrace.sql.ElementRow;
 import dev.millrace.sql.ElementWriter;
@@ -21,7 +22,7 @@ final class PostgresElements implements ElementWriter {
   private final ArrayRows given = new ArrayRows();
 
   PostgresElements(
-      Connection connection, PostgresDialect dialect, String table, List<FieldColumn> columns) {
+      Connection connection, Dialect dialect, String table, List<FieldColumn> columns) {
     this.connection = connection;
     this.dml = dialect.dml();
     this.table = dialect.quoted(table);

@@ -1,6 +1,6 @@
 package dev.millrace.targets.postgres;
 
-import static dev.millrace.targets.postgres.PostgresDialect.quote;
+import static dev.millrace.targets.postgres.Identifiers.quote;
 
 import dev.millrace.sql.SqlErrors;
 import dev.millrace.sql.TableError;

@@ -32,6 +32,11 @@ final class PostgresFailures {
   static final String OUT_OF_MEMORY = "53200";
 
   /**
+   * Millrace's own SQLSTATE for "row security can hide rows", in the class of access violations.
+   */
+  static final String HIDDEN_ROWS = "42MR1";
+
+  /**
    * The states for untranslatable or invalid characters. Their messages quote the names of
    * encodings, not values, so they need no redaction.
    */
@@ -163,8 +168,7 @@ final class PostgresFailures {
                   + answer
                   + ". Correct its name in the URL, or create it with CREATE DATABASE",
               e);
-      case RowPolicies.HIDDEN_ROWS ->
-          Failure.transientFailure("MR-POSTGRES-PRIVILEGE", failed + reason(e), e);
+      case HIDDEN_ROWS -> Failure.transientFailure("MR-POSTGRES-PRIVILEGE", failed + reason(e), e);
       case "42501" ->
           Failure.transientFailure(
               "MR-POSTGRES-PRIVILEGE",

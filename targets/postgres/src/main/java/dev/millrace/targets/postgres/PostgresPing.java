@@ -16,7 +16,7 @@ final class PostgresPing implements Probe {
    * @param timeoutSeconds how long connecting and each answer may take
    */
   PostgresPing(PostgresTarget config, int timeoutSeconds) {
-    this.url = PostgresUrl.of(config, "health");
+    this.url = config.driverUrl("health");
     this.timeoutSeconds = timeoutSeconds;
     // A pooler may send each query to another session, which lacks the prepared statement.
     url.properties().setProperty("prepareThreshold", "0");

@@ -1,5 +1,6 @@
 package dev.millrace.targets.postgres;
 
+import dev.millrace.sql.Dialect;
 import dev.millrace.sql.FieldColumn;
 import dev.millrace.sql.FieldValues;
 import dev.millrace.sql.OptionalColumns;
@@ -23,7 +24,7 @@ import java.util.stream.Collectors;
  */
 final class PostgresRows implements RowWriter {
   private final Connection connection;
-  private final PostgresDialect dialect;
+  private final Dialect dialect;
   private final String table;
   private final OptionalColumns columns;
   private final boolean softDeletes;
@@ -36,7 +37,7 @@ final class PostgresRows implements RowWriter {
   private final String upsert;
   private final String delete;
 
-  PostgresRows(Connection connection, PostgresDialect dialect, TableShape shape) {
+  PostgresRows(Connection connection, Dialect dialect, TableShape shape) {
     this.connection = connection;
     this.columns = shape.columns();
     this.softDeletes = shape.softDeletes();

@@ -52,6 +52,10 @@ public record PostgresTarget(
     this(url, login, schema, tables, USUAL_SNAPSHOT_CONNECTIONS);
   }
 
+  PostgresUrl driverUrl(String pipeline) {
+    return PostgresUrl.of(url, login, pipeline);
+  }
+
   private PostgresTarget with(DeclaredTypes types) {
     return new PostgresTarget(url, login, schema, tables.with(types), snapshotConnections);
   }

@@ -1,6 +1,9 @@
 package dev.millrace.targets.postgres;
 
 import dev.millrace.model.Failure;
+import dev.millrace.settings.DatabaseLogin;
+import dev.millrace.settings.Secret;
+import java.util.Optional;
 import java.util.Properties;
 
 /**
@@ -11,8 +14,8 @@ import java.util.Properties;
  */
 record PostgresUrl(String jdbc, String shown, Properties properties) {
 
-  static PostgresUrl of(PostgresTarget config, String pipeline) {
-    String url = config.url().reveal();
+  static PostgresUrl of(Secret address, Optional<DatabaseLogin> configuredLogin, String pipeline) {
+    String url = address.reveal();
     String rest = url.substring(url.indexOf("://") + 3);
     int path = rest.indexOf('/');
     String authority = path < 0 ? rest : rest.substring(0, path);
@@ -23,12 +26,10 @@ record PostgresUrl(String jdbc, String shown, Properties properties) {
     if (at >= 0) {
       login(authority.substring(0, at), properties);
     }
-    config
-        .login()
-        .ifPresent(login -> {
-          properties.setProperty("user", login.user());
-          properties.setProperty("password", login.password().reveal());
-        });
+    configuredLogin.ifPresent(login -> {
+      properties.setProperty("user", login.user());
+      properties.setProperty("password", login.password().reveal());
+    });
     properties.setProperty("ApplicationName", "millrace " + pipeline);
     properties.setProperty("tcpKeepAlive", "true");
     properties.setProperty("socketFactory", KeepAliveSockets.class.getName());

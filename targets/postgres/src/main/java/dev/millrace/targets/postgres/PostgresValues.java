@@ -66,7 +66,7 @@ record PostgresValues(ServerEncoding encoding) implements ColumnValues {
 
   @Override
   public String selected(FieldColumn column) {
-    String name = PostgresDialect.quote(column.name());
+    String name = Identifiers.quote(column.name());
     return switch (column.type()) {
       // The same format as in a cell, including years after 9999 and BC.
       case TIMESTAMP ->

@@ -12,8 +12,6 @@ import org.postgresql.util.ServerErrorMessage;
 
 /** Finds the tables whose row security policies can hide rows from Millrace. */
 final class RowPolicies {
-  /** A SQLSTATE that Millrace defines itself, in the class of access rule violations. */
-  static final String HIDDEN_ROWS = "42MR1";
 
   private static final String GIVEN = "SELECT * FROM given WHERE command <> 'RELATED'";
 
@@ -71,8 +69,8 @@ final class RowPolicies {
                           row.getString(2),
                           table,
                           row.getString(3),
-                          remedy(table, PostgresDialect.quote(row.getString(3)))),
-                  HIDDEN_ROWS));
+                          remedy(table, Identifiers.quote(row.getString(3)))),
+                  PostgresFailures.HIDDEN_ROWS));
         },
         connection.createArrayOf(
             "text", accesses.stream().map(Access::table).toArray(String[]::new)),

@@ -9,11 +9,11 @@ import org.jspecify.annotations.Nullable;
  * writes, and any thread may close it.
  */
 final class SideConnection implements AutoCloseable {
-  private final Supplier<PostgresDatabase> opener;
-  private volatile @Nullable PostgresDatabase database;
+  private final Supplier<SideDatabase> opener;
+  private volatile @Nullable SideDatabase database;
   private volatile boolean isClosed;
 
-  SideConnection(Supplier<PostgresDatabase> opener) {
+  SideConnection(Supplier<SideDatabase> opener) {
     this.opener = opener;
   }
 
@@ -21,7 +21,7 @@ final class SideConnection implements AutoCloseable {
    * Returns false, without doing the work, if a new connection leaves too few for other clients.
    */
   boolean write(Database.Work<?> work) {
-    PostgresDatabase open = database;
+    SideDatabase open = database;
     if (open == null) {
       open = opener.get();
       database = open;
@@ -37,7 +37,7 @@ final class SideConnection implements AutoCloseable {
   @Override
   public void close() {
     isClosed = true;
-    PostgresDatabase open = database;
+    SideDatabase open = database;
     if (open != null) {
       open.close();
     }

@@ -28,7 +28,7 @@ final class SideConnections implements AutoCloseable {
   private final String database;
   private final String pipeline;
   private final int most;
-  private final Supplier<PostgresDatabase> opener;
+  private final Supplier<SideDatabase> opener;
   private final Set<SideConnection> all = new HashSet<>();
   private final Queue<SideConnection> idle = new ArrayDeque<>();
   private boolean hasReportedUse;
@@ -39,7 +39,7 @@ final class SideConnections implements AutoCloseable {
   private boolean isClosed;
   private volatile EarlyWrites permitted = EarlyWrites.NONE;
 
-  SideConnections(String database, String pipeline, int most, Supplier<PostgresDatabase> opener) {
+  SideConnections(String database, String pipeline, int most, Supplier<SideDatabase> opener) {
     this.database = database;
     this.pipeline = pipeline;
     this.most = most;

@@ -1,5 +1,6 @@
 package dev.millrace.targets.postgres;
 
+import dev.millrace.sql.Dialect;
 import dev.millrace.sql.FieldColumn;
 import dev.millrace.sql.FieldValues;
 import dev.millrace.sql.Queries;
@@ -16,7 +17,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
-import org.bson.BsonArray;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.PGConnection;
 import org.slf4j.Logger;
@@ -39,7 +39,7 @@ final class SnapshotCopy {
 
   private volatile boolean hasFailed;
 
-  SnapshotCopy(PostgresDialect dialect, TableShape shape) {
+  SnapshotCopy(Dialect dialect, TableShape shape) {
     this.table = dialect.quoted(shape.name());
     this.shape = shape;
     this.fields = shape.fields().orElse(List.of());
@@ -59,7 +59,7 @@ final class SnapshotCopy {
   }
 
   /** Returns the type's name in {@code pg_type}. */
-  private static String typeName(PostgresDialect dialect, ColumnType type) {
+  private static String typeName(Dialect dialect, ColumnType type) {
     return type == ColumnType.BOOLEAN
         ? "bool"
         : dialect.columnValues().definition(type).split(" ")[0].toLowerCase(Locale.ROOT);
@@ -116,7 +116,7 @@ final class SnapshotCopy {
     List<String> instants = rows.instants();
     Map<String, byte[]> times = new HashMap<>();
     String names =
-        types.keySet().stream().map(PostgresDialect::quote).collect(Collectors.joining(", "));
+        types.keySet().stream().map(Identifiers::quote).collect(Collectors.joining(", "));
     String sql = "COPY %s (%s) FROM STDIN (FORMAT binary)".formatted(table, names);
     try (CopyRows out =
         new CopyRows(
@@ -146,7 +146,7 @@ final class SnapshotCopy {
     }
     out.value(changedAt);
     String mismatches = row.mismatches();
-    out.value(mismatches == null ? null : BinaryValues.texts(names(mismatches)));
+    out.value(mismatches == null ? null : BinaryValues.texts(FieldValues.fieldNames(mismatches)));
   }
 
   private static void add(ColumnType type, @Nullable Object stored, CopyRows out) {
@@ -157,9 +157,5 @@ final class SnapshotCopy {
     } else {
       out.value(BinaryValues.of(type, stored));
     }
-  }
-
-  private static List<String> names(String jsonArray) {
-    return BsonArray.parse(jsonArray).stream().map(name -> name.asString().getValue()).toList();
   }
 }

@@ -1,5 +1,6 @@
 package dev.millrace.targets.postgres;
 
+import dev.millrace.sql.Dialect;
 import dev.millrace.sql.EarlyWrites;
 import dev.millrace.sql.Queries;
 import dev.millrace.sql.StatementQueue;
@@ -23,7 +24,7 @@ final class SnapshotWriter {
   private static final int FEWEST_ROWS_AMONG_TABLES = 2_000;
 
   private final Connection main;
-  private final PostgresDialect dialect;
+  private final Dialect dialect;
   private final TableShape shape;
   private final SnapshotCopy copy;
   private final ParallelWrite.Writer upsert;
@@ -34,8 +35,7 @@ final class SnapshotWriter {
     SEVERAL_CONNECTIONS
   }
 
-  SnapshotWriter(
-      Connection main, PostgresDialect dialect, TableShape shape, ParallelWrite.Writer upsert) {
+  SnapshotWriter(Connection main, Dialect dialect, TableShape shape, ParallelWrite.Writer upsert) {
     this.main = main;
     this.dialect = dialect;
     this.shape = shape;

@@ -1,5 +1,6 @@
 package dev.millrace.targets.postgres;
 
+import dev.millrace.sql.Dialect;
 import dev.millrace.sql.Queries;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -23,8 +24,7 @@ final class StalledSessions {
    * Ends only sessions of the same user, which is all that an ordinary user may end. Other programs
    * can share a name that the URL sets, so such a session must also be writing the state.
    */
-  static void end(Connection connection, PostgresDialect dialect, String database)
-      throws SQLException {
+  static void end(Connection connection, Dialect dialect, String database) throws SQLException {
     Queries.select(
         connection,
 """

@@ -36,7 +36,7 @@ public final class TemporarySchema {
    * @throws MillraceException when that fails
    */
   public Connection connect() {
-    return PostgresSession.connect(PostgresUrl.of(config, "look"));
+    return PostgresSession.connect(config.driverUrl("look"));
   }
 
   /**

@@ -147,7 +147,7 @@ class PostgresTlsTest {
             .formatted(postgres.url(), authorities, certificate, key, options);
     PostgresTarget target =
         new PostgresTarget(new Secret(url), Optional.empty(), "public", TableOptions.USUAL);
-    try (Connection connection = PostgresSession.connect(PostgresUrl.of(target, "tls"));
+    try (Connection connection = PostgresSession.connect(target.driverUrl("tls"));
         Statement statement = connection.createStatement();
         ResultSet row =
             statement.executeQuery(

@@ -48,7 +48,7 @@ class PostgresWaitsTest {
 
   @Test
   void countsARunningStatementAsProgressAndEndsItWithItsConnection() {
-    PostgresSession session = PostgresSession.open(PostgresUrl.of(target, "orders"));
+    PostgresSession session = PostgresSession.open(target.driverUrl("orders"));
     try {
       assertThat(session.isMakingProgress(Duration.ZERO)).isFalse();
 
@@ -84,7 +84,7 @@ class PostgresWaitsTest {
   @Test
   void successorEndsASessionWhoseAnswerIsNotRead() throws SQLException {
     try (Sink next = target.open("orders");
-        Connection lost = PostgresSession.connect(PostgresUrl.of(target, "orders"))) {
+        Connection lost = PostgresSession.connect(target.driverUrl("orders"))) {
       next.fence(new Term(1), Optional.empty());
       lost.setAutoCommit(false);
       Queries.execute(lost, "UPDATE %s.millrace_state SET term = term".formatted(schema.name()));

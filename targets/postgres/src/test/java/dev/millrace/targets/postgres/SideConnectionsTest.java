@@ -242,7 +242,7 @@ class SideConnectionsTest {
     Delivery delivery = sendToGates(4);
     terminate(sessions("NOT " + IS_MAIN).getFirst());
     PostgresTarget config = schema.config(ColumnSetup.settings(settings));
-    try (Connection stalled = PostgresSession.connect(PostgresUrl.of(config, schema.name()))) {
+    try (Connection stalled = PostgresSession.connect(config.driverUrl(schema.name()))) {
       stalled.setAutoCommit(false);
       String itself = "pid = " + Queries.texts(stalled, "SELECT pg_backend_pid()").getFirst();
       await()

@@ -190,7 +190,7 @@ class SnapshotCopyTest {
 
   @Test
   void nextLeaderEndsASessionThatStoppedInTheMiddle() throws SQLException {
-    PostgresUrl url = PostgresUrl.of(schema.config(TableOptions.USUAL), schema.name());
+    PostgresUrl url = schema.config(TableOptions.USUAL).driverUrl(schema.name());
     try (Connection stopped = PostgresSession.connect(url);
         Sink next = open()) {
       stopped.setAutoCommit(false);
