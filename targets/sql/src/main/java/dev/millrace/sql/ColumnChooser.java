@@ -2,6 +2,16 @@ package dev.millrace.sql;
 
 import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
+import dev.millrace.sql.columns.ColumnEntry;
+import dev.millrace.sql.columns.ColumnNames;
+import dev.millrace.sql.columns.ColumnPlan;
+import dev.millrace.sql.columns.ColumnPlanner;
+import dev.millrace.sql.columns.FieldColumn;
+import dev.millrace.sql.columns.FieldPaths;
+import dev.millrace.sql.columns.NewColumns;
+import dev.millrace.sql.columns.TableColumns;
+import dev.millrace.sql.columns.TextIds;
+import dev.millrace.sql.state.ColumnSettings;
 import dev.millrace.table.Cell;
 import dev.millrace.table.ColumnOptions;
 import dev.millrace.table.ColumnType;

@@ -5,7 +5,7 @@ import dev.millrace.codes.Reaction;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The codes of {@link ColumnWarnings} that mean the same in each database. */
+/** The codes of {@code ColumnWarnings} that mean the same in each database. */
 public final class ColumnCodes {
   private ColumnCodes() {}
 

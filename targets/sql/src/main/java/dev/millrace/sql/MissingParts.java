@@ -1,7 +1,15 @@
 package dev.millrace.sql;
 
 import dev.millrace.model.Namespace;
-import dev.millrace.sql.ExclusiveStatements.Refusal;
+import dev.millrace.sql.columns.FieldColumn;
+import dev.millrace.sql.columns.FieldValues;
+import dev.millrace.sql.columns.TableColumns;
+import dev.millrace.sql.database.Dialect;
+import dev.millrace.sql.database.ExclusiveStatements.Refusal;
+import dev.millrace.sql.state.ColumnCatalog;
+import dev.millrace.sql.state.PostponedChanges;
+import dev.millrace.sql.state.RelatedTables;
+import dev.millrace.sql.table.PostponedMessages;
 import dev.millrace.table.FieldRules;
 import dev.millrace.table.MissingPart;
 import dev.millrace.table.RowFields;

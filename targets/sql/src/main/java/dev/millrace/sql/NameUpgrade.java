@@ -2,6 +2,18 @@ package dev.millrace.sql;
 
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Failure;
+import dev.millrace.sql.catalog.NameChange;
+import dev.millrace.sql.catalog.NamePlanner;
+import dev.millrace.sql.columns.FieldColumn;
+import dev.millrace.sql.database.Dialect;
+import dev.millrace.sql.database.Queries;
+import dev.millrace.sql.database.TableError;
+import dev.millrace.sql.state.ColumnCatalog;
+import dev.millrace.sql.state.PostponedChanges;
+import dev.millrace.sql.state.PrivateNotes;
+import dev.millrace.sql.state.RelatedTables;
+import dev.millrace.sql.state.StateTable;
+import dev.millrace.sql.state.TableNames;
 import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableUpgrade.Part;
 import java.sql.Connection;

@@ -1,5 +1,8 @@
 package dev.millrace.sql;
 
+import dev.millrace.sql.columns.FieldColumn;
+import dev.millrace.sql.database.Dialect;
+import dev.millrace.sql.database.ManyIds;
 import dev.millrace.table.ColumnType;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -1,6 +1,14 @@
 package dev.millrace.sql;
 
 import dev.millrace.json.JsonBuffer;
+import dev.millrace.sql.columns.FieldColumn;
+import dev.millrace.sql.columns.FieldValues;
+import dev.millrace.sql.database.Dialect;
+import dev.millrace.sql.database.ManyIds;
+import dev.millrace.sql.state.ColumnCatalog;
+import dev.millrace.sql.state.RelatedTables;
+import dev.millrace.sql.table.ChildTables;
+import dev.millrace.sql.table.StoredCells;
 import dev.millrace.table.FieldRules;
 import dev.millrace.table.Item;
 import java.sql.Connection;

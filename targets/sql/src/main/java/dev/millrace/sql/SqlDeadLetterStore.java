@@ -2,6 +2,9 @@ package dev.millrace.sql;
 
 import dev.millrace.deadletters.DeadLetter;
 import dev.millrace.deadletters.internal.DeadLetterTable;
+import dev.millrace.sql.database.Database;
+import dev.millrace.sql.database.Queries;
+import dev.millrace.sql.state.StateTable;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;

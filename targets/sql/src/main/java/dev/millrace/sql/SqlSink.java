@@ -19,7 +19,21 @@ import dev.millrace.sink.TableSink;
 import dev.millrace.sink.WrittenBeside;
 import dev.millrace.sink.internal.Escalation;
 import dev.millrace.sink.internal.RecoveringSink;
-import dev.millrace.sql.ParcelTransaction.Parts;
+import dev.millrace.sql.batch.BatchWrite;
+import dev.millrace.sql.batch.ParcelTransaction.Parts;
+import dev.millrace.sql.batch.Recovery;
+import dev.millrace.sql.batch.RowSteps;
+import dev.millrace.sql.batch.TableLimitParcel;
+import dev.millrace.sql.catalog.Catalog;
+import dev.millrace.sql.catalog.ForeignKeyCatalog;
+import dev.millrace.sql.catalog.PostponedWork;
+import dev.millrace.sql.columns.Layout;
+import dev.millrace.sql.database.Database;
+import dev.millrace.sql.database.TrialDatabase;
+import dev.millrace.sql.state.CommitTable;
+import dev.millrace.sql.state.DeadLetters;
+import dev.millrace.sql.state.StateTable;
+import dev.millrace.sql.state.SuspendedTables;
 import dev.millrace.table.CellReader;
 import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableParcel;
@@ -49,7 +63,7 @@ import org.bson.BsonValue;
  *
  * <p>A batch is one transaction. Its first statement checks the term and the previous batch, and
  * writes the checkpoint to {@code millrace_state}. So rows and resume position always agree, and an
- * old leader writes nothing. Only {@link EarlyWrites} can commit before it. A separate thread
+ * old leader writes nothing. Only {@code EarlyWrites} can commit before it. A separate thread
  * writes, so that the next batch is converted meanwhile.
  */
 public final class SqlSink implements TableSink, DeadLetterSink, SuspendingSink, RecoveringSink {

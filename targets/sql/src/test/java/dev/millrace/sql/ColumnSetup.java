@@ -53,7 +53,7 @@ public final class ColumnSetup {
         .with(ColumnOptions.USUAL.with(new ColumnRules(rules, Map.of())));
   }
 
-  static DeclaredTypes sample(String... documents) {
+  public static DeclaredTypes sample(String... documents) {
     return new Known(List.of(documents), List.of());
   }
 

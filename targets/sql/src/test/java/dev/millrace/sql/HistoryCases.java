@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.millrace.model.Change;
 import dev.millrace.model.Namespace;
 import dev.millrace.sink.Parcel;
+import dev.millrace.sql.batch.TableLimitParcel;
 import dev.millrace.table.ColumnType;
 import dev.millrace.table.DeclaredTypes;
 import dev.millrace.table.TableOptions;

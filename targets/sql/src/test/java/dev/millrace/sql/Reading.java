@@ -2,6 +2,8 @@ package dev.millrace.sql;
 
 import dev.millrace.model.CommitPoint;
 import dev.millrace.model.Namespace;
+import dev.millrace.sql.database.Database;
+import dev.millrace.sql.database.Dialect;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;

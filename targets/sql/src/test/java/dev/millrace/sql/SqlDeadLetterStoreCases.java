@@ -4,6 +4,7 @@ import dev.millrace.deadletters.DeadLetterStore;
 import dev.millrace.deadletters.DeadLetterStoreCases;
 import dev.millrace.model.Namespace;
 import dev.millrace.sink.Sink;
+import dev.millrace.sql.state.StateTable;
 import dev.millrace.table.TableOptions;
 
 /** Dead letters in a table. */

@@ -106,7 +106,7 @@ public abstract class SqlFixture extends SinkContractTest {
   }
 
   /**
-   * @param problem as {@link Dialect#code} takes it
+   * @param problem as {@code Dialect.code} takes it
    */
   protected final void assertFails(String problem, ThrowingCallable action) {
     String code = place().dialect().code(problem);

@@ -3,6 +3,8 @@ package dev.millrace.sql;
 import dev.millrace.deadletters.DeadLetterStore;
 import dev.millrace.lab.PlainValue;
 import dev.millrace.sink.Sink;
+import dev.millrace.sql.database.Database;
+import dev.millrace.sql.database.Dialect;
 import dev.millrace.table.ColumnOptions;
 import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableUpgrade;

@@ -2,7 +2,7 @@ package dev.millrace.targets.iceberg;
 
 import dev.millrace.model.Failure;
 import dev.millrace.model.Finding;
-import dev.millrace.sql.TableShape;
+import dev.millrace.sql.columns.TableShape;
 import dev.millrace.targets.iceberg.catalog.Lake;
 import dev.millrace.targets.iceberg.settings.CatalogVendor;
 import dev.millrace.targets.iceberg.settings.IcebergNames;

@@ -5,6 +5,7 @@ import dev.millrace.model.Finding.Level;
 import dev.millrace.model.MillraceException;
 import dev.millrace.sql.SqlTrial;
 import dev.millrace.targets.Trial;
+import dev.millrace.targets.postgres.rows.Identifiers;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;

@@ -1,9 +1,11 @@
 package dev.millrace.targets.postgres;
 
 import dev.millrace.model.MillraceException;
-import dev.millrace.sql.Database;
-import dev.millrace.sql.Dialect;
 import dev.millrace.sql.SqlCheckpointStore;
+import dev.millrace.sql.database.Database;
+import dev.millrace.sql.database.Dialect;
+import dev.millrace.targets.postgres.dialect.PostgresDialect;
+import dev.millrace.targets.postgres.rows.ServerEncoding;
 
 /** Connects the checkpoint store to the schema of a PostgreSQL target. */
 record PostgresCheckpointPlace(PostgresTarget config, String pipeline)

@@ -25,6 +25,7 @@ import dev.millrace.targets.DeadLetterTarget;
 import dev.millrace.targets.TransactionalTarget;
 import dev.millrace.targets.Trial;
 import dev.millrace.targets.VerifiableTarget;
+import dev.millrace.targets.postgres.connection.PostgresUrl;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

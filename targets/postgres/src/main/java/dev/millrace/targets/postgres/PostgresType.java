@@ -11,6 +11,8 @@ import dev.millrace.targets.Target;
 import dev.millrace.targets.TargetAddress;
 import dev.millrace.targets.TargetContext;
 import dev.millrace.targets.TargetType;
+import dev.millrace.targets.postgres.connection.IgnoredUrlParts;
+import dev.millrace.targets.postgres.connection.UrlOptions;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.ArrayList;

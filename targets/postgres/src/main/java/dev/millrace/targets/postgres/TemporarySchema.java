@@ -3,6 +3,7 @@ package dev.millrace.targets.postgres;
 import dev.millrace.model.MillraceException;
 import dev.millrace.settings.Secret;
 import dev.millrace.table.TableOptions;
+import dev.millrace.targets.postgres.connection.PostgresSession;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;

@@ -7,7 +7,7 @@ import dev.millrace.lab.Lab;
 import dev.millrace.model.MillraceException;
 import dev.millrace.settings.Secret;
 import dev.millrace.sql.ColumnSetup;
-import dev.millrace.sql.Queries;
+import dev.millrace.sql.database.Queries;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.faults.Fault;
 import dev.millrace.testing.faults.FaultTrigger;

@@ -1,5 +1,7 @@
 package dev.millrace.targets.postgres;
 
+import dev.millrace.targets.postgres.dialect.PostgresAttachments;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.sql.AttachedTableCases;

@@ -14,7 +14,7 @@ import dev.millrace.settings.Secret;
 import dev.millrace.sql.ColumnFixture;
 import dev.millrace.sql.ColumnSetup;
 import dev.millrace.sql.FreshDatabase;
-import dev.millrace.sql.Queries;
+import dev.millrace.sql.database.Queries;
 import dev.millrace.table.ColumnOptions;
 import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableView;

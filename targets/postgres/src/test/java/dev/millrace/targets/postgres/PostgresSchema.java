@@ -1,12 +1,14 @@
 package dev.millrace.targets.postgres;
 
+import dev.millrace.targets.postgres.dialect.PostgresDialect;
+
 import dev.millrace.deadletters.DeadLetterStore;
 import dev.millrace.lab.ByValue;
 import dev.millrace.lab.Lab;
 import dev.millrace.settings.Secret;
 import dev.millrace.sink.Sink;
-import dev.millrace.sql.Database;
-import dev.millrace.sql.Dialect;
+import dev.millrace.sql.database.Database;
+import dev.millrace.sql.database.Dialect;
 import dev.millrace.sql.FreshDatabase;
 import dev.millrace.sql.Reading;
 import dev.millrace.table.TableOptions;

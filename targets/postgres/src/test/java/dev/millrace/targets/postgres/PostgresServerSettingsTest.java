@@ -1,5 +1,7 @@
 package dev.millrace.targets.postgres;
 
+import dev.millrace.targets.postgres.transaction.LockBudget;
+
 import static dev.millrace.sql.ColumnSetup.settings;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,7 +9,7 @@ import dev.millrace.model.Namespace;
 import dev.millrace.sink.Parcel;
 import dev.millrace.sql.ColumnFixture;
 import dev.millrace.sql.FreshDatabase;
-import dev.millrace.sql.Queries;
+import dev.millrace.sql.database.Queries;
 import dev.millrace.table.TableOptions;
 import dev.millrace.testing.NeedsServers;
 import java.sql.Connection;

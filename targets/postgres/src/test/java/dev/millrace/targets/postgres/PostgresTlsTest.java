@@ -1,5 +1,7 @@
 package dev.millrace.targets.postgres;
 
+import dev.millrace.targets.postgres.connection.PostgresSession;
+
 import static dev.millrace.testing.Authority.write;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -9,7 +11,7 @@ import dev.millrace.lab.TcpProxy;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.settings.Secret;
-import dev.millrace.sql.Queries;
+import dev.millrace.sql.database.Queries;
 import dev.millrace.table.TableOptions;
 import dev.millrace.testing.Authority;
 import dev.millrace.testing.Authority.Issued;

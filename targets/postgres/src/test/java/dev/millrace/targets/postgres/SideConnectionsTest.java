@@ -1,5 +1,7 @@
 package dev.millrace.targets.postgres;
 
+import dev.millrace.targets.postgres.connection.PostgresSession;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -19,7 +21,7 @@ import dev.millrace.sink.Delivery;
 import dev.millrace.sink.Parcel;
 import dev.millrace.sink.Sink;
 import dev.millrace.sql.ColumnSetup;
-import dev.millrace.sql.Queries;
+import dev.millrace.sql.database.Queries;
 import dev.millrace.sql.Reading;
 import dev.millrace.testing.Changes;
 import dev.millrace.testing.NeedsServers;

@@ -1,5 +1,8 @@
 package dev.millrace.targets.postgres;
 
+import dev.millrace.targets.postgres.connection.PostgresSession;
+import dev.millrace.targets.postgres.connection.PostgresUrl;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,7 +16,7 @@ import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
 import dev.millrace.sink.Parcel;
 import dev.millrace.sink.Sink;
-import dev.millrace.sql.Queries;
+import dev.millrace.sql.database.Queries;
 import dev.millrace.sql.Reading;
 import dev.millrace.table.ColumnOptions;
 import dev.millrace.table.TableOptions;

@@ -1,8 +1,8 @@
 package dev.millrace.targets.sqlite;
 
 import dev.millrace.model.MillraceException;
-import dev.millrace.sql.Database;
-import dev.millrace.sql.Dialect;
+import dev.millrace.sql.database.Database;
+import dev.millrace.sql.database.Dialect;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;

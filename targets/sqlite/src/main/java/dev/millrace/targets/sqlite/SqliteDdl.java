@@ -2,8 +2,8 @@ package dev.millrace.targets.sqlite;
 
 import static dev.millrace.targets.sqlite.SqliteDialect.quote;
 
-import dev.millrace.sql.FieldColumn;
-import dev.millrace.sql.SqlDdl;
+import dev.millrace.sql.columns.FieldColumn;
+import dev.millrace.sql.database.SqlDdl;
 import dev.millrace.table.ColumnType;
 import java.sql.Connection;
 import java.sql.SQLException;

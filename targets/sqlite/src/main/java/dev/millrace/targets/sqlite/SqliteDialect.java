@@ -1,12 +1,12 @@
 package dev.millrace.targets.sqlite;
 
-import dev.millrace.sql.ColumnValues;
-import dev.millrace.sql.Dialect;
-import dev.millrace.sql.SqlDdl;
-import dev.millrace.sql.SqlDml;
-import dev.millrace.sql.SqlErrors;
-import dev.millrace.sql.SqlLocks;
-import dev.millrace.sql.SqlMetadata;
+import dev.millrace.sql.database.ColumnValues;
+import dev.millrace.sql.database.Dialect;
+import dev.millrace.sql.database.SqlDdl;
+import dev.millrace.sql.database.SqlDml;
+import dev.millrace.sql.database.SqlErrors;
+import dev.millrace.sql.database.SqlLocks;
+import dev.millrace.sql.database.SqlMetadata;
 import java.util.List;
 import java.util.Locale;
 

@@ -1,10 +1,10 @@
 package dev.millrace.targets.sqlite;
 
-import dev.millrace.sql.ElementWriter;
-import dev.millrace.sql.FieldColumn;
-import dev.millrace.sql.RowWriter;
-import dev.millrace.sql.SqlDml;
-import dev.millrace.sql.TableShape;
+import dev.millrace.sql.columns.FieldColumn;
+import dev.millrace.sql.columns.TableShape;
+import dev.millrace.sql.database.ElementWriter;
+import dev.millrace.sql.database.RowWriter;
+import dev.millrace.sql.database.SqlDml;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;

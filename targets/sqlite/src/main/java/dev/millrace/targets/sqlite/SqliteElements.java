@@ -1,11 +1,11 @@
 package dev.millrace.targets.sqlite;
 
-import dev.millrace.sql.ElementRange;
-import dev.millrace.sql.ElementRow;
-import dev.millrace.sql.ElementWriter;
-import dev.millrace.sql.FieldColumn;
-import dev.millrace.sql.StatementQueue;
-import dev.millrace.sql.TableShape;
+import dev.millrace.sql.columns.FieldColumn;
+import dev.millrace.sql.columns.TableShape;
+import dev.millrace.sql.database.ElementRange;
+import dev.millrace.sql.database.ElementRow;
+import dev.millrace.sql.database.ElementWriter;
+import dev.millrace.sql.database.StatementQueue;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;

@@ -1,7 +1,7 @@
 package dev.millrace.targets.sqlite;
 
-import dev.millrace.sql.SqlErrors;
-import dev.millrace.sql.TableError;
+import dev.millrace.sql.database.SqlErrors;
+import dev.millrace.sql.database.TableError;
 import java.sql.Connection;
 import java.sql.SQLException;
 

@@ -2,7 +2,7 @@ package dev.millrace.targets.sqlite;
 
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
-import dev.millrace.sql.TableError;
+import dev.millrace.sql.database.TableError;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.regex.Pattern;

@@ -1,6 +1,6 @@
 package dev.millrace.targets.sqlite;
 
-import dev.millrace.sql.SqlLocks;
+import dev.millrace.sql.database.SqlLocks;
 import java.sql.Connection;
 
 /** A transaction that writes holds the only lock that SQLite has. */

@@ -1,8 +1,8 @@
 package dev.millrace.targets.sqlite;
 
 import dev.millrace.model.Failure;
-import dev.millrace.sql.FieldColumn;
-import dev.millrace.sql.Queries;
+import dev.millrace.sql.columns.FieldColumn;
+import dev.millrace.sql.database.Queries;
 import dev.millrace.table.ColumnType;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -1,10 +1,10 @@
 package dev.millrace.targets.sqlite;
 
-import dev.millrace.sql.FieldColumn;
-import dev.millrace.sql.FieldValues;
-import dev.millrace.sql.OptionalColumns;
-import dev.millrace.sql.RowWriter;
-import dev.millrace.sql.TableShape;
+import dev.millrace.sql.columns.FieldColumn;
+import dev.millrace.sql.columns.FieldValues;
+import dev.millrace.sql.columns.OptionalColumns;
+import dev.millrace.sql.columns.TableShape;
+import dev.millrace.sql.database.RowWriter;
 import dev.millrace.table.Cell;
 import dev.millrace.table.Row;
 import dev.millrace.table.RowVersion;

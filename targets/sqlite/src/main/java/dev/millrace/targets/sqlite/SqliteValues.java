@@ -1,8 +1,8 @@
 package dev.millrace.targets.sqlite;
 
-import dev.millrace.sql.ColumnValues;
-import dev.millrace.sql.FieldColumn;
-import dev.millrace.sql.TableShape;
+import dev.millrace.sql.columns.FieldColumn;
+import dev.millrace.sql.columns.TableShape;
+import dev.millrace.sql.database.ColumnValues;
 import dev.millrace.table.ColumnType;
 import dev.millrace.table.Utf8Text;
 import java.nio.charset.StandardCharsets;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
-import dev.millrace.sql.Database;
-import dev.millrace.sql.Queries;
+import dev.millrace.sql.database.Database;
+import dev.millrace.sql.database.Queries;
 import dev.millrace.testing.Patience;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;

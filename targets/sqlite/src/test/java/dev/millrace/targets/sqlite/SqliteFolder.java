@@ -2,7 +2,7 @@ package dev.millrace.targets.sqlite;
 
 import dev.millrace.deadletters.DeadLetterStore;
 import dev.millrace.sink.Sink;
-import dev.millrace.sql.Dialect;
+import dev.millrace.sql.database.Dialect;
 import dev.millrace.sql.FreshDatabase;
 import dev.millrace.sql.Reading;
 import dev.millrace.table.TableOptions;

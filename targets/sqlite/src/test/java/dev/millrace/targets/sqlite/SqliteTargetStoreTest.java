@@ -7,7 +7,7 @@ import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Term;
 import dev.millrace.sink.Sink;
-import dev.millrace.sql.Queries;
+import dev.millrace.sql.database.Queries;
 import dev.millrace.table.TableOptions;
 import dev.millrace.testing.ChangingCheckpoints;
 import dev.millrace.testing.TargetStoreContractTest;

@@ -1,7 +1,7 @@
 package dev.millrace.targets.iceberg.commit;
 
-import dev.millrace.sql.FieldValues;
-import dev.millrace.sql.TableShape;
+import dev.millrace.sql.columns.FieldValues;
+import dev.millrace.sql.columns.TableShape;
 import dev.millrace.table.Cell;
 import dev.millrace.table.ColumnType;
 import dev.millrace.table.FieldRules;

@@ -1,7 +1,7 @@
 package dev.millrace.targets.iceberg.settings;
 
 import dev.millrace.model.Namespace;
-import dev.millrace.sql.ColumnNames;
+import dev.millrace.sql.columns.ColumnNames;
 import dev.millrace.table.RowKey;
 import dev.millrace.table.TableName;
 import java.text.Normalizer;

@@ -1,8 +1,8 @@
 package dev.millrace.targets.iceberg.table;
 
 import dev.millrace.json.JsonMode;
-import dev.millrace.sql.FieldValues;
-import dev.millrace.sql.TableShape;
+import dev.millrace.sql.columns.FieldValues;
+import dev.millrace.sql.columns.TableShape;
 import dev.millrace.table.ColumnType;
 import dev.millrace.targets.iceberg.storage.Unchecked;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package dev.millrace.targets.iceberg.table;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import dev.millrace.sql.TableShape;
+import dev.millrace.sql.columns.TableShape;
 import dev.millrace.targets.iceberg.storage.Unchecked;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -4,7 +4,7 @@ import dev.millrace.json.MalformedBsonException;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
 import dev.millrace.sql.ColumnChooser;
-import dev.millrace.sql.FieldColumn;
+import dev.millrace.sql.columns.FieldColumn;
 import dev.millrace.table.Cell;
 import dev.millrace.table.CellReader;
 import dev.millrace.table.ColumnType;

@@ -1,0 +1,202 @@
+package dev.millrace.targets.postgres.connection;
+
+import dev.millrace.model.Failure;
+import dev.millrace.model.MillraceException;
+import dev.millrace.sql.database.TableError;
+import java.sql.SQLException;
+import java.util.Objects;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.postgresql.util.PSQLException;
+import org.postgresql.util.ServerErrorMessage;
+
+/**
+ * Maps PostgreSQL's SQLSTATE codes (appendix A of its documentation) to failures. Unknown codes are
+ * retried. Only these stop a pipeline:
+ *
+ * <ul>
+ *   <li>28P01, 28000: the login is rejected, and the pipeline has never run
+ *   <li>3D000: the database does not exist, and a later one of that name may be a different one
+ *   <li>XX001, XX002: data or an index is damaged, and more writes could add to the damage
+ *   <li>classes 22, 23, 44 and P0: a document is rejected, and the configuration says to stop
+ * </ul>
+ */
+public final class PostgresFailures {
+  public static final String LOCK_NOT_AVAILABLE = "55P03";
+  static final String TOO_MANY_CONNECTIONS = "53300";
+
+  /** The server also reports this for a full lock table. */
+  public static final String OUT_OF_MEMORY = "53200";
+
+  /**
+   * Millrace's own SQLSTATE for "row security can hide rows", in the class of access violations.
+   */
+  public static final String HIDDEN_ROWS = "42MR1";
+
+  /**
+   * The states for untranslatable or invalid characters. Their messages quote the names of
+   * encodings, not values, so they need no redaction.
+   */
+  private static final Set<String> TRANSLATION = Set.of("22P05", "22021");
+
+  /**
+   * The server functions that refuse all writes until a VACUUM. They report the same SQLSTATE as a
+   * row that is too large.
+   */
+  private static final Pattern WRAPAROUND = Pattern.compile("GetNew(Transaction|MultiXact)Id");
+
+  private static final Pattern QUOTED = Pattern.compile("\".*\"", Pattern.DOTALL);
+
+  private PostgresFailures() {}
+
+  public static String state(SQLException e) {
+    String state = e.getSQLState();
+    // The driver's own errors can lack a state. Treat them as connection errors.
+    return state == null || state.length() != 5 ? "08000" : state;
+  }
+
+  /** Returns why a statement on one table failed. */
+  public static TableError classify(SQLException e) {
+    String state = state(e);
+    return switch (state) {
+      case "23505" -> TableError.DUPLICATE;
+      case "57014" -> TableError.TIME_LIMIT;
+      case LOCK_NOT_AVAILABLE -> TableError.LOCK;
+      // A prepared statement that the session behind a pooler already has.
+      case "42P05" -> TableError.DATABASE;
+      // The next connection writes fewer tables at once.
+      case OUT_OF_MEMORY -> TableError.DATABASE;
+      // The outcome is unknown, or data is damaged.
+      case "40003", "XX001", "XX002" -> TableError.DATABASE;
+      case "54000" -> isWraparound(e) ? TableError.PASSING : TableError.DOCUMENT;
+      default ->
+          switch (state.substring(0, 2)) {
+            // A value, a constraint, a view's check, a size, and what a trigger raises.
+            case "22", "23", "44", "54", "P0" -> TableError.DOCUMENT;
+            // Dependent objects, the schema, a definition or a privilege.
+            case "2B", "3F", "42" -> TableError.TABLE;
+            // A conflict with another transaction, resources, a snapshot that is too old.
+            case "40", "53", "72" -> TableError.PASSING;
+            case "08", "25", "26", "28", "3D", "57", "58", "F0" -> TableError.DATABASE;
+            default -> TableError.UNKNOWN;
+          };
+    };
+  }
+
+  private static boolean isWraparound(SQLException e) {
+    ServerErrorMessage said = said(e);
+    return said != null && WRAPAROUND.matcher(String.valueOf(said.getRoutine())).matches();
+  }
+
+  /**
+   * Returns the server's message without values of documents. Values appear in an error's detail
+   * and, for class 22, in quotes.
+   */
+  public static String reason(SQLException e) {
+    ServerErrorMessage said = said(e);
+    String message = said == null ? null : said.getMessage();
+    String state = said == null ? null : said.getSQLState();
+    if (said == null || message == null || state == null) {
+      return String.valueOf(e.getMessage());
+    }
+    return switch (state.substring(0, 2)) {
+      case "22" ->
+          TRANSLATION.contains(state) ? message : QUOTED.matcher(message).replaceAll("\"…\"");
+      case "23", "44", "54", "P0", "XX" -> message;
+      default ->
+          Stream.of(message, said.getDetail(), said.getHint())
+              .filter(Objects::nonNull)
+              .collect(Collectors.joining(". "));
+    };
+  }
+
+  /** Returns the first server message in the chain of exceptions, which a failed JDBC batch has. */
+  public static @Nullable ServerErrorMessage said(SQLException e) {
+    for (Throwable each : e) {
+      if (each instanceof PSQLException failed && failed.getServerErrorMessage() != null) {
+        return failed.getServerErrorMessage();
+      }
+    }
+    return null;
+  }
+
+  public static MillraceException of(SQLException e, String doing, String name) {
+    String failed = "%s %s failed: ".formatted(doing, name);
+    String answer = " (%s)".formatted(reason(e));
+    String state = state(e);
+    return switch (state) {
+      case "53100" ->
+          Failure.transientFailure(
+              "MR-POSTGRES-FULL", failed + "the server's disk is full" + answer, e);
+      case LOCK_NOT_AVAILABLE ->
+          Failure.transientFailure(
+              "MR-POSTGRES-LOCKED", failed + "another session holds a lock" + answer, e);
+      case OUT_OF_MEMORY ->
+          Failure.transientFailure(
+              "MR-POSTGRES-MEMORY",
+              failed
+                  + "the server has no room for more locks, or no memory"
+                  + answer
+                  + ". If this repeats, raise max_locks_per_transaction",
+              e);
+      case TOO_MANY_CONNECTIONS ->
+          Failure.transientFailure(
+              "MR-POSTGRES-AWAY",
+              failed
+                  + "a connection limit is reached"
+                  + answer
+                  + ". Each pipeline needs at least two connections. Close other sessions, or raise the limit: ALTER ROLE … CONNECTION LIMIT …, the same with ALTER DATABASE, or max_connections",
+              e);
+      case "25006" ->
+          Failure.transientFailure(
+              "MR-POSTGRES-READONLY",
+              failed + "the server is read-only, probably a standby" + answer,
+              e);
+      case "28P01", "28000" ->
+          Failure.fatal(
+              "MR-POSTGRES-LOGIN",
+              failed + "the server rejected the user name or the password" + answer,
+              e);
+      case "3D000" ->
+          Failure.fatal(
+              "MR-POSTGRES-DATABASE",
+              failed
+                  + "the database does not exist"
+                  + answer
+                  + ". Correct its name in the URL, or create it with CREATE DATABASE",
+              e);
+      case HIDDEN_ROWS -> Failure.transientFailure("MR-POSTGRES-PRIVILEGE", failed + reason(e), e);
+      case "42501" ->
+          Failure.transientFailure(
+              "MR-POSTGRES-PRIVILEGE",
+              failed
+                  + "the user lacks a privilege"
+                  + answer
+                  + ". If the schema does not exist, run GRANT CREATE ON DATABASE … TO …; otherwise, run GRANT USAGE, CREATE ON SCHEMA … TO …",
+              e);
+      case "XX001", "XX002" ->
+          Failure.fatal("MR-POSTGRES-CORRUPT", failed + "the database is damaged" + answer, e);
+      default -> byClass(e, state, failed, answer);
+    };
+  }
+
+  private static MillraceException byClass(
+      SQLException e, String state, String failed, String answer) {
+    return switch (state.substring(0, 2)) {
+      case "22", "23", "44", "P0" ->
+          Failure.fatal("MR-POSTGRES-MISFIT", failed + "the table rejected a document" + answer, e);
+      // Connection; transaction rolled back or ended; resources; operator; system.
+      case "08", "25", "40", "53", "57", "58" ->
+          Failure.transientFailure(
+              "MR-POSTGRES-AWAY",
+              failed + "PostgreSQL is unavailable, or ended the session or transaction" + answer,
+              e);
+      default ->
+          Failure.transientFailure(
+              "MR-POSTGRES", failed + "PostgreSQL returned SQLSTATE " + state + answer, e);
+    };
+  }
+}

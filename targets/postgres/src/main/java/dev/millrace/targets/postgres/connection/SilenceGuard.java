@@ -1,0 +1,74 @@
+package dev.millrace.targets.postgres.connection;
+
+import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Ends a transaction on which the server neither answers nor works. It serves the connections that
+ * the engine may not watch, such as those of commands and of the audit. Thread-safe.
+ */
+public final class SilenceGuard implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(SilenceGuard.class);
+
+  private final PostgresSession session;
+  private final String database;
+  private final CountDownLatch closed = new CountDownLatch(1);
+
+  /** Counts the beginnings and ends of transactions, so it is odd during one. */
+  private final AtomicLong phase = new AtomicLong();
+
+  private volatile boolean hasAborted;
+
+  public SilenceGuard(PostgresSession session, String database) {
+    this.session = session;
+    this.database = database;
+  }
+
+  /** Starts to watch. A silent transaction is aborted after one to two times {@code patience}. */
+  public void start(Duration patience) {
+    Thread.ofVirtual().name("millrace-postgres-guard").start(() -> watch(patience));
+  }
+
+  public <T> T during(Supplier<T> transaction) {
+    phase.incrementAndGet();
+    try {
+      return transaction.get();
+    } finally {
+      phase.incrementAndGet();
+    }
+  }
+
+  public boolean hasAborted() {
+    return hasAborted;
+  }
+
+  private void watch(Duration patience) {
+    try {
+      for (long before = 0;
+          !hasAborted && !closed.await(patience.toNanos(), TimeUnit.NANOSECONDS);
+          before = phase.get()) {
+        if (before % 2 == 0 || phase.get() != before || session.hadTraffic(patience)) {
+          continue;
+        }
+        if (session.isMakingProgress(patience)) {
+          LOG.warn("{}: waiting for a slow statement, which pg_stat_activity shows", database);
+        } else if (phase.get() == before) {
+          hasAborted = true;
+          session.abort();
+        }
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  @Override
+  public void close() {
+    closed.countDown();
+  }
+}

@@ -1,0 +1,193 @@
+package dev.millrace.targets.postgres.dialect;
+
+import dev.millrace.sql.columns.FieldColumn;
+import dev.millrace.sql.columns.TableShape;
+import dev.millrace.sql.database.Queries;
+import dev.millrace.sql.database.SqlConstraints;
+import dev.millrace.sql.database.StatementQueue.Task;
+import dev.millrace.targets.postgres.connection.PostgresFailures;
+import dev.millrace.targets.postgres.rows.ArrayParameters;
+import dev.millrace.targets.postgres.rows.Identifiers;
+import dev.millrace.targets.postgres.transaction.DryRun;
+import dev.millrace.targets.postgres.transaction.PipelinedStatements;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.postgresql.util.ServerErrorMessage;
+
+/** PostgreSQL's foreign keys, deferred constraints and unique indexes. */
+record PostgresConstraints(PostgresDialect dialect) implements SqlConstraints {
+  private static final String FOREIGN_KEYS =
+      """
+      SELECT CASE WHEN c.relnamespace = p.relnamespace THEN c.relname::text ELSE '' END,
+        ARRAY(SELECT attname::text FROM pg_attribute WHERE attrelid = c.oid AND attnum = ANY (k.conkey)
+          ORDER BY array_position(k.conkey, attnum)),
+        p.relname,
+        ARRAY(SELECT attname::text FROM pg_attribute WHERE attrelid = p.oid AND attnum = ANY (k.confkey)
+          ORDER BY array_position(k.confkey, attnum)),
+        k.confdeltype IN ('c', 'n', 'd')
+      FROM pg_constraint k JOIN pg_class c ON c.oid = k.conrelid JOIN pg_class p ON p.oid = k.confrelid
+      WHERE k.contype = 'f' AND p.relnamespace = to_regnamespace(quote_ident(?))
+      """;
+
+  /**
+   * Selects the columns of unique indexes, each with an expression for a value that no other row
+   * has. {@code pg_depend} supplies the columns that an index uses in expressions.
+   *
+   * <p>It leaves out a column that a foreign key refers to, because a change could cascade. If that
+   * column is generated, it leaves out all others too.
+   */
+  private static final String UNIQUE_COLUMNS =
+      """
+      SELECT a.attname, CASE
+        WHEN NOT a.attnotnull THEN 'NULL'
+        WHEN a.atttypid IN ('json'::regtype, 'jsonb'::regtype) THEN '''{}'''
+        WHEN a.atttypid = 'numeric'::regtype THEN '1e30 * (1 + random()::numeric)'
+        WHEN a.atttypid IN ('text'::regtype, 'uuid'::regtype) THEN 'gen_random_uuid()'
+        ELSE quote_ident(a.attname) END
+      FROM pg_attribute a
+      WHERE a.attrelid = ?::regclass
+        AND EXISTS (SELECT 1 FROM pg_index i WHERE i.indrelid = a.attrelid AND i.indisunique
+          AND NOT i.indisprimary AND (a.attnum = ANY (i.indkey) OR EXISTS (
+            SELECT 1 FROM pg_depend d WHERE d.classid = 'pg_class'::regclass AND d.objid = i.indexrelid
+              AND d.refobjid = a.attrelid AND d.refobjsubid = a.attnum)))
+        AND NOT EXISTS (SELECT 1 FROM pg_constraint k
+          JOIN pg_attribute r ON r.attrelid = k.confrelid AND r.attnum = ANY (k.confkey)
+          WHERE k.confrelid = a.attrelid AND (r.attnum = a.attnum OR r.attgenerated <> ''))
+      """;
+
+  @Override
+  public boolean enforcesForeignKeys() {
+    return true;
+  }
+
+  @Override
+  public List<ForeignKey> foreignKeys(Connection connection) throws SQLException {
+    List<ForeignKey> keys = new ArrayList<>();
+    Queries.select(
+        connection,
+        FOREIGN_KEYS,
+        row ->
+            keys.add(
+                new ForeignKey(
+                    row.getString(1),
+                    List.of((String[]) row.getArray(2).getArray()),
+                    row.getString(3),
+                    List.of((String[]) row.getArray(4).getArray()),
+                    row.getBoolean(5))),
+        dialect.schema());
+    return keys;
+  }
+
+  @Override
+  public String deferSql() {
+    return "SET CONSTRAINTS ALL DEFERRED";
+  }
+
+  @Override
+  public String checkSql() {
+    return "SET CONSTRAINTS ALL IMMEDIATE";
+  }
+
+  @Override
+  public boolean dependsOnOtherRows(SQLException e) {
+    String state = PostgresFailures.state(e);
+    ServerErrorMessage said = PostgresFailures.said(e);
+    return switch (state) {
+      // A violation of NOT NULL.
+      case "23502" -> false;
+      // A CHECK constraint has a name. Without one, a trigger may have raised the error.
+      case "23514" ->
+          said == null || Objects.requireNonNullElse(said.getConstraint(), "").isEmpty();
+      default -> state.startsWith("23") || state.startsWith("P0");
+    };
+  }
+
+  /** The triggers of foreign keys fire at the end of a statement, after all of its WITH queries. */
+  @Override
+  public void asOneStatement(Connection connection, List<Task> writes) throws SQLException {
+    if (writes.size() == 1) {
+      writes.getFirst().run();
+      return;
+    }
+    List<String> queries = new ArrayList<>();
+    List<@Nullable Object> parameters = new ArrayList<>();
+    for (Task write : writes) {
+      for (PipelinedStatements.Queued each : PipelinedStatements.record(connection, write)) {
+        if (Stream.of("INSERT", "UPDATE", "DELETE").anyMatch(each.sql()::startsWith)) {
+          queries.add("write%d AS (%s)".formatted(queries.size(), each.sql()));
+          parameters.addAll(Arrays.asList(each.parameters()));
+        } else {
+          // A WITH that writes, as for a partitioned table, cannot be nested.
+          Queries.enqueue(connection, each.sql(), each.parameters());
+        }
+      }
+    }
+    if (!queries.isEmpty()) {
+      Queries.select(
+          connection,
+          "WITH %s SELECT 1".formatted(String.join(", ", queries)),
+          row -> {},
+          parameters.toArray());
+    }
+  }
+
+  @Override
+  public Map<Integer, SQLException> dryRun(
+      Connection connection, List<Task> writes, boolean checksDeferred) throws SQLException {
+    if (checksDeferred) {
+      Queries.enqueue(connection, checkSql());
+    }
+    return DryRun.errors(connection, writes);
+  }
+
+  @Override
+  public void freeUniqueValues(Connection connection, TableShape table, List<String> ids)
+      throws SQLException {
+    String name = dialect.quoted(table.name());
+    Map<String, String> unique = Queries.pairs(connection, UNIQUE_COLUMNS, name);
+    // Change only Millrace's columns, because the next write would not restore a user's.
+    String sets =
+        Stream.concat(
+                Stream.of("document"),
+                table.fields().orElse(List.of()).stream().map(FieldColumn::name))
+            .filter(unique::containsKey)
+            .map(column -> Identifiers.quote(column) + " = " + unique.get(column))
+            .collect(Collectors.joining(", "));
+    if (!sets.isEmpty()) {
+      ArrayParameters parameters = new ArrayParameters(connection);
+      parameters.addTexts(ids);
+      Queries.enqueue(
+          connection,
+          "UPDATE %s SET %s WHERE id = ANY (?::text[])".formatted(name, sets),
+          parameters.all());
+    }
+  }
+
+  @Override
+  public List<SQLException> hiddenRows(Connection connection, Collection<Access> accesses)
+      throws SQLException {
+    return RowPolicies.errors(connection, dialect, accesses);
+  }
+
+  @Override
+  public boolean reachesVisibleRows(Connection connection, Access access) throws SQLException {
+    return Queries.any(
+        connection,
+        """
+        SELECT 1 FROM pg_policy WHERE polrelid = ?::regclass AND polcmd::text IN ('*', 'r', ?) AND EXISTS (
+          SELECT 1 FROM unnest(polroles) r WHERE CASE r WHEN 0 THEN true ELSE pg_has_role(r, 'USAGE') END)
+        HAVING bool_and(polcmd = '*') AND bool_or(polpermissive)
+        """,
+        dialect.quoted(access.table()),
+        access.command() == Command.UPDATE ? "w" : "d");
+  }
+}

@@ -1,0 +1,160 @@
+package dev.millrace.targets.postgres.dialect;
+
+import static dev.millrace.targets.postgres.rows.Identifiers.quote;
+
+import dev.millrace.sql.columns.FieldColumn;
+import dev.millrace.sql.database.ExclusiveStatements;
+import dev.millrace.sql.database.Queries;
+import dev.millrace.sql.database.SqlDdl;
+import dev.millrace.table.ColumnType;
+import dev.millrace.targets.postgres.rows.Identifiers;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * PostgreSQL's column definitions and DDL. Keys and versions have collation {@code C}: versions
+ * must compare by bytes, and keys are faster that way.
+ */
+record PostgresDdl(PostgresDialect dialect) implements SqlDdl {
+  @Override
+  public String keyColumn() {
+    return "id TEXT COLLATE \"C\" NOT NULL PRIMARY KEY";
+  }
+
+  @Override
+  public String documentColumn() {
+    return "document JSONB NOT NULL";
+  }
+
+  @Override
+  public String versionColumn() {
+    return "version TEXT COLLATE \"C\" NOT NULL";
+  }
+
+  @Override
+  public String tableNameType() {
+    return "TEXT NOT NULL UNIQUE";
+  }
+
+  @Override
+  public String timestampType() {
+    return "TIMESTAMPTZ";
+  }
+
+  /** All in one statement, which takes the lock once. */
+  @Override
+  public List<String> addColumnsSql(String table, List<String> columns) {
+    return List.of(
+        "ALTER TABLE %s ADD COLUMN %s"
+            .formatted(dialect.quoted(table), String.join(", ADD COLUMN ", columns)));
+  }
+
+  /** All in one statement, which rewrites the table once. */
+  @Override
+  public List<String> changeColumnTypesSql(
+      Connection connection, String table, Map<FieldColumn, ColumnType> columns) {
+    List<String> changes = new ArrayList<>();
+    columns.forEach((column, type) ->
+        changes.add(
+            "ALTER COLUMN %s TYPE %s USING %s"
+                .formatted(
+                    quote(column.name()),
+                    dialect.columnValues().definition(type),
+                    converted(column, type))));
+    return List.of(
+        "ALTER TABLE %s %s".formatted(dialect.quoted(table), String.join(", ", changes)));
+  }
+
+  /**
+   * Returns the {@code USING} expression. It keeps the values that the new type accepts, for
+   * readers and NOT NULL constraints until the snapshot is complete.
+   */
+  private String converted(FieldColumn column, ColumnType type) {
+    if (column.type().isBytes() || !type.accepts(column.type())) {
+      return "NULL";
+    }
+    String text = dialect.columnValues().selected(column);
+    return type == ColumnType.JSON
+        ? "to_jsonb(%s)"
+            .formatted(column.type() == ColumnType.TIMESTAMP ? text : quote(column.name()))
+        : text;
+  }
+
+  /** The prefix {@code millrace_} distinguishes the index from those that users create. */
+  @Override
+  public String createIndexSql(Connection connection, String table, List<String> columns)
+      throws SQLException {
+    String wanted = "millrace_%s_%s".formatted(String.join("_", columns), table);
+    String name = dialect.fitting(wanted);
+    for (int i = 2; dialect.metadata().isNameBlocked(connection, name); i++) {
+      name = dialect.fitting(wanted + "_" + i);
+    }
+    return "CREATE INDEX %s ON %s (%s)"
+        .formatted(
+            quote(name),
+            dialect.quoted(table),
+            String.join(", ", columns.stream().map(Identifiers::quote).toList()));
+  }
+
+  @Override
+  public String renameTableSql(String table, String name) {
+    return "ALTER TABLE %s RENAME TO %s".formatted(dialect.quoted(table), quote(name));
+  }
+
+  /**
+   * Revokes default privileges on the copy, because other roles may not have them on the original.
+   */
+  @Override
+  public void createPrivateCopy(Connection connection, String table, String name, String condition)
+      throws SQLException {
+    try (Statement statement = connection.createStatement()) {
+      statement.execute(
+          "CREATE TABLE %s AS SELECT * FROM %s WHERE %s"
+              .formatted(dialect.quoted(name), dialect.quoted(table), condition));
+      for (String role :
+          Queries.texts(
+              connection,
+              """
+              SELECT DISTINCT coalesce(quote_ident(r.rolname), 'PUBLIC')
+              FROM pg_class c CROSS JOIN aclexplode(c.relacl) a LEFT JOIN pg_roles r ON r.oid = a.grantee
+              WHERE c.oid = ?::regclass AND a.grantee <> c.relowner
+              """,
+              dialect.quoted(name))) {
+        statement.execute("REVOKE ALL ON %s FROM %s".formatted(dialect.quoted(name), role));
+      }
+    }
+  }
+
+  /**
+   * Sets {@code REPLICA IDENTITY FULL} on a published table, unless an administrator has chosen an
+   * identity. The change waits for all readers, so only a new table gets it before it is published.
+   */
+  @Override
+  public void ensureReplicaIdentity(Connection connection, String table, boolean isNew)
+      throws SQLException {
+    if (Queries.any(
+        connection,
+        """
+        SELECT 1 FROM pg_class c
+        WHERE c.oid = ?::regclass AND c.relreplident = 'd' AND pg_has_role(c.relowner, 'USAGE')
+          AND EXISTS (SELECT 1 FROM pg_publication)
+          AND (?::boolean OR EXISTS (
+            SELECT 1 FROM pg_publication_tables p JOIN pg_namespace n ON n.nspname = p.schemaname
+            WHERE n.oid = c.relnamespace AND p.tablename = c.relname))
+          AND NOT EXISTS (SELECT 1 FROM pg_index i WHERE i.indrelid = c.oid AND i.indisprimary)
+        """,
+        dialect.quoted(table),
+        Boolean.toString(isNew))) {
+      String sql = "ALTER TABLE %s REPLICA IDENTITY FULL".formatted(dialect.quoted(table));
+      if (isNew) {
+        Queries.enqueue(connection, sql);
+      } else {
+        new ExclusiveStatements(dialect, connection).require(table, List.of(sql));
+      }
+    }
+  }
+}

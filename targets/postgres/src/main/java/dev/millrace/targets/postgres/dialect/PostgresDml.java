@@ -1,0 +1,63 @@
+package dev.millrace.targets.postgres.dialect;
+
+import dev.millrace.sql.columns.FieldColumn;
+import dev.millrace.sql.columns.TableShape;
+import dev.millrace.sql.database.ElementWriter;
+import dev.millrace.sql.database.RowWriter;
+import dev.millrace.sql.database.SqlDml;
+import dev.millrace.targets.postgres.rows.PostgresElements;
+import dev.millrace.targets.postgres.rows.PostgresRows;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** Writes rows to PostgreSQL. */
+record PostgresDml(PostgresDialect dialect) implements SqlDml {
+  @Override
+  public RowWriter rowWriter(Connection connection, TableShape shape) throws SQLException {
+    return new PostgresRows(connection, dialect, shape);
+  }
+
+  @Override
+  public ElementWriter elementWriter(
+      Connection connection, String table, List<FieldColumn> columns) {
+    return new PostgresElements(connection, dialect, table, columns);
+  }
+
+  /** Compares texts, because 1.0 equals 1.00 as a number, and a user can change a column's type. */
+  @Override
+  public String areSame(List<String> some, List<String> others) {
+    return IntStream.range(0, some.size())
+        .mapToObj(i ->
+            bytewise(some.get(i) + "::text") + " IS NOT DISTINCT FROM " + others.get(i) + "::text")
+        .collect(Collectors.joining(" AND ", "(", ")"));
+  }
+
+  @Override
+  public String bytewise(String text) {
+    return text + " COLLATE \"C\"";
+  }
+
+  @Override
+  public String timestampParameter() {
+    return "CAST(? AS TIMESTAMPTZ)";
+  }
+
+  @Override
+  public String laterOf(String one, String other) {
+    return "greatest(%s, %s)".formatted(one, other);
+  }
+
+  /** An escape string does not depend on {@code standard_conforming_strings}. */
+  @Override
+  public String literal(String text) {
+    return "E'" + text.replace("\\", "\\\\").replace("'", "\\047") + "'";
+  }
+
+  @Override
+  public boolean canLimitStatementTime() {
+    return true;
+  }
+}

@@ -1,0 +1,49 @@
+package dev.millrace.targets.postgres.dialect;
+
+import static dev.millrace.targets.postgres.rows.Identifiers.quote;
+
+import dev.millrace.sql.database.SqlErrors;
+import dev.millrace.sql.database.TableError;
+import dev.millrace.targets.postgres.connection.PostgresFailures;
+import java.sql.Connection;
+import java.sql.SQLException;
+
+/** Interprets PostgreSQL's errors for the SQL sink. */
+record PostgresErrors(PostgresDialect dialect) implements SqlErrors {
+  @Override
+  public TableError classify(SQLException e) {
+    return PostgresFailures.classify(e);
+  }
+
+  @Override
+  public String reason(SQLException e) {
+    return PostgresFailures.reason(e);
+  }
+
+  @Override
+  public String remedy(Connection connection, SQLException failure, String table)
+      throws SQLException {
+    String user = quote(connection.getMetaData().getUserName());
+    if (RowPolicies.isViolated(failure)) {
+      return RowPolicies.remedy(dialect.quoted(table), user);
+    }
+    return switch (PostgresFailures.state(failure)) {
+      case "42501" ->
+          dialect.metadata().exists(connection, table)
+              ? "Run GRANT SELECT, INSERT, UPDATE, DELETE ON %s TO %s"
+                  .formatted(dialect.quoted(table), user)
+              : "Run GRANT USAGE, CREATE ON SCHEMA %s TO %s"
+                  .formatted(quote(dialect.schema()), user);
+      case PostgresFailures.LOCK_NOT_AVAILABLE ->
+          "To find the session that locks the table, run SELECT pid FROM pg_locks WHERE granted AND relation = '%s'::regclass"
+              .formatted(dialect.quoted(table).replace("'", "''"));
+      case "57014" ->
+          "One row takes longer than the time limit. Run ALTER ROLE %s SET statement_timeout = '1min'"
+              .formatted(user);
+      case "42703" ->
+          "Restore the column, or run DROP TABLE %s: Millrace creates the table again"
+              .formatted(dialect.quoted(table));
+      default -> "";
+    };
+  }
+}

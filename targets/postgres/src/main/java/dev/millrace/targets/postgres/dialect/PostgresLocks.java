@@ -1,0 +1,82 @@
+package dev.millrace.targets.postgres.dialect;
+
+import dev.millrace.sql.database.Queries;
+import dev.millrace.sql.database.SqlLocks;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.Set;
+
+/** PostgreSQL's advisory and row locks. */
+final class PostgresLocks implements SqlLocks {
+  /**
+   * Selects the transactions that lock a table; a condition must follow. It recognizes an
+   * autovacuum worker by its missing user, which needs no privilege.
+   */
+  private static final String HOLDERS =
+      """
+      SELECT virtualtransaction FROM pg_locks l, LATERAL (SELECT EXISTS (
+        SELECT 1 FROM pg_stat_activity a WHERE a.pid = l.pid AND a.usesysid IS NULL) AS is_vacuum) it
+      WHERE granted AND relation = to_regclass(?) AND pid IS DISTINCT FROM pg_backend_pid()
+        AND database = (SELECT oid FROM pg_database WHERE datname = current_database())
+        AND
+      """;
+
+  /**
+   * Autovacuum yields to a session that has waited for {@code deadlock_timeout}, by default 1 s.
+   */
+  private static final Duration VACUUM_YIELDS = Duration.ofMillis(1_500);
+
+  @Override
+  public void lockSetup(Connection connection) throws SQLException {
+    try (Statement statement = connection.createStatement()) {
+      statement.execute(shortTimeoutSql());
+      statement.execute("SELECT pg_advisory_xact_lock(hashtext('millrace'))");
+    }
+  }
+
+  @Override
+  public String forUpdateClause() {
+    return "FOR UPDATE";
+  }
+
+  @Override
+  public String shortTimeoutSql() {
+    return timeoutSql(Duration.ofSeconds(1));
+  }
+
+  @Override
+  public String timeoutSql(Duration wait) {
+    return "SET LOCAL lock_timeout = " + wait.toMillis();
+  }
+
+  @Override
+  public Set<String> holders(Connection connection, String quotedTable) throws SQLException {
+    return holders(connection, quotedTable, "NOT is_vacuum");
+  }
+
+  /** Returns nothing if an administrator has revoked access to the system views. */
+  private static Set<String> holders(Connection connection, String table, String condition)
+      throws SQLException {
+    return Queries.any(
+            connection,
+            "SELECT 1 WHERE has_table_privilege('pg_locks', 'SELECT') AND has_table_privilege('pg_stat_activity', 'SELECT') AND has_table_privilege('pg_database', 'SELECT')")
+        ? Set.copyOf(Queries.texts(connection, HOLDERS + condition, table))
+        : Set.of();
+  }
+
+  @Override
+  public void interruptMaintenance(Connection connection, String quotedTable) throws SQLException {
+    if (!holders(connection, quotedTable, "is_vacuum").isEmpty()) {
+      Queries.execute(connection, timeoutSql(VACUUM_YIELDS));
+      Queries.execute(
+          connection, "LOCK TABLE %s IN SHARE UPDATE EXCLUSIVE MODE".formatted(quotedTable));
+    }
+  }
+
+  @Override
+  public boolean ddlBlocksReaders() {
+    return true;
+  }
+}

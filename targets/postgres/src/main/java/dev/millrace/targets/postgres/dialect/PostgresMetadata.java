@@ -1,0 +1,203 @@
+package dev.millrace.targets.postgres.dialect;
+
+import dev.millrace.sql.columns.FieldColumn;
+import dev.millrace.sql.columns.OptionalColumns;
+import dev.millrace.sql.database.Queries;
+import dev.millrace.sql.database.SqlMetadata;
+import dev.millrace.targets.postgres.rows.PartitionedTables;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/** Reads PostgreSQL's catalog. */
+record PostgresMetadata(PostgresDialect dialect) implements SqlMetadata {
+  /**
+   * The id of the schema. With a join instead, the server plans longer and goes through the tables
+   * of that name in all schemas.
+   */
+  private static final String SCHEMA = "to_regnamespace(quote_ident(?))";
+
+  @Override
+  public boolean exists(Connection connection, String name) throws SQLException {
+    return Queries.any(
+        connection,
+        """
+        SELECT 1 FROM pg_class
+        WHERE relnamespace = %s AND relname = ? AND relkind IN ('r', 'p', 'v', 'm', 'f')
+        """
+            .formatted(SCHEMA),
+        dialect.schema(),
+        name);
+  }
+
+  /**
+   * Also true for a type, because each table creates a type of its name. Array types do not count,
+   * because the server renames them. Also true for a table in {@code pg_catalog}, which queries
+   * without a schema would find first.
+   */
+  @Override
+  public boolean isNameBlocked(Connection connection, String name) throws SQLException {
+    return Queries.any(
+        connection,
+        """
+        SELECT 1 FROM pg_type t LEFT JOIN pg_class c ON c.oid = t.typrelid
+        WHERE t.typnamespace = %1$s AND t.typname = ? AND t.typcategory <> 'A'
+          AND (c.oid IS NULL OR c.relkind = 'c')
+        UNION ALL
+        SELECT 1 FROM pg_class
+        WHERE relnamespace = %1$s AND relname = ? AND relkind NOT IN ('r', 'p', 'v', 'm', 'f')
+        UNION ALL
+        SELECT 1 FROM pg_class WHERE relnamespace = 'pg_catalog'::regnamespace AND relname = ?
+        """
+            .formatted(SCHEMA),
+        dialect.schema(),
+        name,
+        dialect.schema(),
+        name,
+        name);
+  }
+
+  @Override
+  public List<String> tableNames(Connection connection) throws SQLException {
+    return Queries.texts(
+        connection,
+        """
+        SELECT c.relname FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
+        WHERE n.nspname = ? AND c.relkind IN ('r', 'p') AND c.relname NOT LIKE 'millrace\\_%'
+        ORDER BY 1
+        """,
+        dialect.schema());
+  }
+
+  @Override
+  public Set<String> tablesWithColumn(Connection connection, String column) throws SQLException {
+    return Set.copyOf(
+        Queries.texts(
+            connection,
+            """
+            SELECT c.relname FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
+            JOIN pg_attribute a ON a.attrelid = c.oid AND NOT a.attisdropped
+            WHERE n.nspname = ? AND c.relkind IN ('r', 'p') AND a.attname = ?
+            """,
+            dialect.schema(),
+            column));
+  }
+
+  /** Requires a unique index on {@code id} alone, or a partitioned table with versions. */
+  @Override
+  public Optional<OptionalColumns> optionalColumns(Connection connection, String table)
+      throws SQLException {
+    Map<String, String> types = new HashMap<>();
+    Set<String> unique = new HashSet<>();
+    AtomicBoolean isPartitioned = new AtomicBoolean();
+    Queries.select(
+        connection,
+        """
+        SELECT a.attname, (SELECT typname FROM pg_type WHERE oid = a.atttypid),
+          EXISTS (SELECT 1 FROM pg_index i WHERE i.indrelid = a.attrelid AND i.indisunique
+            AND i.indisvalid AND i.indpred IS NULL AND i.indnkeyatts = 1
+            AND i.indkey[0] = a.attnum),
+          EXISTS (SELECT 1 FROM pg_partitioned_table WHERE partrelid = a.attrelid)
+        FROM pg_attribute a
+        WHERE a.attnum > 0 AND NOT a.attisdropped AND a.attrelid = (
+          SELECT oid FROM pg_class WHERE relnamespace = %s AND relname = ? AND relkind IN ('r', 'p'))
+        """
+            .formatted(SCHEMA),
+        row -> {
+          types.put(row.getString(1), row.getString(2));
+          isPartitioned.set(row.getBoolean(4));
+          if (row.getBoolean(3)) {
+            unique.add(row.getString(1));
+          }
+        },
+        dialect.schema(),
+        table);
+    String document = types.get("document");
+    boolean hasKey =
+        unique.contains("id")
+            || (isPartitioned.get() && types.containsKey("id") && types.containsKey("version"));
+    return hasKey && document != null
+        ? Optional.of(
+            new OptionalColumns(
+                types.containsKey("version"),
+                types.containsKey("deleted_at"),
+                document,
+                unique.contains("id")))
+        : Optional.empty();
+  }
+
+  @Override
+  public boolean hasColumn(Connection connection, String table, String column) throws SQLException {
+    return Queries.any(
+        connection,
+        """
+        SELECT 1 FROM pg_attribute
+        WHERE attrelid = (SELECT oid FROM pg_class WHERE relnamespace = %s AND relname = ?)
+          AND attname = ? AND NOT attisdropped
+        """
+            .formatted(SCHEMA),
+        dialect.schema(),
+        table,
+        column);
+  }
+
+  @Override
+  public List<String> columnNames(Connection connection, String table) throws SQLException {
+    return Queries.texts(
+        connection,
+        """
+        SELECT attname FROM pg_attribute
+        WHERE attrelid = ?::regclass AND attnum > 0 AND NOT attisdropped ORDER BY attnum
+        """,
+        dialect.quoted(table));
+  }
+
+  @Override
+  public Map<String, String> columnTypes(Connection connection, String table) throws SQLException {
+    return Queries.pairs(
+        connection,
+        """
+        SELECT attname, replace(format_type(atttypid, atttypmod), 'timestamp with time zone', 'timestamptz')
+        FROM pg_attribute WHERE attrelid = ?::regclass AND attnum > 0 AND NOT attisdropped
+        """,
+        dialect.quoted(table));
+  }
+
+  @Override
+  public String declaredType(Connection connection, String table, String column)
+      throws SQLException {
+    return Queries.texts(
+            connection,
+            """
+            SELECT format_type(a.atttypid, a.atttypmod)
+              || coalesce(' COLLATE ' || quote_ident(n.nspname) || '.' || quote_ident(c.collname), '')
+            FROM pg_attribute a LEFT JOIN pg_collation c ON c.oid = a.attcollation
+            LEFT JOIN pg_namespace n ON n.oid = c.collnamespace
+            WHERE a.attrelid = ?::regclass AND a.attname = ?
+            """,
+            dialect.quoted(table),
+            column)
+        .getFirst();
+  }
+
+  @Override
+  public FieldColumn preparedColumn(
+      Connection connection, String table, String name, FieldColumn otherwise) throws SQLException {
+    return PartitionedTables.preparedType(connection, dialect, table, name, otherwise.type())
+        .map(type -> new FieldColumn(otherwise.field(), name, type))
+        .orElse(otherwise);
+  }
+
+  @Override
+  public List<String> attachments(Connection connection, String table, Collection<String> own)
+      throws SQLException {
+    return PostgresAttachments.of(connection, dialect.schema(), table, own);
+  }
+}

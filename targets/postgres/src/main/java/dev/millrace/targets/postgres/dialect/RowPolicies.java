@@ -1,0 +1,97 @@
+package dev.millrace.targets.postgres.dialect;
+
+import dev.millrace.sql.database.Queries;
+import dev.millrace.sql.database.SqlConstraints.Access;
+import dev.millrace.sql.database.SqlConstraints.Command;
+import dev.millrace.targets.postgres.connection.PostgresFailures;
+import dev.millrace.targets.postgres.rows.Identifiers;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import org.postgresql.util.ServerErrorMessage;
+
+/** Finds the tables whose row security policies can hide rows from Millrace. */
+final class RowPolicies {
+
+  private static final String GIVEN = "SELECT * FROM given WHERE command <> 'RELATED'";
+
+  private RowPolicies() {}
+
+  /** Adds the commands on related tables. A history, whose path is empty, gets no deletes. */
+  private static String relatedSql(PostgresDialect dialect) {
+    return """
+     UNION ALL SELECT related_name, used FROM given JOIN %s ON table_name = name,
+      unnest(ARRAY['UPDATE', 'DELETE']) used
+    WHERE command = 'RELATED' AND is_current AND (used = 'UPDATE' OR field_path <> '')
+    """
+        .formatted(dialect.quoted("millrace_related_tables"));
+  }
+
+  /**
+   * A command reaches a row if one permissive policy and all restrictive ones allow it. With a
+   * WHERE clause, it needs the same for SELECT.
+   */
+  private static String limitedSql(String needed) {
+    return """
+    WITH given (name, command) AS (SELECT * FROM unnest(?::text[], ?::text[]))
+    SELECT name, string_agg(DISTINCT lower(command) || 's', ' and '), current_user
+    FROM (%s) needed, to_regclass(quote_ident(?) || '.' || quote_ident(name)) relation,
+      unnest(ARRAY['r', CASE command WHEN 'UPDATE' THEN 'w' ELSE 'd' END]) kind
+    WHERE row_security_active(relation::oid) AND (
+      SELECT bool_or(polpermissive AND condition = 'true') AND bool_and(polpermissive OR condition = 'true')
+      FROM pg_policy, pg_get_expr(polqual, polrelid) condition
+      WHERE polrelid = relation AND polcmd::text IN ('*', kind) AND EXISTS (
+        SELECT 1 FROM unnest(polroles) r WHERE CASE r WHEN 0 THEN true ELSE pg_has_role(r, 'USAGE') END)
+      ) IS NOT TRUE
+    GROUP BY name ORDER BY name
+    """
+        .formatted(needed);
+  }
+
+  static List<SQLException> errors(
+      Connection connection, PostgresDialect dialect, Collection<Access> accesses)
+      throws SQLException {
+    // Pipelines without columns have no list of related tables.
+    String needed =
+        accesses.stream().anyMatch(it -> it.command() == Command.RELATED)
+            ? GIVEN + relatedSql(dialect)
+            : GIVEN;
+    List<SQLException> errors = new ArrayList<>();
+    Queries.select(
+        connection,
+        limitedSql(needed),
+        row -> {
+          String table = dialect.quoted(row.getString(1));
+          errors.add(
+              new SQLException(
+                  "%s can be lost, because row-level security can hide rows of table %s from user %s. %s"
+                      .formatted(
+                          row.getString(2),
+                          table,
+                          row.getString(3),
+                          remedy(table, Identifiers.quote(row.getString(3)))),
+                  PostgresFailures.HIDDEN_ROWS));
+        },
+        connection.createArrayOf(
+            "text", accesses.stream().map(Access::table).toArray(String[]::new)),
+        connection.createArrayOf(
+            "text", accesses.stream().map(it -> it.command().name()).toArray(String[]::new)),
+        dialect.schema());
+    return errors;
+  }
+
+  /** Whether a policy has rejected a row. The state is that of a missing privilege. */
+  static boolean isViolated(SQLException e) {
+    ServerErrorMessage said = PostgresFailures.said(e);
+    return said != null
+        && PostgresFailures.state(e).equals("42501")
+        && "ExecWithCheckOptions".equals(said.getRoutine());
+  }
+
+  static String remedy(String quotedTable, String quotedUser) {
+    return "Run CREATE POLICY millrace ON %s TO %s USING (true), and exempt this user from restrictive policies"
+        .formatted(quotedTable, quotedUser);
+  }
+}

@@ -1,0 +1,47 @@
+package dev.millrace.targets.postgres.rows;
+
+import dev.millrace.sql.columns.FieldColumn;
+import dev.millrace.sql.columns.FieldValues;
+import java.sql.Array;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The parameters of a statement that takes many rows: an array for each column. */
+public final class ArrayParameters {
+  private final Connection connection;
+  private final List<Array> arrays = new ArrayList<>();
+
+  public ArrayParameters(Connection connection) {
+    this.connection = connection;
+  }
+
+  public void addTexts(List<? extends @Nullable String> texts) throws SQLException {
+    arrays.add(connection.createArrayOf("text", texts.toArray(String[]::new)));
+  }
+
+  void addBytes(List<byte[]> values) throws SQLException {
+    arrays.add(connection.createArrayOf("bytea", values.toArray(byte[][]::new)));
+  }
+
+  void addFields(List<FieldColumn> columns, List<FieldValues.Fitted> rows) throws SQLException {
+    for (int column = 0; column < columns.size(); column++) {
+      boolean isBytes = columns.get(column).type().isBytes();
+      @Nullable Object[] values = isBytes ? new byte[rows.size()][] : new String[rows.size()];
+      for (int row = 0; row < values.length; row++) {
+        values[row] = rows.get(row).stored()[column];
+      }
+      arrays.add(connection.createArrayOf(isBytes ? "bytea" : "text", values));
+    }
+  }
+
+  void addMismatches(List<FieldValues.Fitted> rows) throws SQLException {
+    addTexts(rows.stream().map(FieldValues.Fitted::mismatches).toList());
+  }
+
+  public Object[] all() {
+    return arrays.toArray();
+  }
+}

@@ -1,0 +1,218 @@
+package dev.millrace.targets.postgres.rows;
+
+import dev.millrace.model.MillraceException;
+import dev.millrace.sql.columns.TableShape;
+import dev.millrace.sql.database.Dialect;
+import dev.millrace.sql.database.Queries;
+import dev.millrace.sql.database.StatementQueue;
+import dev.millrace.targets.postgres.connection.PostgresFailures;
+import dev.millrace.targets.postgres.transaction.SideConnection;
+import dev.millrace.targets.postgres.transaction.SideConnections;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Divides the snapshot rows of one table among the batch's transaction and side transactions, which
+ * commit before it continues. targets/postgres/DESIGN.md explains why this is safe.
+ *
+ * <p>A side transaction takes a share only when it has its locks, and the batch writes the shares
+ * that are left. So the batch never waits for a login, or for a pooler's free session.
+ */
+final class ParallelWrite {
+  /** The minimum size of a share of the rows. A smaller one is not worth a transaction. */
+  private static final int FEWEST_BYTES = 128 << 10;
+
+  /**
+   * How often the waiting main transaction sends a query, because {@code StalledSessions} ends one
+   * that is idle for a second.
+   */
+  private static final long HEARTBEAT_MILLIS = 400;
+
+  private static final String OUTCOME_UNKNOWN = "08007";
+  private static final String IN_FAILED_TRANSACTION = "25P02";
+
+  private final Connection main;
+  private final Dialect dialect;
+  private final String pipeline;
+  private final TableShape table;
+  private final SideConnections sides;
+  private final Writer writer;
+
+  /**
+   * The key of an advisory lock that the main transaction holds, so that side transactions can see
+   * that it is still open.
+   */
+  private final long token = ThreadLocalRandom.current().nextLong();
+
+  private final Queue<RowColumns> untaken = new ConcurrentLinkedQueue<>();
+  private final Queue<RowColumns> failed = new ConcurrentLinkedQueue<>();
+  private final BlockingQueue<Outcome> outcomes = new LinkedBlockingQueue<>();
+
+  /** Writes rows in the open transaction of a connection. Several threads call it at once. */
+  @FunctionalInterface
+  interface Writer {
+    void write(Connection connection, RowColumns rows) throws SQLException;
+  }
+
+  private enum Outcome {
+    NOT_COMMITTED,
+    UNKNOWN,
+    COMMITTED
+  }
+
+  ParallelWrite(
+      Connection main, Dialect dialect, TableShape table, SideConnections sides, Writer writer) {
+    this.main = main;
+    this.dialect = dialect;
+    this.pipeline = sides.pipeline();
+    this.table = table;
+    this.sides = sides;
+    this.writer = writer;
+  }
+
+  /** The main transaction must have written the state, and must hold no statements back. */
+  void write(RowColumns rows) throws SQLException {
+    int wanted = (int) Math.min(rows.ids.size(), rows.bytes() / FEWEST_BYTES) - 1;
+    if (wanted < 1) {
+      writer.write(main, rows);
+      return;
+    }
+    Queries.any(main, "SELECT pg_advisory_xact_lock(?::bigint)", Long.toString(token));
+    List<SideConnection> taken = sides.take(main, wanted);
+    untaken.addAll(rows.divided(taken.size() + 1));
+    int onSides = untaken.size();
+    for (SideConnection side : taken) {
+      Thread.ofVirtual().name("millrace-" + pipeline + "-side").start(new SideTransaction(side));
+    }
+    try {
+      for (RowColumns share = untaken.poll(); share != null; share = untaken.poll()) {
+        onSides--;
+        writer.write(main, share);
+      }
+    } finally {
+      while (untaken.poll() != null) {
+        onSides--;
+      }
+      await(onSides);
+    }
+    // Repeat failed shares on the main connection, where the sink can handle their errors.
+    for (RowColumns share : failed) {
+      writer.write(main, share);
+    }
+  }
+
+  /** Each side connection has a {@code SilenceGuard}, so this wait ends. */
+  private void await(int transactions) throws SQLException {
+    boolean isMainOpen = true;
+    try {
+      for (int left = transactions; left > 0; ) {
+        switch (outcomes.poll(HEARTBEAT_MILLIS, TimeUnit.MILLISECONDS)) {
+          case null -> isMainOpen = isMainOpen && heartbeat();
+          case COMMITTED, NOT_COMMITTED -> left--;
+          case UNKNOWN -> throw disconnect();
+        }
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw disconnect();
+    }
+    if (!isMainOpen) {
+      throw disconnect();
+    }
+  }
+
+  /** Returns false if the main connection has a new error. */
+  private boolean heartbeat() {
+    try {
+      return Queries.any(main, "SELECT 1");
+    } catch (SQLException e) {
+      // The caller is throwing the error that has failed the transaction.
+      return PostgresFailures.state(e).equals(IN_FAILED_TRANSACTION);
+    }
+  }
+
+  /**
+   * Aborts the main connection, so that the sink restarts. A side transaction may still commit, and
+   * only the fence of a new start waits for it.
+   */
+  private SQLException disconnect() throws SQLException {
+    main.abort(Runnable::run);
+    return new SQLException("one of the snapshot's connections has failed", OUTCOME_UNKNOWN);
+  }
+
+  private final class SideTransaction implements Runnable {
+    private final SideConnection side;
+    private @Nullable RowColumns share;
+    private Outcome outcome = Outcome.NOT_COMMITTED;
+    private boolean hasStateLock;
+    private boolean seesBatch;
+
+    SideTransaction(SideConnection side) {
+      this.side = side;
+    }
+
+    @Override
+    public void run() {
+      try {
+        if (side.write(this::writeShare)) {
+          outcome = Outcome.COMMITTED;
+          sides.giveBack(side, share != null);
+        } else {
+          sides.discard(side, "the server or its pooler has few connections left");
+        }
+      } catch (MillraceException e) {
+        sides.discard(side, e.failure());
+      } finally {
+        if (share != null) {
+          if (outcome == Outcome.NOT_COMMITTED) {
+            failed.add(share);
+          }
+          outcomes.add(outcome);
+        }
+      }
+    }
+
+    private boolean writeShare(Connection connection) throws SQLException {
+      lock(connection);
+      share = hasStateLock && seesBatch ? untaken.poll() : null;
+      if (share != null) {
+        writer.write(connection, share);
+        outcome = Outcome.UNKNOWN;
+      }
+      return true;
+    }
+
+    /**
+     * Takes the locks without waiting. The server does not know that the batch waits for this
+     * transaction, so it could not detect a deadlock.
+     */
+    private void lock(Connection connection) throws SQLException {
+      StatementQueue queue = StatementQueue.of(connection);
+      queue.hold(() -> {
+        queue.add("SET LOCAL lock_timeout = '1s'");
+        // The batch's commit follows in the write-ahead log, and makes this one durable.
+        queue.add("SET LOCAL synchronous_commit = off");
+        queue.add(
+            "LOCK TABLE %s IN ROW EXCLUSIVE MODE NOWAIT".formatted(dialect.quoted(table.name())));
+        // This lock conflicts with a fence's FOR UPDATE, but not with the batch's UPDATE.
+        queue.addQuery(
+            "SELECT 1 FROM %s WHERE pipeline = ? FOR KEY SHARE SKIP LOCKED"
+                .formatted(dialect.quoted("millrace_state")),
+            row -> hasStateLock = true,
+            pipeline);
+        queue.addQuery(
+            "SELECT NOT pg_try_advisory_xact_lock_shared(?::bigint)",
+            row -> seesBatch = row.getBoolean(1),
+            Long.toString(token));
+      });
+    }
+  }
+}

@@ -1,0 +1,191 @@
+package dev.millrace.targets.postgres.rows;
+
+import dev.millrace.sql.columns.FieldColumn;
+import dev.millrace.sql.columns.FieldValues;
+import dev.millrace.sql.columns.OptionalColumns;
+import dev.millrace.sql.columns.TableShape;
+import dev.millrace.sql.database.Dialect;
+import dev.millrace.sql.database.Queries;
+import dev.millrace.sql.database.RowWriter;
+import dev.millrace.table.Row;
+import dev.millrace.table.RowVersion;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Writes a batch's rows with one upsert and one delete, whose parameters are arrays. Documents are
+ * sent as bytes, so they reach the server's JSON parser, the main cost, without conversion or
+ * escaping. {@link SnapshotWriter} chooses how to write the rows of a snapshot.
+ */
+public final class PostgresRows implements RowWriter {
+  private final Connection connection;
+  private final Dialect dialect;
+  private final String table;
+  private final OptionalColumns columns;
+  private final boolean softDeletes;
+
+  /** Empty if the table stores only whole documents. */
+  private final Optional<List<FieldColumn>> fields;
+
+  private final FieldValues values;
+  private final SnapshotWriter snapshots;
+  private final String upsert;
+  private final String delete;
+
+  public PostgresRows(Connection connection, Dialect dialect, TableShape shape) {
+    this.connection = connection;
+    this.columns = shape.columns();
+    this.softDeletes = shape.softDeletes();
+    this.fields = shape.fields();
+    this.values = shape.newValues(dialect.columnValues());
+    this.dialect = dialect;
+    this.table = dialect.quoted(shape.name());
+    this.snapshots = new SnapshotWriter(connection, dialect, shape, this::upsert);
+    this.upsert = upsertSql();
+    this.delete = deleteSql();
+  }
+
+  /**
+   * Returns the query for the rows to write, with its columns in the order of {@link #parameters}.
+   */
+  private ArrayRows givenRows() {
+    ArrayRows rows = new ArrayRows();
+    rows.add("id", "text");
+    rows.add("document", "bytea", it -> "convert_from(%s, 'UTF8')%s".formatted(it, cast()));
+    if (columns.versioned()) {
+      rows.add("version", "text");
+    }
+    if (columns.marking()) {
+      rows.add("deleted_at", "timestamptz");
+    }
+    if (fields.isPresent()) {
+      rows.addFields(fields.get());
+      rows.add(TableShape.CHANGED_AT, "timestamptz");
+      rows.addMismatches();
+    }
+    return rows;
+  }
+
+  private String upsertSql() {
+    ArrayRows given = givenRows();
+    String names = String.join(", ", given.names());
+    String sets =
+        given.names().stream()
+            .skip(1)
+            .map(it -> it + " = excluded." + it)
+            .collect(Collectors.joining(", "));
+    String guard = columns.versioned() ? "excluded.version >= coalesce(held.version, '')" : "";
+    String rows = given.query();
+    return columns.hasUniqueId()
+        ? "INSERT INTO %s AS held (%s) %s ON CONFLICT (id) DO UPDATE SET %s%s"
+            .formatted(table, names, rows, sets, guard.isEmpty() ? "" : " WHERE " + guard)
+        : PartitionedTables.upsert(table, names, rows, sets, guard);
+  }
+
+  /** Casts only to JSON types. A cast to a text type of limited length would truncate silently. */
+  private String cast() {
+    return switch (columns.documentType()) {
+      case "json", "jsonb" -> "::" + columns.documentType();
+      default -> "";
+    };
+  }
+
+  private String deleteSql() {
+    String guard = columns.versioned() ? " AND coalesce(held.version, '') <= u.version" : "";
+    String rows = "unnest(?::text[], ?::text[], ?::text[]) AS u(id, version, deleted_at)";
+    if (!softDeletes) {
+      return "DELETE FROM %s AS held USING %s WHERE held.id = u.id%s".formatted(table, rows, guard);
+    }
+    return "UPDATE %s AS held SET deleted_at = u.deleted_at::timestamptz%s%s FROM %s WHERE held.id = u.id%s"
+        .formatted(
+            table,
+            fields.isPresent() ? ", changed_at = u.deleted_at::timestamptz" : "",
+            columns.versioned() ? ", version = u.version" : "",
+            rows,
+            guard);
+  }
+
+  @Override
+  public void write(Map<String, Row> rows) throws SQLException {
+    RowColumns puts = new RowColumns(columns.documentType().equals("jsonb"));
+    RowColumns gone = new RowColumns(false);
+    rows.forEach((id, row) -> {
+      switch (row) {
+        case Row.Put put -> {
+          puts.add(id, put.json(), put.version(), null);
+          puts.fields.add(values.of(put.fields().cells()));
+        }
+        case Row.Marked marked -> {
+          puts.add(id, marked.json(), marked.version(), RowVersion.instant(marked.version()));
+          puts.fields.add(values.of(marked.fields().cells()));
+        }
+        case Row.Gone it -> gone.add(id, it.version());
+        case Row.Misfit misfit ->
+            throw new IllegalArgumentException("a rejected document cannot be written as a row");
+      }
+    });
+    if (!puts.ids.isEmpty()) {
+      snapshots.write(puts);
+    }
+    if (!gone.ids.isEmpty()) {
+      ArrayParameters parameters = new ArrayParameters(connection);
+      parameters.addTexts(gone.ids);
+      parameters.addTexts(gone.versions);
+      parameters.addTexts(gone.marks);
+      Queries.enqueue(connection, delete, parameters.all());
+    }
+  }
+
+  @Override
+  public Set<String> unchanged(Map<String, Row.Put> rows) throws SQLException {
+    RowColumns puts = new RowColumns(columns.documentType().equals("jsonb"));
+    FieldValues uncounted = values.uncounted();
+    rows.forEach((id, put) -> {
+      puts.add(id, put.json(), put.version(), null);
+      puts.fields.add(uncounted.of(put.fields().cells()));
+    });
+    return givenRows()
+        .findUnchanged(connection, dialect.dml(), table, 1, parameters(connection, puts))
+        .stream()
+        .map(List::getFirst)
+        .collect(Collectors.toSet());
+  }
+
+  /** Side connections call it too, on their own threads. */
+  private void upsert(Connection on, RowColumns rows) throws SQLException {
+    Queries.enqueue(on, upsert, parameters(on, rows).all());
+  }
+
+  private ArrayParameters parameters(Connection on, RowColumns rows) throws SQLException {
+    ArrayParameters parameters = new ArrayParameters(on);
+    parameters.addTexts(rows.ids);
+    parameters.addBytes(rows.documents);
+    if (columns.versioned()) {
+      parameters.addTexts(rows.versions);
+    }
+    if (columns.marking()) {
+      parameters.addTexts(rows.marks);
+    }
+    if (fields.isPresent()) {
+      parameters.addFields(fields.get(), rows.fields);
+      parameters.addTexts(rows.instants());
+      parameters.addMismatches(rows.fields);
+    }
+    return parameters;
+  }
+
+  @Override
+  public FieldValues values() {
+    return values;
+  }
+
+  @Override
+  public void close() {
+    // The driver caches the statements.
+  }
+}

@@ -1,0 +1,118 @@
+package dev.millrace.targets.postgres.rows;
+
+import dev.millrace.sql.columns.FieldColumn;
+import dev.millrace.sql.columns.TableShape;
+import dev.millrace.sql.database.ColumnValues;
+import dev.millrace.table.ColumnType;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Converts the values of fields for PostgreSQL: to text that the server parses, or to bytes.
+ *
+ * @param encoding the database's encoding
+ */
+public record PostgresValues(ServerEncoding encoding) implements ColumnValues {
+  /** The system columns of each table (PostgreSQL's documentation, section 5.6). */
+  private static final Set<String> SYSTEM =
+      Set.of("tableoid", "xmin", "cmin", "xmax", "cmax", "ctid");
+
+  @Override
+  public String definition(ColumnType type) {
+    return switch (type) {
+      case NUMBER -> "NUMERIC";
+      case TEXT -> "TEXT";
+      // The same collation as id, so that a join of the two can use their indexes.
+      case OBJECT_ID -> "TEXT COLLATE \"C\"";
+      case BOOLEAN -> "BOOLEAN";
+      case TIMESTAMP -> "TIMESTAMPTZ";
+      case UUID -> "UUID";
+      case BINARY -> "BYTEA";
+      case JSON -> "JSONB";
+    };
+  }
+
+  @Override
+  public boolean isReserved(String name) {
+    return name.isEmpty() || SYSTEM.contains(name);
+  }
+
+  @Override
+  public @Nullable Object stored(ColumnType type, Object value) {
+    return switch (value) {
+      case byte[] json when type == ColumnType.JSON -> PostgresJson.fitting(json);
+      case byte[] bytes -> bytes;
+      default -> {
+        String text = value.toString();
+        yield encoding.canStore(text) ? text : null;
+      }
+    };
+  }
+
+  @Override
+  public int columnsWithRoom(List<FieldColumn> columns, @Nullable Object[] stored) {
+    return RowWidth.columnsWithRoom(columns, stored);
+  }
+
+  @Override
+  public String parameter(ColumnType type) {
+    return "CAST(? AS %s)"
+        .formatted(definition(type == ColumnType.OBJECT_ID ? ColumnType.TEXT : type));
+  }
+
+  @Override
+  public String selected(FieldColumn column) {
+    String name = Identifiers.quote(column.name());
+    return switch (column.type()) {
+      // The same format as in a cell, including years after 9999 and BC.
+      case TIMESTAMP ->
+          "to_char(%1$s AT TIME ZONE 'UTC', 'YYYY-MM-DD\"T\"HH24:MI:SS.MS\"Z\"') || CASE WHEN %1$s < '0001-01-01 00:00:00+00' THEN ' BC' ELSE '' END"
+              .formatted(name);
+      case BINARY -> name;
+      default -> "CAST(%s AS TEXT)".formatted(name);
+    };
+  }
+
+  @Override
+  public @Nullable Object read(ResultSet row, int at, ColumnType type) throws SQLException {
+    return type.isBytes() ? row.getBytes(at) : row.getString(at);
+  }
+
+  @Override
+  public Object original(ColumnType type, Object stored) {
+    return stored;
+  }
+
+  @Override
+  public String mismatchesType() {
+    return "TEXT[]";
+  }
+
+  @Override
+  public String selectedMismatches() {
+    return "CAST(to_jsonb(%s) AS TEXT)".formatted(TableShape.MISMATCHES);
+  }
+
+  @Override
+  public String time() {
+    return "CAST(? AS TIMESTAMPTZ)";
+  }
+
+  /**
+   * Returns the expression that casts a {@code text} or {@code bytea} value to the column's type.
+   */
+  static String cast(ColumnType type, String parameter) {
+    return switch (type) {
+      case NUMBER -> parameter + "::numeric";
+      case TEXT, OBJECT_ID, BINARY -> parameter;
+      case BOOLEAN -> parameter + "::boolean";
+      case TIMESTAMP -> parameter + "::timestamptz";
+      case UUID -> parameter + "::uuid";
+      case JSON -> "convert_from(%s, 'UTF8')::jsonb".formatted(parameter);
+    };
+  }
+}

@@ -1,0 +1,161 @@
+package dev.millrace.targets.postgres.rows;
+
+import dev.millrace.sql.columns.FieldColumn;
+import dev.millrace.sql.columns.FieldValues;
+import dev.millrace.sql.columns.TableShape;
+import dev.millrace.sql.database.Dialect;
+import dev.millrace.sql.database.Queries;
+import dev.millrace.sql.database.StatementQueue;
+import dev.millrace.table.ColumnType;
+import dev.millrace.table.RowVersion;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.postgresql.PGConnection;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Writes the rows of a snapshot with {@code COPY}, for which the server fills whole pages and logs
+ * them together. {@code COPY} cannot replace a row, so it gets only new ones. After its first
+ * failure, of whatever kind, the table gets upserts, and these report what is wrong. Thread-safe.
+ */
+final class SnapshotCopy {
+  private static final Logger LOG = LoggerFactory.getLogger(SnapshotCopy.class);
+
+  private final String table;
+  private final TableShape shape;
+  private final List<FieldColumn> fields;
+
+  /** The types that the columns are expected to have, by their names. */
+  private final Map<String, String> types = new LinkedHashMap<>();
+
+  private volatile boolean hasFailed;
+
+  SnapshotCopy(Dialect dialect, TableShape shape) {
+    this.table = dialect.quoted(shape.name());
+    this.shape = shape;
+    this.fields = shape.fields().orElse(List.of());
+    types.put("id", "text");
+    types.put("document", "jsonb");
+    types.put("version", "text");
+    if (shape.columns().marking()) {
+      types.put("deleted_at", "timestamptz");
+    }
+    for (FieldColumn field : fields) {
+      types.put(field.name(), typeName(dialect, field.type()));
+    }
+    if (shape.fields().isPresent()) {
+      types.put("changed_at", "timestamptz");
+      types.put("_mismatches", "_text");
+    }
+  }
+
+  /** Returns the type's name in {@code pg_type}. */
+  private static String typeName(Dialect dialect, ColumnType type) {
+    return type == ColumnType.BOOLEAN
+        ? "bool"
+        : dialect.columnValues().definition(type).split(" ")[0].toLowerCase(Locale.ROOT);
+  }
+
+  /**
+   * Whether all columns have the expected types. If a user has changed one, only an upsert can cast
+   * the values.
+   *
+   * @param columns the name in {@code pg_type} of each column's type
+   */
+  boolean fits(Map<String, String> columns) {
+    return columns.entrySet().containsAll(types.entrySet());
+  }
+
+  /** Writes the snapshot rows that the table lacks, and returns all other rows. */
+  RowColumns writeNew(Connection connection, RowColumns rows) throws SQLException {
+    if (hasFailed) {
+      return rows;
+    }
+    BitSet copied = new BitSet();
+    for (int row = 0; row < rows.ids.size(); row++) {
+      copied.set(row, RowVersion.isOfSnapshot(rows.versions.get(row)));
+    }
+    ArrayParameters ids = new ArrayParameters(connection);
+    ids.addTexts(rows.ids);
+    StatementQueue queue = StatementQueue.of(connection);
+    queue.hold(() -> {
+      // Use a subquery, because for a join the planner could choose to read the whole table.
+      queue.addQuery(
+          "SELECT u.n FROM unnest(?::text[]) WITH ORDINALITY AS u(id, n) WHERE (SELECT true FROM %s AS held WHERE held.id = u.id LIMIT 1)"
+              .formatted(table),
+          existing -> copied.clear(existing.getInt(1) - 1),
+          ids.all());
+      queue.add("SAVEPOINT millrace_copy");
+    });
+    try {
+      if (!copied.isEmpty()) {
+        copy(connection, rows.where(copied::get));
+      }
+    } catch (SQLException e) {
+      // If the connection is lost, this throws: COPY's error must not be taken for a rejected row.
+      Queries.execute(connection, "ROLLBACK TO millrace_copy");
+      LOG.debug(
+          "table {} gets upserts, because COPY failed with SQLSTATE {}", table, e.getSQLState());
+      hasFailed = true;
+      copied.clear();
+    }
+    queue.add("RELEASE millrace_copy");
+    return rows.where(row -> !copied.get(row));
+  }
+
+  private void copy(Connection connection, RowColumns rows) throws SQLException {
+    List<String> instants = rows.instants();
+    Map<String, byte[]> times = new HashMap<>();
+    String names =
+        types.keySet().stream().map(Identifiers::quote).collect(Collectors.joining(", "));
+    String sql = "COPY %s (%s) FROM STDIN (FORMAT binary)".formatted(table, names);
+    try (CopyRows out =
+        new CopyRows(
+            connection.unwrap(PGConnection.class).getCopyAPI().copyIn(sql), types.size())) {
+      for (int row = 0; row < rows.ids.size(); row++) {
+        out.beginRow();
+        out.value(BinaryValues.text(rows.ids.get(row)));
+        out.jsonb(rows.documents.get(row));
+        out.value(BinaryValues.text(rows.versions.get(row)));
+        if (shape.columns().marking()) {
+          add(ColumnType.TIMESTAMP, rows.marks.get(row), out);
+        }
+        if (shape.fields().isPresent()) {
+          addFields(
+              rows.fields.get(row),
+              times.computeIfAbsent(instants.get(row), BinaryValues::time),
+              out);
+        }
+      }
+      out.end();
+    }
+  }
+
+  private void addFields(FieldValues.Fitted row, byte[] changedAt, CopyRows out) {
+    for (int column = 0; column < fields.size(); column++) {
+      add(fields.get(column).type(), row.stored()[column], out);
+    }
+    out.value(changedAt);
+    String mismatches = row.mismatches();
+    out.value(mismatches == null ? null : BinaryValues.texts(FieldValues.fieldNames(mismatches)));
+  }
+
+  private static void add(ColumnType type, @Nullable Object stored, CopyRows out) {
+    if (stored == null) {
+      out.value(null);
+    } else if (type == ColumnType.JSON) {
+      out.jsonb((byte[]) stored);
+    } else {
+      out.value(BinaryValues.of(type, stored));
+    }
+  }
+}

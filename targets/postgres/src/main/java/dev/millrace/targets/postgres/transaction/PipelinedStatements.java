@@ -1,0 +1,302 @@
+package dev.millrace.targets.postgres.transaction;
+
+import dev.millrace.sql.database.Queries;
+import dev.millrace.sql.database.StatementQueue;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.postgresql.core.TransactionState;
+import org.postgresql.jdbc.AutoSave;
+import org.postgresql.jdbc.PgConnection;
+import org.postgresql.jdbc.PreferQueryMode;
+
+/**
+ * Sends many statements in one round trip, as one JDBC statement with semicolons. The driver splits
+ * it, sends each part with its own parameters, and waits for the server only at the end and after
+ * every 255 parts ({@code QueryExecutorImpl.sendQuery}). After an error the server skips the
+ * remaining parts, and the driver sends no more. Nothing outlasts the transaction, so this also
+ * works through a pooler.
+ */
+public final class PipelinedStatements implements StatementQueue {
+  /** The driver's limit for one JDBC statement. */
+  private static final int MOST_PARAMETERS = 65_535;
+
+  /**
+   * Queued statements are sent after this time. Tasks can wait one after the other for samples from
+   * MongoDB, and the server would end a session that stays idle in a transaction.
+   */
+  private static final long LONGEST_SILENCE_NANOS = TimeUnit.SECONDS.toNanos(4);
+
+  private final Connection driver;
+  private final PgConnection session;
+  private final SideConnections sides;
+  private final Connection connection;
+  private final StatementQueue immediate;
+  private final boolean canHold;
+  private final List<Queued> queued = new ArrayList<>();
+  private int parameterCount;
+  private boolean isHolding;
+  private @Nullable Lockstep tasks;
+  private @Nullable List<Queued> recorded;
+  private long lastSentNanos;
+
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  public record Queued(String sql, @Nullable Object[] parameters, @Nullable RowReader reader) {}
+
+  public PipelinedStatements(Connection driver, SideConnections sides) throws SQLException {
+    this.sides = sides;
+    this.driver = driver;
+    this.session = driver.unwrap(PgConnection.class);
+    this.connection =
+        (Connection)
+            Proxy.newProxyInstance(
+                Owner.class.getClassLoader(),
+                new Class<?>[] {Owner.class},
+                (proxy, method, arguments) -> call(method, arguments));
+    this.immediate = StatementQueue.immediate(connection);
+    // The URL can choose modes in which the statements after an error would still run.
+    this.canHold =
+        session.getPreferQueryMode().compareTo(PreferQueryMode.EXTENDED) >= 0
+            && session.getAutosave() == AutoSave.NEVER;
+  }
+
+  /**
+   * The connection for all work. Using it directly first sends what is queued. It unwraps to its
+   * {@link SideConnections}.
+   */
+  public Connection connection() {
+    return connection;
+  }
+
+  private @Nullable Object call(Method method, @Nullable Object[] arguments) throws Throwable {
+    if (method.getName().equals("queue")) {
+      return this;
+    }
+    if (method.getName().equals("unwrap") && SideConnections.class.equals(arguments[0])) {
+      return sides;
+    }
+    if (method.getName().equals("rollback")) {
+      discard();
+    } else if (method.getDeclaringClass() != Object.class
+        && !method.getName().equals("createArrayOf")) {
+      send();
+    }
+    try {
+      return method.invoke(driver, arguments);
+    } catch (InvocationTargetException e) {
+      throw e.getCause();
+    }
+  }
+
+  /**
+   * Returns the statements that the task passes to {@link #add}, instead of running them. Work that
+   * must run {@link #alone}, such as COPY, does run.
+   */
+  public static List<Queued> record(Connection connection, Task task) throws SQLException {
+    PipelinedStatements queue = (PipelinedStatements) StatementQueue.of(connection);
+    List<Queued> statements = new ArrayList<>();
+    queue.recorded = statements;
+    try {
+      task.run();
+    } finally {
+      queue.recorded = null;
+    }
+    return statements;
+  }
+
+  public static boolean isRecording(Connection connection) {
+    return ((PipelinedStatements) StatementQueue.of(connection)).recorded != null;
+  }
+
+  @Override
+  public void prepend(String sql) throws SQLException {
+    if (canHold) {
+      queued.add(new Queued(sql, new Object[0], null));
+    } else {
+      immediate.add(sql);
+    }
+  }
+
+  @Override
+  public void add(String sql, @Nullable Object... parameters) throws SQLException {
+    if (recorded != null) {
+      recorded.add(new Queued(sql, parameters, null));
+    } else if (isHolding) {
+      enqueue(new Queued(sql, parameters, null));
+    } else {
+      immediate.add(sql, parameters);
+    }
+  }
+
+  @Override
+  public void addAll(String sql, List<@Nullable Object[]> parameters) throws SQLException {
+    if (!isHolding) {
+      immediate.addAll(sql, parameters);
+      return;
+    }
+    for (@Nullable Object[] each : parameters) {
+      add(sql, each);
+    }
+  }
+
+  /**
+   * A held update divides by zero if it finds no row, so that the server skips later statements.
+   */
+  @Override
+  public boolean addUpdateOfRow(String sql, @Nullable Object... parameters) throws SQLException {
+    if (!isHolding) {
+      return immediate.addUpdateOfRow(sql, parameters);
+    }
+    String failing = "WITH found AS (" + sql + " RETURNING 1) SELECT 1 / count(*) FROM found";
+    addQuery(failing, row -> {}, parameters);
+    return true;
+  }
+
+  @Override
+  public void addQuery(String sql, RowReader reader, @Nullable Object... parameters)
+      throws SQLException {
+    if (isHolding) {
+      enqueue(new Queued(sql, parameters, reader));
+    } else {
+      immediate.addQuery(sql, reader, parameters);
+    }
+  }
+
+  private void enqueue(Queued statement) throws SQLException {
+    if (parameterCount + statement.parameters().length > MOST_PARAMETERS || isSilentTooLong()) {
+      send();
+    }
+    queued.add(statement);
+    parameterCount += statement.parameters().length;
+  }
+
+  private boolean isSilentTooLong() {
+    return System.nanoTime() - lastSentNanos > LONGEST_SILENCE_NANOS
+        && session.getTransactionState() != TransactionState.IDLE;
+  }
+
+  @Override
+  public void await() throws SQLException {
+    if (isHolding && tasks != null) {
+      tasks.awaitRoundTrip();
+    } else {
+      send();
+    }
+  }
+
+  @Override
+  public boolean canHold() {
+    return canHold;
+  }
+
+  @Override
+  public boolean isHolding() {
+    return isHolding;
+  }
+
+  @Override
+  public boolean isShared() {
+    return isHolding && tasks != null;
+  }
+
+  @Override
+  public void hold(Task task) throws SQLException {
+    if (isHolding || !canHold) {
+      task.run();
+      return;
+    }
+    isHolding = true;
+    lastSentNanos = System.nanoTime();
+    try {
+      task.run();
+      send();
+    } finally {
+      isHolding = false;
+      discard();
+    }
+  }
+
+  @Override
+  public void alone(Task task) throws SQLException {
+    send();
+    boolean wasHolding = isHolding;
+    // The task may hold statements back itself, and must not give the others a turn then.
+    Lockstep others = tasks;
+    tasks = null;
+    List<Queued> recording = recorded;
+    recorded = null;
+    isHolding = false;
+    try {
+      task.run();
+    } finally {
+      isHolding = wasHolding;
+      tasks = others;
+      recorded = recording;
+      lastSentNanos = System.nanoTime();
+    }
+  }
+
+  @Override
+  public <T> void together(Collection<T> items, TaskFor<T> task) throws SQLException {
+    if (!canHold || tasks != null || items.size() < 2) {
+      StatementQueue.super.together(items, task);
+      return;
+    }
+    Lockstep all =
+        new Lockstep(items.stream().<Task>map(item -> () -> task.run(item)).toList(), this::send);
+    tasks = all;
+    try {
+      hold(all::run);
+    } finally {
+      tasks = null;
+    }
+  }
+
+  private void discard() {
+    queued.clear();
+    parameterCount = 0;
+  }
+
+  private void send() throws SQLException {
+    if (queued.isEmpty()) {
+      return;
+    }
+    List<Queued> all = List.copyOf(queued);
+    discard();
+    String sql = all.stream().map(Queued::sql).collect(Collectors.joining(";"));
+    try (PreparedStatement statement = driver.prepareStatement(sql)) {
+      int next = 1;
+      for (Queued each : all) {
+        Queries.bind(statement, next, each.parameters());
+        next += each.parameters().length;
+      }
+      statement.execute();
+      for (Queued each : all) {
+        read(statement, each.reader());
+        statement.getMoreResults();
+      }
+    }
+    lastSentNanos = System.nanoTime();
+  }
+
+  private static void read(PreparedStatement statement, @Nullable RowReader reader)
+      throws SQLException {
+    if (reader != null) {
+      try (ResultSet row = statement.getResultSet()) {
+        while (row.next()) {
+          reader.take(row);
+        }
+      }
+    }
+  }
+}

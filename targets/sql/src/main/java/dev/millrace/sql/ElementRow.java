@@ -1,8 +1,0 @@
-package dev.millrace.sql;
-
-/**
- * An element of an array, as a row of a child table.
- *
- * @param parent the {@code id} of its document's row
- */
-public record ElementRow(String parent, int position, FieldValues.Fitted values) {}

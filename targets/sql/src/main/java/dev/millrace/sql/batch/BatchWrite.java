@@ -1,0 +1,193 @@
+package dev.millrace.sql.batch;
+
+import dev.millrace.checkpoint.internal.BatchChain;
+import dev.millrace.model.Checkpoint;
+import dev.millrace.model.CollectionCopy;
+import dev.millrace.model.Failure;
+import dev.millrace.model.MillraceException;
+import dev.millrace.model.Namespace;
+import dev.millrace.sql.batch.ParcelTransaction.Care;
+import dev.millrace.sql.batch.ParcelTransaction.Parts;
+import dev.millrace.sql.catalog.Catalog;
+import dev.millrace.sql.database.Database;
+import dev.millrace.sql.database.EarlyWrites;
+import dev.millrace.sql.database.StatementQueue;
+import dev.millrace.sql.database.TableError;
+import dev.millrace.sql.database.TrialDatabase;
+import dev.millrace.sql.state.StateTable;
+import dev.millrace.sql.state.SuspendedTables;
+import dev.millrace.table.TableStep;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Writes one batch in one transaction. The first attempt holds its statements back ({@link
+ * StatementQueue}), and usually costs two round trips. Later attempts use savepoints to find the
+ * table or row that has failed.
+ */
+public final class BatchWrite {
+  private static final Logger LOG = LoggerFactory.getLogger(BatchWrite.class);
+
+  private final Parts parts;
+  private final Database database;
+  private final StateTable state;
+  private final BatchChain batches;
+  private final SuspendedTables suspended;
+  private final List<TableStep> steps;
+  private final Checkpoint through;
+  private final Catalog tables;
+  private final Map<Namespace, String> unsafe = new HashMap<>();
+  private Care care = Care.NOTHING;
+  private boolean isFirst = true;
+  private TableError trouble = TableError.DATABASE;
+
+  /**
+   * @param through the checkpoint that the transaction stores
+   */
+  public BatchWrite(
+      Parts parts,
+      StateTable state,
+      BatchChain batches,
+      List<TableStep> steps,
+      Checkpoint through) {
+    this.parts = parts;
+    this.database = parts.database();
+    this.state = state;
+    this.batches = batches;
+    this.suspended = parts.suspended();
+    this.steps = steps;
+    this.through = through;
+    this.tables = parts.tables();
+  }
+
+  /** Commits the batch. If one table may have caused an error, repeats it with savepoints. */
+  public Checkpoint write() {
+    refuseIncomplete();
+    if (suspended.isAnyTriedBy(steps)) {
+      care = Care.EACH_TABLE;
+    }
+    while (true) {
+      trouble = TableError.DATABASE;
+      try {
+        return commit();
+      } catch (ParcelTransaction.Ended e) {
+        rolledBack();
+        unsafe.putAll(e.because());
+      } catch (MillraceException e) {
+        try {
+          if (care == Care.EACH_TABLE || !trouble.mayBeOfTable()) {
+            throw e;
+          }
+          noteAlteredTables();
+        } finally {
+          rolledBack();
+        }
+      } finally {
+        isFirst = false;
+      }
+      care = Care.EACH_TABLE;
+    }
+  }
+
+  private void noteAlteredTables() {
+    for (Namespace name : altered()) {
+      CollectionCopy copy = through.copy().collections().get(name);
+      if (copy != null && copy.isPending()) {
+        // Rows may have lost their versions, which the sweep needs to find outdated rows.
+        unsafe.put(name, "the table's columns changed during the snapshot");
+      }
+    }
+  }
+
+  private Checkpoint commit() {
+    BatchChain.Link link = batches.next(through);
+    EarlyWrites early =
+        care == Care.NOTHING
+            ? EarlyWrites.of(
+                steps, link, tables::shapeIfOpen, tables.parts().config().columns().rules())
+            : EarlyWrites.NONE;
+    database.writeBatch("writing to", early, connection -> apply(connection, link));
+    database.afterBatch(through.copy().isAnyPending());
+    batches.committed(link);
+    tables.committed();
+    parts.letters().committed();
+    suspended.committed();
+    return link.checkpoint();
+  }
+
+  private boolean apply(Connection connection, BatchChain.Link link) throws SQLException {
+    ParcelTransaction transaction =
+        new ParcelTransaction(parts, connection, link.checkpoint(), care, unsafe);
+    StatementQueue queue = StatementQueue.of(connection);
+    boolean isHeld =
+        care == Care.NOTHING && queue.canHold() && !(database instanceof TrialDatabase);
+    // A repeated attempt saves the state separately, so that its errors are not blamed on a
+    // table.
+    boolean holdsState = isHeld && isFirst;
+    if (!holdsState) {
+      state.save(connection, link, database.name());
+    }
+    try {
+      if (isHeld) {
+        // Send COMMIT only after the result of these statements. The server has then locked the
+        // state row, so a batch that is delayed in the network cannot commit after the next
+        // start.
+        queue.hold(() -> {
+          if (holdsState) {
+            state.save(connection, link, database.name());
+          }
+          transaction.apply(steps);
+        });
+      } else {
+        transaction.apply(steps);
+      }
+      parts.recovery().throwUnblamedError();
+      return true;
+    } catch (SQLException | MillraceException | ParcelTransaction.Ended e) {
+      parts.recovery().throwUnblamedError();
+      trouble = isHeld ? transaction.ofPart(e) : transaction.trouble(e);
+      throw e;
+    }
+  }
+
+  private void rolledBack() {
+    tables.forget();
+    parts.letters().rolledBack();
+    suspended.rolledBack();
+    parts.commits().rolledBack();
+  }
+
+  /** Stops the pipeline if changes are missing and no snapshot can replace them. */
+  private void refuseIncomplete() {
+    if (suspended.cannotBeRepaired(through)) {
+      throw Failure.fatal(
+          database.dialect().code("TABLE-SUSPENDED"),
+          "%s: the tables of these collections lack changes, because they rejected writes: %s. With `snapshot: never` Millrace cannot read them again. Set `snapshot: initial`, or, to accept missing changes, delete the rows of these collections from the table millrace_suspended"
+              .formatted(database.name(), suspended.reasons().keySet()));
+    }
+  }
+
+  /**
+   * Returns the collections whose columns another program has changed, and logs them. The next
+   * attempt reads the new columns.
+   */
+  private Set<Namespace> altered() {
+    Set<Namespace> altered =
+        database.read("reading the columns of tables in", connection -> tables.altered());
+    if (!altered.isEmpty()) {
+      LOG.warn(
+          "{}: {}: another program changed columns in the tables of these collections: {}."
+              + " Millrace adapts to them and writes again",
+          database.dialect().code("TABLE-ALTERED"),
+          database.name(),
+          altered);
+    }
+    return altered;
+  }
+}

@@ -1,0 +1,338 @@
+package dev.millrace.sql.batch;
+
+import dev.millrace.model.Checkpoint;
+import dev.millrace.model.Failure;
+import dev.millrace.model.MillraceException;
+import dev.millrace.model.Namespace;
+import dev.millrace.sql.batch.ParcelTransaction.Care;
+import dev.millrace.sql.batch.ParcelTransaction.Ended;
+import dev.millrace.sql.batch.ParcelTransaction.Parts;
+import dev.millrace.sql.database.Dialect;
+import dev.millrace.sql.database.Queries;
+import dev.millrace.sql.database.StatementQueue;
+import dev.millrace.sql.database.StatementQueue.Task;
+import dev.millrace.sql.database.TableError;
+import dev.millrace.table.RowVersion;
+import dev.millrace.table.TableStep;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs the work of a transaction so that an error in one table does not stop the others. The first
+ * attempt uses no savepoints, which is faster. After an error of one table, the sink repeats the
+ * transaction with {@link Care#EACH_TABLE}: each collection then has a savepoint, and is suspended
+ * if its table rejects writes.
+ *
+ * <p>If the {@link StatementQueue} can hold statements back, several collections share round trips,
+ * and an error does not show which one caused it. So the repeated transaction halves the list of
+ * jobs under savepoints, keeping their order, until it has found the job that fails.
+ */
+final class CollectionJobs {
+  private static final Logger LOG = LoggerFactory.getLogger(CollectionJobs.class);
+  private static final String SAVEPOINT = "millrace_collection";
+
+  private final Parts parts;
+  private final Connection connection;
+  private final StatementQueue queue;
+  private final Checkpoint through;
+  private final Care care;
+  private final WaitingRows waiting;
+
+  /** The collections whose writes rolled back an earlier attempt, each with the reason. */
+  private final Map<Namespace, String> unsafe;
+
+  private boolean isWriting;
+
+  /** Work that waits to be done together. */
+  private final List<Job> jobs = new ArrayList<>();
+
+  /** The collections that have rows in {@link #jobs}. */
+  private final Set<Namespace> withRows = new HashSet<>();
+
+  /** Work on one collection, which does not depend on the tables of others. */
+  private record Job(Namespace name, Task part) {}
+
+  CollectionJobs(
+      Parts parts,
+      Connection connection,
+      Checkpoint through,
+      Care care,
+      Map<Namespace, String> unsafe,
+      WaitingRows waiting) {
+    this.waiting = waiting;
+    this.parts = parts;
+    this.connection = connection;
+    this.queue = StatementQueue.of(connection);
+    this.through = through;
+    this.care = care;
+    this.unsafe = unsafe;
+  }
+
+  boolean isWriting() {
+    return isWriting;
+  }
+
+  /** Classifies an error that may have come from the statements of a collection. */
+  TableError ofPart(Exception failure) {
+    return switch (failure) {
+      case SQLException e -> dialect().errors().classify(e);
+      // Another object has the table's name.
+      case MillraceException e when e.failure().code().equals(dialect().code("TABLE")) ->
+          TableError.TABLE;
+      default -> TableError.DATABASE;
+    };
+  }
+
+  private Dialect dialect() {
+    return parts.database().dialect();
+  }
+
+  void add(Namespace name, Task part) {
+    jobs.add(new Job(name, () -> unlessSuspended(name, part)));
+  }
+
+  /** Adds the start of a snapshot, which can end a suspension. */
+  void addReset(TableStep.Reset reset, Task part) {
+    Namespace name = reset.namespace();
+    jobs.add(
+        new Job(
+            name,
+            () -> {
+              parts.suspended().snapshotBegins(name, RowVersion.time(reset.version()));
+              unlessSuspended(name, part);
+            }));
+  }
+
+  boolean hasRowsOf(Namespace name) {
+    return withRows.contains(name);
+  }
+
+  void addRows(Namespace name, Task part) {
+    withRows.add(name);
+    jobs.add(
+        new Job(
+            name,
+            () -> {
+              if (parts.suspended().acceptsRows(name)) {
+                write(Set.of(name), part);
+              }
+            }));
+  }
+
+  /**
+   * Runs the queued jobs, so that later work follows them. If statements are held back, this needs
+   * no round trip.
+   */
+  void finish() throws SQLException {
+    run(List.copyOf(jobs));
+    jobs.clear();
+    withRows.clear();
+  }
+
+  private void run(List<Job> some) throws SQLException {
+    if (queue.isHolding()) {
+      together(some);
+    } else if (care == Care.NOTHING || !queue.canHold() || some.size() < 2) {
+      inOrder(some);
+    } else if (!succeedsTogether(some)) {
+      run(some.subList(0, some.size() / 2));
+      run(some.subList(some.size() / 2, some.size()));
+    }
+  }
+
+  private static void inOrder(List<Job> some) throws SQLException {
+    for (Job job : some) {
+      job.part().run();
+    }
+  }
+
+  private void together(List<Job> some) throws SQLException {
+    queue.together(byCollection(some).values(), CollectionJobs::inOrder);
+  }
+
+  private static Map<Namespace, List<Job>> byCollection(List<Job> some) {
+    return some.stream()
+        .collect(Collectors.groupingBy(Job::name, LinkedHashMap::new, Collectors.toList()));
+  }
+
+  /** Returns false, and undoes the work, if one of the tables rejects it. */
+  private boolean succeedsTogether(List<Job> some) throws SQLException {
+    Set<Namespace> names = byCollection(some).keySet();
+    if (!Collections.disjoint(names, unsafe.keySet())) {
+      return false;
+    }
+    Queries.execute(connection, "SAVEPOINT " + SAVEPOINT);
+    Runnable undoNotes = parts.tables().undoing(names);
+    Runnable undoWaiting = waiting.undoing();
+    try {
+      queue.hold(() -> {
+        together(some);
+        parts.tables().rowSecurity().verify();
+        queue.add("RELEASE SAVEPOINT " + SAVEPOINT);
+      });
+      return true;
+    } catch (SQLException | MillraceException e) {
+      if (!ofPart(e).mayBeOfTable()) {
+        throw e;
+      }
+      Queries.execute(
+          connection, "ROLLBACK TO SAVEPOINT %1$s; RELEASE SAVEPOINT %1$s".formatted(SAVEPOINT));
+      undoNotes.run();
+      undoWaiting.run();
+      return false;
+    }
+  }
+
+  /** Runs work that drops or renames tables, after all earlier jobs. */
+  void writeAlone(Set<Namespace> names, Task part) throws SQLException {
+    finish();
+    queue.alone(() -> write(names, part));
+  }
+
+  private void unlessSuspended(Namespace name, Task part) throws SQLException {
+    if (!parts.suspended().contains(name)) {
+      write(Set.of(name), part);
+    }
+  }
+
+  private void write(Set<Namespace> names, Task part) throws SQLException {
+    if (queue.isHolding()) {
+      // The caller that holds the statements back handles their errors.
+      part.run();
+      return;
+    }
+    isWriting = true;
+    if (care == Care.EACH_TABLE) {
+      carefully(names, part);
+    } else {
+      part.run();
+    }
+    isWriting = false;
+  }
+
+  private void carefully(Set<Namespace> names, Task part) throws SQLException {
+    for (Namespace name : names) {
+      String reason = unsafe.get(name);
+      if (reason != null) {
+        suspend(names, reason);
+        return;
+      }
+    }
+    Queries.execute(connection, "SAVEPOINT " + SAVEPOINT);
+    try {
+      part.run();
+      parts.tables().rowSecurity().verify();
+      Queries.execute(connection, "RELEASE SAVEPOINT " + SAVEPOINT);
+    } catch (SQLException e) {
+      if (!ofPart(e).mayBeOfTable()) {
+        throw e;
+      }
+      boolean isBlamed = parts.recovery().blames(names.iterator().next(), e);
+      undo(names, e);
+      if (isBlamed) {
+        refuse(names, e);
+        suspend(names, reason(e, names));
+      }
+    } catch (MillraceException e) {
+      if (!ofPart(e).mayBeOfTable()) {
+        throw e;
+      }
+      undo(names, e);
+      refuse(names, e);
+      suspend(names, e.failure().message());
+    }
+  }
+
+  private void undo(Set<Namespace> names, Exception failure) throws SQLException {
+    try {
+      Queries.execute(connection, "ROLLBACK TO SAVEPOINT " + SAVEPOINT);
+      Queries.execute(connection, "RELEASE SAVEPOINT " + SAVEPOINT);
+      // The rollback may have removed tables or columns that the catalog has cached.
+      parts.tables().forget(names);
+      // A suspension or a rollback of the transaction follows.
+      waiting.discard(row -> names.contains(row.collection()));
+    } catch (SQLException e) {
+      if (!dialect().errors().isSavepointMissing(e)) {
+        throw e;
+      }
+      throw new Ended(names, failure, e);
+    }
+  }
+
+  /**
+   * Fails the transaction if a suspension would not help. The next start handles missing tables,
+   * and a pipeline without snapshots could never recover the skipped changes.
+   */
+  private <E extends Exception> void refuse(Set<Namespace> names, E failure)
+      throws E, SQLException {
+    Set<Namespace> gone = new LinkedHashSet<>();
+    for (Namespace name : names) {
+      if (parts.tables().isGone(name)) {
+        gone.add(name);
+      }
+    }
+    if (!gone.isEmpty()) {
+      throw Failure.transientFailure(
+          dialect().code("TABLE-GONE"),
+          "%s: the tables of these collections no longer exist: %s"
+              .formatted(parts.database().name(), gone),
+          failure);
+    }
+    if (!through.copy().active() || isInTheWayOfAll(names, failure)) {
+      throw failure;
+    }
+  }
+
+  /**
+   * Whether another program's table has the name that a collection needs, and no other collection
+   * can be written either. The user must then choose a name before anything can be delivered.
+   */
+  private boolean isInTheWayOfAll(Set<Namespace> names, Exception failure) throws SQLException {
+    if (!(failure instanceof MillraceException)) {
+      return false;
+    }
+    for (Namespace name : names) {
+      if (parts.tables().nameOf(name).isPresent()) {
+        return false;
+      }
+    }
+    return !parts.suspended().othersContinue(names, through);
+  }
+
+  private String reason(SQLException failure, Set<Namespace> names) throws SQLException {
+    Namespace name = names.iterator().next();
+    String table = parts.tables().nameOf(name).orElse(name.collection());
+    String remedy = dialect().errors().remedy(connection, failure, table);
+    String said = dialect().errors().reason(failure);
+    return remedy.isEmpty() ? said : said + ". " + remedy;
+  }
+
+  private void suspend(Set<Namespace> names, String reason) throws SQLException {
+    for (Namespace name : names) {
+      LOG.warn(
+          "{}: {}: the table of collection {} rejects writes: {}. The other collections continue."
+              + " Millrace tries again by itself and then brings {} up to date",
+          dialect().code("TABLE-SUSPENDED"),
+          parts.database().name(),
+          name,
+          reason,
+          name);
+      if (parts.tables().hasOwnColumns(name)) {
+        parts.suspended().leaveOut(name, reason, through);
+      } else {
+        parts.suspended().suspend(name, reason, through);
+      }
+    }
+  }
+}

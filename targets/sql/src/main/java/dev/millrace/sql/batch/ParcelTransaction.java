@@ -1,0 +1,394 @@
+package dev.millrace.sql.batch;
+
+import dev.millrace.model.Checkpoint;
+import dev.millrace.model.CollectionCopy;
+import dev.millrace.model.CommitPoint;
+import dev.millrace.model.Namespace;
+import dev.millrace.sql.catalog.Catalog;
+import dev.millrace.sql.catalog.ForeignKeys;
+import dev.millrace.sql.database.Database;
+import dev.millrace.sql.database.Dialect;
+import dev.millrace.sql.database.Queries;
+import dev.millrace.sql.database.StatementQueue;
+import dev.millrace.sql.database.TableError;
+import dev.millrace.sql.state.CommitTable;
+import dev.millrace.sql.state.DeadLetters;
+import dev.millrace.sql.state.SuspendedTables;
+import dev.millrace.table.Row;
+import dev.millrace.table.TableStep;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * Applies the steps of a batch in the open transaction, in an order that suits foreign keys: it
+ * writes parents before their children, and then deletes children before their parents.
+ */
+public final class ParcelTransaction {
+  private final Parts parts;
+  private final Catalog tables;
+  private final Connection connection;
+  private final Checkpoint through;
+  private final Care care;
+  private final WaitingRows waiting;
+  private final CollectionJobs jobs;
+  private final CascadeWatch cascades;
+
+  /** The commit points are written last, because they include the number of dead letters. */
+  private final List<CommitPoint> points = new ArrayList<>();
+
+  private boolean hasReadKeys;
+  private boolean isChecking;
+
+  /** The sink's components that a transaction uses. */
+  public record Parts(
+      Database database,
+      Catalog tables,
+      RowSteps rows,
+      DeadLetters letters,
+      CommitTable commits,
+      SuspendedTables suspended,
+      Recovery recovery) {}
+
+  /** Which writes get a savepoint. */
+  enum Care {
+    NOTHING,
+    EACH_TABLE
+  }
+
+  /** A table has rolled back the whole transaction, for example with a trigger. */
+  static final class Ended extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+    private final transient Map<Namespace, String> because = new HashMap<>();
+
+    Ended(Set<Namespace> names, Exception failure, SQLException cause) {
+      super(cause);
+      names.forEach(name -> because.put(name, String.valueOf(failure.getMessage())));
+    }
+
+    Map<Namespace, String> because() {
+      return because;
+    }
+  }
+
+  /**
+   * @param through the checkpoint that this transaction stores
+   * @param unsafe collections that are suspended without trying, each with the reason
+   */
+  ParcelTransaction(
+      Parts parts,
+      Connection connection,
+      Checkpoint through,
+      Care care,
+      Map<Namespace, String> unsafe) {
+    this.parts = parts;
+    this.connection = connection;
+    this.tables = parts.tables();
+    this.through = through;
+    this.care = care;
+    this.waiting = parts.rows().newWaitingRows(connection, tables);
+    this.cascades = new CascadeWatch(dialect(), connection, tables, parts.letters());
+    this.jobs = new CollectionJobs(parts, connection, through, care, unsafe, waiting);
+  }
+
+  /** Classifies an error. It is {@link TableError#DATABASE} if no collection was being written. */
+  TableError trouble(Exception failure) {
+    return jobs.isWriting() || isChecking ? ofPart(failure) : TableError.DATABASE;
+  }
+
+  /** Classifies an error that may have come from the statements of a collection. */
+  TableError ofPart(Exception failure) {
+    return jobs.ofPart(failure);
+  }
+
+  private Dialect dialect() {
+    return parts.database().dialect();
+  }
+
+  void apply(List<TableStep> steps) throws SQLException {
+    if (care == Care.EACH_TABLE) {
+      Queries.execute(connection, dialect().locks().shortTimeoutSql());
+      // Check constraints at once, so that an error occurs under the savepoint of its cause.
+      Queries.execute(connection, dialect().constraints().checkSql());
+    }
+    // The engine withdraws the commit point too, but other changes may come before that.
+    if (through.copy().isAnyPending()) {
+      parts.commits().withdraw(connection, "a snapshot is not complete");
+    }
+    parts.suspended().resume();
+    for (TableStep step : steps) {
+      apply(step);
+    }
+    settle();
+    tables.sweeps().endBatch(through.copy());
+    for (Namespace damaged : cascades.damaged()) {
+      keys().reachedByDeletes(damaged).forEach(child -> restore(child, damaged));
+    }
+    for (CommitPoint point : points) {
+      parts.commits().write(connection, point, parts.letters().recount(connection));
+    }
+    parts.suspended().addIncomplete(connection, tables.incomplete(), through);
+    parts.suspended().saveIn(connection);
+    parts.letters().prepareCommit(connection);
+    if (isAnySuspended()) {
+      parts.commits().withdraw(connection, "a collection is suspended");
+    }
+    // Check deferred constraints now. An error at COMMIT would not start the search for the
+    // rejected document.
+    isChecking = true;
+    Queries.enqueue(connection, dialect().constraints().checkSql());
+    tables.rowSecurity().verify();
+  }
+
+  private boolean isAnySuspended() {
+    return parts.suspended().preventCommitPoint(through);
+  }
+
+  private void apply(TableStep step) throws SQLException {
+    switch (step) {
+      case TableStep.Rows rows -> write(CollectionRows.of(rows));
+      case TableStep.Create create ->
+          jobs.add(create.namespace(), () -> tables.table(create.namespace()));
+      case TableStep.Drop drop -> drop(drop.namespace(), drop.version());
+      case TableStep.Rename rename -> rename(rename);
+      case TableStep.DropDatabase drop -> dropDatabase(drop);
+      case TableStep.Reset reset -> reset(reset);
+      case TableStep.Sweep sweep -> sweep(sweep);
+      case TableStep.Commit commit -> commit(commit.point());
+    }
+  }
+
+  /**
+   * Returns the foreign keys that order the work. A repeated attempt reads them again, because a
+   * new key may have caused the error.
+   */
+  private ForeignKeys keys() throws SQLException {
+    return care == Care.EACH_TABLE ? currentKeys() : tables.foreignKeys().known();
+  }
+
+  private ForeignKeys currentKeys() throws SQLException {
+    if (hasReadKeys) {
+      return tables.foreignKeys().known();
+    }
+    hasReadKeys = true;
+    return tables.foreignKeys().read();
+  }
+
+  private void write(List<CollectionRows> step) throws SQLException {
+    if (step.stream().anyMatch(it -> jobs.hasRowsOf(it.collection()))) {
+      // A collection's next rows must not overtake queued rows of other tables, which may refer to
+      // its earlier ones.
+      jobs.finish();
+    }
+    replaceWaitingRows(step);
+    if (!dialect().constraints().enforcesForeignKeys()) {
+      step.forEach(this::add);
+      return;
+    }
+    for (Map.Entry<Integer, List<CollectionRows>> level :
+        byLevel(step, row -> !(row instanceof Row.Gone)).entrySet()) {
+      if (level.getKey() > 0) {
+        jobs.finish();
+      }
+      level.getValue().forEach(this::add);
+    }
+    // Deletes come last even if no foreign key is known, because a new key could cascade without
+    // any error.
+    for (List<CollectionRows> level :
+        byLevel(step, Row.Gone.class::isInstance).reversed().values()) {
+      jobs.finish();
+      for (CollectionRows deletes : level) {
+        addDeletes(deletes);
+      }
+    }
+  }
+
+  private SortedMap<Integer, List<CollectionRows>> byLevel(
+      List<CollectionRows> step, Predicate<Row> which) throws SQLException {
+    ForeignKeys keys = keys();
+    return step.stream()
+        .map(it -> it.only(which))
+        .filter(it -> !it.rows().isEmpty())
+        .collect(
+            Collectors.groupingBy(
+                it -> keys.level(it.collection()), TreeMap::new, Collectors.toList()));
+  }
+
+  private void add(CollectionRows rows) {
+    jobs.addRows(
+        rows.collection(),
+        () ->
+            parts
+                .rows()
+                .write(
+                    connection,
+                    tables,
+                    rows,
+                    waiting,
+                    StatementQueue.of(connection).isHolding() ? Care.NOTHING : care));
+  }
+
+  private void addDeletes(CollectionRows deletes) throws SQLException {
+    Namespace name = deletes.collection();
+    ForeignKeys keys = waiting.isEmpty() ? keys() : currentKeys();
+    if (keys.cascades(name)) {
+      jobs.add(name, () -> cascades.beforeDeletes(name, keys, waiting));
+    }
+    if (waiting.isEmpty() || !keys.cascades(name)) {
+      add(deletes);
+      return;
+    }
+    // Postpone the deletes: they could cascade to a waiting row that still has its former parent.
+    jobs.addRows(
+        name,
+        () -> {
+          tables.rowSecurity().noteRows(tables.table(name), deletes.rows().values(), false);
+          deletes.changes().forEach(waiting::postpone);
+        });
+  }
+
+  /**
+   * Tries each waiting row once more before a newer state replaces it, because a history needs both
+   * states.
+   */
+  private void replaceWaitingRows(List<CollectionRows> step) throws SQLException {
+    for (CollectionRows next : step) {
+      if (waiting.hasAny(next::replaces)) {
+        jobs.finish();
+        waiting.retry(row -> true);
+        waiting.discard(next::replaces);
+      }
+    }
+  }
+
+  /** Completes all earlier steps. */
+  private void settle() throws SQLException {
+    jobs.finish();
+    waiting.settle(row -> true);
+  }
+
+  private void oneByOne(TableStep.Rows rows) throws SQLException {
+    parts.rows().oneByOne(connection, tables, rows);
+  }
+
+  private void reset(TableStep.Reset reset) {
+    Namespace name = reset.namespace();
+    jobs.addReset(
+        reset,
+        () -> {
+          waiting.settle(row -> row.collection().equals(name));
+          tables.sweeps().reset(reset, this::oneByOne);
+          if (!reset.keepsRows() && !tables.table(name).isVersioned()) {
+            tables.rowSecurity().noteRemoval(name);
+            restoreAfterCascades(name, tables.foreignKeys().read());
+          }
+        });
+  }
+
+  private void sweep(TableStep.Sweep sweep) throws SQLException {
+    Namespace name = sweep.namespace();
+    if (keys().isReferenced(name)) {
+      jobs.finish();
+      waiting.retry(row -> true);
+    }
+    jobs.add(
+        name,
+        () -> {
+          waiting.settle(row -> row.collection().equals(name));
+          if (!sweep.keepsRows()) {
+            parts.letters().swept(connection, name, sweep.version());
+            tables.rowSecurity().noteRemoval(name);
+          }
+          tables.sweeps().sweep(sweep, this::oneByOne);
+        });
+  }
+
+  private void rename(TableStep.Rename rename) throws SQLException {
+    Namespace from = rename.from();
+    Namespace to = rename.to();
+    settle();
+    ForeignKeys keys = currentKeys();
+    CollectionCopy copy = through.copy().collections().get(to);
+    boolean isSnapshotDue = copy != null && copy.isPending();
+    jobs.writeAlone(
+        Set.of(from, to),
+        () -> {
+          tables.rowSecurity().noteDrop(to);
+          tables.rowSecurity().noteMove(from);
+          tables.rowSecurity().verify();
+          parts.letters().renamed(connection, from, to);
+          if (keys.isReferenced(to)) {
+            tables.dropsAndRenames().refillReferenced(rename, isSnapshotDue, this::oneByOne);
+          } else {
+            tables.dropsAndRenames().rename(from, to, rename.version(), this::oneByOne);
+          }
+          parts.suspended().renamed(from, to);
+          restoreAfterCascades(from, keys);
+        });
+  }
+
+  private void dropDatabase(TableStep.DropDatabase drop) throws SQLException {
+    settle();
+    List<Namespace> childrenFirst =
+        tables.known().keySet().stream()
+            .filter(it -> it.database().equals(drop.database()))
+            .sorted(Comparator.comparingInt(currentKeys()::level).reversed())
+            .toList();
+    for (Namespace name : childrenFirst) {
+      drop(name, drop.version());
+    }
+  }
+
+  private void drop(Namespace name, String version) throws SQLException {
+    settle();
+    ForeignKeys keys = currentKeys();
+    jobs.writeAlone(
+        Set.of(name),
+        () -> {
+          tables.rowSecurity().noteDrop(name);
+          tables.rowSecurity().verify();
+          parts.letters().dropped(connection, name);
+          tables.dropsAndRenames().drop(name, version, this::oneByOne);
+          parts.suspended().end(name);
+          if (tables.dropsAndRenames().deletesRows()) {
+            restoreAfterCascades(name, keys);
+          }
+        });
+  }
+
+  /**
+   * Requests snapshots of the tables to which emptying this table has cascaded. The parent is often
+   * filled again, as by a restore, but no event would bring back the deleted child rows.
+   */
+  private void restoreAfterCascades(Namespace emptied, ForeignKeys keys) {
+    keys.reachedByDeletes(emptied).stream()
+        .filter(it -> !it.equals(emptied))
+        .forEach(it -> restore(it, emptied));
+  }
+
+  private void restore(Namespace child, Namespace parent) {
+    if (!through.copy().active() || through.copy().collections().containsKey(child)) {
+      tables
+          .incomplete()
+          .put(
+              child,
+              "a foreign key changed its rows when rows of %s were deleted".formatted(parent));
+    }
+  }
+
+  private void commit(CommitPoint point) throws SQLException {
+    jobs.finish();
+    if (!point.consistent() || !isAnySuspended()) {
+      points.add(point);
+    }
+  }
+}

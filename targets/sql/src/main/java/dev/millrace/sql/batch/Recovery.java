@@ -1,0 +1,94 @@
+package dev.millrace.sql.batch;
+
+import dev.millrace.model.MillraceException;
+import dev.millrace.model.Namespace;
+import dev.millrace.sink.internal.Diagnosis;
+import dev.millrace.sink.internal.Escalation;
+import dev.millrace.sink.internal.Escalation.Cure;
+import dev.millrace.sql.database.Dialect;
+import dev.millrace.sql.database.TableError;
+import java.sql.SQLException;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Repeats a sink's failed transactions or gives them up, as an {@link Escalation} decides. A repeat
+ * or a reconnection concerns the whole transaction, even if only one table's statement has failed.
+ *
+ * <p>For the sink's writing thread.
+ */
+public final class Recovery {
+  private final Dialect dialect;
+  private volatile Escalation escalation = new Escalation();
+  private Escalation.Attempts attempts = escalation.attempts();
+  private @Nullable Unblamed unblamed;
+
+  /** The open transaction's first error that is not yet attributed to a table or a document. */
+  private record Unblamed(SQLException error, Diagnosis diagnosis) {}
+
+  public Recovery(Dialect dialect) {
+    this.dialect = dialect;
+  }
+
+  public void escalateWith(Escalation ofPipeline) {
+    escalation = ofPipeline;
+  }
+
+  /** Runs a transaction, and repeats it after errors for as long as the escalation allows. */
+  public <T> T repeating(Supplier<T> transaction) {
+    attempts = escalation.attempts();
+    while (true) {
+      unblamed = null;
+      try {
+        return transaction.get();
+      } catch (MillraceException e) {
+        if (cure(e) != Cure.REPEAT) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  private Cure cure(MillraceException failure) {
+    if (unblamed != null) {
+      return attempts.after(unblamed.diagnosis());
+    }
+    TableError error =
+        failure.getCause() instanceof SQLException e
+            ? dialect.errors().classify(e)
+            : TableError.DATABASE;
+    return attempts.after(error.diagnosis(null));
+  }
+
+  /**
+   * Whether the collection's table or document is to blame. If not, the transaction must not
+   * commit. But it can try its other tables, so that one reconnection serves all that fail.
+   *
+   * @throws SQLException if the transaction is to be repeated at once
+   */
+  boolean blames(Namespace collection, SQLException error) throws SQLException {
+    Diagnosis diagnosis = dialect.errors().classify(error).diagnosis(collection);
+    // The pause before a repeat follows the rollback, which frees the locks.
+    boolean repeats = attempts.willRepeat(diagnosis);
+    if (!repeats && attempts.after(diagnosis) == Cure.BLAME) {
+      return true;
+    }
+    if (unblamed == null) {
+      unblamed = new Unblamed(error, diagnosis);
+    }
+    if (repeats) {
+      throw error;
+    }
+    return false;
+  }
+
+  /**
+   * Throws the first error that is not attributed to a table or a document. Call it before the
+   * commit, and before acting on a later error, which may be a consequence.
+   */
+  void throwUnblamedError() throws SQLException {
+    if (unblamed != null) {
+      throw unblamed.error();
+    }
+  }
+}

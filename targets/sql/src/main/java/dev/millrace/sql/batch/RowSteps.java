@@ -1,0 +1,178 @@
+package dev.millrace.sql.batch;
+
+import dev.millrace.deadletters.MisfitPolicy;
+import dev.millrace.model.Namespace;
+import dev.millrace.sql.batch.ParcelTransaction.Care;
+import dev.millrace.sql.catalog.Catalog;
+import dev.millrace.sql.database.Database;
+import dev.millrace.sql.database.Dialect;
+import dev.millrace.sql.database.StatementQueue;
+import dev.millrace.sql.database.TableError;
+import dev.millrace.sql.state.DeadLetters;
+import dev.millrace.sql.table.Table;
+import dev.millrace.table.Row;
+import dev.millrace.table.TableStep;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Writes the rows of one table. The first attempt writes them all at once. If that fails, the
+ * repeated transaction finds the rejected ones with {@link RowAttempts}. These become dead letters,
+ * or {@link WaitingRows} if other rows may cure their errors.
+ */
+public final class RowSteps {
+  /** For how many writes a table gets savepoints from the start, after it has rejected a row. */
+  private static final int WARY_WRITES = 20;
+
+  private final Dialect dialect;
+  private final DeadLetters letters;
+  private final Recovery recovery;
+  private final Rejections rejections;
+
+  /** Limits the rows per statement, for each table on which a statement has timed out. */
+  private final Map<Namespace, StatementSize> paces = new HashMap<>();
+
+  /**
+   * How many of its {@link #WARY_WRITES} each table has left. With savepoints, another rejected row
+   * does not make all tables repeat the batch.
+   */
+  private final Map<Namespace, Integer> wary = new HashMap<>();
+
+  public RowSteps(Database database, DeadLetters letters, Recovery recovery, MisfitPolicy policy) {
+    this.dialect = database.dialect();
+    this.letters = letters;
+    this.recovery = recovery;
+    this.rejections = new Rejections(database, letters, policy);
+  }
+
+  WaitingRows newWaitingRows(Connection connection, Catalog tables) {
+    return new WaitingRows(rejections, connection, tables);
+  }
+
+  void write(
+      Connection connection, Catalog tables, CollectionRows given, WaitingRows waiting, Care care)
+      throws SQLException {
+    Namespace name = given.collection();
+    Map<RowChange, Row.Misfit> misfits = given.misfits();
+    CollectionRows fitting = given.without(misfits.keySet());
+    Table table = tables.table(name, fitting.rows().values());
+    StatementQueue queue = StatementQueue.of(connection);
+    Map<RowChange, SQLException> rejected = new LinkedHashMap<>();
+    StatementSize pace = paces.get(name);
+    if (care == Care.EACH_TABLE || (queue.isHolding() && wary.containsKey(name))) {
+      rejected.putAll(carefully(connection, tables, fitting));
+    } else if (pace != null) {
+      queue.alone(() -> inParts(table, fitting, pace));
+    } else {
+      put(table, fitting.rows(), fitting.renewed());
+    }
+    tables.rowSecurity().noteRows(table, fitting.rows().values(), !fitting.renewed().isEmpty());
+    letters.accepted(connection, name, fitting.without(rejected.keySet()).rows().keySet());
+    rejected.forEach((row, error) -> {
+      if (mayPassLater(error)) {
+        waiting.add(row, error);
+      }
+    });
+    rejected.values().removeIf(this::mayPassLater);
+    rejections.store(connection, rejected);
+    rejections.storeMisfits(connection, misfits);
+  }
+
+  private boolean mayPassLater(SQLException error) {
+    return dialect.errors().classify(error) == TableError.DUPLICATE
+        || dialect.constraints().dependsOnOtherRows(error);
+  }
+
+  /** Writes rows that failed as a group. Only a row that also fails alone becomes a dead letter. */
+  void oneByOne(Connection connection, Catalog tables, TableStep.Rows step) throws SQLException {
+    WaitingRows waiting = newWaitingRows(connection, tables);
+    for (CollectionRows rows : CollectionRows.of(step)) {
+      write(connection, tables, rows, waiting, Care.EACH_TABLE);
+    }
+    waiting.settle(row -> true);
+  }
+
+  private static void inParts(Table table, CollectionRows rows, StatementSize pace)
+      throws SQLException {
+    Iterator<Map.Entry<String, Row>> all = rows.rows().entrySet().iterator();
+    while (all.hasNext()) {
+      Map<String, Row> part = new LinkedHashMap<>();
+      while (all.hasNext() && part.size() < pace.most()) {
+        Map.Entry<String, Row> next = all.next();
+        part.put(next.getKey(), next.getValue());
+      }
+      pace.begins();
+      put(table, part, rows.renewed());
+      pace.passed(part.size());
+    }
+  }
+
+  private static void put(Table table, Map<String, Row> rows, Set<String> renewed)
+      throws SQLException {
+    if (!rows.isEmpty()) {
+      if (!renewed.isEmpty()) {
+        table.outdate(rows.keySet().stream().filter(renewed::contains).toList());
+      }
+      table.write(rows);
+    }
+  }
+
+  /** Writes the rows, and returns those that the table rejects. */
+  private Map<RowChange, SQLException> carefully(
+      Connection connection, Catalog tables, CollectionRows rows) throws SQLException {
+    Namespace name = rows.collection();
+    List<RowChange> changes = rows.changes();
+    StatementSize pace = paces.getOrDefault(name, new StatementSize(System::nanoTime));
+    wary.computeIfPresent(name, (any, left) -> left > 1 ? left - 1 : null);
+    RowAttempts.Objection objection =
+        (error, count) -> {
+          throwUnlessOfRows(name, error, count);
+          wary.put(name, WARY_WRITES);
+          if (dialect.errors().classify(error) == TableError.TIME_LIMIT) {
+            paces.put(name, pace);
+          }
+        };
+    Map<RowChange, SQLException> rejected =
+        new RowAttempts(dialect, connection, tables, pace, objection)
+            .write(changes.stream().map(List::of).toList());
+    throwIfOfWholeTable(changes, rejected);
+    return rejected;
+  }
+
+  private void throwUnlessOfRows(Namespace name, SQLException error, int rows) throws SQLException {
+    boolean isOfRows =
+        switch (dialect.errors().classify(error)) {
+          case DOCUMENT, DUPLICATE -> true;
+          case TIME_LIMIT -> rows > 1;
+          // An unknown error must not stop the pipeline.
+          case UNKNOWN -> rejections.policy() != MisfitPolicy.STOP && recovery.blames(name, error);
+          case LOCK, TABLE, PASSING, DATABASE -> false;
+        };
+    if (!isOfRows) {
+      throw error;
+    }
+  }
+
+  /**
+   * Attributes an unknown error to the table, and throws it, if the table has accepted no document.
+   * Refreshed rows do not count, so a dead letter that fails again stays a dead letter.
+   */
+  private void throwIfOfWholeTable(List<RowChange> rows, Map<RowChange, SQLException> rejected)
+      throws SQLException {
+    if (rows.stream().anyMatch(it -> it.row() instanceof Row.Put && !rejected.containsKey(it))) {
+      return;
+    }
+    for (Map.Entry<RowChange, SQLException> it : rejected.entrySet()) {
+      if (!it.getKey().isRenewed()
+          && dialect.errors().classify(it.getValue()) == TableError.UNKNOWN) {
+        throw it.getValue();
+      }
+    }
+  }
+}

@@ -1,0 +1,409 @@
+package dev.millrace.sql.catalog;
+
+import dev.millrace.model.Finding;
+import dev.millrace.model.MillraceException;
+import dev.millrace.model.Namespace;
+import dev.millrace.sql.columns.ColumnPlan;
+import dev.millrace.sql.columns.OptionalColumns;
+import dev.millrace.sql.columns.RowCells;
+import dev.millrace.sql.columns.TableShape;
+import dev.millrace.sql.database.Database;
+import dev.millrace.sql.database.Dialect;
+import dev.millrace.sql.state.PostponedChanges;
+import dev.millrace.sql.state.TableNames;
+import dev.millrace.sql.state.UnchangedRows;
+import dev.millrace.sql.table.ColumnWarnings;
+import dev.millrace.sql.table.HistoryTable;
+import dev.millrace.sql.table.MismatchCounts;
+import dev.millrace.sql.table.PrivateRows;
+import dev.millrace.sql.table.RelatedRows;
+import dev.millrace.sql.table.Table;
+import dev.millrace.sql.table.TableRows;
+import dev.millrace.sql.table.TypedTables;
+import dev.millrace.table.Row;
+import dev.millrace.table.TableOptions;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds or creates the table of each collection, and caches the open tables.
+ *
+ * <p>Every method works inside the open transaction. A rollback makes the cache invalid, so call
+ * {@link #forget} after it.
+ */
+public final class Catalog {
+  private static final Logger LOG = LoggerFactory.getLogger(Catalog.class);
+
+  private final Dialect dialect;
+  private final Connection connection;
+  private final TableOptions config;
+
+  /** The collections that get a new snapshot, because a user has dropped their tables. */
+  private final Set<Namespace> vanished = new HashSet<>();
+
+  /** The collections in {@code vanished} whose tables the open transaction has created again. */
+  private final Set<Namespace> madeAgain = new HashSet<>();
+
+  private final TableNames names;
+  private final ColumnWarnings warnings;
+  private final PrivateRows privateRows;
+  private final CatalogParts parts;
+  private final ForeignKeyCatalog foreignKeys;
+  private final RowSecurity rowSecurity;
+  private final AdoptedTables adopted;
+  private boolean keepsPrivateNotes;
+  private Optional<UnchangedRows> unchanged = Optional.empty();
+
+  /** Empty if the tables store only whole documents, without columns for fields. */
+  private final Optional<TypedTables> typed;
+
+  private final Map<Namespace, String> incomplete = new LinkedHashMap<>();
+
+  private final OpenTables open;
+  private final TableDefinitions definitions;
+
+  /**
+   * @param typed whether tables have columns for fields
+   */
+  public Catalog(
+      Database database,
+      Connection connection,
+      TableOptions config,
+      boolean typed,
+      String pipeline) {
+    this.dialect = database.dialect();
+    this.connection = connection;
+    this.open = new OpenTables(dialect, connection);
+    this.config = config;
+    this.names = new TableNames(dialect, connection, config.name());
+    this.warnings = new ColumnWarnings(database, this::fillBySnapshot);
+    this.privateRows = new PrivateRows(dialect, connection, config.columns().declared(), warnings);
+    PostponedChanges postponed = new PostponedChanges(dialect, connection, pipeline);
+    this.typed =
+        typed
+            ? Optional.of(
+                new TypedTables(
+                    database,
+                    connection,
+                    config.columns(),
+                    config.softDeletes(),
+                    names,
+                    warnings,
+                    postponed))
+            : Optional.empty();
+    this.parts =
+        new CatalogParts(
+            database.name(),
+            dialect,
+            connection,
+            config,
+            names,
+            warnings,
+            privateRows,
+            postponed,
+            this.typed);
+    this.definitions = new TableDefinitions(parts);
+    this.foreignKeys = new ForeignKeyCatalog(parts);
+    this.rowSecurity = new RowSecurity(parts);
+    this.adopted = new AdoptedTables(parts);
+  }
+
+  public ForeignKeyCatalog foreignKeys() {
+    return foreignKeys;
+  }
+
+  public RowSecurity rowSecurity() {
+    return rowSecurity;
+  }
+
+  public CatalogParts parts() {
+    return parts;
+  }
+
+  /** Must come before {@link #sweeps}, and before a table is opened. */
+  public void prepareSweeps(String pipeline) throws SQLException {
+    unchanged = Optional.of(new UnchangedRows(dialect, connection, pipeline));
+    unchanged.get().create();
+  }
+
+  public Sweeps sweeps() {
+    return new Sweeps(this, parts, unchanged.orElseThrow());
+  }
+
+  public DropsAndRenames dropsAndRenames() {
+    return new DropsAndRenames(this, parts);
+  }
+
+  public SettingsReview settings() {
+    return new SettingsReview(this, parts);
+  }
+
+  AdoptedTables adopted() {
+    return adopted;
+  }
+
+  /**
+   * Requests a snapshot, unless the table has no {@code version} column. A snapshot would first
+   * empty such a table, so the user must decide.
+   */
+  private void fillBySnapshot(Namespace namespace, String reason) throws SQLException {
+    Optional<String> name = nameOf(namespace);
+    boolean isVersioned =
+        name.isEmpty()
+            || dialect
+                .metadata()
+                .optionalColumns(connection, name.get())
+                .map(OptionalColumns::versioned)
+                .orElse(true);
+    if (isVersioned) {
+      incomplete.put(namespace, reason);
+    }
+  }
+
+  public List<Finding> columnWarnings() {
+    return warnings.all();
+  }
+
+  public MismatchCounts mismatches() {
+    return warnings.counts();
+  }
+
+  /**
+   * Leaves {@code millrace_private_fields} unchanged when a table is opened. This is for a caller
+   * that only rewrites stored documents, and does not know the private fields.
+   */
+  public void keepPrivateNotes() {
+    keepsPrivateNotes = true;
+  }
+
+  public void create() throws SQLException {
+    names.create();
+    privateRows.create();
+    parts.postponed().create();
+    if (typed.isPresent()) {
+      typed.get().create();
+    }
+  }
+
+  /**
+   * Returns the collection's table, and creates it if necessary.
+   *
+   * @throws MillraceException {@code Fatal} if an existing table lacks Millrace's columns
+   */
+  public Table table(Namespace namespace) throws SQLException {
+    return tableFor(List.of(), namespace);
+  }
+
+  /**
+   * @param first the rows whose fields get columns if the table must be created
+   */
+  private Table tableFor(Collection<Row> first, Namespace namespace) throws SQLException {
+    Table table = open.get(namespace);
+    if (table == null) {
+      Optional<String> known = nameOf(namespace);
+      String name =
+          known.isPresent() ? known.get() : enter(namespace, names.free(namespace), first);
+      if (vanished.contains(namespace) && !dialect.metadata().exists(connection, name)) {
+        definitions.create(namespace, name, first);
+        madeAgain.add(namespace);
+      }
+      open.makeRoom();
+      table = openTable(namespace, name);
+      open.put(namespace, table);
+    }
+    return table;
+  }
+
+  private Table openTable(Namespace namespace, String name) throws SQLException {
+    OptionalColumns columns = definitions.columns(name);
+    Optional<Table.Typed> fields =
+        typed.isPresent() ? Optional.of(typed.get().open(namespace, name)) : Optional.empty();
+    TableShape shape =
+        new TableShape(
+            name,
+            columns,
+            config.softDeletes(),
+            fields.map(it -> it.columns().present()),
+            fields.map(it -> it.columns().waiting()).orElse(List.of()));
+    List<RelatedRows> related =
+        typed.isPresent() ? typed.get().related(namespace, shape) : List.of();
+    for (RelatedRows each : related) {
+      each.lacks().ifPresent(reason -> incomplete.put(namespace, reason));
+    }
+    if (!keepsPrivateNotes) {
+      privateRows.opened(
+          namespace, name, related.stream().anyMatch(HistoryTable.class::isInstance));
+    }
+    Table table = new Table(connection, dialect, shape, fields, related);
+    if (unchanged.isPresent()) {
+      table.compareSnapshots(namespace, unchanged.get());
+    }
+    return table;
+  }
+
+  /** Returns the collection's table, after adding columns for the new fields of these rows. */
+  public Table table(Namespace namespace, Collection<Row> rows) throws SQLException {
+    Table table = tableFor(rows, namespace);
+    if (typed.isPresent()) {
+      typed.get().reviewImages(table.columns());
+      table = withColumns(table, namespace, typed.get().plan(table.columns(), RowCells.of(rows)));
+    }
+    table.prepare(rows);
+    return table;
+  }
+
+  Table withColumns(Table table, Namespace namespace, ColumnPlan plan) throws SQLException {
+    if (typed.isEmpty() || plan.isEmpty()) {
+      return table;
+    }
+    TableShape shape = table.shape();
+    String name = shape.name();
+    close(namespace);
+    boolean isUnused =
+        shape.columns().versioned()
+            && !rows(name, shape.columns()).isAny(TableRows.ALL)
+            && definitions.attachments(name).isEmpty();
+    typed.get().add(table.columns(), plan, isUnused);
+    return table(namespace);
+  }
+
+  /** Assigns a table to the collection. Creates it, or adopts an existing one of this name. */
+  String enter(Namespace namespace, String name, Collection<Row> first) throws SQLException {
+    if (!dialect.metadata().exists(connection, name)) {
+      definitions.create(namespace, name, first);
+    } else if (inventory().hasRows(name)) {
+      adopted.add(namespace, name);
+    }
+    assign(namespace, name);
+    return name;
+  }
+
+  void assign(Namespace namespace, String name) throws SQLException {
+    names.historyWithoutOwner(name).ifPresent(it -> warnings.historyOfUnknownOwner(namespace, it));
+    names.sharedName(namespace, name).ifPresent(warnings::add);
+    names.add(namespace, name);
+  }
+
+  TableRows rows(String name, OptionalColumns columns) {
+    return new TableRows(connection, dialect, name, columns);
+  }
+
+  public Optional<TableShape> shapeIfOpen(Namespace namespace) {
+    return Optional.ofNullable(open.get(namespace)).map(Table::shape);
+  }
+
+  void close(Namespace namespace) throws SQLException {
+    open.close(namespace);
+  }
+
+  /** Returns the open tables whose standard columns another program has changed. */
+  public Set<Namespace> altered() throws SQLException {
+    return open.altered();
+  }
+
+  public TableInventory inventory() {
+    return new TableInventory(dialect, connection, names);
+  }
+
+  /** Records that a user has dropped these collections' tables. Their next use creates them. */
+  public void makeAgain(Set<Namespace> collections) {
+    vanished.addAll(collections);
+  }
+
+  boolean isToBeMadeAgain(Namespace namespace) {
+    return vanished.contains(namespace);
+  }
+
+  /** All collections with their tables' names. */
+  public Map<Namespace, String> known() throws SQLException {
+    return names.known();
+  }
+
+  public Optional<String> nameOf(Namespace namespace) throws SQLException {
+    return names.of(namespace);
+  }
+
+  /** Collections whose tables lack something that only a new snapshot brings, with the reasons. */
+  public Map<Namespace, String> incomplete() {
+    return incomplete;
+  }
+
+  /** Whether the collection has a table with the columns that Millrace needs. */
+  public boolean hasOwnColumns(Namespace namespace) throws SQLException {
+    Optional<String> name = nameOf(namespace);
+    return name.isPresent()
+        && dialect.metadata().optionalColumns(connection, name.get()).isPresent();
+  }
+
+  /**
+   * Whether a user has dropped the collection's table, and Millrace does not yet plan a new one.
+   */
+  public boolean isGone(Namespace namespace) throws SQLException {
+    Optional<String> name = nameOf(namespace);
+    return name.isPresent()
+        && !vanished.contains(namespace)
+        && !dialect.metadata().exists(connection, name.get());
+  }
+
+  /** Call it after a commit. If a recreated table is dropped again, that is reported again. */
+  public void committed() {
+    mismatches().committed();
+    adopted.committed();
+    vanished.removeAll(madeAgain);
+    madeAgain.clear();
+  }
+
+  /**
+   * Call it at a savepoint, and run the result after a rollback to it. The result works like {@link
+   * #forget(Set)}, but keeps the state from before the savepoint, because that work is not
+   * repeated.
+   */
+  public Runnable undoing(Set<Namespace> names) {
+    Map<Namespace, String> wereIncomplete = new LinkedHashMap<>(incomplete);
+    Set<Namespace> wereMadeAgain = Set.copyOf(madeAgain);
+    Runnable undoMismatches = mismatches().undoing();
+    Runnable undoAdopted = adopted.undoing();
+    return () -> {
+      forget(names);
+      incomplete.putAll(wereIncomplete);
+      madeAgain.addAll(wereMadeAgain);
+      undoMismatches.run();
+      undoAdopted.run();
+    };
+  }
+
+  /** Discards the cached state of these collections, after a rollback of their work. */
+  public void forget(Set<Namespace> names) {
+    incomplete.keySet().removeAll(names);
+    madeAgain.removeAll(names);
+    rowSecurity.rolledBack();
+    mismatches().rolledBack(names);
+    for (Namespace name : names) {
+      adopted.rolledBack(name);
+      try {
+        close(name);
+      } catch (SQLException e) {
+        LOG.trace("closing statements", e);
+      }
+    }
+  }
+
+  /** Discards the cached state after a rollback of the whole transaction. */
+  public void forget() {
+    Set<Namespace> all = new HashSet<>(open.collections());
+    all.addAll(adopted.emptied());
+    forget(all);
+    incomplete.clear();
+    madeAgain.clear();
+    mismatches().rolledBack();
+  }
+}

@@ -1,0 +1,237 @@
+package dev.millrace.sql.catalog;
+
+import dev.millrace.sql.columns.DocumentCells;
+import dev.millrace.sql.columns.FieldColumn;
+import dev.millrace.sql.columns.FieldValues;
+import dev.millrace.sql.database.Dialect;
+import dev.millrace.sql.database.ManyIds;
+import dev.millrace.sql.database.Queries;
+import dev.millrace.sql.database.StatementQueue;
+import dev.millrace.sql.table.PrivateColumns;
+import dev.millrace.sql.table.StoredCells;
+import dev.millrace.table.Cell;
+import dev.millrace.table.ColumnType;
+import dev.millrace.table.Item;
+import dev.millrace.table.RowFields;
+import dev.millrace.table.Utf8Text;
+import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Fills columns that were added late (see {@code LateColumns}) from the stored documents. Each
+ * statement changes one row, but not its version or {@code changed_at}. Works inside the open
+ * transaction.
+ */
+final class ColumnFill {
+  /** Limits the documents of one step, and those whose updates wait in memory. */
+  private static final long MOST_BYTES = 4L << 20;
+
+  /** The driver's fetch size if documents are large. */
+  private static final int FEW_ROWS = 4;
+
+  private static final String DOCUMENT = "CAST(document AS TEXT)";
+
+  private final Dialect dialect;
+  private final Connection connection;
+  private final TableOwner owner;
+  private final DocumentCells documents;
+  private final List<FieldColumn> columns;
+  private final Map<String, ColumnType> types = new HashMap<>();
+  private final FieldValues values;
+  private final Set<String> newlyPrivate;
+
+  /** The parameters of the updates that are not sent yet, by their condition. */
+  private final Map<String, List<@Nullable Object[]>> updates = new HashMap<>();
+
+  ColumnFill(
+      CatalogParts parts, TableOwner owner, List<FieldColumn> columns, DocumentCells documents)
+      throws SQLException {
+    this.dialect = parts.dialect();
+    this.connection = parts.connection();
+    this.owner = owner;
+    this.documents = documents;
+    this.columns = columns;
+    this.values = new FieldValues(dialect.columnValues(), columns);
+    this.newlyPrivate =
+        new PrivateColumns(
+                dialect,
+                connection,
+                parts.config().columns().declared().privatePaths(owner.namespace()))
+            .newlyPrivate(owner.table());
+    columns.forEach(it -> types.put(it.field(), it.type()));
+  }
+
+  /** Fills as many of the first ids as fit the size limit, at least one, and returns them. */
+  List<String> fill(List<String> ids) throws SQLException {
+    String source = owner.isChildTable() ? owner.parent() : owner.table();
+    if (!dialect.metadata().exists(connection, source)) {
+      return ids;
+    }
+    Map<String, Long> sizes = new HashMap<>();
+    ManyIds.select(
+        connection,
+        "SELECT id, sum(length(%s)) FROM %s WHERE id IN"
+            .formatted(DOCUMENT, dialect.quoted(source)),
+        ids,
+        "GROUP BY id",
+        row -> sizes.put(row.getString(1), row.getLong(2)));
+    long bytes = sizes.getOrDefault(ids.getFirst(), 0L);
+    int count = 1;
+    while (count < ids.size() && bytes + sizes.getOrDefault(ids.get(count), 0L) <= MOST_BYTES) {
+      bytes += sizes.getOrDefault(ids.get(count++), 0L);
+    }
+    List<String> first = ids.subList(0, count);
+    fillFrom(source, first, bytes > MOST_BYTES);
+    return first;
+  }
+
+  private void fillFrom(String source, List<String> ids, boolean isLarge) throws SQLException {
+    Map<List<Object>, String> elementMismatches = elementMismatches(ids);
+    String end =
+        owner.isHistory()
+            ? "valid_to"
+            : dialect.metadata().hasColumn(connection, source, "deleted_at")
+                ? "deleted_at"
+                : "NULL";
+    String sql =
+        "SELECT id, %s, %s, CAST(%s AS TEXT) FROM %s WHERE document IS NOT NULL AND id IN (%s)"
+            .formatted(
+                DOCUMENT,
+                dialect.columnValues().selectedMismatches(),
+                end,
+                dialect.quoted(source),
+                String.join(", ", Collections.nCopies(ids.size(), "?")));
+    try (PreparedStatement select = connection.prepareStatement(sql)) {
+      select.setFetchSize(isLarge ? FEW_ROWS : 0);
+      Queries.bind(select, 1, ids.toArray());
+      try (ResultSet row = select.executeQuery()) {
+        long bytes = 0;
+        while (row.next()) {
+          Source each =
+              new Source(row.getString(1), row.getString(2), row.getString(3), row.getString(4));
+          update(each, elementMismatches);
+          bytes += each.json().length();
+          if (bytes > MOST_BYTES) {
+            send();
+            bytes = 0;
+          }
+        }
+      }
+    }
+    send();
+  }
+
+  /**
+   * A stored row whose document supplies the values.
+   *
+   * @param end when the row was deleted or, in a history, replaced
+   */
+  private record Source(
+      String id, String json, @Nullable String mismatches, @Nullable String end) {}
+
+  /** Reads {@code _mismatches} of child rows, by their parent's id and their position. */
+  private Map<List<Object>, String> elementMismatches(List<String> ids) throws SQLException {
+    Map<List<Object>, String> found = new HashMap<>();
+    if (owner.isChildTable()) {
+      ManyIds.select(
+          connection,
+          "SELECT parent_id, position, %s FROM %s WHERE _mismatches IS NOT NULL AND parent_id IN"
+              .formatted(
+                  dialect.columnValues().selectedMismatches(), dialect.quoted(owner.table())),
+          ids,
+          "",
+          row -> found.put(List.of(row.getString(1), row.getInt(2)), row.getString(3)));
+    }
+    return found;
+  }
+
+  private void update(Source row, Map<List<Object>, String> elementMismatches) {
+    RowFields fields = documents.read(owner.namespace(), row.id(), row.json());
+    if (owner.isChildTable()) {
+      for (Item item : fields.items()) {
+        if (owner.prefix().equals(item.array() + ".")) {
+          List<Object> key = List.of(row.id(), item.position());
+          set(
+              fitting(item.cells(), elementMismatches.get(key)),
+              "parent_id = ? AND position = ?",
+              key);
+        }
+      }
+      return;
+    }
+    List<Cell> cells = fitting(fields.cells(), row.mismatches());
+    String end = row.end();
+    if (!owner.isHistory()) {
+      // No snapshot replaces a soft-deleted row, so its document can still have the clear value of
+      // a private field.
+      cells.removeIf(it -> end != null && newlyPrivate.contains(it.field()));
+      set(cells, "id = ?", List.of(row.id()));
+    } else if (end == null) {
+      set(cells, "id = ? AND valid_to IS NULL", List.of(row.id()));
+    } else if (!cells.isEmpty()) {
+      // Match the document too: a history has no key, and several states can end in one second.
+      set(
+          cells,
+          "id = ? AND valid_to = %s AND %s = ?"
+              .formatted(dialect.dml().timestampParameter(), DOCUMENT),
+          List.of(row.id(), end, row.json()));
+    }
+  }
+
+  private List<Cell> fitting(List<Cell> cells, @Nullable String mismatches) {
+    List<String> listed = StoredCells.fieldNamesIfValid(mismatches);
+    List<Cell> fitting = new ArrayList<>();
+    for (Cell cell : cells) {
+      ColumnType type = types.get(cell.field());
+      if (type != null && !listed.contains(cell.field())) {
+        fitting.add(documents.typed(owner.namespace(), cell, type));
+      }
+    }
+    return fitting;
+  }
+
+  private void set(List<Cell> cells, String condition, List<Object> key) {
+    @Nullable Object[] stored = values.of(cells).stored();
+    List<@Nullable Object> parameters = new ArrayList<>();
+    for (int i = 0; i < stored.length; i++) {
+      boolean isJson = columns.get(i).type() == ColumnType.JSON;
+      parameters.add(
+          switch (stored[i]) {
+            case Utf8Text text -> text.toString();
+            case byte[] json when isJson -> new String(json, StandardCharsets.UTF_8);
+            case null, default -> stored[i];
+          });
+    }
+    parameters.addAll(key);
+    updates.computeIfAbsent(condition, any -> new ArrayList<>()).add(parameters.toArray());
+  }
+
+  private void send() throws SQLException {
+    String assignments =
+        columns.stream()
+            .map(it ->
+                dialect.quotedColumn(it.name())
+                    + " = "
+                    + dialect.columnValues().parameter(it.type()))
+            .collect(Collectors.joining(", "));
+    for (Map.Entry<String, List<@Nullable Object[]>> each : updates.entrySet()) {
+      StatementQueue.of(connection)
+          .addAll(
+              "UPDATE %s SET %s WHERE %s"
+                  .formatted(dialect.quoted(owner.table()), assignments, each.getKey()),
+              each.getValue());
+    }
+    updates.clear();
+  }
+}

@@ -1,0 +1,397 @@
+package dev.millrace.sql.catalog;
+
+import dev.millrace.model.CollectionCopy;
+import dev.millrace.model.CopyState;
+import dev.millrace.model.Namespace;
+import dev.millrace.sql.columns.ColumnPlan;
+import dev.millrace.sql.columns.TableColumns;
+import dev.millrace.sql.columns.TableShape;
+import dev.millrace.sql.database.Dialect;
+import dev.millrace.sql.database.ExclusiveStatements.Refusal;
+import dev.millrace.sql.database.KeyRanges;
+import dev.millrace.sql.database.Queries;
+import dev.millrace.sql.database.StatementQueue.Task;
+import dev.millrace.sql.state.PostponedChanges;
+import dev.millrace.sql.state.RelatedTables;
+import dev.millrace.sql.state.TableNames;
+import dev.millrace.sql.table.ChildTables;
+import dev.millrace.sql.table.PrivateRows;
+import dev.millrace.sql.table.RelatedRows;
+import dev.millrace.sql.table.RowsOneByOne;
+import dev.millrace.sql.table.Table;
+import dev.millrace.sql.table.TableRows;
+import dev.millrace.sql.table.TypedTables;
+import dev.millrace.table.TableOptions;
+import dev.millrace.table.TableStep;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Applies the drop or rename of a collection to its tables. */
+public final class DropsAndRenames {
+  private static final Logger LOG = LoggerFactory.getLogger(DropsAndRenames.class);
+
+  /** How many attachments a message names. */
+  private static final int SHOWN = 5;
+
+  /** From this many rows on, readers would notice the time that it takes to copy them. */
+  private static final int MANY_ROWS = 10_000;
+
+  /**
+   * The lock timeout of a rename. It is longer than for a new column, because the alternative is to
+   * copy all rows.
+   */
+  private static final Duration RENAME_WAIT = Duration.ofMillis(400);
+
+  private final Catalog tables;
+  private final TableDefinitions definitions;
+  private final String database;
+  private final Dialect dialect;
+  private final Connection connection;
+  private final TableOptions config;
+  private final TableNames names;
+  private final PrivateRows privateRows;
+  private final PostponedChanges postponed;
+  private final Optional<TypedTables> typed;
+
+  DropsAndRenames(Catalog tables, CatalogParts parts) {
+    this.tables = tables;
+    this.definitions = new TableDefinitions(parts);
+    this.database = parts.database();
+    this.dialect = parts.dialect();
+    this.connection = parts.connection();
+    this.config = parts.config();
+    this.names = parts.names();
+    this.privateRows = parts.privateRows();
+    this.typed = parts.typed();
+    this.postponed = parts.postponed();
+  }
+
+  /**
+   * Removes a dropped collection's rows or marks them as deleted, unless the settings keep them.
+   *
+   * @param oneByOne the fallback if the table rejects the removal of all rows at once
+   */
+  public void drop(Namespace namespace, String version, RowsOneByOne oneByOne) throws SQLException {
+    drop(namespace, version, oneByOne, false);
+  }
+
+  private void drop(Namespace namespace, String version, RowsOneByOne oneByOne, boolean isRefill)
+      throws SQLException {
+    forgetNotes(namespace);
+    if (config.keepOnDrop()) {
+      return;
+    }
+    if (!config.softDeletes()) {
+      remove(namespace, version, oneByOne, isRefill);
+    } else if (tables.nameOf(namespace).isPresent()) {
+      tables.sweeps().removeAll(tables.table(namespace), namespace, version, oneByOne);
+    }
+  }
+
+  private void forgetNotes(Namespace namespace) throws SQLException {
+    tables.sweeps().cancel(namespace);
+    tables.mismatches().cleared(namespace);
+    tables.incomplete().remove(namespace);
+    typed.ifPresent(it -> it.dropped(namespace));
+  }
+
+  public boolean deletesRows() {
+    return !config.keepOnDrop() && !config.softDeletes();
+  }
+
+  /**
+   * Drops the table. Empties it instead if it is in use, or if users have attached something to it,
+   * such as a view. A later collection of the same name then reuses the table.
+   */
+  private void remove(Namespace namespace, String version, RowsOneByOne oneByOne, boolean isRefill)
+      throws SQLException {
+    tables.close(namespace);
+    Optional<String> name = tables.nameOf(namespace);
+    if (name.isEmpty()) {
+      return;
+    }
+    dropRelated(namespace, name.get(), version);
+    List<String> attached = new ArrayList<>(definitions.attachments(name.get()));
+    if (isRefill && hasOlderNames(namespace, name.get()) && tables.hasOwnColumns(namespace)) {
+      attached.add("its names, which queries use");
+    }
+    if (attached.isEmpty()) {
+      Optional<Refusal> refusal =
+          isRefill
+              ? postponed.exclusive().attempt(name.get(), postponed.dropSql(name.get()))
+              : postponed.dropNowOrLater(name.get());
+      if (refusal.isEmpty()) {
+        forget(new TableOwner(namespace, name.get(), Optional.empty()));
+        return;
+      }
+      attached.add(refusal.get().reason());
+    }
+    LOG.info(
+        "{}: collection {} was dropped, replaced or renamed. Millrace deletes the rows of table {} and keeps the table, because of: {}",
+        database,
+        namespace,
+        name.get(),
+        shown(attached));
+    tables.rows(name.get(), definitions.columns(name.get())).delete(namespace, version, oneByOne);
+  }
+
+  /** Whether a table whose drop was postponed is still unused, so that it can be dropped now. */
+  boolean isLeftOver(TableOwner owner, CopyState collections) throws SQLException {
+    CollectionCopy copy = collections.collections().get(owner.namespace());
+    if ((copy != null && (copy.isPending() || copy.status() == CollectionCopy.Status.DONE))
+        || hasRows(owner.parent())
+        || hasRows(owner.table())) {
+      return false;
+    }
+    if (!owner.isChildTable()) {
+      return definitions.attachments(owner.table()).isEmpty();
+    }
+    List<String> own = new ArrayList<>(List.of(ChildTables.PARENT, ChildTables.POSITION));
+    own.addAll(typed.orElseThrow().ownColumns(owner.table()));
+    return dialect.metadata().attachments(connection, owner.table(), own).isEmpty();
+  }
+
+  private boolean hasRows(String table) throws SQLException {
+    return dialect.metadata().exists(connection, table)
+        && TableRows.isAny(connection, dialect.quoted(table), "TRUE");
+  }
+
+  /** Removes the records of a table that was dropped. */
+  void forget(TableOwner owner) throws SQLException {
+    tables.close(owner.namespace());
+    if (typed.isPresent()) {
+      typed.get().forget(owner.table());
+    }
+    if (owner.related().isPresent()) {
+      new RelatedTables(dialect, connection).remove(owner.related().get());
+    } else {
+      names.remove(owner.namespace());
+      names.reserve(owner.namespace(), owner.table());
+      privateRows.dropped(owner.table());
+    }
+  }
+
+  private boolean hasOlderNames(Namespace namespace, String table) throws SQLException {
+    return !(dialect.isSameName(table, names.configured(namespace))
+            || names.isSubstitute(namespace, table))
+        || (typed.isPresent() && typed.get().hasOlderNames(namespace, table));
+  }
+
+  private void dropRelated(Namespace namespace, String name, String version) throws SQLException {
+    if (typed.isPresent() && typed.get().rules(namespace).hasRelatedTables()) {
+      if (!dialect.metadata().exists(connection, name)) {
+        // A user dropped the table, but its history and child tables still exist.
+        definitions.create(namespace, name, List.of());
+      }
+      for (RelatedRows each : typed.get().related(namespace, definitions.shape(name))) {
+        each.dropped(version);
+        each.close();
+      }
+    }
+  }
+
+  private static String shown(List<String> attached) {
+    int more = attached.size() - SHOWN;
+    return String.join(", ", attached.subList(0, Math.min(SHOWN, attached.size())))
+        + (more > 0 ? ", and %d more".formatted(more) : "");
+  }
+
+  /**
+   * Moves the rows of a renamed collection to the table for its new name. If the pipeline does not
+   * follow that name, the rows still move, but get no more updates.
+   *
+   * <p>The rename drops any collection that had the new name. If the settings keep that
+   * collection's rows, the moved rows are added, and replace those with the same id.
+   *
+   * <p>A table with attachments, such as views, keeps its name, and its rows are copied. Users
+   * expect it to show whichever collection has the old name.
+   *
+   * @param oneByOne the fallback if a table rejects the copy or removal of all rows at once
+   */
+  public void rename(Namespace from, Namespace to, String version, RowsOneByOne oneByOne)
+      throws SQLException {
+    drop(to, version, oneByOne, true);
+    arrive(from, to, version, oneByOne, () -> {});
+  }
+
+  /**
+   * A {@link #rename} onto a table that foreign keys refer to. The rows of documents that are in
+   * both collections are updated, because their delete would fail or cascade.
+   *
+   * @param isSnapshotDue whether the rename brings only some rows, and a snapshot the others
+   */
+  public void refillReferenced(TableStep.Rename step, boolean isSnapshotDue, RowsOneByOne oneByOne)
+      throws SQLException {
+    Namespace to = step.to();
+    Optional<String> name = tables.nameOf(to);
+    Optional<String> arriving = tables.nameOf(step.from());
+    boolean isSweptLater = isSnapshotDue && !config.keepsRows();
+    if (!deletesRows() || name.isEmpty() || (arriving.isEmpty() && !isSweptLater)) {
+      rename(step.from(), to, step.version(), oneByOne);
+      return;
+    }
+    forgetNotes(to);
+    tables.close(to);
+    if (!isSweptLater) {
+      dropRelated(to, name.get(), step.version());
+    }
+    arrive(
+        step.from(),
+        to,
+        step.version(),
+        oneByOne,
+        () -> {
+          if (!isSweptLater) {
+            String missing =
+                "NOT EXISTS (SELECT 1 FROM %s AS millrace_new WHERE millrace_new.id = %s.id %s)"
+                    .formatted(
+                        dialect.quoted(arriving.orElseThrow()),
+                        dialect.quoted(name.get()),
+                        KeyRanges.ROW_BY_ROW);
+            String delete =
+                "DELETE FROM %s WHERE %s".formatted(dialect.quoted(name.get()), missing);
+            tables
+                .rows(name.get(), definitions.columns(name.get()))
+                .remove(ranges -> ranges.execute(delete), missing, to, step.version(), oneByOne);
+          }
+        });
+  }
+
+  private void arrive(
+      Namespace from, Namespace to, String version, RowsOneByOne oneByOne, Task afterCopy)
+      throws SQLException {
+    tables.sweeps().cancel(from);
+    tables.mismatches().renamed(from, to);
+    typed.ifPresent(it -> it.dropped(from));
+    Optional<String> arriving = tables.nameOf(from);
+    if (arriving.isEmpty()) {
+      return;
+    }
+    if (tables.isToBeMadeAgain(from)) {
+      tables.table(from);
+    }
+    tables.close(from);
+    if (typed.isEmpty()) {
+      bringRows(arriving.get(), from, to, version, oneByOne, afterCopy);
+      return;
+    }
+    tables.close(to);
+    typed
+        .get()
+        .withoutHistory(
+            to, () -> bringRows(arriving.get(), from, to, version, oneByOne, afterCopy));
+    tables.close(to);
+    if (typed.get().hasHistory(to)) {
+      typed.get().arrived(definitions.shape(tables.nameOf(to).orElseThrow()), version);
+    }
+  }
+
+  private void bringRows(
+      String name,
+      Namespace from,
+      Namespace to,
+      String version,
+      RowsOneByOne oneByOne,
+      Task afterCopy)
+      throws SQLException {
+    if (tables.nameOf(to).isPresent() || !move(name, from, to, version)) {
+      TableShape arrived = definitions.shape(name);
+      Table target = tables.table(to);
+      if (typed.isPresent()) {
+        Table.Typed source = typed.get().open(from, arrived.name());
+        target = withColumnsOf(source.columns(), target, to);
+        source.review().copied(source.columns(), target.columns());
+      }
+      new TableRows(connection, dialect, arrived).copy(to, target.shape(), oneByOne);
+      afterCopy.run();
+      remove(from, version, oneByOne, false);
+    }
+    Optional.ofNullable(tables.incomplete().remove(from))
+        .ifPresent(reason -> tables.incomplete().put(to, reason));
+    if (typed.isPresent()) {
+      if (!typed.get().rules(from).equals(typed.get().rules(to))) {
+        tables
+            .incomplete()
+            .put(to, "its rows come from %s, which has other columns".formatted(from));
+      } else if (!typed.get().rules(to).childTables().isEmpty()) {
+        tables.incomplete().put(to, "its child tables lack the rows of %s".formatted(from));
+      }
+      if (typed.get().rules(to).hasRelatedTables()) {
+        tables.table(to).replaced(version);
+      }
+    }
+  }
+
+  private Table withColumnsOf(TableColumns source, Table target, Namespace to) throws SQLException {
+    ColumnPlan plan = typed.orElseThrow().planLike(target.columns(), source);
+    // A table without columns is new, and has no readers yet.
+    if (plan.isEmpty() || target.columns().isEmpty() || !wouldKeepReadersOut(source.name())) {
+      return tables.withColumns(target, to, plan);
+    }
+    tables.close(to);
+    typed.orElseThrow().addLater(target.columns(), plan);
+    return tables.table(to);
+  }
+
+  /** Whether readers would notice a lock that is held while this table is copied. */
+  private boolean wouldKeepReadersOut(String table) throws SQLException {
+    return dialect.locks().ddlBlocksReaders()
+        && Queries.any(
+            connection,
+            "SELECT 1 FROM %s LIMIT 1 OFFSET %d".formatted(dialect.quoted(table), MANY_ROWS));
+  }
+
+  /**
+   * Renames the table to match its collection's new name.
+   *
+   * @return false if the table must keep its name, or a table of the new name exists
+   */
+  private boolean move(String name, Namespace from, Namespace to, String version)
+      throws SQLException {
+    names.remove(from);
+    String next = names.freeOfOthers(to);
+    if (dialect.isSameName(next, name)) {
+      // A database that ignores case rejects a rename that changes only the case.
+      names.add(to, name);
+      return true;
+    }
+    if (!dialect.metadata().exists(connection, next)
+        && typed.map(it -> it.haveSameNames(from, to)).orElse(true)
+        && definitions.attachments(name).isEmpty()
+        && renames(name, next, from, version)) {
+      if (typed.isPresent()) {
+        typed.get().rename(name, next);
+      }
+      tables.assign(to, next);
+      names.reserve(from, name);
+      privateRows.renamed(name, next);
+      return true;
+    }
+    names.add(from, name);
+    tables.enter(to, next, List.of());
+    return false;
+  }
+
+  private boolean renames(String name, String next, Namespace from, String version)
+      throws SQLException {
+    dropRelated(from, name, version);
+    Optional<Refusal> refusal =
+        postponed
+            .exclusive()
+            .attempt(name, List.of(dialect.ddl().renameTableSql(name, next)), RENAME_WAIT);
+    refusal.ifPresent(it ->
+        LOG.info(
+            "{}: Millrace copies the rows of table {} to table {} instead of renaming it, because {}",
+            database,
+            name,
+            next,
+            it.reason()));
+    return refusal.isEmpty();
+  }
+}

@@ -1,0 +1,91 @@
+package dev.millrace.sql.catalog;
+
+import dev.millrace.model.Namespace;
+import dev.millrace.sql.columns.OptionalColumns;
+import dev.millrace.sql.columns.TableShape;
+import dev.millrace.sql.database.Dialect;
+import dev.millrace.sql.database.StatementQueue;
+import dev.millrace.sql.table.Table;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Caches the open table of each collection, and closes the least recently used ones. */
+final class OpenTables {
+  /**
+   * Limits the open tables. Their prepared statements take about 10 KiB each, and a deployment may
+   * have ten thousand collections.
+   */
+  private static final int MAX_OPEN = 200;
+
+  /**
+   * A remote database has a higher limit: opening a table costs round trips, and an open table
+   * holds no prepared statements.
+   */
+  private static final int MAX_OPEN_REMOTE = 2_000;
+
+  private final Map<Namespace, Table> open =
+      new LinkedHashMap<>(16, 0.75f, /* accessOrder= */ true);
+  private final Dialect dialect;
+  private final Connection connection;
+  private final StatementQueue queue;
+
+  OpenTables(Dialect dialect, Connection connection) {
+    this.dialect = dialect;
+    this.connection = connection;
+    this.queue = StatementQueue.of(connection);
+  }
+
+  @Nullable Table get(Namespace namespace) {
+    return open.get(namespace);
+  }
+
+  void put(Namespace namespace, Table table) {
+    open.put(namespace, table);
+  }
+
+  Set<Namespace> collections() {
+    return open.keySet();
+  }
+
+  void makeRoom() throws SQLException {
+    if (open.size() >= (queue.canHold() ? MAX_OPEN_REMOTE : MAX_OPEN)) {
+      Iterator<Table> tables = open.values().iterator();
+      Table eldest = tables.next();
+      tables.remove();
+      eldest.close();
+    }
+  }
+
+  void close(Namespace namespace) throws SQLException {
+    Table table = open.remove(namespace);
+    if (table != null) {
+      table.close();
+    }
+  }
+
+  /**
+   * Returns the collections whose {@code OptionalColumns} another program has changed since their
+   * tables were opened. Ignores tables that do not exist, as after a rollback.
+   */
+  Set<Namespace> altered() throws SQLException {
+    Set<Namespace> found = new LinkedHashSet<>();
+    queue.together(
+        open.entrySet(),
+        entry -> {
+          TableShape shape = entry.getValue().shape();
+          Optional<OptionalColumns> now =
+              dialect.metadata().optionalColumns(connection, shape.name());
+          if (now.isPresent() && !now.get().equals(shape.columns())) {
+            found.add(entry.getKey());
+          }
+        });
+    return found;
+  }
+}

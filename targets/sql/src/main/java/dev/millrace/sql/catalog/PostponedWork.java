@@ -1,0 +1,191 @@
+package dev.millrace.sql.catalog;
+
+import dev.millrace.model.Checkpoint;
+import dev.millrace.model.Finding;
+import dev.millrace.model.MillraceException;
+import dev.millrace.model.Term;
+import dev.millrace.sql.columns.DocumentCells;
+import dev.millrace.sql.columns.Layout;
+import dev.millrace.sql.database.Database;
+import dev.millrace.sql.database.ExclusiveStatements.Refusal;
+import dev.millrace.sql.database.SqlErrors;
+import dev.millrace.sql.database.TableError;
+import dev.millrace.sql.state.PostponedChanges;
+import dev.millrace.sql.state.StateTable;
+import dev.millrace.sql.table.LateColumns;
+import dev.millrace.sql.table.PostponedMessages;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Schedules the steps of each {@link PostponedTable} between batches, for at most half of the time.
+ * They use the sink's connection, so no row changes between reading its document and filling it.
+ *
+ * <p>Any thread may call {@link #isDue} and {@link #notices}. The rest is for the writing thread.
+ */
+public final class PostponedWork {
+  private static final Logger LOG = LoggerFactory.getLogger(PostponedWork.class);
+
+  private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+  private static final long FIRST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long LONGEST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(16);
+
+  private final Database database;
+  private final StateTable state;
+  private final Catalog tables;
+  private final PostponedChanges postponed;
+  private final DocumentCells documents;
+  private final Map<String, Task> tasks = new TreeMap<>();
+
+  private volatile List<Finding> notices = List.of();
+  private volatile long nextTurnNanos = System.nanoTime();
+  private long restsUntilNanos = System.nanoTime();
+
+  private final class Task {
+    private final String name;
+    private final PostponedTable table;
+    private Finding notice;
+    private Refusal stored;
+    private long dueNanos = System.nanoTime();
+    private long pauseNanos = FIRST_PAUSE_NANOS;
+
+    Task(String name, Refusal stored) {
+      this.name = name;
+      this.table = new PostponedTable(tables, documents, name);
+      this.notice = new PostponedMessages(database.dialect(), name).due();
+      this.stored = stored;
+    }
+  }
+
+  /** Reads the changes that earlier starts have postponed, in the open transaction. */
+  public PostponedWork(Database database, StateTable state, Catalog tables, Layout layout)
+      throws SQLException {
+    this.database = database;
+    this.state = state;
+    this.tables = tables;
+    this.postponed = tables.parts().postponed();
+    this.documents = new DocumentCells(tables.parts().config(), layout);
+    follow(postponed.tables());
+    publish();
+  }
+
+  public boolean isDue() {
+    return !notices.isEmpty() && isReached(nextTurnNanos);
+  }
+
+  /** As {@link dev.millrace.sink.Sink#postponedChanges}. */
+  public List<Finding> notices() {
+    return notices;
+  }
+
+  /** Takes the steps that are due, after the batch with this checkpoint is committed. */
+  public void afterBatch(Checkpoint stored) {
+    if (postponed.hasNews()) {
+      follow(database.read("reading postponed changes from", connection -> postponed.tables()));
+    }
+    long began = System.nanoTime();
+    if (isReached(restsUntilNanos)) {
+      for (Task task = next();
+          task != null && isReached(task.dueNanos) && !isReached(began + TURN_NANOS);
+          task = next()) {
+        schedule(task, step(task, stored), stored);
+      }
+      long ended = System.nanoTime();
+      restsUntilNanos = ended + (ended - began);
+    }
+    publish();
+  }
+
+  private void follow(Map<String, Refusal> stored) {
+    tasks.keySet().retainAll(stored.keySet());
+    stored.forEach(
+        (name, why) -> tasks.computeIfAbsent(name, any -> new Task(name, why)).stored = why);
+  }
+
+  private @Nullable Task next() {
+    return tasks.values().stream()
+        .min((one, other) -> Long.signum(one.dueNanos - other.dueNanos))
+        .orElse(null);
+  }
+
+  private PostponedTable.Outcome step(Task task, Checkpoint stored) {
+    try {
+      PostponedTable.Outcome outcome = fenced(stored, connection -> task.table.step(stored.copy()));
+      task.table.committed();
+      return outcome;
+    } catch (MillraceException e) {
+      SqlErrors errors = database.dialect().errors();
+      if (e.getCause() instanceof SQLException cause
+          && errors.classify(cause) != TableError.DATABASE) {
+        return task.table.failed(Refusal.of(errors, cause), errors.classify(cause));
+      }
+      throw e;
+    }
+  }
+
+  private <T> T fenced(Checkpoint stored, Database.Work<T> work) {
+    return database.write(
+        "completing a change of a table in",
+        connection -> {
+          Term newest = state.readHead(connection, true).map(it -> it.term()).orElse(Term.NONE);
+          if (newest.compareTo(stored.term()) > 0) {
+            throw state.lost(stored.term(), newest);
+          }
+          return work.on(connection);
+        });
+  }
+
+  private void schedule(Task task, PostponedTable.Outcome outcome, Checkpoint stored) {
+    task.dueNanos = System.nanoTime();
+    switch (outcome) {
+      case PostponedTable.Done done -> {
+        tasks.remove(task.name);
+        LOG.info("{}: table {} has no postponed changes left", database.name(), task.name);
+        done.history()
+            .ifPresent(history ->
+                tasks.computeIfPresent(history, (name, it) -> new Task(name, it.stored)));
+      }
+      case PostponedTable.Continues it -> report(task, it.notice(), LateColumns.UNDER_WAY, stored);
+      case PostponedTable.Blocked it -> {
+        report(task, it.notice(), it.why(), stored);
+        task.dueNanos += task.pauseNanos;
+        if (it.hasTried()) {
+          task.pauseNanos = Math.min(LONGEST_PAUSE_NANOS, 2 * task.pauseNanos);
+        }
+      }
+    }
+  }
+
+  private void report(Task task, Finding notice, Refusal why, Checkpoint stored) {
+    task.notice = notice;
+    if (notice.level() != Finding.Level.OK) {
+      tables.parts().warnings().add(notice);
+    }
+    if (!why.equals(task.stored)) {
+      task.stored =
+          fenced(
+              stored,
+              connection -> {
+                postponed.setReason(task.name, why);
+                return why;
+              });
+    }
+  }
+
+  private void publish() {
+    Task next = next();
+    nextTurnNanos =
+        next == null || next.dueNanos - restsUntilNanos < 0 ? restsUntilNanos : next.dueNanos;
+    notices = tasks.values().stream().map(it -> it.notice).toList();
+  }
+
+  private static boolean isReached(long nanos) {
+    return System.nanoTime() - nanos >= 0;
+  }
+}

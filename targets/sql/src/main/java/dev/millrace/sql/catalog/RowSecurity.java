@@ -1,0 +1,170 @@
+package dev.millrace.sql.catalog;
+
+import dev.millrace.model.Finding;
+import dev.millrace.model.Namespace;
+import dev.millrace.sql.database.Database;
+import dev.millrace.sql.database.Dialect;
+import dev.millrace.sql.database.SqlConstraints.Access;
+import dev.millrace.sql.database.SqlConstraints.Command;
+import dev.millrace.sql.state.TableNames;
+import dev.millrace.sql.table.Table;
+import dev.millrace.table.Row;
+import dev.millrace.table.TableOptions;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps row security from losing changes. An update or a delete skips a hidden row without an
+ * error, and no query can tell it from a row that does not exist. So the policies must allow all
+ * rows.
+ *
+ * <p>It collects what a transaction does, and asks with one query for all tables.
+ */
+public final class RowSecurity {
+  private static final Logger LOG = LoggerFactory.getLogger(RowSecurity.class);
+
+  private final Dialect dialect;
+  private final Connection connection;
+  private final TableNames names;
+  private final boolean isTyped;
+  private final TableOptions config;
+  private final Set<Access> unverified = new HashSet<>();
+  private final Set<Access> ofSnapshots = new HashSet<>();
+
+  RowSecurity(CatalogParts parts) {
+    this.dialect = parts.dialect();
+    this.connection = parts.connection();
+    this.names = parts.names();
+    this.isTyped = parts.typed().isPresent();
+    this.config = parts.config();
+  }
+
+  /**
+   * Records the permissions that these rows need. An upsert needs no check, because it fails on a
+   * hidden row.
+   */
+  public void noteRows(Table table, Collection<Row> rows, boolean isAnyRenewed) {
+    String name = table.shape().name();
+    if (rows.stream().anyMatch(Row.Gone.class::isInstance)) {
+      unverified.add(removal(name));
+    }
+    if (isAnyRenewed || !table.shape().columns().hasUniqueId()) {
+      unverified.add(new Access(name, Command.UPDATE));
+    }
+    if (table.hasRelatedRows()) {
+      unverified.add(new Access(name, Command.RELATED));
+    }
+  }
+
+  /** Records that the reset or the sweep of a snapshot removes rows. */
+  public void noteRemoval(Namespace collection) throws SQLException {
+    noteRemoval(collection, ofSnapshots);
+  }
+
+  private void noteRemoval(Namespace collection, Set<Access> accesses) throws SQLException {
+    Optional<String> name = names.of(collection);
+    if (name.isPresent()) {
+      accesses.add(removal(name.get()));
+      noteRelated(collection, name.get());
+    }
+  }
+
+  public void noteDrop(Namespace collection) throws SQLException {
+    if (!config.keepOnDrop()) {
+      noteRemoval(collection, unverified);
+    }
+  }
+
+  /** A rename deletes the rows that it has copied, also with soft deletes. */
+  public void noteMove(Namespace collection) throws SQLException {
+    noteRemoval(collection, unverified);
+    names.of(collection).ifPresent(name -> unverified.add(new Access(name, Command.DELETE)));
+  }
+
+  private void noteRelated(Namespace collection, String table) {
+    if (config.columns().rules().of(collection).hasRelatedTables() && isTyped) {
+      unverified.add(new Access(table, Command.RELATED));
+    }
+  }
+
+  private Access removal(String table) {
+    return new Access(table, config.softDeletes() ? Command.UPDATE : Command.DELETE);
+  }
+
+  /**
+   * @throws SQLException if the noted work can miss rows; the caller must undo it
+   */
+  public void verify() throws SQLException {
+    verifySnapshots();
+    List<SQLException> errors = takeErrors();
+    if (!errors.isEmpty()) {
+      throw errors.getFirst();
+    }
+  }
+
+  /**
+   * Only warns if a sweep can remove all rows that Millrace sees. The snapshot may complete then,
+   * because it would have failed on the hidden row of any existing document.
+   */
+  private void verifySnapshots() throws SQLException {
+    List<Access> accesses = List.copyOf(ofSnapshots);
+    ofSnapshots.clear();
+    if (accesses.isEmpty() || dialect.constraints().hiddenRows(connection, accesses).isEmpty()) {
+      return;
+    }
+    for (Access access : accesses) {
+      for (SQLException error : dialect.constraints().hiddenRows(connection, List.of(access))) {
+        if (dialect.constraints().reachesVisibleRows(connection, access)) {
+          LOG.warn(
+              "a snapshot removes only the rows that Millrace can see: {}", error.getMessage());
+        } else {
+          unverified.add(access);
+        }
+      }
+    }
+  }
+
+  void rolledBack() {
+    ofSnapshots.clear();
+    unverified.clear();
+  }
+
+  /**
+   * Checks all tables for {@code millrace check}. A collection that is not replicated gets only a
+   * warning, because its table may belong to another pipeline.
+   */
+  public List<Finding> findings(Database database, Set<Namespace> replicated) throws SQLException {
+    List<Finding> findings = new ArrayList<>();
+    Map<Namespace, String> known = names.known();
+    for (Finding.Level level : List.of(Finding.Level.FAULT, Finding.Level.WARNING)) {
+      for (Map.Entry<Namespace, String> each : known.entrySet()) {
+        boolean isSure = replicated.contains(each.getKey()) && !config.keepsRows();
+        if (isSure == (level == Finding.Level.FAULT)) {
+          unverified.add(removal(each.getValue()));
+          unverified.add(new Access(each.getValue(), Command.UPDATE));
+          noteRelated(each.getKey(), each.getValue());
+        }
+      }
+      for (SQLException error : takeErrors()) {
+        String code = database.failure(error, "checking").failure().code();
+        findings.add(new Finding(level, code, dialect.errors().reason(error)));
+      }
+    }
+    return findings;
+  }
+
+  private List<SQLException> takeErrors() throws SQLException {
+    List<Access> accesses = List.copyOf(unverified);
+    unverified.clear();
+    return accesses.isEmpty() ? List.of() : dialect.constraints().hiddenRows(connection, accesses);
+  }
+}

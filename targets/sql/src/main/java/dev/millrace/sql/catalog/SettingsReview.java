@@ -1,0 +1,138 @@
+package dev.millrace.sql.catalog;
+
+import dev.millrace.model.Checkpoint;
+import dev.millrace.model.CopyState;
+import dev.millrace.model.Finding;
+import dev.millrace.model.MillraceException;
+import dev.millrace.model.Namespace;
+import dev.millrace.sql.database.Dialect;
+import dev.millrace.sql.database.ExclusiveStatements;
+import dev.millrace.sql.database.StatementQueue;
+import dev.millrace.sql.state.RelatedTables;
+import dev.millrace.sql.state.StateTable;
+import dev.millrace.sql.table.ColumnWarnings;
+import dev.millrace.sql.table.PrivateRows;
+import dev.millrace.sql.table.TypedTables;
+import dev.millrace.table.ColumnRules;
+import dev.millrace.table.FieldRules;
+import dev.millrace.table.TableOptions;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** Compares the existing tables with the settings when a pipeline starts. */
+public final class SettingsReview {
+
+  private final Catalog tables;
+  private final Dialect dialect;
+  private final Connection connection;
+  private final TableOptions config;
+  private final ColumnWarnings warnings;
+  private final PrivateRows privateRows;
+  private final Optional<TypedTables> typed;
+
+  SettingsReview(Catalog tables, CatalogParts parts) {
+    this.tables = tables;
+    this.dialect = parts.dialect();
+    this.connection = parts.connection();
+    this.config = parts.config();
+    this.warnings = parts.warnings();
+    this.privateRows = parts.privateRows();
+    this.typed = parts.typed();
+  }
+
+  /** Warns of names that differ from the settings. */
+  public void reviewNames(StateTable state, Checkpoint checkpoint) throws SQLException {
+    new NamePlanner(dialect, connection, config, state).warnings(checkpoint).forEach(warnings::add);
+  }
+
+  /**
+   * Finds the columns that lack values because the settings have changed.
+   *
+   * @param before the rules of the last start
+   * @param tableNames the tables of the pipeline's collections
+   */
+  public void settingsChanged(ColumnRules before, Map<Namespace, String> tableNames)
+      throws SQLException {
+    StatementQueue.of(connection)
+        .together(
+            tableNames.entrySet(),
+            entry -> {
+              if (typed.isPresent() && !tables.isToBeMadeAgain(entry.getKey())) {
+                typed
+                    .get()
+                    .settingsChanged(entry.getKey(), entry.getValue(), before.of(entry.getKey()));
+              }
+            });
+  }
+
+  /** Warns of rows from before a field became private. */
+  public void reviewPrivateRows(CopyState snapshots) throws SQLException {
+    Map<Namespace, String> tableNames = tables.known();
+    privateRows.reviewKept(tableNames, snapshots);
+    if (typed.isPresent()) {
+      privateRows.reviewHistories(tableNames);
+    }
+  }
+
+  /** Whether there are child tables or histories, or the configuration asks for some. */
+  public boolean hasRelatedTables() throws SQLException {
+    return typed.isPresent()
+        && (config.columns().rules().hasRelatedTables()
+            || !new RelatedTables(dialect, connection).all().isEmpty());
+  }
+
+  /**
+   * Creates the child tables and histories that were configured since the last start, and records
+   * which ones are no longer configured.
+   *
+   * @param tableNames the tables of this pipeline; other pipelines may use the same schema
+   */
+  public void createRelatedTables(Map<Namespace, String> tableNames) throws SQLException {
+    if (typed.isEmpty()) {
+      return;
+    }
+
+    typed.get().noteCurrentRelated(tableNames);
+    Set<List<String>> named = new HashSet<>();
+    new RelatedTables(dialect, connection)
+        .all()
+        .forEach(it -> named.add(List.of(it.table(), it.path())));
+    List<Map.Entry<Namespace, String>> complete = new ArrayList<>();
+    for (Map.Entry<Namespace, String> entry : tableNames.entrySet()) {
+      FieldRules rules = typed.get().rules(entry.getKey());
+      if (!rules.hasRelatedTables() || tables.isToBeMadeAgain(entry.getKey())) {
+        continue;
+      }
+      String table = entry.getValue();
+      if (rules.childTables().stream().allMatch(path -> named.contains(List.of(table, path)))
+          && (!rules.history() || named.contains(List.of(table, RelatedTables.HISTORY)))) {
+        complete.add(entry);
+      } else {
+        // One after the other, because two new tables can ask for the same name.
+        openIfWritable(entry.getKey(), table);
+      }
+    }
+    StatementQueue.of(connection)
+        .together(complete, entry -> openIfWritable(entry.getKey(), entry.getValue()));
+  }
+
+  /** A table that rejects writes is suspended when the next row comes, not here. */
+  private void openIfWritable(Namespace namespace, String name) throws SQLException {
+    if (dialect.metadata().optionalColumns(connection, name).isPresent()) {
+      try {
+        tables.table(namespace);
+      } catch (MillraceException e) {
+        if (!ExclusiveStatements.isOfTableInUse(dialect, e)) {
+          throw e;
+        }
+        tables.parts().warnings().add(Finding.warning(e.failure().code(), e.failure().message()));
+      }
+    }
+  }
+}

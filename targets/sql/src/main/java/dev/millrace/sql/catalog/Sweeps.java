@@ -1,0 +1,186 @@
+package dev.millrace.sql.catalog;
+
+import dev.millrace.model.CopyState;
+import dev.millrace.model.Namespace;
+import dev.millrace.sql.columns.TextIds;
+import dev.millrace.sql.database.Dialect;
+import dev.millrace.sql.state.UnchangedRows;
+import dev.millrace.sql.table.ColumnReview;
+import dev.millrace.sql.table.PrivateRows;
+import dev.millrace.sql.table.RowsOneByOne;
+import dev.millrace.sql.table.Table;
+import dev.millrace.sql.table.TableRows;
+import dev.millrace.sql.table.TypedTables;
+import dev.millrace.table.TableOptions;
+import dev.millrace.table.TableStep;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Optional;
+
+/**
+ * Prepares a table for a snapshot, and sweeps it afterwards: removes the rows whose documents the
+ * snapshot did not find.
+ */
+public final class Sweeps {
+
+  private final Catalog tables;
+  private final Dialect dialect;
+  private final Connection connection;
+  private final TableOptions config;
+  private final PrivateRows privateRows;
+  private final Optional<TypedTables> typed;
+  private final UnchangedRows unchanged;
+
+  Sweeps(Catalog tables, CatalogParts parts, UnchangedRows unchanged) {
+    this.unchanged = unchanged;
+    this.tables = tables;
+    this.dialect = parts.dialect();
+    this.connection = parts.connection();
+    this.config = parts.config();
+    this.privateRows = parts.privateRows();
+    this.typed = parts.typed();
+  }
+
+  /**
+   * Prepares the table for a snapshot. Existing rows stay readable until the sweep. In a table
+   * without versions, a sweep cannot recognize outdated rows, so all rows are removed now, unless
+   * the step keeps rows.
+   */
+  public void reset(TableStep.Reset step, RowsOneByOne oneByOne) throws SQLException {
+    tables.mismatches().cleared(step.namespace());
+    Namespace namespace = step.namespace();
+    Table table = tables.table(namespace);
+    if (typed.isPresent() && ColumnReview.hasUnjoinableIds(table.columns(), dialect, connection)) {
+      // Add the column for text ids now: every row needs a value, so only a snapshot can fill it.
+      table = tables.withColumns(table, namespace, TextIds.COLUMN);
+    }
+    tables.incomplete().remove(namespace);
+    if (!table.isVersioned() && !step.keepsRows()) {
+      tables.adopted().saveAll(namespace, table.shape());
+      removeAll(table, namespace, step.version(), oneByOne);
+    }
+    if (table.isVersioned() && rows(table).isAny(TableRows.ALL)) {
+      unchanged.begin(namespace);
+    } else {
+      unchanged.discard(namespace);
+    }
+    table.snapshotBeganOrEnded();
+  }
+
+  /** A drop or a rename ends the collection's snapshot without a sweep. */
+  void cancel(Namespace namespace) throws SQLException {
+    unchanged.discard(namespace);
+    tables.close(namespace);
+  }
+
+  private TableRows rows(Table table) {
+    return tables.rows(table.shape().name(), table.shape().columns());
+  }
+
+  /** Deletes or marks the rows up to this version. */
+  void removeAll(Table table, Namespace namespace, String version, RowsOneByOne oneByOne)
+      throws SQLException {
+    remove(
+        table,
+        table.isVersioned() ? "coalesce(version, '') <= '%s'".formatted(version) : TableRows.ALL,
+        namespace,
+        version,
+        oneByOne);
+  }
+
+  /** A snapshot is complete: removes the older rows, unless it has found them unchanged. */
+  public void sweep(TableStep.Sweep step, RowsOneByOne oneByOne) throws SQLException {
+    Namespace namespace = step.namespace();
+    Table table = tables.table(namespace);
+    switch (unchanged.evidence(namespace, step.version())) {
+      case VERSIONS -> sweep(table, step, Optional.empty(), oneByOne);
+      case VERSIONS_AND_NOTES -> {
+        sweep(
+            table,
+            step,
+            Optional.of(unchanged.notedVersion(namespace, table.shape().name())),
+            oneByOne);
+        unchanged.swept(namespace, step.version());
+        table.snapshotBeganOrEnded();
+      }
+      case UNKNOWN -> {
+        if (table.isVersioned() && rows(table).ranges().isAny(olderThan(step.version()))) {
+          repeatSnapshot(namespace, "table millrace_sweeps has no record of its snapshot");
+        } else {
+          sweep(table, step, Optional.empty(), oneByOne);
+        }
+      }
+      case LOST ->
+          repeatSnapshot(
+              namespace, "table millrace_unchanged_rows was emptied during its snapshot");
+      case USED -> {}
+    }
+  }
+
+  public void endBatch(CopyState snapshots) throws SQLException {
+    unchanged.lowerFormatIfDone(snapshots);
+  }
+
+  private void repeatSnapshot(Namespace namespace, String reason) {
+    tables.incomplete().put(namespace, reason);
+  }
+
+  /** Excludes rows with exactly this version, which the snapshot has read at its start time. */
+  private static String olderThan(String version) {
+    return "coalesce(version, '') < '%s'".formatted(version);
+  }
+
+  /**
+   * @param noted an expression for the version at which a row was found unchanged
+   */
+  private void sweep(
+      Table table, TableStep.Sweep step, Optional<String> noted, RowsOneByOne oneByOne)
+      throws SQLException {
+    Namespace namespace = step.namespace();
+    String version = step.version();
+    String name = table.shape().name();
+    String earlier = table.isVersioned() ? olderThan(version) : TableRows.ALL;
+    String unseen =
+        noted.map(it -> "%s AND %s < '%s'".formatted(earlier, it, version)).orElse(earlier);
+    if (table.isVersioned() && !step.keepsRows()) {
+      tables
+          .adopted()
+          .save(
+              table.shape(),
+              "length(coalesce(version, '')) <> %d AND %s".formatted(version.length(), unseen));
+      remove(table, unseen, namespace, version, oneByOne);
+    }
+    boolean hasOlderRows = step.keepsRows() && rows(table).ranges().isAny(unseen);
+    if (hasOlderRows) {
+      if (privateRows.kept(namespace, name, earlier) && noted.isPresent() && table.isVersioned()) {
+        // The warning selects rows to delete by their versions. Give the unchanged rows their new
+        // versions, so that the user does not delete them too.
+        rows(table)
+            .ranges()
+            .execute(
+                "UPDATE %s SET version = %s WHERE %s AND NOT (%s)"
+                    .formatted(dialect.quoted(name), noted.get(), earlier, unseen));
+      }
+    } else {
+      privateRows.renewed(namespace, table.shape().name());
+    }
+    if (typed.isPresent()) {
+      typed.get().swept(namespace, table.shape());
+      if (typed.get().hasHistory(namespace) && !hasOlderRows) {
+        privateRows.historyRenewed(namespace, table.shape().name());
+      }
+    }
+  }
+
+  private void remove(
+      Table table, String condition, Namespace namespace, String version, RowsOneByOne oneByOne)
+      throws SQLException {
+    rows(table)
+        .remove(
+            ranges -> table.removeAll(ranges, condition, version),
+            config.softDeletes() ? condition + " AND deleted_at IS NULL" : condition,
+            namespace,
+            version,
+            oneByOne);
+  }
+}

@@ -1,0 +1,105 @@
+package dev.millrace.sql.catalog;
+
+import dev.millrace.model.Failure;
+import dev.millrace.model.Namespace;
+import dev.millrace.sql.columns.FieldColumn;
+import dev.millrace.sql.columns.OptionalColumns;
+import dev.millrace.sql.columns.RowCells;
+import dev.millrace.sql.columns.TableShape;
+import dev.millrace.sql.database.Dialect;
+import dev.millrace.sql.database.Queries;
+import dev.millrace.sql.state.PostponedChanges;
+import dev.millrace.sql.table.PrivateRows;
+import dev.millrace.sql.table.TypedTables;
+import dev.millrace.table.Row;
+import dev.millrace.table.TableOptions;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Creates the tables of collections and reads their definitions, in the open transaction. Caches
+ * nothing.
+ */
+final class TableDefinitions {
+  private final String database;
+  private final Dialect dialect;
+  private final Connection connection;
+  private final TableOptions config;
+  private final PrivateRows privateRows;
+  private final PostponedChanges postponed;
+  private final Optional<TypedTables> typed;
+
+  TableDefinitions(CatalogParts parts) {
+    this.database = parts.database();
+    this.dialect = parts.dialect();
+    this.connection = parts.connection();
+    this.config = parts.config();
+    this.privateRows = parts.privateRows();
+    this.postponed = parts.postponed();
+    this.typed = parts.typed();
+  }
+
+  void create(Namespace namespace, String name, Collection<Row> first) throws SQLException {
+    privateRows.renewed(namespace, name);
+    if (typed.isPresent()) {
+      typed.get().make(namespace, name, RowCells.of(first));
+    } else {
+      Queries.enqueue(
+          connection,
+          "CREATE TABLE %s (%s, %s, %s%s)"
+              .formatted(
+                  dialect.quoted(name),
+                  dialect.ddl().keyColumn(),
+                  dialect.ddl().documentColumn(),
+                  dialect.ddl().versionColumn(),
+                  config.softDeletes() ? ", deleted_at " + dialect.ddl().timestampType() : ""));
+    }
+  }
+
+  /** Returns the table's optional columns. Adds {@code deleted_at} if soft deletes need it. */
+  OptionalColumns columns(String name) throws SQLException {
+    OptionalColumns columns =
+        dialect
+            .metadata()
+            .optionalColumns(connection, name)
+            .orElseThrow(() ->
+                Failure.fatal(
+                    dialect.code("TABLE"),
+                    "%s: \"%s\" already exists, but is not a table with the columns that Millrace needs (id TEXT PRIMARY KEY, document, version). Rename it, or choose other table names with `sink.table`"
+                        .formatted(database, name)));
+    if (typed.isPresent()) {
+      typed.get().addOwnColumns(name);
+    }
+    if (config.softDeletes() && !columns.marking()) {
+      postponed
+          .exclusive()
+          .require(
+              name,
+              dialect
+                  .ddl()
+                  .addColumnsSql(name, List.of("deleted_at " + dialect.ddl().timestampType())));
+      return columns.withMarks();
+    }
+    return columns;
+  }
+
+  TableShape shape(String name) throws SQLException {
+    OptionalColumns columns = columns(name);
+    return new TableShape(name, columns, config.softDeletes(), fieldColumns(name));
+  }
+
+  private Optional<List<FieldColumn>> fieldColumns(String name) throws SQLException {
+    return typed.isPresent() ? Optional.of(typed.get().columns(name)) : Optional.empty();
+  }
+
+  /** Describes what users would lose if the table were dropped, such as views and indexes. */
+  List<String> attachments(String name) throws SQLException {
+    return dialect
+        .metadata()
+        .attachments(
+            connection, name, typed.isPresent() ? typed.get().ownColumns(name) : List.of());
+  }
+}

@@ -1,0 +1,141 @@
+package dev.millrace.sql.catalog;
+
+import dev.millrace.model.Namespace;
+import dev.millrace.sql.columns.OptionalColumns;
+import dev.millrace.sql.database.Dialect;
+import dev.millrace.sql.database.StatementQueue;
+import dev.millrace.sql.state.TableNames;
+import dev.millrace.sql.table.TableRows;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Finds the tables that have no versions, were dropped, or were filled by another program. It
+ * changes nothing.
+ *
+ * <p>Every method works inside the open transaction.
+ */
+public final class TableInventory {
+  private final Dialect dialect;
+  private final Connection connection;
+  private final TableNames names;
+
+  public TableInventory(Dialect dialect, Connection connection, TableNames names) {
+    this.dialect = dialect;
+    this.connection = connection;
+    this.names = names;
+  }
+
+  /**
+   * The collections that need special handling at a start.
+   *
+   * @param unversioned those whose tables have no versions
+   * @param vanished those whose tables a user dropped
+   */
+  public record Findings(List<Namespace> unversioned, Set<Namespace> vanished) {}
+
+  public Findings take() throws SQLException {
+    Set<String> doubtful = new HashSet<>(names.tables());
+    if (!doubtful.isEmpty()) {
+      doubtful.removeAll(versioned());
+    }
+    Findings found = new Findings(new ArrayList<>(), new HashSet<>());
+    if (doubtful.isEmpty()) {
+      return found;
+    }
+    for (Map.Entry<Namespace, String> entry : names.known().entrySet()) {
+      if (!doubtful.contains(entry.getValue())) {
+        continue;
+      }
+      if (!dialect.metadata().exists(connection, entry.getValue())) {
+        found.vanished().add(entry.getKey());
+      } else if (isUnversioned(entry.getValue())) {
+        found.unversioned().add(entry.getKey());
+      }
+    }
+    return found;
+  }
+
+  /** Whether the collection's rows are, or would be, in a table without versions. */
+  public boolean isUnversioned(Namespace namespace) throws SQLException {
+    Optional<String> known = names.of(namespace);
+    return isUnversioned(known.isPresent() ? known.get() : names.free(namespace));
+  }
+
+  /** Filters the collections by {@link #isUnversioned(Namespace)}. */
+  public Set<Namespace> unversioned(Set<Namespace> collections) throws SQLException {
+    Set<Namespace> found = new HashSet<>();
+    if (!versioned().containsAll(dialect.metadata().tableNames(connection))) {
+      StatementQueue.of(connection)
+          .together(
+              collections,
+              each -> {
+                if (isUnversioned(each)) {
+                  found.add(each);
+                }
+              });
+    }
+    return found;
+  }
+
+  private Set<String> versioned() throws SQLException {
+    return dialect.metadata().tablesWithColumn(connection, "version");
+  }
+
+  private boolean isUnversioned(String table) throws SQLException {
+    return dialect
+        .metadata()
+        .optionalColumns(connection, table)
+        .filter(columns -> !columns.versioned())
+        .isPresent();
+  }
+
+  /** The filled tables that these collections would take from another program or pipeline. */
+  public Map<Namespace, String> foreign(Set<Namespace> collections, Set<Namespace> recorded)
+      throws SQLException {
+    Map<Namespace, String> known = names.isThere() ? names.known() : Map.of();
+    Map<Namespace, String> found = new HashMap<>();
+    StatementQueue.of(connection)
+        .together(
+            collections.stream()
+                .filter(it -> !(known.containsKey(it) && recorded.contains(it)))
+                .toList(),
+            each -> {
+              String table = known.containsKey(each) ? known.get(each) : names.expected(each);
+              if (hasRows(table)) {
+                found.put(each, "table " + table);
+              }
+            });
+    return found;
+  }
+
+  /** Filters the tables by {@link #hasRows}. */
+  public Set<String> filled(Collection<String> tables) throws SQLException {
+    Set<String> filled = new LinkedHashSet<>(tables);
+    StatementQueue.of(connection)
+        .together(
+            tables,
+            table -> {
+              if (!hasRows(table)) {
+                filled.remove(table);
+              }
+            });
+    return filled;
+  }
+
+  /** Whether the table has Millrace's columns and at least one row. */
+  boolean hasRows(String table) throws SQLException {
+    Optional<OptionalColumns> columns = dialect.metadata().optionalColumns(connection, table);
+    return columns.isPresent()
+        && new TableRows(connection, dialect, table, columns.get()).isAny(TableRows.ALL);
+  }
+}

@@ -1,0 +1,215 @@
+package dev.millrace.sql.columns;
+
+import dev.millrace.json.MalformedBsonException;
+import dev.millrace.model.Namespace;
+import dev.millrace.model.RawValue;
+import dev.millrace.table.Cell;
+import dev.millrace.table.CellReader;
+import dev.millrace.table.ColumnOptions;
+import dev.millrace.table.ColumnType;
+import dev.millrace.table.FieldRules;
+import dev.millrace.table.internal.FlattenedObject;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Chooses which fields get columns, and of which types, from the rows that arrive and a sample of
+ * their collection. A field that gets none never gets one later under the same settings, so a new
+ * column lacks no value of an older row. {@code ColumnReview.added} handles the one exception.
+ */
+public final class ColumnPlanner {
+  private static final Logger LOG = LoggerFactory.getLogger(ColumnPlanner.class);
+
+  /** A path is part of a key of {@code millrace_columns}, and PostgreSQL limits a key's size. */
+  private static final int PATH_BYTES = 2_000;
+
+  /**
+   * A sampled document counts as this many rows of the batch. A batch can be larger than the
+   * sample, but comes from only one part of the collection.
+   */
+  private static final int SAMPLE_WEIGHT = 25;
+
+  // The results of need(): which values of a field require a new column.
+  private static final int NO_VALUE = 0;
+  private static final int ALL_BUT_OBJECTS = 1;
+
+  private final ColumnNames names;
+  private final RecentSamples samples;
+  private final CellReader reader;
+  private final Consumer<String> warnings;
+
+  public ColumnPlanner(ColumnNames names, ColumnOptions options, Consumer<String> warnings) {
+    this.names = names;
+    this.samples = new RecentSamples(options.declared()::sample, System::nanoTime);
+    this.reader = CellReader.withOptionalCells(options.rules());
+    this.warnings = warnings;
+  }
+
+  /**
+   * Chooses new columns. Samples the source only for a new table, or if a row has a new field.
+   *
+   * @param isNew whether the table has neither columns nor rows. It then also gets columns for the
+   *     sample's fields and, if needed, for the {@code _id} as text
+   */
+  public ColumnPlan plan(TableColumns table, List<List<Cell>> rows, boolean isNew) {
+    if (rows.isEmpty() || !(isNew || hasNewField(table, rows))) {
+      return ColumnPlan.NONE;
+    }
+    if (table.room() == 0) {
+      warnOfTooManyFields(table);
+      return ColumnPlan.NONE;
+    }
+    FieldSurvey survey = new FieldSurvey(table::isRequired);
+    rows.forEach(row -> survey.add(row, 1));
+    List<FieldSurvey.Field> arriving = survey.fields();
+    addSample(table, survey);
+    return choose(table, isNew ? survey.fields() : arriving, isNew);
+  }
+
+  /** Discards the sample, because the next collection of this name has other documents. */
+  public void dropped(Namespace namespace) {
+    samples.forget(namespace);
+  }
+
+  public List<RawValue> sample(Namespace namespace) {
+    return samples.of(namespace);
+  }
+
+  private void warnOfTooManyFields(TableColumns table) {
+    warnings.accept(
+        "documents of %s have more than %d different fields, probably because values such as ids are used as names of fields. Table %s gets no more columns; the column `document` has all fields"
+            .formatted(table.namespace(), table.rules().maxColumns(), table.name()));
+  }
+
+  private boolean hasNewField(TableColumns table, List<List<Cell>> rows) {
+    FieldMemory needs = new FieldMemory(field -> need(table, field));
+    for (List<Cell> row : rows) {
+      for (int i = 0; i < row.size(); i++) {
+        int need = needs.of(row.get(i), i);
+        if (need == ALL_BUT_OBJECTS && !(row.get(i).value() instanceof FlattenedObject)) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  private int need(TableColumns table, String field) {
+    if (table.column(field).isPresent()
+        || field.equals(FieldRules.ID_AS_TEXT)
+        || table.isInside(table.maps(), field)) {
+      return NO_VALUE;
+    }
+    if (names.storable(field).getBytes(StandardCharsets.UTF_8).length > PATH_BYTES) {
+      warnings.accept(
+          "table %s gets no columns for fields whose names have more than %d bytes; the column `document` has all fields"
+              .formatted(table.name(), PATH_BYTES));
+      return NO_VALUE;
+    }
+    return ALL_BUT_OBJECTS;
+  }
+
+  private void addSample(TableColumns table, FieldSurvey survey) {
+    for (RawValue document : samples.of(table.namespace())) {
+      try {
+        table
+            .rowsOf(reader.read(table.namespace(), document.bytes(), document.offset()))
+            .forEach(row -> survey.add(row, SAMPLE_WEIGHT));
+      } catch (MalformedBsonException e) {
+        // It becomes a dead letter when it is delivered.
+        LOG.debug("the sample of {} has a document that is not valid BSON", table.namespace());
+      }
+    }
+  }
+
+  private ColumnPlan choose(TableColumns table, List<FieldSurvey.Field> candidates, boolean isNew) {
+    Set<String> maps =
+        candidates.stream()
+            .filter(it -> isNewMap(table, it))
+            .map(FieldSurvey.Field::path)
+            .collect(Collectors.toCollection(HashSet::new));
+    Set<String> chosen = mostUseful(table, wanted(table, candidates, maps));
+    Map<String, ColumnType> fields = new LinkedHashMap<>();
+    Map<String, Set<ColumnType>> found = new HashMap<>();
+    for (FieldSurvey.Field field : candidates) {
+      if (chosen.contains(field.path())) {
+        fields.put(field.path(), maps.contains(field.path()) ? ColumnType.JSON : field.type());
+        found.put(field.path(), field.types());
+      } else if (isNew
+          && field.path().equals(FieldRules.ID_AS_TEXT)
+          && TextIds.areNeededFor(field.types())) {
+        fields.put(field.path(), ColumnType.TEXT);
+      }
+    }
+    maps.removeIf(map -> !chosen.contains(map) && table.column(map).isEmpty());
+    return new ColumnPlan(fields, maps, found);
+  }
+
+  private List<FieldSurvey.Field> wanted(
+      TableColumns table, List<FieldSurvey.Field> candidates, Set<String> maps) {
+    List<FieldSurvey.Field> wanted = new ArrayList<>(candidates);
+    wanted.removeIf(it -> table.isInside(maps, it.path()) || need(table, it.path()) == NO_VALUE);
+    wanted.removeIf(it -> it.isAlwaysFlattened() && !maps.contains(it.path()));
+    return wanted;
+  }
+
+  private static boolean isNewMap(TableColumns table, FieldSurvey.Field field) {
+    String path = field.path();
+    if (!field.hasInnerFields() || table.maps().contains(path)) {
+      return false;
+    }
+    ColumnType type =
+        table
+            .column(path)
+            .map(FieldColumn::type)
+            .orElseGet(() -> table.rules().type(table.path(path), ColumnType.JSON));
+    return type == ColumnType.JSON
+        && (field.hasChangingKeys(table.rules().maxColumns())
+            || (!table.hasColumnsInside(path) && field.hasValuesAsKeys()));
+  }
+
+  private Set<String> mostUseful(TableColumns table, List<FieldSurvey.Field> fields) {
+    if (fields.size() > table.room()) {
+      warnOfTooManyFields(table);
+    }
+    return fields.stream()
+        .sorted(
+            Comparator.comparing((FieldSurvey.Field it) -> !table.isRequired(it.path()))
+                .thenComparingLong(it -> -it.count())
+                .thenComparingInt(it -> FieldPaths.parents(it.path()).size()))
+        .limit(table.room())
+        .map(FieldSurvey.Field::path)
+        .collect(Collectors.toSet());
+  }
+
+  /** Chooses the columns that a table needs to receive the rows of the other table. */
+  public ColumnPlan planLike(TableColumns table, TableColumns other) {
+    Map<String, ColumnType> fields = new LinkedHashMap<>();
+    int room = table.room();
+    for (FieldColumn column : other.presentAndWaiting()) {
+      String field = column.field();
+      if (table.column(field).isPresent() || table.isInside(table.maps(), field)) {
+        continue;
+      }
+      if (field.equals(FieldRules.ID_AS_TEXT) || room-- > 0) {
+        fields.put(field, column.type());
+      } else {
+        warnOfTooManyFields(table);
+      }
+    }
+    Set<String> maps = new HashSet<>(other.maps());
+    maps.removeAll(table.maps());
+    return new ColumnPlan(fields, maps, Map.of());
+  }
+}

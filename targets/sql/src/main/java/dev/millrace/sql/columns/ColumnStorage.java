@@ -1,0 +1,24 @@
+package dev.millrace.sql.columns;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Converts values to what a target stores in its columns. */
+public interface ColumnStorage {
+  /**
+   * Returns a value as the column stores it; null if it cannot.
+   *
+   * @param value as {@link dev.millrace.table.ColumnType#fitted} returns it
+   */
+  @Nullable Object stored(FieldColumn column, Object value);
+
+  /**
+   * Returns how many of the first columns fit into a row. The result depends only on the values, so
+   * that {@code verify} gets the same one.
+   *
+   * @param stored the results of {@link #stored}, in column order
+   */
+  default int columnsWithRoom(List<FieldColumn> columns, @Nullable Object[] stored) {
+    return stored.length;
+  }
+}

@@ -1,0 +1,19 @@
+package dev.millrace.sql.columns;
+
+import dev.millrace.table.ColumnType;
+
+/**
+ * The column that stores one field of the documents.
+ *
+ * @param name the column's name; a substitute if the wanted name is taken or not allowed
+ * @param isMap whether it holds whole objects that the settings would flatten
+ */
+public record FieldColumn(String field, String name, ColumnType type, boolean isMap) {
+  public FieldColumn(String field, String name, ColumnType type) {
+    this(field, name, type, false);
+  }
+
+  public FieldColumn asMap() {
+    return new FieldColumn(field, name, type, true);
+  }
+}

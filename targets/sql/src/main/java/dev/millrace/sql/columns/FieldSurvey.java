@@ -1,0 +1,172 @@
+package dev.millrace.sql.columns;
+
+import dev.millrace.table.Cell;
+import dev.millrace.table.ColumnType;
+import dev.millrace.table.FieldRules;
+import dev.millrace.table.Utf8Text;
+import dev.millrace.table.internal.FlattenedObject;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Counts the fields of some documents, and the types of their values. */
+final class FieldSurvey {
+  /** These limits bound the memory. They are higher than any table's number of columns. */
+  private static final int MOST_TOP_FIELDS = 20_000;
+
+  private static final int MOST_INNER_FIELDS = 2_000;
+
+  /** Up to this many keys of an object cost little as columns, however rare they are. */
+  private static final int FEW_KEYS = 20;
+
+  /** A key is rare if at most one in this many objects has it. */
+  private static final int RARE = 10;
+
+  /** A number, a date, an ObjectId, a UUID or an e-mail address. */
+  private static final Pattern VALUE_AS_KEY =
+      Pattern.compile("\\d[-\\d:./TZ]*|[-\\p{XDigit}]{24,}|[^@]+@[^@]+");
+
+  private final Map<String, Field> byPath = new HashMap<>();
+  private final Field top = new Field("");
+  private final Predicate<String> isRequired;
+
+  /**
+   * @param isRequired selects the fields that are counted even if their object has too many fields
+   */
+  FieldSurvey(Predicate<String> isRequired) {
+    this.isRequired = isRequired;
+  }
+
+  /**
+   * @param weight how many documents this one stands for
+   */
+  void add(List<Cell> row, int weight) {
+    Field before = top;
+    for (Cell cell : row) {
+      Field field = field(cell.field());
+      if (field == null) {
+        continue;
+      }
+      if (field.count() == 0) {
+        field.next = before.next;
+        before.next = field;
+      }
+      field.add(cell, weight);
+      before = field;
+    }
+  }
+
+  private @Nullable Field field(String path) {
+    Field field = byPath.get(path);
+    if (field == null) {
+      String outer = FieldPaths.parent(path);
+      Field parent = outer == null ? top : field(outer);
+      boolean hasRoom =
+          parent != null
+              && parent.inner.size() < (outer == null ? MOST_TOP_FIELDS : MOST_INNER_FIELDS);
+      if (!hasRoom && !isRequired.test(path)) {
+        return null;
+      }
+      field = new Field(path);
+      byPath.put(path, field);
+      if (parent != null) {
+        parent.inner.add(field);
+      }
+    }
+    return field;
+  }
+
+  /**
+   * Returns the fields in document order. Each follows its predecessor in the first document that
+   * has it.
+   */
+  List<Field> fields() {
+    List<Field> fields = new ArrayList<>();
+    for (Field each = top.next; each != null; each = each.next) {
+      fields.add(each);
+    }
+    return fields;
+  }
+
+  /** The statistics of one field. */
+  static final class Field {
+    private final String path;
+    private final List<Field> inner = new ArrayList<>();
+
+    /** Counts each type. Ignores empty texts, which programs write for any missing value. */
+    private final Map<ColumnType, Long> votes = new EnumMap<>(ColumnType.class);
+
+    private long values;
+    private long flattenedObjects;
+    private @Nullable Field next;
+
+    private Field(String path) {
+      this.path = path;
+    }
+
+    private void add(Cell cell, int weight) {
+      if (cell.value() instanceof FlattenedObject) {
+        flattenedObjects += weight;
+        return;
+      }
+      values += weight;
+      if (!(cell.value() instanceof Utf8Text text && text.bytes().length == 0)) {
+        votes.merge(cell.type(), (long) weight, Long::sum);
+      }
+    }
+
+    String path() {
+      return path;
+    }
+
+    long count() {
+      return values + flattenedObjects;
+    }
+
+    Set<ColumnType> types() {
+      return votes.isEmpty() ? Set.of(type()) : votes.keySet();
+    }
+
+    boolean isAlwaysFlattened() {
+      return values == 0;
+    }
+
+    boolean hasInnerFields() {
+      return !inner.isEmpty();
+    }
+
+    /** Returns the most frequent type. A tie goes to JSON, then text, which accept more values. */
+    ColumnType type() {
+      return votes.keySet().stream()
+          .max(
+              Comparator.<ColumnType>comparingLong(type -> votes.getOrDefault(type, 0L))
+                  .thenComparing(type -> type == ColumnType.JSON)
+                  .thenComparing(type -> type == ColumnType.TEXT))
+          .orElse(isAlwaysFlattened() ? ColumnType.JSON : ColumnType.TEXT);
+    }
+
+    /** Whether its objects have more keys than a table has columns, or mostly rare ones. */
+    boolean hasChangingKeys(int maxColumns) {
+      return inner.size() > FEW_KEYS
+          && mostKeys(key -> inner.size() > maxColumns || key.count() * RARE <= flattenedObjects);
+    }
+
+    /** Whether most keys of its objects look like values, not like names. */
+    boolean hasValuesAsKeys() {
+      return mostKeys(key -> VALUE_AS_KEY.matcher(FieldRules.steps(key.path).getLast()).matches());
+    }
+
+    private boolean mostKeys(Predicate<Field> condition) {
+      return flattenedObjects > 0
+          && inner.stream().mapToLong(key -> condition.test(key) ? key.count() : -key.count()).sum()
+              > 0;
+    }
+  }
+}

@@ -1,0 +1,233 @@
+package dev.millrace.sql.columns;
+
+import dev.millrace.json.JsonBuffer;
+import dev.millrace.table.Cell;
+import dev.millrace.table.ColumnType;
+import dev.millrace.table.internal.FlattenedObject;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.bson.BsonArray;
+import org.jspecify.annotations.Nullable;
+
+/** Puts the cells of documents into the columns of one table. */
+public final class FieldValues {
+  private static final int NOWHERE = -1;
+
+  private final ColumnStorage database;
+  private final List<FieldColumn> columns;
+  private final int presentCount;
+  private final Map<String, Integer> places = new HashMap<>();
+  private final FieldMemory memory = new FieldMemory(field -> places.getOrDefault(field, NOWHERE));
+  private final Set<Problem> problems = new LinkedHashSet<>();
+  private final Map<String, Long> missing = new HashMap<>();
+  private long misfits;
+
+  public FieldValues(ColumnStorage database, List<FieldColumn> columns) {
+    this(database, columns, List.of());
+  }
+
+  /**
+   * @param waiting the columns that the table will get later. Until then, a row records only which
+   *     values will not fit them
+   */
+  public FieldValues(ColumnStorage database, List<FieldColumn> present, List<FieldColumn> waiting) {
+    this.database = database;
+    this.presentCount = present.size();
+    this.columns =
+        waiting.isEmpty() ? present : Stream.concat(present.stream(), waiting.stream()).toList();
+    for (int i = 0; i < columns.size(); i++) {
+      places.put(columns.get(i).field(), i);
+    }
+  }
+
+  /** Returns a copy for the same columns, whose mismatches do not count here. */
+  public FieldValues uncounted() {
+    return new FieldValues(
+        database, columns.subList(0, presentCount), columns.subList(presentCount, columns.size()));
+  }
+
+  /** How many values did not fit. */
+  public long mismatches() {
+    return misfits;
+  }
+
+  /**
+   * The column values of one row.
+   *
+   * @param stored the results of {@link ColumnStorage#stored}, in column order
+   * @param mismatches the fields whose values did not fit, as a JSON array; null if all fit
+   */
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  public record Fitted(@Nullable Object[] stored, @Nullable String mismatches) {
+    public List<String> missingFields() {
+      return mismatches == null ? List.of() : fieldNames(mismatches);
+    }
+  }
+
+  /** Why a column may not have what a query expects. */
+  public sealed interface Problem {}
+
+  public record OtherType(FieldColumn column, ColumnType found) implements Problem {}
+
+  public record NotStorable(FieldColumn column) implements Problem {}
+
+  public record TooWide() implements Problem {}
+
+  /** Returns how many values of each field did not fit since the last call. */
+  public Map<String, Long> takeMissing() {
+    Map<String, Long> taken = Map.copyOf(missing);
+    missing.clear();
+    return taken;
+  }
+
+  /** Returns the problems since the last call. */
+  public List<Problem> takeProblems() {
+    List<Problem> taken = List.copyOf(problems);
+    problems.clear();
+    return taken;
+  }
+
+  /** Converts cells to column values. Ignores the fields that have no column. */
+  public Fitted of(List<Cell> cells) {
+    @Nullable Object[] stored = new Object[columns.size()];
+    List<String> mismatches = null;
+    for (int i = 0; i < cells.size(); i++) {
+      Cell cell = cells.get(i);
+      int place = memory.of(cell, i);
+      if (place == NOWHERE) {
+        continue;
+      }
+      FieldColumn column = columns.get(place);
+      if (cell.value() instanceof FlattenedObject object) {
+        // Only a map's column stores the whole object. Other objects are stored in the columns of
+        // their fields.
+        stored[place] =
+            column.isMap() && column.type() == ColumnType.JSON
+                ? database.stored(column, object.json())
+                : null;
+        continue;
+      }
+      stored[place] = stored(column, cell);
+      if (stored[place] == null) {
+        mismatches = withMismatch(mismatches, column);
+      }
+    }
+    for (int i = database.columnsWithRoom(columns, stored); i < stored.length; i++) {
+      if (stored[i] != null) {
+        stored[i] = null;
+        mismatches = withMismatch(mismatches, columns.get(i));
+        problems.add(new TooWide());
+      }
+    }
+    return new Fitted(
+        stored.length == presentCount ? stored : Arrays.copyOf(stored, presentCount),
+        mismatches == null ? null : array(mismatches));
+  }
+
+  private @Nullable Object stored(FieldColumn column, Cell cell) {
+    ColumnType type = column.type();
+    Object value = type.fitted(cell);
+    Object stored = value == null ? null : database.stored(column, value);
+    if (stored == null && type.accepts(cell.type())) {
+      problems.add(new NotStorable(column));
+    } else if (cell.type() != type) {
+      problems.add(new OtherType(column, cell.type()));
+    }
+    return stored;
+  }
+
+  private List<String> withMismatch(@Nullable List<String> mismatches, FieldColumn column) {
+    List<String> fields = Objects.requireNonNullElseGet(mismatches, ArrayList::new);
+    fields.add(column.field());
+    misfits++;
+    missing.merge(column.field(), 1L, Long::sum);
+    return fields;
+  }
+
+  /** Returns the value of {@code _mismatches} for these fields. */
+  public static String array(List<String> names) {
+    JsonBuffer json = new JsonBuffer(64).ascii('[');
+    String separator = "";
+    for (String name : names) {
+      json.ascii(separator).quoted(name);
+      separator = ", ";
+    }
+    return json.ascii(']').toString();
+  }
+
+  /**
+   * Appends the columns to a document as one more field, so that {@code verify} compares both.
+   *
+   * @param json a buffer that ends with the document
+   */
+  public void show(Fitted row, JsonBuffer json) {
+    object(row, reopen(json, "$columns"));
+    json.ascii('}');
+  }
+
+  /** Takes the last brace of a document away, and begins one more field. */
+  public static JsonBuffer reopen(JsonBuffer json, String field) {
+    int last = json.size() - 1;
+    while (json.array()[last] != '}') {
+      last--;
+    }
+    json.truncate(last);
+    boolean isEmpty = json.array()[last - 1] == '{';
+    return json.ascii(isEmpty ? "" : ", ").quoted(field).ascii(": ");
+  }
+
+  /** Appends the columns that have values, as an object. */
+  public void object(Fitted row, JsonBuffer json) {
+    json.ascii('{');
+    String separator = "";
+    for (int i = 0; i < columns.size(); i++) {
+      Object value = row.stored()[i];
+      if (value != null) {
+        json.ascii(separator).quoted(columns.get(i).name()).ascii(": ");
+        show(columns.get(i).type(), value, json);
+        separator = ", ";
+      }
+    }
+    String mismatches = row.mismatches();
+    if (mismatches != null) {
+      json.ascii(separator).quoted(TableShape.MISMATCHES).ascii(": ");
+      json.raw(mismatches.getBytes(StandardCharsets.UTF_8));
+    }
+    json.ascii('}');
+  }
+
+  private static void show(ColumnType type, Object value, JsonBuffer out) {
+    switch (value) {
+      case Number number -> out.ascii(number.toString());
+      case byte[] bytes when type == ColumnType.JSON -> out.raw(bytes);
+      case byte[] bytes -> out.quoted(Base64.getEncoder().encodeToString(bytes));
+      default -> {
+        String text = value.toString();
+        if (type == ColumnType.NUMBER && isNumber(text)) {
+          out.ascii(text);
+        } else {
+          out.quoted(text);
+        }
+      }
+    }
+  }
+
+  /** False for NaN and the infinities, which JSON cannot express as numbers. */
+  private static boolean isNumber(String text) {
+    return !text.isEmpty() && Character.isDigit(text.charAt(text.length() - 1));
+  }
+
+  /** Parses the value of {@code _mismatches}. */
+  public static List<String> fieldNames(String mismatches) {
+    return BsonArray.parse(mismatches).stream().map(name -> name.asString().getValue()).toList();
+  }
+}

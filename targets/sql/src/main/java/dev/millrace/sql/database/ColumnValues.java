@@ -1,0 +1,53 @@
+package dev.millrace.sql.database;
+
+import dev.millrace.sql.columns.ColumnStorage;
+import dev.millrace.sql.columns.FieldColumn;
+import dev.millrace.table.ColumnType;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import org.jspecify.annotations.Nullable;
+
+/** How a database stores the values of fields in columns of their own. Has no state. */
+public interface ColumnValues extends ColumnStorage {
+  /** Returns the SQL type, as in {@code CREATE TABLE}. */
+  String definition(ColumnType type);
+
+  /** Whether the name belongs to a system column, or is not allowed for a column. */
+  boolean isReserved(String name);
+
+  /**
+   * Converts a value to its stored form.
+   *
+   * @param value a result of {@link ColumnType#fitted}
+   * @return null if the database cannot store it
+   */
+  @Nullable Object stored(ColumnType type, Object value);
+
+  @Override
+  default @Nullable Object stored(FieldColumn column, Object value) {
+    return stored(column.type(), value);
+  }
+
+  /** Returns the SQL placeholder for a value of this type. JSON is bound as text. */
+  String parameter(ColumnType type);
+
+  /** Returns the expression that a query must select for {@link #read}. */
+  String selected(FieldColumn column);
+
+  /** Reads a value in the form of {@link #stored}. One that a user wrote can have another form. */
+  @Nullable Object read(ResultSet row, int at, ColumnType type) throws SQLException;
+
+  /** Converts a stored value back to a cell's value. The result may be only an approximation. */
+  Object original(ColumnType type, Object stored);
+
+  /** The type of the column with the names of fields whose values did not fit. */
+  String mismatchesType();
+
+  /** Returns the expression that selects {@code _mismatches} as a JSON array. */
+  String selectedMismatches();
+
+  /**
+   * Returns the SQL placeholder for Millrace's own timestamps, which are bound as ISO 8601 text.
+   */
+  String time();
+}

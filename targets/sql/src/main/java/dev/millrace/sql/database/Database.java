@@ -1,0 +1,87 @@
+package dev.millrace.sql.database;
+
+import dev.millrace.model.MillraceException;
+import java.sql.Connection;
+import java.sql.SQLException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One connection to a SQL database, which runs work in transactions. A transaction is durable when
+ * {@link #write} returns.
+ *
+ * <p>Only one thread calls {@link #prepare}, {@link #write} and {@link #read}. Any thread may call
+ * {@link #close}, which aborts the running work without a commit. That work and all later calls
+ * fail with {@code Transient}. Work on a borrowed connection is aborted only when the connection's
+ * owner closes it.
+ */
+public interface Database extends AutoCloseable {
+  Dialect dialect();
+
+  /** Returns the database's name for messages. It contains no secret. */
+  String name();
+
+  /** Sets the database up. Call it once per start, before the first write. */
+  void prepare();
+
+  /**
+   * Runs work in one atomic transaction, during which no other process takes over this pipeline or
+   * writes its state.
+   *
+   * @param doing the activity for error messages, such as "writing to"
+   * @throws MillraceException if the work throws it, or the database reports an error
+   */
+  <T> T write(String doing, Work<T> work);
+
+  /**
+   * Like {@link #write}, but the {@code early} rows may become durable even if the transaction
+   * fails. The work must write the pipeline's state before any row.
+   */
+  default <T> T writeBatch(String doing, EarlyWrites early, Work<T> work) {
+    return write(doing, work);
+  }
+
+  /** Called after the commit of each batch, to free the resources that only a snapshot needs. */
+  default void afterBatch(boolean isSnapshotPending) {}
+
+  /** Runs read-only work in one transaction. The work may be repeated. */
+  <T> T read(String doing, Work<T> work);
+
+  /**
+   * Returns how many tables a transaction should write to at most. Valid after {@link #prepare}.
+   * Any thread may call it.
+   */
+  default int tablesAtOnce() {
+    return Integer.MAX_VALUE;
+  }
+
+  /**
+   * Whether the database's storage was removed, which the next transaction reports. Any thread may
+   * call it, and it does not block.
+   */
+  default boolean isLost() {
+    return false;
+  }
+
+  /**
+   * Whether slow work is still advancing, so that a new connection would only repeat it. Always
+   * true for a local file. Any thread may call it, and it returns within seconds.
+   */
+  default boolean isMakingProgress() {
+    return true;
+  }
+
+  /** Converts a SQL error to a failure, whose kind decides how the pipeline reacts. */
+  MillraceException failure(SQLException e, String doing);
+
+  /** Returns the error for work that did not start because the database is closed. */
+  MillraceException closed(@Nullable RuntimeException cause);
+
+  @Override
+  void close();
+
+  /** The body of a transaction. */
+  @FunctionalInterface
+  interface Work<T> {
+    T on(Connection connection) throws SQLException;
+  }
+}

@@ -1,0 +1,83 @@
+package dev.millrace.sql.database;
+
+import dev.millrace.checkpoint.internal.BatchChain;
+import dev.millrace.model.Namespace;
+import dev.millrace.sql.columns.TableShape;
+import dev.millrace.table.ColumnRules;
+import dev.millrace.table.FieldRules;
+import dev.millrace.table.RowVersion;
+import dev.millrace.table.TableStep;
+import dev.millrace.table.internal.EarlyRows;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.LongPredicate;
+
+/**
+ * The rows of a batch that other connections may commit ahead of the batch's own transaction.
+ * {@link EarlyRows} has the rules.
+ */
+public final class EarlyWrites {
+  public static final EarlyWrites NONE = new EarlyWrites(Set.of(), readAt -> false);
+
+  private final Set<TableShape> tables;
+  private final LongPredicate isCovered;
+
+  private EarlyWrites(Set<TableShape> tables, LongPredicate isCovered) {
+    this.tables = tables;
+    this.isCovered = isCovered;
+  }
+
+  /** Call it before the transaction, when all that the catalog knows is committed. */
+  public static EarlyWrites of(
+      List<TableStep> steps,
+      BatchChain.Link link,
+      Function<Namespace, Optional<TableShape>> openTables,
+      ColumnRules rules) {
+    if (link.base().isEmpty()) {
+      return NONE;
+    }
+    EarlyRows early = new EarlyRows(link.base().get(), link.checkpoint());
+    Set<TableShape> tables = new HashSet<>();
+    for (Namespace name : withoutRefreshes(steps)) {
+      if (early.continuesSnapshot(name) && hasOneTable(rules.of(name))) {
+        // A row must be committed together with the note that it waits for a column.
+        openTables.apply(name).filter(it -> it.waiting().isEmpty()).ifPresent(tables::add);
+      }
+    }
+    return new EarlyWrites(tables, early::covers);
+  }
+
+  /**
+   * Returns the written collections that have no refreshed rows. A refreshed row looks like a
+   * snapshot row, but the batch's transaction locks it before it is written.
+   */
+  private static Set<Namespace> withoutRefreshes(List<TableStep> steps) {
+    Set<Namespace> written = new HashSet<>();
+    Set<Namespace> refreshed = new HashSet<>();
+    for (TableStep step : steps) {
+      if (step instanceof TableStep.Rows rows) {
+        written.addAll(rows.byNamespace().keySet());
+        refreshed.addAll(rows.renewed().keySet());
+      }
+    }
+    written.removeAll(refreshed);
+    return written;
+  }
+
+  /** A row must become visible together with its child rows and its history. */
+  private static boolean hasOneTable(FieldRules rules) {
+    return rules.childTables().isEmpty() && !rules.history();
+  }
+
+  /** Whether the table's rows may be written early. False if the batch has changed its columns. */
+  public boolean includes(TableShape table) {
+    return tables.contains(table);
+  }
+
+  public boolean includesVersion(String version) {
+    return RowVersion.isOfSnapshot(version) && isCovered.test(RowVersion.time(version));
+  }
+}

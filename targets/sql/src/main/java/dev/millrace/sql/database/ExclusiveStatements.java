@@ -1,0 +1,136 @@
+package dev.millrace.sql.database;
+
+import dev.millrace.model.Failure;
+import dev.millrace.model.MillraceException;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Runs statements that need an exclusive lock on a table, such as {@code ALTER TABLE}. While such a
+ * statement waits for a reader, it blocks all later readers. So it gives up after a short time, and
+ * leaves the open transaction intact.
+ */
+public final class ExclusiveStatements {
+  /** The usual lock timeout: enough for the short queries of an application to finish. */
+  public static final Duration BRIEFLY = Duration.ofMillis(100);
+
+  /** The shortest lock timeout, because zero would mean no limit. */
+  private static final Duration NO_WAIT = Duration.ofMillis(1);
+
+  /** For this long after a lock timeout, statements do not wait at all: a dump locks all tables. */
+  private static final long HURRY_NANOS = Duration.ofSeconds(1).toNanos();
+
+  private static final String SAVEPOINT = "SAVEPOINT millrace_exclusive";
+
+  private final Dialect dialect;
+  private final Connection connection;
+  private long hurriesUntilNanos = System.nanoTime();
+
+  /**
+   * Why a table could not be changed.
+   *
+   * @param needsPerson false if the cause ends without action by a user
+   */
+  public record Refusal(String reason, boolean needsPerson) {
+    public static final Refusal IN_USE =
+        new Refusal("another session uses the table, for example a long query or a dump", false);
+
+    public static Refusal of(SqlErrors errors, SQLException error) {
+      return errors.classify(error) == TableError.LOCK
+          ? IN_USE
+          : new Refusal("the database refused (%s)".formatted(errors.reason(error)), true);
+    }
+  }
+
+  public ExclusiveStatements(Dialect dialect, Connection connection) {
+    this.dialect = dialect;
+    this.connection = connection;
+  }
+
+  /**
+   * Runs all of the statements, or none. If the queue holds statements back, they do not wait for
+   * the lock, and an error appears later. The sink then repeats them without holding them.
+   */
+  public Optional<Refusal> attempt(String table, List<String> statements) throws SQLException {
+    return attempt(table, statements, BRIEFLY);
+  }
+
+  public Optional<Refusal> attempt(String table, List<String> statements, Duration wait)
+      throws SQLException {
+    if (StatementQueue.of(connection).isHolding()) {
+      run(statements, NO_WAIT);
+      return Optional.empty();
+    }
+    return underSavepoint(table, statements, wait).map(it -> Refusal.of(dialect.errors(), it));
+  }
+
+  /**
+   * Runs statements without which the table cannot be written.
+   *
+   * @throws dev.millrace.model.MillraceException {@code Transient} if the table is in use. In a
+   *     batch, this suspends the table's collection at once
+   */
+  public void require(String table, List<String> statements) throws SQLException {
+    StatementQueue.of(connection)
+        .alone(() -> {
+          SQLException error = underSavepoint(table, statements, BRIEFLY).orElse(null);
+          if (error == null) {
+            return;
+          }
+          if (dialect.errors().classify(error) != TableError.LOCK) {
+            throw error;
+          }
+          throw Failure.transientFailure(
+              dialect.code("TABLE"),
+              "Millrace must alter table %s before it can write to it, but %s. %s"
+                  .formatted(
+                      table,
+                      Refusal.IN_USE.reason(),
+                      dialect.errors().remedy(connection, error, table)),
+              error);
+        });
+  }
+
+  /** Whether work has failed only because another session has a lock. */
+  public static boolean isOfTableInUse(Dialect dialect, MillraceException failure) {
+    return failure.getCause() instanceof SQLException e
+        && dialect.errors().classify(e) == TableError.LOCK;
+  }
+
+  private Optional<SQLException> underSavepoint(
+      String table, List<String> statements, Duration wait) throws SQLException {
+    boolean hurries = System.nanoTime() - hurriesUntilNanos < 0;
+    Optional<SQLException> error = Optional.empty();
+    Queries.execute(connection, SAVEPOINT);
+    try {
+      if (!hurries) {
+        dialect.locks().interruptMaintenance(connection, dialect.quoted(table));
+      }
+      run(statements, hurries ? NO_WAIT : wait);
+    } catch (SQLException e) {
+      TableError kind = dialect.errors().classify(e);
+      if (!kind.mayBeOfTable()) {
+        throw e;
+      }
+      if (kind == TableError.LOCK && !hurries) {
+        hurriesUntilNanos = System.nanoTime() + HURRY_NANOS;
+      }
+      Queries.execute(connection, "ROLLBACK TO " + SAVEPOINT);
+      error = Optional.of(e);
+    }
+    Queries.execute(connection, "RELEASE " + SAVEPOINT);
+    return error;
+  }
+
+  private void run(List<String> statements, Duration wait) throws SQLException {
+    Queries.enqueue(connection, dialect.locks().timeoutSql(wait));
+    for (String statement : statements) {
+      Queries.enqueue(connection, statement);
+    }
+    // Readers wait until the commit, so the rest of the transaction must not wait long either.
+    Queries.enqueue(connection, dialect.locks().shortTimeoutSql());
+  }
+}

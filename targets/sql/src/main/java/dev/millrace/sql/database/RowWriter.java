@@ -1,0 +1,26 @@
+package dev.millrace.sql.database;
+
+import dev.millrace.sql.columns.FieldValues;
+import dev.millrace.table.Row;
+import java.sql.SQLException;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Writes rows to one table. If the table has versions, an older change never replaces a newer row.
+ * This matters after the resume position was set back. A row without a version, as after a user has
+ * added the column, counts as the oldest.
+ */
+public interface RowWriter extends AutoCloseable {
+  /** Writes the rows in any order, because each belongs to a different document. */
+  void write(Map<String, Row> rows) throws SQLException;
+
+  /** Returns the ids of the rows that are stored exactly as {@link #write} would write them. */
+  Set<String> unchanged(Map<String, Row.Put> rows) throws SQLException;
+
+  /** Returns the converter of this writer's column values, which counts those that did not fit. */
+  FieldValues values();
+
+  @Override
+  void close() throws SQLException;
+}

@@ -1,0 +1,99 @@
+package dev.millrace.sql.database;
+
+import dev.millrace.sql.columns.TableShape;
+import dev.millrace.sql.database.StatementQueue.Task;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Works with the constraints and policies that users add to tables. The defaults suit a local
+ * database that checks each row when it is written, and enforces no foreign keys.
+ */
+public interface SqlConstraints {
+  SqlConstraints IMMEDIATE = new SqlConstraints() {};
+
+  /**
+   * @param table empty if it is in another schema
+   * @param cascades whether a delete in the referenced table deletes or changes the rows here
+   */
+  record ForeignKey(
+      String table,
+      List<String> columns,
+      String referenced,
+      List<String> referencedColumns,
+      boolean cascades) {}
+
+  /** Statements that silently skip the rows which row security hides from them. */
+  enum Command {
+    UPDATE,
+    DELETE,
+    /** The updates and deletes in the table's history and child tables. */
+    RELATED
+  }
+
+  record Access(String table, Command command) {}
+
+  default boolean enforcesForeignKeys() {
+    return false;
+  }
+
+  /** The enforced keys that refer to tables of the schema. */
+  default List<ForeignKey> foreignKeys(Connection connection) throws SQLException {
+    return List.of();
+  }
+
+  /** The statement that postpones all checks that can be postponed; or empty. */
+  default String deferSql() {
+    return "";
+  }
+
+  /** The statement that runs the postponed checks, and postpones no more; or empty. */
+  default String checkSql() {
+    return "";
+  }
+
+  /** Whether a change of other rows may cure this error, which is not a duplicate key. */
+  default boolean dependsOnOtherRows(SQLException e) {
+    return false;
+  }
+
+  /** Runs the writes so that foreign keys are checked after the last one. */
+  default void asOneStatement(Connection connection, List<Task> writes) throws SQLException {
+    for (Task write : writes) {
+      write.run();
+    }
+  }
+
+  /**
+   * Tries writes one after the other in one round trip, and undoes them all.
+   *
+   * @param checksDeferred whether deferred constraints must hold after each write
+   * @return errors by the index of their write. The other writes may fail too
+   */
+  default Map<Integer, SQLException> dryRun(
+      Connection connection, List<Task> writes, boolean checksDeferred) throws SQLException {
+    return Map.of();
+  }
+
+  /**
+   * Overwrites the unique values of rows, so that other rows can take them. This is for rows that
+   * foreign keys refer to, which therefore cannot be deleted first. The caller must write or delete
+   * these rows before it commits.
+   */
+  default void freeUniqueValues(Connection connection, TableShape table, List<String> ids)
+      throws SQLException {}
+
+  /** Returns an error for each table in which row security can hide rows from these commands. */
+  default List<SQLException> hiddenRows(Connection connection, Collection<Access> accesses)
+      throws SQLException {
+    return List.of();
+  }
+
+  /** Whether the command has the same row security policies as a query. */
+  default boolean reachesVisibleRows(Connection connection, Access access) throws SQLException {
+    return true;
+  }
+}

@@ -1,0 +1,66 @@
+package dev.millrace.sql.database;
+
+import dev.millrace.sql.columns.FieldColumn;
+import dev.millrace.table.ColumnType;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Column definitions, and the statements that create and alter tables. Methods that end in {@code
+ * Sql} only build text; they may read the catalog for it.
+ */
+public interface SqlDdl {
+  /** The definition of {@code id}. */
+  String keyColumn();
+
+  /** The definition of {@code document}. */
+  String documentColumn();
+
+  /** The definition of {@code version}. */
+  String versionColumn();
+
+  /** The type and constraints of a column of unique table names. */
+  String tableNameType();
+
+  /** The type of a column for a point in time. */
+  String timestampType();
+
+  /**
+   * Adds columns to a table.
+   *
+   * @param columns their definitions, as in {@code CREATE TABLE}
+   */
+  List<String> addColumnsSql(String table, List<String> columns);
+
+  /**
+   * Changes the types of columns, and may set their values to NULL. The statements keep indexes,
+   * constraints and privileges, or fail.
+   *
+   * @param columns the current columns, each with its new type
+   */
+  List<String> changeColumnTypesSql(
+      Connection connection, String table, Map<FieldColumn, ColumnType> columns)
+      throws SQLException;
+
+  /** Creates one index on these columns, under an unused name. */
+  String createIndexSql(Connection connection, String table, List<String> columns)
+      throws SQLException;
+
+  /** Renames a table within its schema. */
+  String renameTableSql(String table, String name);
+
+  /** Sets whether views and triggers follow a renamed table. Empty if they always do. */
+  default String followRenamesSql(boolean follow) {
+    return "";
+  }
+
+  /** Creates table {@code name} from the rows that match. Only its owner can read it. */
+  void createPrivateCopy(Connection connection, String table, String name, String condition)
+      throws SQLException;
+
+  /** Lets a table without a primary key accept updates, if the database replicates it. */
+  default void ensureReplicaIdentity(Connection connection, String table, boolean isNew)
+      throws SQLException {}
+}

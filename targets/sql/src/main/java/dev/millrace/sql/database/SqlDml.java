@@ -1,0 +1,34 @@
+package dev.millrace.sql.database;
+
+import dev.millrace.sql.columns.FieldColumn;
+import dev.millrace.sql.columns.TableShape;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+
+/** Writes rows, and builds the expressions in which databases differ. */
+public interface SqlDml {
+  /** Opens a writer for a collection's table. The caller closes it. */
+  RowWriter rowWriter(Connection connection, TableShape shape) throws SQLException;
+
+  /** Returns the writer of a child table that has these columns for fields. */
+  ElementWriter elementWriter(Connection connection, String table, List<FieldColumn> columns);
+
+  /** The condition that two lists of values look the same to a reader. NULL equals NULL. */
+  String areSame(List<String> some, List<String> others);
+
+  /** A text type or expression, with the collation that compares bytes. */
+  String bytewise(String text);
+
+  /** The placeholder for a timestamp that is bound as ISO 8601 text. */
+  String timestampParameter();
+
+  /** An expression for the later of two timestamps, one of which may be NULL. */
+  String laterOf(String one, String other);
+
+  /** An expression for exactly this text. */
+  String literal(String text);
+
+  /** Whether an administrator can limit the time of a statement. */
+  boolean canLimitStatementTime();
+}

@@ -1,0 +1,29 @@
+package dev.millrace.sql.database;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+
+/** Interprets the database's errors. */
+public interface SqlErrors {
+  /** Why a statement on one table failed. */
+  TableError classify(SQLException e);
+
+  /** The database's message in one line, without values of documents. */
+  default String reason(SQLException e) {
+    return String.valueOf(e.getMessage()).lines().findFirst().orElse("");
+  }
+
+  /**
+   * Returns advice on how to make the table accept writes again; empty if none is known.
+   *
+   * @param failure the error of a statement on that table
+   */
+  String remedy(Connection connection, SQLException failure, String table) throws SQLException;
+
+  /**
+   * Whether a rollback to a savepoint failed because an earlier error has ended the transaction.
+   */
+  default boolean isSavepointMissing(SQLException e) {
+    return false;
+  }
+}

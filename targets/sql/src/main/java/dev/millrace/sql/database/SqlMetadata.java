@@ -1,0 +1,64 @@
+package dev.millrace.sql.database;
+
+import dev.millrace.sql.columns.FieldColumn;
+import dev.millrace.sql.columns.OptionalColumns;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** Reads the database's catalog. Changes nothing. */
+public interface SqlMetadata {
+  /** Whether there is a table or view of that name. */
+  boolean exists(Connection connection, String name) throws SQLException;
+
+  /** Whether another kind of object, such as an index, keeps a table from having the name. */
+  boolean isNameBlocked(Connection connection, String name) throws SQLException;
+
+  /** The names of all tables except Millrace's bookkeeping. */
+  List<String> tableNames(Connection connection) throws SQLException;
+
+  /** The tables that have this column, by one query. */
+  Set<String> tablesWithColumn(Connection connection, String column) throws SQLException;
+
+  /** Empty if the table does not exist, or lacks the key or {@code document}. */
+  Optional<OptionalColumns> optionalColumns(Connection connection, String table)
+      throws SQLException;
+
+  /** Whether a table has a column. */
+  boolean hasColumn(Connection connection, String table, String column) throws SQLException;
+
+  /** The names of a table's columns. */
+  List<String> columnNames(Connection connection, String table) throws SQLException;
+
+  /**
+   * Returns each column's type by its name, as the first word of {@link ColumnValues#definition}.
+   */
+  Map<String, String> columnTypes(Connection connection, String table) throws SQLException;
+
+  /** Returns a column's type and collation, as in {@code CREATE TABLE}. */
+  String declaredType(Connection connection, String table, String column) throws SQLException;
+
+  /**
+   * Returns the column that a user has created for a field in advance. If there is none, returns
+   * {@code otherwise}, which the caller must add.
+   *
+   * @param name the candidate: an existing column that belongs to no field yet
+   */
+  default FieldColumn preparedColumn(
+      Connection connection, String table, String name, FieldColumn otherwise) throws SQLException {
+    return otherwise;
+  }
+
+  /**
+   * What users would lose if the table were dropped and created again, in words for messages:
+   * views, indexes, triggers, privileges, columns and more.
+   *
+   * @param own the columns that Millrace added to the standard ones
+   */
+  List<String> attachments(Connection connection, String table, Collection<String> own)
+      throws SQLException;
+}

@@ -1,0 +1,53 @@
+package dev.millrace.sql.database;
+
+import dev.millrace.model.Namespace;
+import dev.millrace.sink.internal.Diagnosis;
+import org.jspecify.annotations.Nullable;
+
+/** Why a statement on one table failed. */
+public enum TableError {
+  /** The table rejects the content of one row. It may accept other rows. */
+  DOCUMENT,
+  /** Like {@link #DOCUMENT}, for a row that violates a unique index. */
+  DUPLICATE,
+  /** The statement was cancelled, usually by a time limit of the server: fewer rows may pass. */
+  TIME_LIMIT,
+  /** Another session locks the table. */
+  LOCK,
+  /**
+   * The table rejects all rows, because of its columns, a privilege, or an object with its name.
+   */
+  TABLE,
+  /** The error does not show its cause. */
+  UNKNOWN,
+  /** A temporary problem of the server. The transaction has failed, and can be repeated. */
+  PASSING,
+  /** The connection or the whole server has failed, or the outcome is unknown. */
+  DATABASE;
+
+  /** Whether other tables may still accept writes. */
+  public boolean mayBeOfTable() {
+    return this != PASSING && this != DATABASE;
+  }
+
+  /**
+   * @param collection the one that the statement wrote, if any
+   */
+  public Diagnosis diagnosis(@Nullable Namespace collection) {
+    return switch (this) {
+      case DOCUMENT, DUPLICATE, TABLE -> Diagnosis.REJECTED;
+      case TIME_LIMIT, UNKNOWN ->
+          collection == null ? Diagnosis.PASSING : new Diagnosis.Unexplained(collection);
+      // Without a collection, the lock is on Millrace's own tables. The statement has already
+      // waited long, so report it.
+      case LOCK ->
+          collection == null ? Diagnosis.DISCONNECTED : new Diagnosis.Unexplained(collection);
+      case PASSING -> Diagnosis.PASSING;
+      case DATABASE -> Diagnosis.DISCONNECTED;
+    };
+  }
+
+  public boolean isOfDocument() {
+    return this == DOCUMENT || this == DUPLICATE;
+  }
+}

@@ -1,0 +1,269 @@
+package dev.millrace.sql.state;
+
+import dev.millrace.sql.columns.ColumnEntry;
+import dev.millrace.sql.columns.FieldColumn;
+import dev.millrace.sql.database.Dialect;
+import dev.millrace.sql.database.ExclusiveStatements;
+import dev.millrace.sql.database.ManyIds;
+import dev.millrace.sql.database.Queries;
+import dev.millrace.table.ColumnType;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Records in {@code millrace_columns} which column of which table stores which field. An entry
+ * changes in the same transaction as its table. A column keeps its name and type until the user
+ * runs {@code millrace tables upgrade}.
+ */
+public final class ColumnCatalog {
+  private static final Logger LOG = LoggerFactory.getLogger(ColumnCatalog.class);
+
+  static final String NAME = "millrace_columns";
+
+  /** The columns that the first format of {@code millrace_columns} lacks. */
+  private static final List<String> NOTES =
+      List.of("is_map BOOLEAN", "is_missing BOOLEAN", "private_paths TEXT");
+
+  private final Dialect dialect;
+  private final Connection connection;
+
+  public ColumnCatalog(Dialect dialect, Connection connection) {
+    this.dialect = dialect;
+    this.connection = connection;
+  }
+
+  public void create() throws SQLException {
+    OwnTables.create(
+        dialect,
+        connection,
+        NAME,
+        """
+        CREATE TABLE IF NOT EXISTS %s (
+          table_name TEXT NOT NULL,
+          field_path TEXT NOT NULL,
+          column_name TEXT NOT NULL,
+          type TEXT NOT NULL,
+          position INTEGER NOT NULL,
+          %s,
+          PRIMARY KEY (table_name, field_path))
+        """
+            .formatted(dialect.quoted(NAME), String.join(", ", NOTES)));
+    if (!dialect.metadata().hasColumn(connection, NAME, "is_map")) {
+      new ExclusiveStatements(dialect, connection)
+          .require(NAME, dialect.ddl().addColumnsSql(NAME, NOTES));
+    }
+  }
+
+  private String sql(String template) {
+    return template.formatted(dialect.quoted(NAME));
+  }
+
+  /** The table's columns, in their order. */
+  public List<FieldColumn> of(String table) throws SQLException {
+    List<FieldColumn> columns = new ArrayList<>();
+    Queries.select(
+        connection,
+        sql("SELECT field_path, column_name, type FROM %s WHERE table_name = ? ORDER BY position"),
+        row -> columns.add(column(row)),
+        table);
+    return columns;
+  }
+
+  private FieldColumn column(ResultSet row) throws SQLException {
+    return new FieldColumn(
+        dialect.original(row.getString(1)), row.getString(2), ColumnType.of(row.getString(3)));
+  }
+
+  /** The columns of all tables, by table; empty before the first start. */
+  public Map<String, List<FieldColumn>> all() throws SQLException {
+    Map<String, List<FieldColumn>> all = new TreeMap<>();
+    if (dialect.metadata().exists(connection, NAME)) {
+      Queries.select(
+          connection,
+          sql("SELECT field_path, column_name, type, table_name FROM %s ORDER BY position"),
+          row -> all.computeIfAbsent(row.getString(4), any -> new ArrayList<>()).add(column(row)));
+    }
+    return all;
+  }
+
+  /** Like {@link #of}, with each column's recorded state. Call {@link #create} first. */
+  public List<ColumnEntry> entries(String table) throws SQLException {
+    List<ColumnEntry> entries = new ArrayList<>();
+    Queries.select(
+        connection,
+        sql(
+            "SELECT field_path, column_name, type, is_map, is_missing, private_paths FROM %s WHERE table_name = ? ORDER BY position"),
+        row -> entries.add(entry(row)),
+        table);
+    return entries;
+  }
+
+  private ColumnEntry entry(ResultSet row) throws SQLException {
+    return new ColumnEntry(
+        row.getBoolean(4) ? column(row).asMap() : column(row),
+        row.getBoolean(5),
+        Optional.ofNullable(row.getString(6)).map(it -> dialect.original(it).lines().toList()));
+  }
+
+  /**
+   * The tables that lacked a column when they were last opened; for a child table, its parent too.
+   */
+  public Set<String> tablesWithMissingColumns() throws SQLException {
+    if (!dialect.metadata().hasColumn(connection, NAME, "is_missing")) {
+      return Set.of();
+    }
+    Set<String> tables =
+        new HashSet<>(
+            Queries.texts(
+                connection,
+                "SELECT table_name FROM %s WHERE is_missing".formatted(dialect.quoted(NAME))));
+    for (String table : List.copyOf(tables)) {
+      tables.addAll(new RelatedTables(dialect, connection).parentOf(table));
+    }
+    return tables;
+  }
+
+  public void setMap(String table, String field) throws SQLException {
+    set(table, field, "is_map", true);
+  }
+
+  public void setMissing(String table, String field, boolean isMissing) throws SQLException {
+    set(table, field, "is_missing", isMissing);
+  }
+
+  public void setPrivatePaths(String table, String field, List<String> paths) throws SQLException {
+    set(table, field, "private_paths", dialect.storable(String.join("\n", paths)));
+  }
+
+  private void set(String table, String field, String note, Object value) throws SQLException {
+    Queries.enqueue(
+        connection,
+        sql("UPDATE %s SET " + note + " = ? WHERE table_name = ? AND field_path = ?"),
+        value,
+        table,
+        dialect.storable(field));
+  }
+
+  /**
+   * @param position the position of the first added column
+   */
+  public void add(String table, List<FieldColumn> columns, int position) throws SQLException {
+    if (columns.isEmpty()) {
+      return;
+    }
+    List<Object> values = new ArrayList<>();
+    int next = position;
+    for (FieldColumn column : columns) {
+      Collections.addAll(
+          values,
+          table,
+          dialect.storable(column.field()),
+          column.name(),
+          column.type().word(),
+          next++);
+    }
+    Queries.enqueue(
+        connection,
+        sql(
+                "INSERT INTO %s (table_name, field_path, column_name, type, position, private_paths) VALUES ")
+            + String.join(", ", Collections.nCopies(columns.size(), "(?, ?, ?, ?, ?, '')")),
+        values.toArray());
+  }
+
+  /** Records a column's new type. */
+  public void retype(String table, String field, ColumnType type) throws SQLException {
+    set(table, field, "type", type.word());
+  }
+
+  public void renameColumn(String table, String field, String name) throws SQLException {
+    set(table, field, "column_name", name);
+  }
+
+  public void rename(String table, String name) throws SQLException {
+    remove(name);
+    Queries.enqueue(
+        connection, sql("UPDATE %s SET table_name = ? WHERE table_name = ?"), name, table);
+  }
+
+  /** Deletes the entries of a table that was dropped or replaced. */
+  public void remove(String table) throws SQLException {
+    Queries.enqueue(connection, sql("DELETE FROM %s WHERE table_name = ?"), table);
+  }
+
+  /** Like {@link #of}, without the columns that the table lacks, such as dropped ones. */
+  public List<FieldColumn> present(String table) throws SQLException {
+    Set<String> present = new HashSet<>(dialect.metadata().columnNames(connection, table));
+    return of(table).stream().filter(it -> present.contains(it.name())).toList();
+  }
+
+  /**
+   * Like {@link #present}, and sets {@link FieldColumn#isMap}. Works before {@link #create} too.
+   */
+  public List<FieldColumn> presentWithMaps(String table) throws SQLException {
+    Set<String> present = new HashSet<>(dialect.metadata().columnNames(connection, table));
+    return withMaps(table).stream().filter(it -> present.contains(it.name())).toList();
+  }
+
+  /** Like {@link #of}, and sets {@link FieldColumn#isMap}. Works before {@link #create} too. */
+  public List<FieldColumn> withMaps(String table) throws SQLException {
+    return dialect.metadata().hasColumn(connection, NAME, "is_map")
+        ? entries(table).stream().map(ColumnEntry::column).toList()
+        : of(table);
+  }
+
+  /**
+   * Returns the names that a new column cannot have. They include those of dropped columns, because
+   * a user may restore these.
+   */
+  public List<String> takenNames(String table) throws SQLException {
+    List<String> names = new ArrayList<>(dialect.metadata().columnNames(connection, table));
+    of(table).forEach(column -> names.add(column.name()));
+    names.addAll(dialect.fixedColumnNames());
+    return names;
+  }
+
+  /** Returns the column's name and type, as in {@code CREATE TABLE}. */
+  public String definition(FieldColumn column) {
+    return dialect.quotedColumn(column.name())
+        + " "
+        + dialect.columnValues().definition(column.type());
+  }
+
+  /** Forgets the columns of these fields. The table stays as it is. */
+  public void remove(String table, List<FieldColumn> columns) throws SQLException {
+    ManyIds.update(
+        connection,
+        sql("DELETE FROM %s WHERE table_name = ? AND field_path IN"),
+        columns.stream().map(it -> dialect.storable(it.field())).toList(),
+        table);
+  }
+
+  public List<String> addSql(String table, List<FieldColumn> columns) {
+    return dialect.ddl().addColumnsSql(table, columns.stream().map(this::definition).toList());
+  }
+
+  /** Records these columns after the table's existing ones. */
+  public void append(String table, List<FieldColumn> columns) throws SQLException {
+    add(table, columns, of(table).size());
+    for (FieldColumn column : columns) {
+      if (dialect.isFixedColumn(column.field())) {
+        LOG.warn(
+            "field {} of table {} is in column {}, because the database uses the field's name for row numbers",
+            column.field(),
+            table,
+            column.name());
+      }
+    }
+  }
+}

@@ -1,0 +1,197 @@
+package dev.millrace.sql.state;
+
+import dev.millrace.deadletters.DeadLetter;
+import dev.millrace.deadletters.DeadLetterId;
+import dev.millrace.deadletters.internal.DeadLetterRules;
+import dev.millrace.deadletters.internal.DeadLetterTable;
+import dev.millrace.model.Namespace;
+import dev.millrace.sql.database.Dialect;
+import dev.millrace.sql.database.ManyIds;
+import dev.millrace.sql.database.Queries;
+import dev.millrace.sql.database.StatementQueue;
+import dev.millrace.table.Row;
+import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Stores a pipeline's dead letters in {@code millrace_dead_letters}. */
+public final class DeadLetters extends DeadLetterRules<Connection, SQLException> {
+  private final Dialect dialect;
+  private final String pipeline;
+
+  public DeadLetters(Dialect dialect, String pipeline) {
+    this.dialect = dialect;
+    this.pipeline = pipeline;
+  }
+
+  public void create(Connection connection) throws SQLException {
+    OwnTables.create(
+        dialect,
+        connection,
+        DeadLetterTable.NAME,
+        """
+        CREATE TABLE IF NOT EXISTS %s (
+          pipeline TEXT NOT NULL,
+          database_name TEXT NOT NULL,
+          collection_name TEXT NOT NULL,
+          id TEXT NOT NULL,
+          version TEXT NOT NULL,
+          happened_at %s,
+          code TEXT NOT NULL,
+          reason TEXT NOT NULL,
+          document TEXT,
+          PRIMARY KEY (pipeline, database_name, collection_name, id))
+        """
+            .formatted(table(), dialect.ddl().timestampType()));
+  }
+
+  private String table() {
+    return dialect.quoted(DeadLetterTable.NAME);
+  }
+
+  public void load(Connection connection) throws SQLException {
+    restore(countStored(connection));
+  }
+
+  @Override
+  protected Map<Namespace, Long> countStored(Connection connection) throws SQLException {
+    String sql =
+        "SELECT database_name, collection_name, count(*) FROM %s WHERE pipeline = ? GROUP BY 1, 2"
+            .formatted(table());
+    Map<Namespace, Long> counts = new HashMap<>();
+    for (List<String> row : Queries.rows(connection, sql, it -> it, pipeline)) {
+      Namespace name = new Namespace(dialect.original(row.get(0)), dialect.original(row.get(1)));
+      counts.put(name, Long.valueOf(row.get(2)));
+    }
+    return counts;
+  }
+
+  /** The ids of the collection's dead letters, without those of deletes. */
+  public List<String> idsWithDocuments(Connection connection, Namespace collection)
+      throws SQLException {
+    return Queries.texts(
+        connection,
+        sql("SELECT id FROM %s WHERE %s AND document IS NOT NULL"),
+        pipeline,
+        database(collection),
+        name(collection));
+  }
+
+  /** Returns the dead letter of a rejected row. */
+  public DeadLetter deadLetter(Namespace collection, String id, Row.Misfit row) {
+    byte[] json = row.json();
+    String text = json == null ? null : dialect.storable(new String(json, StandardCharsets.UTF_8));
+    DeadLetterId address = new DeadLetterId(collection, id);
+    return DeadLetter.ofRow(
+        address, Optional.empty(), row.version(), row.code(), row.reason(), text);
+  }
+
+  @Override
+  protected void put(Connection connection, List<DeadLetter> letters) throws SQLException {
+    String sql =
+        """
+        INSERT INTO %s AS held (code, reason, document,
+          pipeline, database_name, collection_name, id, version, happened_at)
+        VALUES (?, ?, ?, ?, ?, ?, ?, ?, %s)
+        ON CONFLICT (pipeline, database_name, collection_name, id) DO UPDATE SET
+          version = excluded.version, happened_at = excluded.happened_at,
+          code = excluded.code, reason = excluded.reason, document = excluded.document
+        WHERE excluded.version >= held.version
+        """
+            .formatted(table(), dialect.dml().timestampParameter());
+    StatementQueue.of(connection)
+        .addAll(sql, letters.stream().map(it -> reasonAndKey(it, it.version(), it.at())).toList());
+  }
+
+  @Override
+  protected void updateReasons(Connection connection, List<DeadLetter> letters)
+      throws SQLException {
+    StatementQueue.of(connection)
+        .addAll(
+            sql("UPDATE %s SET code = ?, reason = ?, document = ? WHERE %s AND id = ?"),
+            letters.stream().map(it -> reasonAndKey(it)).toList());
+  }
+
+  @Override
+  protected boolean delete(Connection connection, Namespace collection, Collection<String> ids)
+      throws SQLException {
+    ManyIds.update(
+        connection,
+        sql("DELETE FROM %s WHERE %s AND id IN"),
+        ids,
+        pipeline,
+        database(collection),
+        name(collection));
+    // The recount also notices dead letters that the user has deleted from the table.
+    return true;
+  }
+
+  @Override
+  protected void deleteAll(Connection connection, Namespace collection) throws SQLException {
+    Queries.enqueue(
+        connection,
+        sql("DELETE FROM %s WHERE %s"),
+        pipeline,
+        database(collection),
+        name(collection));
+  }
+
+  @Override
+  protected void deleteOlder(Connection connection, Namespace collection, String version)
+      throws SQLException {
+    Queries.enqueue(
+        connection,
+        sql("DELETE FROM %s WHERE %s AND version < ?"),
+        pipeline,
+        database(collection),
+        name(collection),
+        version);
+  }
+
+  @Override
+  protected void move(Connection connection, Namespace from, Namespace to) throws SQLException {
+    Queries.enqueue(
+        connection,
+        sql("UPDATE %s SET database_name = ?, collection_name = ? WHERE %s"),
+        database(to),
+        name(to),
+        pipeline,
+        database(from),
+        name(from));
+  }
+
+  /** Fills in the table, and the condition for one collection. */
+  private String sql(String template) {
+    return template.formatted(table(), DeadLetterTable.OF_COLLECTION);
+  }
+
+  private @Nullable Object[] reasonAndKey(DeadLetter letter, @Nullable String... more) {
+    Namespace collection = letter.namespace();
+    return Stream.concat(
+            Stream.of(
+                letter.code(),
+                letter.reason(),
+                letter.document(),
+                pipeline,
+                database(collection),
+                name(collection),
+                letter.id()),
+            Stream.of(more))
+        .toArray();
+  }
+
+  private String database(Namespace collection) {
+    return dialect.storable(collection.database());
+  }
+
+  private String name(Namespace collection) {
+    return dialect.storable(collection.collection());
+  }
+}

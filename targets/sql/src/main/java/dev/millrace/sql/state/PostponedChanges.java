@@ -1,0 +1,198 @@
+package dev.millrace.sql.state;
+
+import dev.millrace.sql.database.Dialect;
+import dev.millrace.sql.database.ExclusiveStatements;
+import dev.millrace.sql.database.ExclusiveStatements.Refusal;
+import dev.millrace.sql.database.Queries;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * The changes of tables that a batch has left to {@code PostponedWork}: the rows of {@code
+ * millrace_postponed}.
+ *
+ * <p>Every method works inside the transaction that is open.
+ */
+public final class PostponedChanges {
+  private static final String NAME = "millrace_postponed";
+  private static final String ADD = "add column";
+  private static final String DROP = "drop table";
+
+  private final Dialect dialect;
+  private final Connection connection;
+  private final String pipeline;
+  private final ExclusiveStatements exclusive;
+  private final UnfilledRows rows;
+
+  /** Whether {@link #tables} may have another result than at its last call. */
+  private boolean hasNews = true;
+
+  public PostponedChanges(Dialect dialect, Connection connection, String pipeline) {
+    this.dialect = dialect;
+    this.connection = connection;
+    this.pipeline = pipeline;
+    this.exclusive = new ExclusiveStatements(dialect, connection);
+    this.rows = new UnfilledRows(dialect, connection);
+  }
+
+  public ExclusiveStatements exclusive() {
+    return exclusive;
+  }
+
+  public UnfilledRows rows() {
+    return rows;
+  }
+
+  private String sql(String template) {
+    return template.formatted(dialect.quoted(NAME), dialect.quoted(ColumnCatalog.NAME));
+  }
+
+  public void create() throws SQLException {
+    OwnTables.create(
+        dialect,
+        connection,
+        NAME,
+        sql(
+            """
+            CREATE TABLE IF NOT EXISTS %s (
+              table_name TEXT NOT NULL,
+              change TEXT NOT NULL,
+              field_path TEXT NOT NULL,
+              pipeline TEXT NOT NULL,
+              reason TEXT NOT NULL,
+              needs_person BOOLEAN NOT NULL,
+              PRIMARY KEY (table_name, change, field_path))
+            """));
+    rows.create();
+  }
+
+  /** Whether {@code millrace_postponed} exists. Older versions of Millrace did not create it. */
+  public boolean isThere() throws SQLException {
+    return dialect.metadata().exists(connection, NAME);
+  }
+
+  public boolean hasNews() {
+    return hasNews;
+  }
+
+  /** The pipeline's tables that have postponed changes, each with the last reason. */
+  public Map<String, Refusal> tables() throws SQLException {
+    Map<String, Refusal> tables = new TreeMap<>();
+    Queries.select(
+        connection,
+        sql(
+            "SELECT table_name, reason, needs_person FROM %s WHERE pipeline = ? ORDER BY needs_person"),
+        row -> tables.put(row.getString(1), new Refusal(row.getString(2), row.getBoolean(3))),
+        pipeline);
+    hasNews = false;
+    return tables;
+  }
+
+  /**
+   * Returns the fields of a table's late columns. Ignores entries of an earlier table of that name.
+   */
+  public Map<String, Refusal> fields(String table) throws SQLException {
+    Map<String, Refusal> fields = new HashMap<>();
+    Queries.select(
+        connection,
+        sql(
+            "SELECT field_path, reason, needs_person FROM %s JOIN %s USING (table_name, field_path) WHERE table_name = ? AND change = ? AND is_missing"),
+        row ->
+            fields.put(
+                dialect.original(row.getString(1)),
+                new Refusal(row.getString(2), row.getBoolean(3))),
+        table,
+        ADD);
+    return fields;
+  }
+
+  /** Like {@link #fields}, and takes over the changes that another pipeline has postponed. */
+  public Set<String> claimFields(String table) throws SQLException {
+    Set<String> fields = fields(table).keySet();
+    if (!fields.isEmpty()) {
+      Queries.enqueue(
+          connection,
+          sql("UPDATE %s SET pipeline = ? WHERE table_name = ? AND pipeline <> ?"),
+          pipeline,
+          table,
+          pipeline);
+      hasNews = true;
+    }
+    return fields;
+  }
+
+  public void postponeColumn(String table, String field, Refusal why) throws SQLException {
+    note(table, ADD, field, why);
+  }
+
+  /** Drops a table. If that fails, postpones the drop, and the caller must delete the rows. */
+  public Optional<Refusal> dropNowOrLater(String table) throws SQLException {
+    Optional<Refusal> refusal = exclusive.attempt(table, dropSql(table));
+    if (refusal.isPresent()) {
+      note(table, DROP, "", refusal.get());
+    }
+    return refusal;
+  }
+
+  public List<String> dropSql(String table) {
+    return List.of("DROP TABLE IF EXISTS " + dialect.quoted(table));
+  }
+
+  private void note(String table, String change, String field, Refusal why) throws SQLException {
+    Queries.enqueue(
+        connection,
+        sql("INSERT INTO %s VALUES (?, ?, ?, ?, ?, ?) ON CONFLICT DO NOTHING"),
+        table,
+        change,
+        dialect.storable(field),
+        pipeline,
+        dialect.storable(why.reason()),
+        why.needsPerson());
+    hasNews = true;
+  }
+
+  public void setReason(String table, Refusal why) throws SQLException {
+    Queries.enqueue(
+        connection,
+        sql("UPDATE %s SET reason = ?, needs_person = ? WHERE table_name = ?"),
+        dialect.storable(why.reason()),
+        why.needsPerson(),
+        table);
+  }
+
+  public boolean hasDrop(String table) throws SQLException {
+    return Queries.any(
+        connection, sql("SELECT 1 FROM %s WHERE table_name = ? AND change = ?"), table, DROP);
+  }
+
+  public boolean hasColumns(String table) throws SQLException {
+    return Queries.any(
+        connection,
+        sql("SELECT 1 FROM %s WHERE table_name = ? AND change = ? LIMIT 1"),
+        table,
+        ADD);
+  }
+
+  public void removeDrop(String table) throws SQLException {
+    Queries.enqueue(
+        connection, sql("DELETE FROM %s WHERE table_name = ? AND change = ?"), table, DROP);
+  }
+
+  public void remove(String table) throws SQLException {
+    Queries.enqueue(connection, sql("DELETE FROM %s WHERE table_name = ?"), table);
+  }
+
+  public void rename(String table, String name) throws SQLException {
+    remove(name);
+    Queries.enqueue(
+        connection, sql("UPDATE %s SET table_name = ? WHERE table_name = ?"), name, table);
+    rows.rename(table, name);
+    hasNews = true;
+  }
+}

@@ -1,0 +1,313 @@
+package dev.millrace.sql.state;
+
+import dev.millrace.checkpoint.CheckpointStore.Owner;
+import dev.millrace.checkpoint.CheckpointStore.Stored;
+import dev.millrace.checkpoint.internal.BatchChain;
+import dev.millrace.checkpoint.internal.Continuity;
+import dev.millrace.model.Checkpoint;
+import dev.millrace.model.CopyState;
+import dev.millrace.model.Failure;
+import dev.millrace.model.Format;
+import dev.millrace.model.MillraceException;
+import dev.millrace.model.Term;
+import dev.millrace.sql.columns.Layout;
+import dev.millrace.sql.database.Dialect;
+import dev.millrace.sql.database.ExclusiveStatements;
+import dev.millrace.sql.database.Queries;
+import dev.millrace.sql.database.StatementQueue;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * A pipeline's row in {@code millrace_state}: its term, its checkpoint, and the instance that runs
+ * it. The table is in a separate database, or in the target, where each batch updates it.
+ *
+ * <p>Every method works inside the open transaction.
+ */
+public final class StateTable {
+  private static final String NAME = "millrace_state";
+  private static final String COLUMNS = "columns";
+
+  /** The format while a sweep depends on {@link UnchangedRows}. */
+  public static final int FORMAT_WITH_NOTES = 3;
+
+  private final Dialect dialect;
+  private final String pipeline;
+  private final StateParts parts;
+
+  public StateTable(Dialect dialect, String pipeline) {
+    this.dialect = dialect;
+    this.pipeline = pipeline;
+    this.parts = new StateParts(dialect, pipeline);
+  }
+
+  private String table() {
+    return dialect.quoted(NAME);
+  }
+
+  private PreparedStatement prepare(Connection connection, String sql) throws SQLException {
+    return connection.prepareStatement(sql.formatted(table()));
+  }
+
+  /** Creates the table. No other process can take over a pipeline until this transaction ends. */
+  public void create(Connection connection) throws SQLException {
+    dialect.locks().lockSetup(connection);
+    OwnTables.create(
+        dialect,
+        connection,
+        NAME,
+        """
+        CREATE TABLE IF NOT EXISTS %s (
+          pipeline TEXT NOT NULL PRIMARY KEY,
+          term BIGINT NOT NULL,
+          checkpoint TEXT,
+          owner_instance TEXT,
+          owner_address TEXT,
+          format INTEGER NOT NULL,
+          columns TEXT)
+        """
+            .formatted(table()));
+    parts.create(connection);
+  }
+
+  /**
+   * Reads the pipeline's row; empty if the row or the table does not exist.
+   *
+   * @throws MillraceException {@code Fatal} if a newer Millrace wrote it
+   */
+  public Optional<Stored> read(Connection connection) throws SQLException {
+    return read(connection, "", text -> parts.read(connection, table(), text));
+  }
+
+  /** As {@link #read} or {@link #readToWrite}, with only the head of the checkpoint. */
+  public Optional<Stored> readHead(Connection connection, boolean toWrite) throws SQLException {
+    return read(connection, toWrite ? dialect.locks().forUpdateClause() : "", StateParts::headIn);
+  }
+
+  /** The snapshot progress of all pipelines that have a checkpoint here, by their names. */
+  public Map<String, CopyState> snapshotsOfAll(Connection connection) throws SQLException {
+    Map<String, CopyState> all = new HashMap<>();
+    if (dialect.metadata().exists(connection, NAME)) {
+      for (String name : Queries.texts(connection, "SELECT pipeline FROM " + table())) {
+        new StateTable(dialect, name)
+            .read(connection)
+            .flatMap(Stored::checkpoint)
+            .ifPresent(it -> all.put(name, it.copy()));
+      }
+    }
+    return all;
+  }
+
+  /** Whether this term is the newest. Does not read the checkpoint, which can be large. */
+  public boolean hasTerm(Connection connection, Term term) throws SQLException {
+    try (PreparedStatement select =
+        prepare(connection, "SELECT 1 FROM %s WHERE pipeline = ? AND term = ?")) {
+      select.setString(1, pipeline);
+      select.setLong(2, term.number());
+      try (ResultSet row = select.executeQuery()) {
+        return row.next();
+      }
+    }
+  }
+
+  /** Like {@link #read}, and locks the row until this transaction ends. */
+  public Optional<Stored> readToWrite(Connection connection) throws SQLException {
+    return read(
+        connection,
+        dialect.locks().forUpdateClause(),
+        text -> parts.read(connection, table(), text));
+  }
+
+  /** Converts the column {@code checkpoint}. */
+  private interface CheckpointReader {
+    Checkpoint read(String text) throws SQLException;
+  }
+
+  private Optional<Stored> read(Connection connection, String clause, CheckpointReader reader)
+      throws SQLException {
+    if (!dialect.metadata().exists(connection, NAME)) {
+      return Optional.empty();
+    }
+    try (PreparedStatement select =
+        prepare(
+            connection,
+            "SELECT term, checkpoint, owner_instance, owner_address, format"
+                + " FROM %s WHERE pipeline = ? "
+                + clause)) {
+      select.setString(1, pipeline);
+      try (ResultSet row = select.executeQuery()) {
+        return row.next() ? Optional.of(stored(row, reader)) : Optional.empty();
+      }
+    }
+  }
+
+  /** Fails if a newer Millrace wrote the state. Its format version also covers the other tables. */
+  public void demandKnown(Connection connection) throws SQLException {
+    if (dialect.metadata().exists(connection, NAME)) {
+      try (PreparedStatement select =
+          prepare(connection, "SELECT format FROM %s WHERE pipeline = ?")) {
+        select.setString(1, pipeline);
+        try (ResultSet row = select.executeQuery()) {
+          if (row.next()) {
+            Format.demand("the tables of pipeline " + pipeline, row.getInt(1), FORMAT_WITH_NOTES);
+          }
+        }
+      }
+    }
+  }
+
+  private Stored stored(ResultSet row, CheckpointReader reader) throws SQLException {
+    Format.demand("the state of pipeline " + pipeline, row.getInt("format"), FORMAT_WITH_NOTES);
+    String text = row.getString("checkpoint");
+    String instance = row.getString("owner_instance");
+    String address = row.getString("owner_address");
+    return new Stored(
+        new Term(row.getLong("term")),
+        text == null ? Optional.empty() : Optional.of(reader.read(text)),
+        instance == null
+            ? Optional.empty()
+            : Optional.of(new Owner(instance, address == null ? "" : address)));
+  }
+
+  /** Returns the stored layout. Older pipelines have none, which means {@code DOCUMENTS}. */
+  public Layout layout(Connection connection) throws SQLException {
+    if (!dialect.metadata().exists(connection, NAME)
+        || !dialect.metadata().hasColumn(connection, NAME, COLUMNS)) {
+      return Layout.DOCUMENTS;
+    }
+    try (PreparedStatement select =
+        prepare(connection, "SELECT columns FROM %s WHERE pipeline = ?")) {
+      select.setString(1, pipeline);
+      try (ResultSet row = select.executeQuery()) {
+        return Layout.of(row.next() ? row.getString(1) : null);
+      }
+    }
+  }
+
+  public void setLayout(Connection connection, Layout layout) throws SQLException {
+    if (!dialect.metadata().hasColumn(connection, NAME, COLUMNS)) {
+      new ExclusiveStatements(dialect, connection)
+          .require(NAME, dialect.ddl().addColumnsSql(NAME, List.of(COLUMNS + " TEXT")));
+    }
+    try (PreparedStatement update =
+        prepare(connection, "UPDATE %s SET columns = ? WHERE pipeline = ?")) {
+      update.setString(1, layout.word());
+      update.setString(2, pipeline);
+      update.executeUpdate();
+    }
+  }
+
+  /** Stores this term without comparing it with the stored one. */
+  public void raise(Connection connection, Term term) throws SQLException {
+    try (PreparedStatement upsert =
+        prepare(
+            connection,
+            """
+            INSERT INTO %s AS held (pipeline, term, format) VALUES (?, ?, ?)
+            ON CONFLICT (pipeline) DO UPDATE SET term = excluded.term,
+              format = CASE WHEN held.format > excluded.format THEN held.format ELSE excluded.format END
+            """)) {
+      upsert.setString(1, pipeline);
+      upsert.setLong(2, term.number());
+      upsert.setInt(3, Checkpoint.FORMAT);
+      upsert.executeUpdate();
+    }
+  }
+
+  public String pipeline() {
+    return pipeline;
+  }
+
+  /**
+   * Records that a snapshot may skip unchanged rows. Older versions of Millrace, whose sweep would
+   * delete these rows, then refuse to start.
+   */
+  void raiseFormat(Connection connection) throws SQLException {
+    setFormat(connection, FORMAT_WITH_NOTES, "TRUE");
+  }
+
+  /** Undoes {@link #raiseFormat} if the SQL condition holds. */
+  void lowerFormat(Connection connection, String condition) throws SQLException {
+    setFormat(connection, Checkpoint.FORMAT, condition);
+  }
+
+  boolean isFormatRaised(Connection connection) throws SQLException {
+    return Queries.any(
+        connection,
+        "SELECT 1 FROM %s WHERE pipeline = ? AND format = %d".formatted(table(), FORMAT_WITH_NOTES),
+        pipeline);
+  }
+
+  private void setFormat(Connection connection, int format, String condition) throws SQLException {
+    Queries.enqueue(
+        connection,
+        "UPDATE %1$s SET format = %2$d WHERE pipeline = ? AND format <> %2$d AND %3$s"
+            .formatted(table(), format, condition),
+        pipeline);
+  }
+
+  /** Records the instance that runs the pipeline. Does nothing if the stored term differs. */
+  public void own(Connection connection, Term term, Optional<Owner> owner) throws SQLException {
+    try (PreparedStatement update =
+        prepare(
+            connection,
+            """
+            UPDATE %s SET owner_instance = ?, owner_address = ?
+            WHERE pipeline = ? AND term = ?
+            """)) {
+      update.setString(1, owner.map(Owner::instance).orElse(null));
+      update.setString(2, owner.map(Owner::address).orElse(null));
+      update.setString(3, pipeline);
+      update.setLong(4, term.number());
+      update.executeUpdate();
+    }
+  }
+
+  /**
+   * Writes the checkpoint if the stored row has the same term and the previous batch's mark.
+   *
+   * @param database its name, for messages
+   * @throws MillraceException {@code Fenced} after a takeover; {@code Transient} if the database
+   *     has lost commits
+   */
+  public void save(Connection connection, BatchChain.Link link, String database)
+      throws SQLException {
+    Checkpoint checkpoint = link.checkpoint();
+    Term term = checkpoint.term();
+    String sql =
+        "UPDATE %s SET checkpoint = ? WHERE pipeline = ? AND term = ? AND COALESCE(checkpoint, '') LIKE ?"
+            .formatted(table());
+    // The LIKE is exact: a mark is a random UUID and a number, so it contains no wildcard and
+    // equals no other string in the JSON.
+    String pattern = link.previousMark().isEmpty() ? "%" : "%\"" + link.previousMark() + "\"%";
+    String json = dialect.storable(StateParts.textOf(checkpoint));
+    if (!StatementQueue.of(connection)
+        .addUpdateOfRow(sql, json, pipeline, term.number(), pattern)) {
+      boolean isBehind =
+          readHead(connection, false).filter(it -> it.term().compareTo(term) <= 0).isPresent();
+      throw isBehind ? Continuity.broken(database) : lost(term);
+    }
+    parts.write(connection, link.base(), checkpoint);
+  }
+
+  /** Returns the fencing error: a newer leader has taken over the pipeline. */
+  public MillraceException lost(Term term) {
+    return lost(term, Term.NONE);
+  }
+
+  /**
+   * @param by the newer term
+   */
+  public MillraceException lost(Term term, Term by) {
+    return Failure.fenced(
+        "another instance has taken over pipeline %s, so the database rejects the writes of this one (term %s)"
+            .formatted(pipeline, term),
+        by);
+  }
+}

@@ -1,0 +1,189 @@
+package dev.millrace.sql.state;
+
+import dev.millrace.model.Checkpoint;
+import dev.millrace.model.ClusterTime;
+import dev.millrace.model.CollectionCopy;
+import dev.millrace.model.Namespace;
+import dev.millrace.sink.internal.Suspensions;
+import dev.millrace.sql.database.Dialect;
+import dev.millrace.sql.database.Queries;
+import dev.millrace.table.RowVersion;
+import dev.millrace.table.TableStep;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Stores a pipeline's suspensions in {@code millrace_suspended}. */
+public final class SuspendedTables extends Suspensions {
+  private static final Logger LOG = LoggerFactory.getLogger(SuspendedTables.class);
+  private static final String NAME = "millrace_suspended";
+
+  private final Dialect dialect;
+  private final String pipeline;
+  private final boolean isTrial;
+
+  /** The collections that were suspended since the start. Their tables may reject rows again. */
+  private final Set<Namespace> everSuspended = new HashSet<>();
+
+  /**
+   * @param isTrial true for {@code millrace check}, which also writes to tables that only wait for
+   *     a snapshot, as a real start would
+   */
+  public SuspendedTables(Dialect dialect, String pipeline, boolean isTrial) {
+    this.isTrial = isTrial;
+    this.dialect = dialect;
+    this.pipeline = pipeline;
+  }
+
+  private String table() {
+    return dialect.quoted(NAME);
+  }
+
+  public void create(Connection connection) throws SQLException {
+    OwnTables.create(
+        dialect,
+        connection,
+        NAME,
+        """
+        CREATE TABLE IF NOT EXISTS %s (
+          pipeline TEXT NOT NULL,
+          database_name TEXT NOT NULL,
+          collection_name TEXT NOT NULL,
+          reason TEXT NOT NULL,
+          since %s,
+          cluster_time TEXT NOT NULL,
+          PRIMARY KEY (pipeline, database_name, collection_name))
+        """
+            .formatted(table(), dialect.ddl().timestampType()));
+  }
+
+  /** Whether a suspension of the collection is stored. Older schemas have no such table. */
+  public boolean isStored(Connection connection, Namespace collection) throws SQLException {
+    String sql =
+        "SELECT 1 FROM %s WHERE pipeline = ? AND database_name = ? AND collection_name = ?"
+            .formatted(table());
+    return dialect.metadata().exists(connection, NAME)
+        && !Queries.rows(
+                connection,
+                sql,
+                it -> it,
+                pipeline,
+                dialect.storable(collection.database()),
+                dialect.storable(collection.collection()))
+            .isEmpty();
+  }
+
+  public void load(Connection connection) throws SQLException {
+    String sql =
+        "SELECT database_name, collection_name, reason, cluster_time FROM %s WHERE pipeline = ?"
+            .formatted(table());
+    Map<Namespace, Suspension> stored = new HashMap<>();
+    for (List<String> row : Queries.rows(connection, sql, it -> it, pipeline)) {
+      Suspension suspension =
+          new Suspension(dialect.original(row.get(2)), RowVersion.time(row.get(3)))
+              .withBookmarkOf(row.get(3));
+      if (!isTrial || !suspension.reason().startsWith(INCOMPLETE)) {
+        stored.put(
+            new Namespace(dialect.original(row.get(0)), dialect.original(row.get(1))), suspension);
+      }
+    }
+    restore(stored);
+  }
+
+  /** Lets a trial write to suspended tables, because a real start with snapshots tries them too. */
+  public void retryIfTrial(Checkpoint start) {
+    if (isTrial && start.copy().active()) {
+      restore(Map.of());
+    }
+  }
+
+  /**
+   * Whether these steps may write to a table that was suspended earlier, and so need savepoints.
+   */
+  public boolean isAnyTriedBy(List<TableStep> steps) {
+    return !everSuspended.isEmpty() && steps.stream().anyMatch(this::isTried);
+  }
+
+  private boolean isTried(TableStep step) {
+    return switch (step) {
+      case TableStep.Rows rows ->
+          rows.byNamespace().keySet().stream()
+              .anyMatch(name -> everSuspended.contains(name) && !contains(name));
+      case TableStep.Commit commit -> false;
+      default -> true;
+    };
+  }
+
+  @Override
+  public void committed() {
+    super.committed();
+    everSuspended.addAll(all().keySet());
+  }
+
+  public void saveIn(Connection connection) throws SQLException {
+    save((name, it) -> {
+      String delete =
+          "DELETE FROM %s WHERE pipeline = ? AND database_name = ? AND collection_name = ?"
+              .formatted(table());
+      String database = dialect.storable(name.database());
+      String collection = dialect.storable(name.collection());
+      Queries.enqueue(connection, delete, pipeline, database, collection);
+      if (it != null) {
+        Queries.enqueue(
+            connection,
+            "INSERT INTO %s VALUES (?, ?, ?, ?, %s, ?)"
+                .formatted(table(), dialect.dml().timestampParameter()),
+            pipeline,
+            database,
+            collection,
+            dialect.storable(it.reason()),
+            ClusterTime.iso(it.time()),
+            it.place());
+      }
+    });
+  }
+
+  /**
+   * Suspends a collection although its table accepts writes, so that the engine takes a snapshot.
+   */
+  public void awaitSnapshot(
+      Connection connection, Namespace namespace, String reason, Checkpoint at)
+      throws SQLException {
+    if (!isTrial) {
+      requestSnapshot(namespace, reason, at);
+      saveIn(connection);
+    }
+  }
+
+  /**
+   * Suspends incomplete tables, so that they get new snapshots. Only warns if snapshots are off.
+   */
+  public void addIncomplete(
+      Connection connection, Map<Namespace, String> incomplete, Checkpoint through)
+      throws SQLException {
+    for (Map.Entry<Namespace, String> entry : incomplete.entrySet()) {
+      Namespace name = entry.getKey();
+      CollectionCopy copy = through.copy().collections().get(name);
+      if (copy != null && copy.status() == CollectionCopy.Status.LEFT) {
+        // The pipeline does not follow the collection's new name, so its rows stay as they are.
+        continue;
+      }
+      if (through.copy().active()) {
+        LOG.info("Millrace takes a new snapshot of {}: {}", name, entry.getValue());
+        awaitSnapshot(connection, name, entry.getValue(), through);
+      } else {
+        LOG.warn(
+            "the table of {} is incomplete, because {}, and `snapshot: never` is set. To complete it, set `snapshot: initial` and run `millrace snapshot`",
+            name,
+            entry.getValue());
+      }
+    }
+    incomplete.clear();
+  }
+}

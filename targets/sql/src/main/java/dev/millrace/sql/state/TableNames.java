@@ -1,0 +1,287 @@
+package dev.millrace.sql.state;
+
+import dev.millrace.model.Checkpoint;
+import dev.millrace.model.Finding;
+import dev.millrace.model.Namespace;
+import dev.millrace.source.PrivateFields;
+import dev.millrace.sql.database.Dialect;
+import dev.millrace.sql.database.Queries;
+import dev.millrace.table.NameWarnings;
+import dev.millrace.table.TableName;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Records the table of each collection in {@code millrace_collections}. A table gets the configured
+ * name. If that is taken, it is named {@code database.collection}.
+ *
+ * <p>Every method works inside the open transaction.
+ */
+public final class TableNames {
+  private static final String NAME = "millrace_collections";
+
+  private final Dialect dialect;
+  private final Connection connection;
+  private final TableName template;
+  private final RelatedTables related;
+  private final FormerTables former;
+
+  public TableNames(Dialect dialect, Connection connection, TableName template) {
+    this.dialect = dialect;
+    this.connection = connection;
+    this.template = template;
+    this.related = new RelatedTables(dialect, connection);
+    this.former = new FormerTables(dialect, connection);
+  }
+
+  public void create() throws SQLException {
+    former.create();
+    OwnTables.create(
+        dialect,
+        connection,
+        NAME,
+        """
+        CREATE TABLE IF NOT EXISTS %s (
+          database_name TEXT NOT NULL,
+          collection_name TEXT NOT NULL,
+          table_name %s,
+          PRIMARY KEY (database_name, collection_name))
+        """
+            .formatted(dialect.quoted(NAME), dialect.ddl().tableNameType()));
+  }
+
+  /** Whether a sink has ever written to this database. */
+  public boolean isThere() throws SQLException {
+    return dialect.metadata().exists(connection, NAME);
+  }
+
+  private String sql(String template) {
+    return template.formatted(dialect.quoted(NAME));
+  }
+
+  /** All collections with their tables' names. */
+  public Map<Namespace, String> known() throws SQLException {
+    Map<Namespace, String> known = new LinkedHashMap<>();
+    Queries.select(
+        connection,
+        sql("SELECT * FROM %s ORDER BY 1, 2"),
+        row ->
+            known.put(
+                new Namespace(
+                    dialect.original(row.getString(1)), dialect.original(row.getString(2))),
+                row.getString(3)));
+    return known;
+  }
+
+  /**
+   * Returns the tables of the pipeline with this checkpoint. Without snapshots a checkpoint lists
+   * no collections, so the result then includes the tables of other pipelines.
+   */
+  public Map<Namespace, String> ofPipeline(Checkpoint checkpoint) throws SQLException {
+    Map<Namespace, String> tables = known();
+    if (!checkpoint.copy().collections().isEmpty()) {
+      tables.keySet().retainAll(checkpoint.copy().collections().keySet());
+    }
+    return tables;
+  }
+
+  /** Returns the table names of all collections. */
+  public List<String> tables() throws SQLException {
+    return Queries.texts(connection, "SELECT table_name FROM " + dialect.quoted(NAME));
+  }
+
+  public Optional<String> of(Namespace namespace) throws SQLException {
+    return Queries.texts(
+            connection,
+            sql("SELECT table_name FROM %s WHERE database_name = ? AND collection_name = ?"),
+            dialect.storable(namespace.database()),
+            dialect.storable(namespace.collection()))
+        .stream()
+        .findFirst();
+  }
+
+  /** The collection that has this table, or had it last. */
+  public Optional<Namespace> ownerOf(String table) throws SQLException {
+    List<Namespace> owners =
+        Queries.rows(
+            connection,
+            sql("SELECT database_name, collection_name FROM %s WHERE table_name = ?"),
+            row -> new Namespace(dialect.original(row.get(0)), dialect.original(row.get(1))),
+            table);
+    return owners.isEmpty() ? former.ownerOf(table) : Optional.of(owners.getFirst());
+  }
+
+  public void add(Namespace namespace, String table) throws SQLException {
+    former.remove(table);
+    Queries.enqueue(
+        connection,
+        sql("INSERT INTO %s VALUES (?, ?, ?)"),
+        dialect.storable(namespace.database()),
+        dialect.storable(namespace.collection()),
+        table);
+  }
+
+  public void remove(Namespace namespace) throws SQLException {
+    Queries.enqueue(
+        connection,
+        sql("DELETE FROM %s WHERE database_name = ? AND collection_name = ?"),
+        dialect.storable(namespace.database()),
+        dialect.storable(namespace.collection()));
+  }
+
+  /** Reserves the name of a dropped or renamed table for its former collection. */
+  public void reserve(Namespace namespace, String table) throws SQLException {
+    if (!PrivateFields.isTemporary(namespace) || related.areAnyOf(table)) {
+      former.add(namespace, configured(namespace), table);
+    }
+  }
+
+  /** Warns if a table lacks the configured name because another database has it. */
+  public Optional<Finding> sharedName(Namespace namespace, String table) throws SQLException {
+    if (table.equals(configured(namespace)) || PrivateFields.isTemporary(namespace)) {
+      return Optional.empty();
+    }
+    return Queries.rows(
+            connection,
+            sql("SELECT database_name, collection_name FROM %s WHERE table_name = ?"),
+            row -> new Namespace(dialect.original(row.get(0)), dialect.original(row.get(1))),
+            configured(namespace))
+        .stream()
+        .filter(owner -> !owner.database().equals(namespace.database()))
+        .map(owner -> NameWarnings.shared(configured(namespace), owner, NameWarnings.UPGRADE))
+        .findFirst();
+  }
+
+  /** Whether {@link #free} gives this name if the configured one is taken. */
+  public boolean isSubstitute(Namespace namespace, String table) {
+    return Stream.iterate(dialect.fitting(namespace.toString()), it -> dialect.fitting("_" + it))
+        .limit(table.chars().takeWhile(c -> c == '_').count() + 1)
+        .anyMatch(it -> dialect.isSameName(it, table));
+  }
+
+  /** Whether the collection cannot have this name, even if no other collection has it. */
+  public boolean isWithheld(Namespace namespace, String name) throws SQLException {
+    return dialect.isReserved(name)
+        || dialect.metadata().isNameBlocked(connection, name)
+        || related.has(name)
+        || (former.isThere() && isReservedAgainst(namespace, name));
+  }
+
+  /** Records a table's new name. Ignores a table that belongs to no collection. */
+  public void rename(String table, String name) throws SQLException {
+    former.remove(name);
+    Queries.enqueue(
+        connection, sql("UPDATE %s SET table_name = ? WHERE table_name = ?"), name, table);
+  }
+
+  public String configured(Namespace namespace) {
+    return dialect.fitting(template.of(namespace));
+  }
+
+  /**
+   * Whether the name is reserved for another collection. A collection of the same database may
+   * reuse it, unless it would inherit a history or child table.
+   */
+  private boolean isReservedAgainst(Namespace namespace, String name) throws SQLException {
+    Namespace owner = former.ownerOf(name).orElse(null);
+    if (owner == null) {
+      return historyWithoutOwner(name).isPresent() && isWantedByAnotherDatabase(namespace, name);
+    }
+    return !owner.equals(namespace)
+        && (!owner.database().equals(namespace.database()) || related.areAnyOf(name));
+  }
+
+  private boolean isWantedByAnotherDatabase(Namespace namespace, String name) throws SQLException {
+    return known().keySet().stream()
+        .anyMatch(it ->
+            !it.database().equals(namespace.database())
+                && dialect.isSameName(configured(it), name));
+  }
+
+  /**
+   * Returns the history that remains under this name if an older version of Millrace has dropped
+   * the table without recording its collection.
+   */
+  public Optional<String> historyWithoutOwner(String name) throws SQLException {
+    if (!related.areAnyOf(name) || former.ownerOf(name).isPresent()) {
+      return Optional.empty();
+    }
+    Optional<String> history =
+        related.of(name, RelatedTables.HISTORY).map(RelatedTables.Related::name);
+    return history.isPresent() && dialect.metadata().exists(connection, history.get())
+        ? history
+        : Optional.empty();
+  }
+
+  /** A test of a table name. */
+  @FunctionalInterface
+  private interface Condition {
+    boolean holds(String name) throws SQLException;
+  }
+
+  /**
+   * Returns a name that no other collection has. Tries the former or configured name, then {@code
+   * database.collection}, then that name with leading underscores.
+   */
+  public String free(Namespace namespace) throws SQLException {
+    return free(namespace, this::isTaken);
+  }
+
+  /** Like {@link #free}, but works before the first start has created Millrace's own tables. */
+  public String expected(Namespace namespace) throws SQLException {
+    if (former.isThere()) {
+      return free(namespace);
+    }
+    String name = configured(namespace);
+    return dialect.isReserved(name) || dialect.metadata().isNameBlocked(connection, name)
+        ? dialect.fitting(namespace.toString())
+        : name;
+  }
+
+  /** Like {@link #free}, and also avoids users' views and tables that lack Millrace's columns. */
+  public String freeOfOthers(Namespace namespace) throws SQLException {
+    return free(
+        namespace,
+        name ->
+            isTaken(name)
+                || (dialect.metadata().exists(connection, name)
+                    && dialect.metadata().optionalColumns(connection, name).isEmpty()));
+  }
+
+  private String free(Namespace namespace, Condition inUse) throws SQLException {
+    Condition taken = it -> inUse.holds(it) || isReservedAgainst(namespace, it);
+    String name = former.nameOf(namespace, configured(namespace)).orElse(configured(namespace));
+    if (taken.holds(name)) {
+      name = dialect.fitting(namespace.toString());
+    }
+    while (taken.holds(name)) {
+      name = dialect.fitting("_" + name);
+    }
+    return name;
+  }
+
+  /** Returns the wanted name, with a number appended if it is in use. */
+  public String unused(String wanted) throws SQLException {
+    String name = dialect.fitting(wanted);
+    for (int i = 2;
+        dialect.metadata().exists(connection, name)
+            || isTaken(name)
+            || former.ownerOf(name).isPresent();
+        i++) {
+      name = dialect.fitting(wanted + "_" + i);
+    }
+    return name;
+  }
+
+  private boolean isTaken(String name) throws SQLException {
+    return dialect.isReserved(name)
+        || dialect.metadata().isNameBlocked(connection, name)
+        || related.has(name)
+        || Queries.any(connection, sql("SELECT 1 FROM %s WHERE table_name = ?"), name);
+  }
+}

@@ -1,0 +1,212 @@
+package dev.millrace.sql.state;
+
+import dev.millrace.model.CopyState;
+import dev.millrace.model.Namespace;
+import dev.millrace.sql.database.Dialect;
+import dev.millrace.sql.database.KeyRanges;
+import dev.millrace.sql.database.ManyIds;
+import dev.millrace.sql.database.Queries;
+import dev.millrace.table.RowKey;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Collection;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The rows that a repeated snapshot has found unchanged. They are not written, so their versions
+ * cannot protect them from the sweep. A note in {@code millrace_unchanged_rows} has the version
+ * instead, and {@code millrace_sweeps} has the collections with such notes. targets/sql/DESIGN.md
+ * has the argument.
+ *
+ * <p>Every method works inside the transaction that is open.
+ */
+public final class UnchangedRows {
+  /** The id of an extra note. If it is missing, another program has emptied the table of notes. */
+  private static final String SENTINEL = "";
+
+  private static final String SWEEPS = "millrace_sweeps";
+  private static final String NOTES = "millrace_unchanged_rows";
+  private static final String REPLACING =
+      " ON CONFLICT (collection_key, id) DO UPDATE SET version = excluded.version";
+
+  private final Dialect dialect;
+  private final Connection connection;
+  private final String pipeline;
+  private final StateTable state;
+  private final String sweeps;
+  private final String notes;
+
+  /** Whether a snapshot has ended since the state's format was last lowered. */
+  private boolean mayLowerFormat;
+
+  /** What shows a sweep which rows the snapshot has found. */
+  public enum Evidence {
+    /** The snapshot has written all its rows. */
+    VERSIONS,
+    VERSIONS_AND_NOTES,
+    /** Another program has deleted the notes. */
+    LOST,
+    /**
+     * Neither table mentions the snapshot, although the pipeline has written notes. Either this
+     * snapshot needed none, or another program has emptied both tables.
+     */
+    UNKNOWN,
+    /** The same sweep has already run, and has deleted the notes. */
+    USED
+  }
+
+  public UnchangedRows(Dialect dialect, Connection connection, String pipeline) {
+    this.dialect = dialect;
+    this.connection = connection;
+    this.pipeline = pipeline;
+    this.state = new StateTable(dialect, pipeline);
+    this.sweeps = dialect.quoted(SWEEPS);
+    this.notes = dialect.quoted(NOTES);
+  }
+
+  public void create() throws SQLException {
+    OwnTables.create(
+        dialect,
+        connection,
+        SWEEPS,
+        "CREATE TABLE IF NOT EXISTS %s (collection_key BIGINT NOT NULL PRIMARY KEY, pipeline TEXT NOT NULL, swept_version TEXT)"
+            .formatted(sweeps));
+    createNotes();
+  }
+
+  private void createNotes() throws SQLException {
+    OwnTables.create(
+        dialect,
+        connection,
+        NOTES,
+        "CREATE TABLE IF NOT EXISTS %s (collection_key BIGINT NOT NULL, id %s NOT NULL, %s, PRIMARY KEY (collection_key, id))"
+            .formatted(notes, dialect.dml().bytewise("TEXT"), dialect.ddl().versionColumn()));
+  }
+
+  /**
+   * Returns a hash, which keeps each note small. It uses the collection's name, because the table's
+   * name can change during the snapshot.
+   */
+  private long key(Namespace collection) {
+    return HexFormat.fromHexDigitsToLong(RowKey.sha256(pipeline + "\0" + collection), 0, 15);
+  }
+
+  private String of(Namespace collection) {
+    return "collection_key = " + key(collection);
+  }
+
+  /** Lets the snapshot that begins leave unchanged rows alone. */
+  public void begin(Namespace collection) throws SQLException {
+    // A user may have dropped the tables.
+    create();
+    Queries.enqueue(
+        connection,
+        "INSERT INTO %s VALUES (?, ?, NULL) ON CONFLICT (collection_key) DO UPDATE SET swept_version = NULL"
+            .formatted(sweeps),
+        key(collection),
+        pipeline);
+    add(collection, "", List.of(SENTINEL));
+    state.raiseFormat(connection);
+  }
+
+  /** Whether a snapshot of the collection is between {@link #begin} and its sweep. */
+  public boolean areNoted(Namespace collection) throws SQLException {
+    return sweptVersion(collection).filter(String::isEmpty).isPresent();
+  }
+
+  /** Returns the version of the collection's sweep, or the empty text if the sweep is still due. */
+  private Optional<String> sweptVersion(Namespace collection) throws SQLException {
+    return Queries.texts(
+            connection,
+            "SELECT coalesce(swept_version, '') FROM %s WHERE %s".formatted(sweeps, of(collection)))
+        .stream()
+        .findFirst();
+  }
+
+  /** Records that these rows equalled their documents at this version. */
+  public void add(Namespace collection, String version, Collection<String> ids)
+      throws SQLException {
+    ManyIds.insert(
+        connection,
+        values ->
+            "INSERT INTO %s SELECT DISTINCT %d, column1, ? FROM (%s) AS ids WHERE TRUE%s"
+                .formatted(notes, key(collection), values, REPLACING),
+        ids,
+        version);
+  }
+
+  public Evidence evidence(Namespace collection, String version) throws SQLException {
+    createNotes();
+    mayLowerFormat = true;
+    if (lockSentinel(collection)) {
+      return Evidence.VERSIONS_AND_NOTES;
+    }
+    Optional<String> swept = sweptVersion(collection);
+    if (swept.filter(String::isEmpty).isPresent()) {
+      return Evidence.LOST;
+    }
+    if (swept.filter(version::equals).isPresent()) {
+      return Evidence.USED;
+    }
+    return state.isFormatRaised(connection) ? Evidence.UNKNOWN : Evidence.VERSIONS;
+  }
+
+  /**
+   * Returns false if it is missing. The lock keeps others from emptying the table during the sweep.
+   */
+  private boolean lockSentinel(Namespace collection) throws SQLException {
+    return Queries.any(
+        connection,
+        "SELECT 1 FROM %s WHERE %s AND id = ? %s"
+            .formatted(notes, of(collection), dialect.locks().forUpdateClause()),
+        SENTINEL);
+  }
+
+  /** An expression for the noted version of a table's row. It is the empty text without a note. */
+  public String notedVersion(Namespace collection, String table) {
+    return "coalesce((SELECT version FROM %s AS millrace_note WHERE %s AND millrace_note.id = %s), '')"
+        .formatted(notes, of(collection), dialect.dml().bytewise(dialect.quoted(table) + ".id"));
+  }
+
+  /** Deletes the notes after their sweep. */
+  public void swept(Namespace collection, String version) throws SQLException {
+    Queries.enqueue(
+        connection,
+        "UPDATE %s SET swept_version = ? WHERE %s".formatted(sweeps, of(collection)),
+        version);
+    deleteNotes(collection);
+  }
+
+  /** Deletes everything about a snapshot that will have no sweep. */
+  public void discard(Namespace collection) throws SQLException {
+    if (sweptVersion(collection).isPresent()) {
+      Queries.enqueue(connection, "DELETE FROM %s WHERE %s".formatted(sweeps, of(collection)));
+      deleteNotes(collection);
+    }
+  }
+
+  private void deleteNotes(Namespace collection) throws SQLException {
+    if (dialect.metadata().exists(connection, NOTES)) {
+      new KeyRanges(connection, dialect, NOTES).within(of(collection)).deleteAll();
+    }
+    mayLowerFormat = true;
+  }
+
+  /**
+   * Restores the state's usual format once no sweep is due. Call it at the end of each batch. It
+   * asks the checkpoint too, because a user may have emptied {@code millrace_sweeps}.
+   */
+  public void lowerFormatIfDone(CopyState snapshots) throws SQLException {
+    if (mayLowerFormat
+        && snapshots.collections().values().stream()
+            .noneMatch(it -> it.isPending() && it.replaces())) {
+      mayLowerFormat = false;
+      state.lowerFormat(
+          connection,
+          "NOT EXISTS (SELECT 1 FROM %s WHERE pipeline = %s AND swept_version IS NULL)"
+              .formatted(sweeps, dialect.dml().literal(pipeline)));
+    }
+  }
+}

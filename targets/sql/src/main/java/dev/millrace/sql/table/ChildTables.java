@@ -1,0 +1,361 @@
+package dev.millrace.sql.table;
+
+import dev.millrace.model.Namespace;
+import dev.millrace.sql.columns.ColumnPlan;
+import dev.millrace.sql.columns.ColumnPlanner;
+import dev.millrace.sql.columns.FieldColumn;
+import dev.millrace.sql.columns.FieldValues;
+import dev.millrace.sql.columns.NewColumns;
+import dev.millrace.sql.columns.TableColumns;
+import dev.millrace.sql.columns.TableShape;
+import dev.millrace.sql.database.ColumnValues;
+import dev.millrace.sql.database.Dialect;
+import dev.millrace.sql.database.KeyRanges;
+import dev.millrace.sql.database.ManyIds;
+import dev.millrace.sql.database.Queries;
+import dev.millrace.sql.database.StatementQueue;
+import dev.millrace.sql.state.ColumnCatalog;
+import dev.millrace.sql.state.RelatedTables;
+import dev.millrace.sql.state.TableNames;
+import dev.millrace.table.Cell;
+import dev.millrace.table.ColumnType;
+import dev.millrace.table.FieldRules;
+import dev.millrace.table.Item;
+import dev.millrace.table.Row;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Stores the elements of arrays as rows of child tables. Child rows are updated together with their
+ * document's row. They are deleted with the document, even if soft deletes keep its row.
+ */
+public final class ChildTables implements RelatedRows {
+  /** The {@code id} of the row that an element belongs to. */
+  public static final String PARENT = "parent_id";
+
+  public static final String POSITION = "position";
+  private static final List<String> OWN = List.of(PARENT, POSITION, TableShape.MISMATCHES);
+
+  private final Connection connection;
+  private final Dialect dialect;
+  private final Namespace namespace;
+  private final TableShape parent;
+  private final FieldRules rules;
+  private final ColumnCatalog catalog;
+  private final ColumnPlanner planner;
+  private final ColumnReview review;
+  private final List<Child> children = new ArrayList<>();
+  private @Nullable String lacking;
+
+  /** Creates the child tables that do not exist yet. */
+  ChildTables(
+      Connection connection,
+      Dialect dialect,
+      Namespace namespace,
+      TableShape parent,
+      FieldRules rules,
+      TableNames names,
+      ColumnPlanner planner,
+      ColumnReview review)
+      throws SQLException {
+    this.connection = connection;
+    this.dialect = dialect;
+    this.parent = parent;
+    this.rules = rules;
+    this.namespace = namespace;
+    this.planner = planner;
+    this.review = review;
+    this.catalog = new ColumnCatalog(dialect, connection);
+    for (String path : rules.childTables()) {
+      children.add(new Child(path, name(path, names)));
+    }
+  }
+
+  private String name(String path, TableNames names) throws SQLException {
+    RelatedTables related = new RelatedTables(dialect, connection);
+    Optional<RelatedTables.Related> known = related.of(parent.name(), path);
+    if (known.isPresent() && dialect.metadata().exists(connection, known.get().name())) {
+      if (!known.get().isCurrent()) {
+        related.setCurrent(known.get(), true);
+        lacking = "its child table %s was not updated for a time".formatted(known.get().name());
+      }
+      return known.get().name();
+    }
+    if (known.isPresent()) {
+      related.remove(known.get());
+      catalog.remove(known.get().name());
+    }
+    String name = names.unused(wantedName(parent.name(), path, rules));
+    make(name, List.of());
+    related.add(parent.name(), path, name);
+    if (new TableRows(connection, dialect, parent).isAny(TableRows.ALL)) {
+      lacking = "its child table %s is new".formatted(name);
+    }
+    return name;
+  }
+
+  public static String wantedName(String parent, String path, FieldRules rules) {
+    return parent + "__" + rules.columnName(path, "");
+  }
+
+  private void make(String name, List<FieldColumn> columns) throws SQLException {
+    ColumnValues values = dialect.columnValues();
+    Queries.enqueue(
+        connection,
+        "CREATE TABLE %s (%s %s NOT NULL, %s INTEGER NOT NULL, %s%s %s, PRIMARY KEY (%s, %s))"
+            .formatted(
+                dialect.quoted(name),
+                PARENT,
+                dialect.metadata().declaredType(connection, parent.name(), "id"),
+                POSITION,
+                String.join("", columns.stream().map(it -> catalog.definition(it) + ", ").toList()),
+                TableShape.MISMATCHES,
+                values.mismatchesType(),
+                PARENT,
+                POSITION));
+    catalog.remove(name);
+    catalog.add(name, columns, 0);
+  }
+
+  @Override
+  public void dropped(String version) throws SQLException {
+    for (Child child : children) {
+      drop(child);
+    }
+  }
+
+  /**
+   * Drops a child table. Empties it instead if it cannot be dropped now, or if users have attached
+   * something to it, such as a view.
+   */
+  private void drop(Child child) throws SQLException {
+    List<String> own =
+        Stream.concat(OWN.stream(), catalog.of(child.name).stream().map(FieldColumn::name))
+            .toList();
+    if (!dialect.metadata().attachments(connection, child.name, own).isEmpty()
+        || review.late().postponed().dropNowOrLater(child.name).isPresent()) {
+      child.ranges().deleteAll();
+      return;
+    }
+
+    catalog.remove(child.name);
+    RelatedTables related = new RelatedTables(dialect, connection);
+    Optional<RelatedTables.Related> known = related.of(parent.name(), child.path);
+    if (known.isPresent()) {
+      related.remove(known.get());
+    }
+  }
+
+  @Override
+  public Optional<String> lacks() {
+    return Optional.ofNullable(lacking);
+  }
+
+  @Override
+  public void prepare(Collection<Row> rows) throws SQLException {
+    for (Child child : children) {
+      child.addColumns(rows);
+    }
+  }
+
+  @Override
+  public void written(Map<String, Row> rows) throws SQLException {
+    List<Set<String>> withRows = new ArrayList<>();
+    for (Child child : children) {
+      withRows.add(child.askForParents(rows.keySet()));
+    }
+    Map<String, Row> current = current(rows);
+    StatementQueue.of(connection).await();
+    for (int i = 0; i < children.size(); i++) {
+      children.get(i).update(current, withRows.get(i));
+    }
+  }
+
+  /** Deletes child rows before their parents, because a user may have added a foreign key. */
+  @Override
+  public void writing(Map<String, Row> rows) throws SQLException {
+    Map<String, String> gone = new HashMap<>();
+    rows.forEach((id, row) -> {
+      if (row instanceof Row.Gone) {
+        gone.put(id, row.version());
+      }
+    });
+    if (gone.isEmpty()) {
+      return;
+    }
+    Map<String, String> versions = versions(gone.keySet());
+    List<String> deleted = new ArrayList<>();
+    gone.forEach((id, version) -> {
+      if (versions.getOrDefault(id, "").compareTo(version) <= 0) {
+        deleted.add(id);
+      }
+    });
+    for (Child child : children) {
+      child.delete(deleted);
+    }
+  }
+
+  /**
+   * Returns the rows for which the table has no newer version. The stored version can be older,
+   * because a snapshot does not write unchanged rows.
+   */
+  private Map<String, Row> current(Map<String, Row> rows) throws SQLException {
+    if (!parent.columns().versioned()) {
+      return rows;
+    }
+    Map<String, String> versions = versions(rows.keySet());
+    Map<String, Row> current = new HashMap<>();
+    rows.forEach((id, row) -> {
+      String held = versions.get(id);
+      if (held == null || held.compareTo(row.version()) <= 0) {
+        current.put(id, row);
+      }
+    });
+    return current;
+  }
+
+  /** Returns the stored version of each existing row; empty for a table without versions. */
+  private Map<String, String> versions(Collection<String> ids) throws SQLException {
+    Map<String, String> versions = new HashMap<>();
+    if (!parent.columns().versioned()) {
+      return versions;
+    }
+    ManyIds.select(
+        connection,
+        "SELECT id, version FROM " + dialect.quoted(parent.name()) + " WHERE id IN",
+        ids,
+        "",
+        row -> versions.put(row.getString(1), Objects.requireNonNullElse(row.getString(2), "")));
+    return versions;
+  }
+
+  /** Also deletes the rows whose parents another program deleted. */
+  @Override
+  public void removing(String condition) throws SQLException {
+    keepOnlyWithParent("NOT (%s)".formatted(condition));
+  }
+
+  @Override
+  public void replaced(String version) throws SQLException {
+    keepOnlyWithParent(TableRows.ALL);
+  }
+
+  private void keepOnlyWithParent(String condition) throws SQLException {
+    for (Child child : children) {
+      child
+          .ranges()
+          .execute(
+              "DELETE FROM %s AS millrace_child WHERE NOT EXISTS (SELECT 1 FROM %s WHERE id = millrace_child.%s AND %s%s %s)"
+                  .formatted(
+                      dialect.quoted(child.name),
+                      dialect.quoted(parent.name()),
+                      PARENT,
+                      condition,
+                      parent.columns().marking() ? " AND deleted_at IS NULL" : "",
+                      KeyRanges.ROW_BY_ROW));
+    }
+  }
+
+  @Override
+  public void close() {
+    // Has no statement open.
+  }
+
+  /** One child table. */
+  private final class Child {
+    private final String path;
+    private final String name;
+    private List<FieldColumn> columns = List.of();
+    private TableColumns table;
+    private FieldValues values = new FieldValues(dialect.columnValues(), List.of());
+
+    Child(String path, String name) throws SQLException {
+      this.path = path;
+      this.name = name;
+      look();
+    }
+
+    private void look() throws SQLException {
+      table = review.open(namespace, name, path + ".");
+      columns = table.present();
+      values = new FieldValues(dialect.columnValues(), columns, table.waiting());
+    }
+
+    KeyRanges ranges() {
+      return new KeyRanges(connection, dialect, name, PARENT);
+    }
+
+    void delete(Collection<String> ids) throws SQLException {
+      ManyIds.update(
+          connection, "DELETE FROM " + dialect.quoted(name) + " WHERE " + PARENT + " IN", ids);
+    }
+
+    /** Asks which of these documents have rows here. The set is filled by the next round trip. */
+    Set<String> askForParents(Collection<String> ids) throws SQLException {
+      Set<String> found = new HashSet<>();
+      ManyIds.addSelect(
+          connection,
+          "SELECT DISTINCT %1$s FROM %2$s WHERE %1$s IN".formatted(PARENT, dialect.quoted(name)),
+          ids,
+          "",
+          row -> found.add(row.getString(1)));
+      return found;
+    }
+
+    void update(Map<String, Row> rows, Set<String> withRows) throws SQLException {
+      Map<String, List<Item>> arrays = new LinkedHashMap<>();
+      rows.forEach((id, row) -> arrays.put(id, items(row)));
+      new ElementChanges(dialect.dml().elementWriter(connection, name, columns), values)
+          .write(arrays, withRows);
+      review.written(table, values);
+      review.late().written(table, rows);
+    }
+
+    private List<Item> items(Row row) {
+      return row instanceof Row.Put put
+          ? put.fields().items().stream().filter(it -> it.array().equals(path)).toList()
+          : List.of();
+    }
+
+    void addColumns(Collection<Row> rows) throws SQLException {
+      List<List<Cell>> cells =
+          rows.stream()
+              .flatMap(row -> items(row).stream())
+              .map(Item::cells)
+              .filter(it -> !it.isEmpty())
+              .toList();
+      ColumnPlan plan = planner.plan(table, cells, table.isEmpty());
+      if (!plan.isEmpty()) {
+        review.added(table, plan, plan.fields().isEmpty() ? List.of() : extend(plan.fields()));
+        look();
+      }
+    }
+
+    private List<FieldColumn> extend(Map<String, ColumnType> fields) throws SQLException {
+
+      List<FieldColumn> added =
+          new NewColumns(dialect, rules, path + ".").columns(fields, catalog.takenNames(name));
+      if (table.isEmpty()
+          && !TableRows.isAny(connection, dialect.quoted(name), PARENT + " IS NOT NULL")
+          && dialect.metadata().attachments(connection, name, OWN).isEmpty()
+          && review.late().dropUnused(name)) {
+        make(name, added);
+      } else {
+        review.late().add(name, added, !table.waiting().isEmpty());
+      }
+      return added;
+    }
+  }
+}

@@ -1,0 +1,252 @@
+package dev.millrace.sql.table;
+
+import dev.millrace.model.Namespace;
+import dev.millrace.sql.columns.ColumnEntry;
+import dev.millrace.sql.columns.ColumnPlan;
+import dev.millrace.sql.columns.FieldColumn;
+import dev.millrace.sql.columns.FieldValues;
+import dev.millrace.sql.columns.TableColumns;
+import dev.millrace.sql.columns.TableShape;
+import dev.millrace.sql.columns.TextIds;
+import dev.millrace.sql.database.Dialect;
+import dev.millrace.sql.database.KeyRanges;
+import dev.millrace.sql.database.Queries;
+import dev.millrace.sql.state.ColumnCatalog;
+import dev.millrace.table.ColumnOptions;
+import dev.millrace.table.ColumnType;
+import dev.millrace.table.FieldRules;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * Finds and reports columns whose values can differ from the documents. It runs when a table is
+ * opened, gets columns, or gets rows.
+ *
+ * <p>Every method works inside the open transaction.
+ */
+public final class ColumnReview {
+  private final Dialect dialect;
+  private final Connection connection;
+  private final ColumnOptions options;
+  private final ColumnCatalog catalog;
+  private final ColumnWarnings warnings;
+  private final LateColumns late;
+
+  /** The tables whose stored ids need no further check by {@code TextIds}. */
+  private final Set<String> reviewedIds = new HashSet<>();
+
+  ColumnReview(
+      Dialect dialect,
+      Connection connection,
+      ColumnOptions options,
+      ColumnWarnings warnings,
+      LateColumns late) {
+    this.dialect = dialect;
+    this.connection = connection;
+    this.options = options;
+    this.catalog = new ColumnCatalog(dialect, connection);
+    this.warnings = warnings;
+    this.late = late;
+  }
+
+  LateColumns late() {
+    return late;
+  }
+
+  /**
+   * Compares a table with {@code millrace_columns} and with the settings.
+   *
+   * @param prefix for a child table, the array's path and a dot; otherwise empty
+   */
+  TableColumns open(Namespace namespace, String name, String prefix) throws SQLException {
+    FieldRules rules = options.rules().of(namespace);
+    List<ColumnEntry> entries = catalog.entries(name);
+    Map<String, String> types = dialect.metadata().columnTypes(connection, name);
+    Set<String> lateFields =
+        entries.stream().anyMatch(ColumnEntry::isMissing)
+            ? late.postponed().claimFields(name)
+            : Set.of();
+    TableColumns table =
+        new TableColumns(namespace, name, prefix, rules, entries, types.keySet(), lateFields);
+    noteMissing(table, entries, types.keySet());
+    warnings.unused(table, having(table, it -> !rules.hasColumn(table.path(it.field()))));
+    warnings.flattened(
+        table,
+        having(
+            table,
+            it ->
+                it.type() == ColumnType.JSON
+                    && !it.isMap()
+                    && table.hasColumnsInside(it.field())
+                    && rules.flattens(table.path(it.field()))));
+    warnings.notUpgraded(
+        table, having(table, it -> rules.type(table.path(it.field()), it.type()) != it.type()));
+    warnings.altered(
+        table, having(table, it -> !typeName(it).equalsIgnoreCase(types.get(it.name()))));
+    return table;
+  }
+
+  private static List<FieldColumn> having(TableColumns table, Predicate<FieldColumn> condition) {
+    return table.present().stream().filter(condition).toList();
+  }
+
+  /** Returns the column's SQL type, without a collation. */
+  private String typeName(FieldColumn column) {
+    return dialect.columnValues().definition(column.type()).split(" ", 2)[0];
+  }
+
+  private void noteMissing(TableColumns table, List<ColumnEntry> entries, Set<String> names)
+      throws SQLException {
+    List<FieldColumn> missing = new ArrayList<>();
+    List<FieldColumn> restored = new ArrayList<>();
+    for (ColumnEntry entry : entries) {
+      FieldColumn column = entry.column();
+      if (table.isLate(column.field())) {
+        continue;
+      }
+      boolean isMissing = !names.contains(column.name());
+      if (isMissing != entry.isMissing()) {
+        catalog.setMissing(table.name(), column.field(), isMissing);
+      }
+      if ((isMissing || entry.isMissing()) && table.rules().hasColumn(table.path(column.field()))) {
+        (isMissing ? missing : restored).add(column);
+      }
+    }
+    warnings.missing(table, missing);
+    if (!restored.isEmpty()) {
+      warnings.unfilled(
+          table, "columns were missing for a time (%s)".formatted(ColumnWarnings.names(restored)));
+    }
+  }
+
+  /**
+   * Records a plan's maps and reports its type conflicts, after its columns were added.
+   *
+   * @param table the table before the change
+   */
+  void added(TableColumns table, ColumnPlan plan, List<FieldColumn> columns) throws SQLException {
+    if (table.isEmpty()) {
+      reviewedIds.add(table.name());
+    }
+    for (String map : plan.maps()) {
+      catalog.setMap(table.name(), map);
+      if (table.hasColumnsInside(map)) {
+        warnings.unfilled(table, "the flattened object %s is a map".formatted(table.path(map)));
+      }
+    }
+    new PrivateColumns(dialect, connection, options.declared().privatePaths(table.namespace()))
+        .added(table, columns);
+    for (FieldColumn column : columns) {
+      plan.found().getOrDefault(column.field(), Set.of()).stream()
+          .filter(type -> type != column.type())
+          .forEach(type -> otherType(table, column, type));
+      if (column.type() == ColumnType.JSON
+          && table.hasColumnsInside(column.field())
+          && !table.rules().flattens(table.path(column.field()))) {
+        warnings.unfilled(
+            table, "column %s is new for an object that was flattened".formatted(column.name()));
+      }
+    }
+  }
+
+  /** Reports the values that did not fit since the last call. */
+  void written(TableColumns table, FieldValues values) {
+    values
+        .takeMissing()
+        .forEach((field, count) ->
+            warnings.counts().written(table.namespace(), table.path(field), count));
+    for (FieldValues.Problem problem : values.takeProblems()) {
+      switch (problem) {
+        case FieldValues.OtherType it -> otherType(table, it.column(), it.found());
+        case FieldValues.NotStorable it ->
+            warnings.mismatch(table, it.column(), it.column().type());
+        case FieldValues.TooWide it -> warnings.tooWide(table);
+      }
+    }
+  }
+
+  private void otherType(TableColumns table, FieldColumn column, ColumnType found) {
+    if (!column.type().accepts(found)) {
+      warnings.mismatch(table, column, found);
+    } else if ((found == ColumnType.NUMBER
+            || found == ColumnType.TIMESTAMP
+            || found == ColumnType.BOOLEAN)
+        && column.type() == ColumnType.TEXT
+        && !column.field().equals(FieldRules.ID_AS_TEXT)
+        && !table.rules().types().containsKey(table.path(column.field()))) {
+      warnings.storedAsText(table, column, found);
+    }
+  }
+
+  /**
+   * Warns if a join on {@code id} would miss one of these rows. Also checks the table's stored
+   * rows, but only once.
+   */
+  void idsWritten(TableColumns table, Collection<String> ids) throws SQLException {
+    if (TextIds.areNeededFor(table, ids)
+        || (reviewedIds.add(table.name()) && hasUnjoinableIds(table, dialect, connection))) {
+      warnings.idsDoNotJoin(table);
+    }
+  }
+
+  /**
+   * Requests a snapshot if rows that were copied between these tables can lack values. A copy
+   * brings only the values that the first table has in columns.
+   */
+  public void copied(TableColumns from, TableColumns to) throws SQLException {
+    late.copied(from, to);
+    Map<String, ColumnType> held = new HashMap<>();
+    from.presentAndWaiting().forEach(column -> held.put(column.field(), column.type()));
+    String source = dialect.quoted(from.name());
+    List<FieldColumn> lacking =
+        having(
+            to,
+            it ->
+                (!held.containsKey(it.field()) && from.mayOmit(it.field()))
+                    || (it.isMap()
+                        && !from.maps().contains(it.field())
+                        && from.hasColumnsInside(it.field())));
+    List<FieldColumn> converted =
+        to.presentAndWaiting().stream()
+            .filter(it -> held.getOrDefault(it.field(), it.type()) != it.type())
+            .toList();
+    // A conversion can lose values: text and JSON do not show their original type, and a mismatched
+    // value is stored as NULL.
+    if (lacking.isEmpty()
+        && !converted.isEmpty()
+        && (converted.stream()
+                .map(it -> held.getOrDefault(it.field(), it.type()))
+                .anyMatch(type -> type.accepts(ColumnType.TEXT))
+            || new KeyRanges(connection, dialect, from.name())
+                .isAny(TableShape.MISMATCHES + " IS NOT NULL"))) {
+      lacking = converted;
+    }
+    if (!lacking.isEmpty() && TableRows.isAny(connection, source, TableRows.ALL)) {
+      warnings.unfilled(
+          to,
+          "its rows come from a table with other columns (%s)"
+              .formatted(ColumnWarnings.names(lacking)));
+    }
+  }
+
+  /** Whether a join on {@code id} would miss a stored row. Reads ranges of the primary key. */
+  public static boolean hasUnjoinableIds(TableColumns table, Dialect dialect, Connection connection)
+      throws SQLException {
+    String ranges =
+        TextIds.unjoinable(table).stream()
+            .map(it ->
+                "SELECT 1 FROM %s WHERE id >= '%s' AND id < '%s#'"
+                    .formatted(dialect.quoted(table.name()), it, it.substring(0, it.length() - 1)))
+            .collect(Collectors.joining(" UNION ALL "));
+    return !ranges.isEmpty() && Queries.any(connection, ranges + " LIMIT 1");
+  }
+}

@@ -1,0 +1,154 @@
+package dev.millrace.sql.table;
+
+import dev.millrace.sql.columns.ColumnEntry;
+import dev.millrace.sql.columns.FieldColumn;
+import dev.millrace.sql.columns.TableShape;
+import dev.millrace.sql.database.Dialect;
+import dev.millrace.sql.database.StatementQueue;
+import dev.millrace.sql.state.ColumnCatalog;
+import dev.millrace.table.Row;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Gives a history table the same columns as its collection's table. A column that is added late
+ * there (see {@code LateColumns}) is late in the history too, because history rows are copies.
+ */
+final class HistoryColumns {
+  private final Dialect dialect;
+  private final Connection connection;
+  private final LateColumns late;
+  private final ColumnCatalog catalog;
+  private final TableShape parent;
+  private final String name;
+
+  private final Map<String, String> copies = new LinkedHashMap<>();
+
+  /** The columns that either table lacks. */
+  private final List<FieldColumn> waiting = new ArrayList<>();
+
+  private boolean isAnyLate;
+
+  HistoryColumns(
+      Dialect dialect, Connection connection, LateColumns late, TableShape parent, String name) {
+    this.dialect = dialect;
+    this.connection = connection;
+    this.late = late;
+    this.catalog = new ColumnCatalog(dialect, connection);
+    this.parent = parent;
+    this.name = name;
+  }
+
+  /**
+   * Adds a column for each field that has none of the right type in the history.
+   *
+   * @return for each column that can be copied, its name in the history
+   */
+  Map<String, String> open(boolean isNew) throws SQLException {
+    Set<String> lateInParent = late.postponed().fields(parent.name()).keySet();
+    Set<String> present = new HashSet<>(dialect.metadata().columnNames(connection, name));
+    Map<String, FieldColumn> known = known(present);
+    List<FieldColumn> writable = parent.fields().orElse(List.of());
+    List<FieldColumn> wanted = new ArrayList<>(writable);
+    if (!lateInParent.isEmpty()) {
+      catalog.of(parent.name()).stream()
+          .filter(it ->
+              lateInParent.contains(it.field())
+                  && writable.stream().noneMatch(other -> other.field().equals(it.field())))
+          .forEach(wanted::add);
+    }
+    boolean mustWait =
+        !lateInParent.isEmpty()
+            || !known.values().stream().allMatch(it -> present.contains(it.name()));
+    List<FieldColumn> added = newColumns(wanted, known, present);
+    added.forEach(it -> known.put(it.field(), it));
+    if (!added.isEmpty()) {
+      add(added, isNew, mustWait, present);
+    }
+    for (FieldColumn column : wanted) {
+      FieldColumn here = Objects.requireNonNull(known.get(column.field()));
+      if (writable.contains(column) && present.contains(here.name())) {
+        copies.put(column.name(), here.name());
+      } else {
+        waiting.add(here);
+      }
+    }
+    late.markLate(
+        name,
+        wanted.stream().filter(it -> lateInParent.contains(it.field())).toList(),
+        LateColumns.UNDER_WAY);
+    isAnyLate = !waiting.isEmpty() || !lateInParent.isEmpty();
+    return copies;
+  }
+
+  /** Returns the history's columns by field, without those that a user has dropped. */
+  private Map<String, FieldColumn> known(Set<String> present) throws SQLException {
+    List<ColumnEntry> entries = catalog.entries(name);
+    Set<String> lateHere =
+        entries.stream().anyMatch(ColumnEntry::isMissing)
+            ? late.postponed().claimFields(name)
+            : Set.of();
+    Map<String, FieldColumn> known = new HashMap<>();
+    entries.stream()
+        .map(ColumnEntry::column)
+        .filter(it -> present.contains(it.name()) || lateHere.contains(it.field()))
+        .forEach(it -> known.put(it.field(), it));
+    return known;
+  }
+
+  private List<FieldColumn> newColumns(
+      List<FieldColumn> wanted, Map<String, FieldColumn> known, Set<String> present) {
+    List<String> taken = new ArrayList<>(present);
+    known.values().forEach(it -> taken.add(it.name()));
+    taken.addAll(dialect.fixedColumnNames());
+    List<FieldColumn> added = new ArrayList<>();
+    for (FieldColumn column : wanted) {
+      FieldColumn here = known.get(column.field());
+      if (here == null || here.type() != column.type()) {
+        String free = HistoryTable.freeColumn(dialect, column.name(), taken);
+        taken.add(free);
+        added.add(new FieldColumn(column.field(), free, column.type()));
+      }
+    }
+    return added;
+  }
+
+  private void add(List<FieldColumn> columns, boolean isNew, boolean mustWait, Set<String> present)
+      throws SQLException {
+    catalog.remove(name, columns);
+    StatementQueue.Task adding =
+        () -> {
+          if (late.add(name, columns, mustWait)) {
+            columns.forEach(it -> present.add(it.name()));
+          }
+        };
+    if (isNew) {
+      adding.run();
+    } else {
+      // Run it at once. A start opens histories too, and could not recover from the late error of a
+      // statement that was held back.
+      StatementQueue.of(connection).alone(adding);
+    }
+  }
+
+  /** Records which of these rows need values once the late columns exist. */
+  void written(Map<String, Row> rows) throws SQLException {
+    late.written(name, waiting, rows, fields -> Stream.of(fields.cells()));
+  }
+
+  /** Records that all rows need values for the late columns, if there are any. */
+  void allWritten() throws SQLException {
+    if (isAnyLate) {
+      late.postponed().rows().addAllOf(parent.name(), name);
+    }
+  }
+}

@@ -1,0 +1,297 @@
+package dev.millrace.sql.table;
+
+import static dev.millrace.sql.database.KeyRanges.ROW_BY_ROW;
+
+import dev.millrace.sql.columns.TableShape;
+import dev.millrace.sql.database.Dialect;
+import dev.millrace.sql.database.KeyRanges;
+import dev.millrace.sql.database.ManyIds;
+import dev.millrace.sql.database.Queries;
+import dev.millrace.sql.database.StatementQueue;
+import dev.millrace.sql.state.ColumnCatalog;
+import dev.millrace.sql.state.PrivateNotes;
+import dev.millrace.sql.state.RelatedTables;
+import dev.millrace.sql.state.TableNames;
+import dev.millrace.table.Row;
+import dev.millrace.table.RowVersion;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Keeps every state of each row in a history table. {@code valid_from} is the time of the change
+ * that produced the state, and {@code valid_to} that of the next change, or null.
+ *
+ * <p>The states of a row never overlap. A change can be older than the history, as after the resume
+ * position was set back. It then gets the latest time that the history has for the row.
+ *
+ * <p>The history outlives the collection's table, so its columns are recorded separately. A field
+ * whose type has changed gets a second column in the history.
+ */
+public final class HistoryTable implements RelatedRows {
+  private static final String FROM = "valid_from";
+  private static final String TO = "valid_to";
+  private static final String CHANGED = "held.changed_at";
+
+  /**
+   * Lets the server choose the join. Replaces {@link KeyRanges#ROW_BY_ROW} in statements whose
+   * plans the server caches.
+   */
+  private static final String ANY_JOIN = "";
+
+  private final Connection connection;
+  private final Dialect dialect;
+  private final TableShape held;
+  private final ColumnCatalog catalog;
+  private final String name;
+  private final HistoryColumns fields;
+
+  /** Whether the history is new, or was switched off for a time. */
+  private final boolean isBehind;
+
+  /** Columns of the collection's table. {@code copies} has their names in the history. */
+  private final List<String> copied = new ArrayList<>();
+
+  private final List<String> copies = new ArrayList<>();
+
+  /** Creates the table if it does not exist. {@link #catchUp} or {@link #replaced} must follow. */
+  HistoryTable(
+      Connection connection, Dialect dialect, TableShape held, TableNames names, LateColumns late)
+      throws SQLException {
+    this.connection = connection;
+    this.dialect = dialect;
+    this.held = held;
+    this.catalog = new ColumnCatalog(dialect, connection);
+    RelatedTables related = new RelatedTables(dialect, connection);
+    Optional<RelatedTables.Related> known = related.of(held.name(), RelatedTables.HISTORY);
+    boolean exists = known.isPresent() && dialect.metadata().exists(connection, known.get().name());
+    if (known.isPresent() && !exists) {
+      related.remove(known.get());
+      catalog.remove(known.get().name());
+    }
+    this.name = exists ? known.get().name() : names.unused(wantedName(held.name()));
+    if (!exists) {
+      make();
+      related.add(held.name(), RelatedTables.HISTORY, name);
+    }
+    copy("id", "id");
+    copy("document", "document");
+    copy(TableShape.MISMATCHES, TableShape.MISMATCHES);
+    this.fields = new HistoryColumns(dialect, connection, late, held, name);
+    fields.open(!exists).forEach(this::copy);
+    dialect.ddl().ensureReplicaIdentity(connection, name, !exists);
+    this.isBehind = !exists || !known.get().isCurrent();
+    if (exists && isBehind) {
+      related.setCurrent(known.get(), true);
+    }
+  }
+
+  public static String wantedName(String table) {
+    return table + "_history";
+  }
+
+  private void make() throws SQLException {
+    Queries.enqueue(
+        connection,
+        "CREATE TABLE %s (id %s NOT NULL, document %s, %s %s, %s %s, %s %s)"
+            .formatted(
+                quoted(),
+                dialect.metadata().declaredType(connection, held.name(), "id"),
+                held.columns().documentType(),
+                TableShape.MISMATCHES,
+                dialect.columnValues().mismatchesType(),
+                FROM,
+                dialect.ddl().timestampType(),
+                TO,
+                dialect.ddl().timestampType()));
+    Queries.enqueue(connection, dialect.ddl().createIndexSql(connection, name, List.of("id", TO)));
+    catalog.remove(name);
+    new PrivateNotes(dialect, connection).copy(held.name(), name);
+  }
+
+  private void copy(String from, String to) {
+    copied.add(dialect.quotedColumn(from));
+    copies.add(dialect.quotedColumn(to));
+  }
+
+  public static String freeColumn(Dialect dialect, String wanted, List<String> taken) {
+    String free = wanted;
+    for (int i = 2; isTaken(dialect, free, taken); i++) {
+      free = dialect.fitting(wanted + "_" + i);
+    }
+    return free;
+  }
+
+  private static boolean isTaken(Dialect dialect, String wanted, List<String> taken) {
+    return taken.stream().anyMatch(other -> dialect.isSameName(wanted, other));
+  }
+
+  private String quoted() {
+    return dialect.quoted(name);
+  }
+
+  private String table() {
+    return dialect.quoted(held.name());
+  }
+
+  /** Returns the SQL condition for a row that is not marked as deleted. */
+  private String alive() {
+    return held.columns().marking() ? "held.deleted_at IS NULL" : "held.id IS NOT NULL";
+  }
+
+  /** Returns an expression for {@code valid_to} that is never earlier than {@code valid_from}. */
+  private String end(String time) {
+    return dialect.dml().laterOf(time, "past.valid_from");
+  }
+
+  /** Ends the states of rows whose documents differ. Conditions on {@code past.id} can follow. */
+  private String ending(String time, String lookup) {
+    return """
+    UPDATE %s AS past SET valid_to = (SELECT %s FROM %s AS held WHERE held.id = past.id)
+    WHERE past.valid_to IS NULL AND EXISTS (
+      SELECT 1 FROM %s AS held WHERE held.id = past.id
+      AND NOT (%s AND CAST(held.document AS TEXT) = CAST(past.document AS TEXT)) %s)\
+    """
+        .formatted(quoted(), end(time), table(), table(), alive(), lookup);
+  }
+
+  /**
+   * Copies the columns of rows that were written again with the same document, as by a snapshot
+   * that fills new columns. Conditions on {@code past.id} can follow.
+   */
+  private String refreshing() {
+    return """
+    UPDATE %s AS past SET (%s) = (SELECT %s FROM %s AS held WHERE held.id = past.id)
+    WHERE past.valid_to IS NULL AND EXISTS (SELECT 1 FROM %s AS held WHERE held.id = past.id AND NOT %s)\
+    """
+        .formatted(
+            quoted(),
+            String.join(", ", copies),
+            String.join(", ", copied),
+            table(),
+            table(),
+            dialect
+                .dml()
+                .areSame(
+                    copied.stream().map(it -> "held." + it).toList(),
+                    copies.stream().map(it -> "past." + it).toList()));
+  }
+
+  /**
+   * Begins a state for each row that has none, if Millrace wrote the row. Conditions on {@code
+   * held.id} can follow.
+   */
+  private String beginning(String time, String lookup) {
+    String lastEnd =
+        "(SELECT max(past.valid_to) FROM %s AS past WHERE past.id = held.id)".formatted(quoted());
+    return """
+    INSERT INTO %s (%s, valid_from) SELECT %s, %s FROM %s AS held
+    WHERE changed_at IS NOT NULL AND %s
+      AND NOT EXISTS (SELECT 1 FROM %s AS past WHERE past.id = held.id AND past.valid_to IS NULL %s)\
+    """
+        .formatted(
+            quoted(),
+            String.join(", ", copies),
+            String.join(", ", copied),
+            dialect.dml().laterOf(time, lastEnd),
+            table(),
+            alive(),
+            quoted(),
+            lookup);
+  }
+
+  /**
+   * Ends the states of deleted rows. Conditions on {@code past.id} can follow.
+   *
+   * @param time a SQL expression for the time of the change
+   */
+  private String endingGone(String time, String lookup) {
+    return "UPDATE %s AS past SET valid_to = %s WHERE past.valid_to IS NULL AND NOT EXISTS (SELECT 1 FROM %s AS held WHERE held.id = past.id AND %s %s)"
+        .formatted(quoted(), end(time), table(), alive(), lookup);
+  }
+
+  /** Records the present state of all rows, if the history has not followed them. */
+  void catchUp() throws SQLException {
+    if (!isBehind) {
+      return;
+    }
+    fields.allWritten();
+    if (!TableRows.isAny(connection, table(), TableRows.ALL)
+        && !TableRows.isAny(connection, quoted(), TableRows.ALL)) {
+      return;
+    }
+    String lastChange = "(SELECT max(changed_at) FROM %s)".formatted(table());
+    // Do not hold these statements back: unlike a batch, a start is not repeated after a timeout.
+    StatementQueue.of(connection)
+        .alone(() -> {
+          ranges(name).execute(endingGone(lastChange, ROW_BY_ROW));
+          ranges(name).execute(ending(CHANGED, ROW_BY_ROW));
+          ranges(held.name()).execute(beginning(CHANGED, ROW_BY_ROW));
+        });
+  }
+
+  @Override
+  public void written(Map<String, Row> rows) throws SQLException {
+    fields.written(rows);
+    ManyIds.update(connection, ending(CHANGED, ANY_JOIN) + " AND past.id IN", rows.keySet());
+    ManyIds.update(connection, refreshing() + " AND past.id IN", rows.keySet());
+    ManyIds.update(connection, beginning(CHANGED, ANY_JOIN) + " AND held.id IN", rows.keySet());
+    Map<String, List<String>> goneByTime = new HashMap<>();
+    rows.forEach((id, row) -> {
+      if (row instanceof Row.Gone) {
+        goneByTime
+            .computeIfAbsent(RowVersion.instant(row.version()), any -> new ArrayList<>())
+            .add(id);
+      }
+    });
+    for (Map.Entry<String, List<String>> gone : goneByTime.entrySet()) {
+      ManyIds.update(
+          connection,
+          endingGone(dialect.columnValues().time(), ANY_JOIN) + " AND past.id IN",
+          gone.getValue(),
+          gone.getKey());
+    }
+  }
+
+  @Override
+  public void removed(String version) throws SQLException {
+    atTime(name, endingGone(dialect.columnValues().time(), ROW_BY_ROW), version);
+  }
+
+  @Override
+  public void replaced(String version) throws SQLException {
+    fields.allWritten();
+    removed(version);
+    // The states begin at the rename, because the rows had another collection's name before.
+    String arrival = dialect.dml().laterOf(CHANGED, dialect.columnValues().time());
+    atTime(name, ending(arrival, ROW_BY_ROW), version);
+    atTime(held.name(), beginning(arrival, ROW_BY_ROW), version);
+  }
+
+  /** Ends all current states, and keeps the history table. */
+  @Override
+  public void dropped(String version) throws SQLException {
+    atTime(
+        name,
+        "UPDATE %s AS past SET valid_to = %s WHERE valid_to IS NULL"
+            .formatted(quoted(), end(dialect.columnValues().time())),
+        version);
+  }
+
+  private void atTime(String table, String sql, String version) throws SQLException {
+    ranges(table).execute(sql, RowVersion.instant(version));
+  }
+
+  private KeyRanges ranges(String table) {
+    return new KeyRanges(connection, dialect, table);
+  }
+
+  @Override
+  public void close() {
+    // Has no statement open.
+  }
+}

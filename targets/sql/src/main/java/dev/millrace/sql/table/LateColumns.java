@@ -1,0 +1,131 @@
+package dev.millrace.sql.table;
+
+import dev.millrace.sql.columns.FieldColumn;
+import dev.millrace.sql.columns.TableColumns;
+import dev.millrace.sql.database.Dialect;
+import dev.millrace.sql.database.ExclusiveStatements.Refusal;
+import dev.millrace.sql.state.ColumnCatalog;
+import dev.millrace.sql.state.PostponedChanges;
+import dev.millrace.table.Cell;
+import dev.millrace.table.Row;
+import dev.millrace.table.RowFields;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Adds columns to tables that exist, at once or later. A column is <i>late</i> from the batch that
+ * could not add it until it is filled, and <i>waits</i> while the table lacks it.
+ *
+ * <p>A late column has its name and type in {@code millrace_columns} from the start. So a row that
+ * is written meanwhile lists a value of another type in {@code _mismatches}, and every other value
+ * can be read from {@code document}, although plain JSON does not tell a date from text.
+ *
+ * <p>Every method works inside the transaction that is open.
+ */
+public final class LateColumns {
+  public static final Refusal UNDER_WAY =
+      new Refusal("Millrace completes other work on the collection's tables first", false);
+
+  private final Dialect dialect;
+  private final ColumnCatalog catalog;
+  private final PostponedChanges postponed;
+  private final ColumnWarnings warnings;
+
+  LateColumns(
+      Dialect dialect, Connection connection, PostponedChanges postponed, ColumnWarnings warnings) {
+    this.dialect = dialect;
+    this.catalog = new ColumnCatalog(dialect, connection);
+    this.postponed = postponed;
+    this.warnings = warnings;
+  }
+
+  PostponedChanges postponed() {
+    return postponed;
+  }
+
+  /**
+   * Adds these columns, and returns false if that is postponed.
+   *
+   * @param mustWait whether to postpone it without an attempt
+   */
+  boolean add(String table, List<FieldColumn> columns, boolean mustWait) throws SQLException {
+    List<String> statements = catalog.addSql(table, columns);
+    Optional<Refusal> refusal =
+        mustWait ? Optional.of(UNDER_WAY) : postponed.exclusive().attempt(table, statements);
+    catalog.append(table, columns);
+    if (refusal.isEmpty()) {
+      return true;
+    }
+    markLate(table, columns, refusal.get());
+    if (!mustWait) {
+      warnings.add(
+          new PostponedMessages(dialect, table).waiting(columns, refusal.get(), statements));
+    }
+    return false;
+  }
+
+  /** Drops an empty table in order to create it with columns. Returns false if it has to stay. */
+  boolean dropUnused(String table) throws SQLException {
+    return postponed.exclusive().attempt(table, postponed.dropSql(table)).isEmpty();
+  }
+
+  void markLate(String table, List<FieldColumn> columns, Refusal why) throws SQLException {
+    for (FieldColumn column : columns) {
+      catalog.setMissing(table, column.field(), true);
+      postponed.postponeColumn(table, column.field(), why);
+    }
+  }
+
+  /** Notes the rows that have values for waiting columns. */
+  void written(TableColumns table, Map<String, Row> rows) throws SQLException {
+    written(table.name(), table.waiting(), rows, table::rowsOf);
+  }
+
+  void written(
+      String table,
+      List<FieldColumn> waiting,
+      Map<String, Row> rows,
+      Function<RowFields, Stream<List<Cell>>> rowsOf)
+      throws SQLException {
+    if (waiting.isEmpty()) {
+      return;
+    }
+    Set<String> fields = waiting.stream().map(FieldColumn::field).collect(Collectors.toSet());
+    List<String> ids = new ArrayList<>();
+    rows.forEach((id, row) -> {
+      if (rowsOf
+          .apply(fieldsOf(row))
+          .flatMap(List::stream)
+          .anyMatch(cell -> fields.contains(cell.field()))) {
+        ids.add(id);
+      }
+    });
+    postponed.rows().add(table, ids);
+  }
+
+  private static RowFields fieldsOf(Row row) {
+    return switch (row) {
+      case Row.Put put -> put.fields();
+      case Row.Marked marked -> marked.fields();
+      default -> RowFields.NONE;
+    };
+  }
+
+  /** Marks copied rows for filling, because they lack the columns that are late in either table. */
+  void copied(TableColumns from, TableColumns to) throws SQLException {
+    List<FieldColumn> unfilled =
+        to.present().stream().filter(it -> from.isLate(it.field())).toList();
+    markLate(to.name(), unfilled, UNDER_WAY);
+    if (!unfilled.isEmpty() || !to.waiting().isEmpty()) {
+      postponed.rows().addAllOf(from.name(), to.name());
+    }
+  }
+}

@@ -1,0 +1,138 @@
+package dev.millrace.sql.table;
+
+import dev.millrace.sql.columns.ColumnEntry;
+import dev.millrace.sql.columns.FieldColumn;
+import dev.millrace.sql.columns.FieldPaths;
+import dev.millrace.sql.columns.TableColumns;
+import dev.millrace.sql.columns.TableShape;
+import dev.millrace.sql.database.Dialect;
+import dev.millrace.sql.database.KeyRanges;
+import dev.millrace.sql.state.ColumnCatalog;
+import dev.millrace.sql.state.RelatedTables;
+import dev.millrace.table.ColumnType;
+import dev.millrace.table.Item;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Empties the columns of fields that became private, in the rows that no snapshot writes again:
+ * soft-deleted rows, and rows of child tables that are switched off. {@code millrace_columns}
+ * records which fields a column already hides, so later snapshots do not erase their hashes.
+ *
+ * <p>Every method works inside the open transaction.
+ */
+public final class PrivateColumns {
+  private static final String DELETED = "deleted_at IS NOT NULL";
+
+  private final Dialect dialect;
+  private final Connection connection;
+  private final List<String> paths;
+  private final ColumnCatalog catalog;
+
+  /**
+   * @param paths the private fields of one collection
+   */
+  public PrivateColumns(Dialect dialect, Connection connection, List<String> paths) {
+    this.dialect = dialect;
+    this.connection = connection;
+    this.paths = paths;
+    this.catalog = new ColumnCatalog(dialect, connection);
+  }
+
+  /** Records that these new columns have no clear values of the fields that are private now. */
+  void added(TableColumns table, List<FieldColumn> columns) throws SQLException {
+    for (FieldColumn column : columns) {
+      List<String> hidden = hiddenIn(table.path(""), column);
+      if (!hidden.isEmpty()) {
+        catalog.setPrivatePaths(table.name(), column.field(), hidden);
+      }
+    }
+  }
+
+  /** The fields of a collection's table that became private after their columns were chosen. */
+  public Set<String> newlyPrivate(String table) throws SQLException {
+    return catalog.entries(table).stream()
+        .filter(it -> !it.privatePaths().orElse(List.of()).containsAll(hiddenIn("", it.column())))
+        .map(it -> it.column().field())
+        .collect(Collectors.toSet());
+  }
+
+  private List<String> hiddenIn(String prefix, FieldColumn column) {
+    boolean isWholeElement = !prefix.isEmpty() && column.field().equals(Item.VALUE);
+    String path =
+        isWholeElement ? prefix.substring(0, prefix.length() - 1) : prefix + column.field();
+    return paths.stream().filter(it -> FieldPaths.overlaps(path, it)).toList();
+  }
+
+  /** Empties the columns in the rows that a completed snapshot did not replace. */
+  void swept(TableShape table, ColumnWarnings warnings) throws SQLException {
+    boolean hasDeletedRows =
+        !paths.isEmpty()
+            && table.columns().marking()
+            && new KeyRanges(connection, dialect, table.name()).isAny(DELETED);
+    clean(table.name(), "", hasDeletedRows ? Optional.of(DELETED) : Optional.empty(), warnings);
+    if (hasDeletedRows) {
+      warnings.privateValuesInDeletedRows(table.name());
+    }
+    for (RelatedTables.Related child :
+        new RelatedTables(dialect, connection).children(table.name())) {
+      boolean isOff = !child.isCurrent() && dialect.metadata().exists(connection, child.name());
+      clean(
+          child.name(),
+          child.path() + ".",
+          isOff ? Optional.of(ChildTables.PARENT + " IS NOT NULL") : Optional.empty(),
+          warnings);
+    }
+  }
+
+  /**
+   * Empties the columns of one table, and records which fields are private now.
+   *
+   * @param oldRows the condition for the rows that the snapshot did not write, if there are any
+   */
+  private void clean(String table, String prefix, Optional<String> oldRows, ColumnWarnings warnings)
+      throws SQLException {
+    List<String> present =
+        oldRows.isEmpty() ? List.of() : dialect.metadata().columnNames(connection, table);
+    List<FieldColumn> clear = new ArrayList<>();
+    List<FieldColumn> unknown = new ArrayList<>();
+    for (ColumnEntry entry : catalog.entries(table)) {
+      FieldColumn column = entry.column();
+      List<String> hidden = hiddenIn(prefix, column);
+      if (present.contains(column.name())
+          && !entry.privatePaths().orElse(List.of()).containsAll(hidden)) {
+        // Only warn: the text may already be a hash or a mask, of which these rows have the only
+        // copy.
+        if (entry.privatePaths().isEmpty() && column.type().accepts(ColumnType.TEXT)) {
+          unknown.add(column);
+          continue;
+        }
+        clear.add(column);
+      }
+      if (!entry.isMissing() && !entry.privatePaths().equals(Optional.of(hidden))) {
+        catalog.setPrivatePaths(table, column.field(), hidden);
+      }
+    }
+    if (!clear.isEmpty()) {
+      new KeyRanges(connection, dialect, table, prefix.isEmpty() ? "id" : ChildTables.PARENT)
+          .execute(emptying(table, clear, oldRows.orElseThrow()));
+    }
+    if (!unknown.isEmpty()) {
+      warnings.privateValuesUnknown(
+          table, unknown, emptying(table, unknown, oldRows.orElseThrow()));
+    }
+  }
+
+  private String emptying(String table, List<FieldColumn> columns, String condition) {
+    String assignments =
+        columns.stream()
+            .map(it -> dialect.quotedColumn(it.name()) + " = NULL")
+            .collect(Collectors.joining(", "));
+    return "UPDATE %s SET %s WHERE %s".formatted(dialect.quoted(table), assignments, condition);
+  }
+}

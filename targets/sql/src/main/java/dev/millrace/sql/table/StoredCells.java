@@ -1,0 +1,135 @@
+package dev.millrace.sql.table;
+
+import dev.millrace.sql.columns.FieldColumn;
+import dev.millrace.sql.columns.FieldValues;
+import dev.millrace.sql.columns.TableShape;
+import dev.millrace.sql.database.Dialect;
+import dev.millrace.sql.database.KeyRanges;
+import dev.millrace.sql.database.Queries;
+import dev.millrace.sql.database.StatementQueue;
+import dev.millrace.table.Cell;
+import dev.millrace.table.ColumnType;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.bson.BsonInvalidOperationException;
+import org.bson.json.JsonParseException;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the columns for fields back from rows. */
+public final class StoredCells {
+  private StoredCells() {}
+
+  /**
+   * Returns the end of a select list: the field columns and {@code _mismatches}, each after a
+   * comma. Empty for a table that stores only whole documents.
+   */
+  public static String selected(Dialect dialect, Optional<List<FieldColumn>> fields) {
+    if (fields.isEmpty()) {
+      return "";
+    }
+    StringBuilder sql = new StringBuilder();
+    for (FieldColumn column : fields.get()) {
+      sql.append(", ").append(dialect.columnValues().selected(column));
+    }
+    return sql.append(", ").append(dialect.columnValues().selectedMismatches()).toString();
+  }
+
+  /**
+   * Reads the field columns of a row.
+   *
+   * @param at the index of the first field column in the result
+   */
+  public static FieldValues.Fitted row(
+      Dialect dialect, List<FieldColumn> fields, ResultSet row, int at) throws SQLException {
+    @Nullable Object[] stored = new Object[fields.size()];
+    for (int i = 0; i < stored.length; i++) {
+      stored[i] = dialect.columnValues().read(row, at + i, fields.get(i).type());
+    }
+    return new FieldValues.Fitted(stored, mismatchesOf(fields, row.getString(at + stored.length)));
+  }
+
+  /** Keeps only the mismatches of these columns. A stored row can also list newer ones. */
+  private static @Nullable String mismatchesOf(List<FieldColumn> fields, @Nullable String stored) {
+    if (stored == null) {
+      return null;
+    }
+    try {
+      List<String> known =
+          FieldValues.fieldNames(stored).stream()
+              .filter(name -> fields.stream().anyMatch(column -> column.field().equals(name)))
+              .toList();
+      return known.isEmpty() ? null : FieldValues.array(known);
+    } catch (JsonParseException | BsonInvalidOperationException e) {
+      // Another program wrote it, and the comparison reports the row.
+      return stored;
+    }
+  }
+
+  /** Parses {@code _mismatches}. Returns no fields if another program wrote an invalid value. */
+  public static List<String> fieldNamesIfValid(@Nullable String mismatches) {
+    try {
+      return mismatches == null ? List.of() : FieldValues.fieldNames(mismatches);
+    } catch (JsonParseException | BsonInvalidOperationException e) {
+      return List.of();
+    }
+  }
+
+  /** Converts a stored row back to cells. A field that did not fit gets a cell without a value. */
+  static List<Cell> cells(
+      Dialect dialect, Optional<List<FieldColumn>> fields, ResultSet row, int at)
+      throws SQLException {
+    if (fields.isEmpty()) {
+      return List.of();
+    }
+    List<Cell> cells = new ArrayList<>();
+    Map<String, ColumnType> types = new HashMap<>();
+    FieldValues.Fitted held = row(dialect, fields.get(), row, at);
+    for (int i = 0; i < held.stored().length; i++) {
+      FieldColumn column = fields.get().get(i);
+      types.put(column.field(), column.type());
+      Object stored = held.stored()[i];
+      if (stored != null) {
+        cells.add(
+            new Cell(
+                column.field(),
+                column.type(),
+                dialect.columnValues().original(column.type(), stored)));
+      }
+    }
+    if (held.mismatches() != null) {
+      for (String field : FieldValues.fieldNames(held.mismatches())) {
+        cells.add(new Cell(field, types.getOrDefault(field, ColumnType.TEXT), null));
+      }
+    }
+    return cells;
+  }
+
+  /** Counts, for each field, the matching rows that list it in {@code _mismatches}. */
+  public static Map<String, Long> countMismatches(
+      Connection connection, Dialect dialect, String table, String key, String condition)
+      throws SQLException {
+    String sql =
+        "SELECT %s, count(*) FROM %s WHERE %s IS NOT NULL AND %s AND "
+            .formatted(
+                dialect.columnValues().selectedMismatches(),
+                dialect.quoted(table),
+                TableShape.MISMATCHES,
+                condition);
+    Map<String, Long> counts = new HashMap<>();
+    StatementQueue.RowReader reader =
+        row -> {
+          for (String field : FieldValues.fieldNames(row.getString(1))) {
+            counts.merge(field, row.getLong(2), Long::sum);
+          }
+        };
+    new KeyRanges(connection, dialect, table, key)
+        .forEach(range -> Queries.select(connection, sql + range + " GROUP BY 1", reader));
+    return counts;
+  }
+}

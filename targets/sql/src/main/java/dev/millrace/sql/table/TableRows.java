@@ -1,0 +1,324 @@
+package dev.millrace.sql.table;
+
+import dev.millrace.model.Namespace;
+import dev.millrace.sql.columns.FieldColumn;
+import dev.millrace.sql.columns.OptionalColumns;
+import dev.millrace.sql.columns.TableShape;
+import dev.millrace.sql.database.Dialect;
+import dev.millrace.sql.database.KeyRanges;
+import dev.millrace.sql.database.Queries;
+import dev.millrace.sql.database.StatementQueue;
+import dev.millrace.sql.database.TableError;
+import dev.millrace.table.Row;
+import dev.millrace.table.RowFields;
+import dev.millrace.table.TableStep;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Deletes or copies all rows of a table: by {@link KeyRanges}, or one by one if a user's constraint
+ * or trigger rejects some of them.
+ */
+public final class TableRows {
+  private static final int IDS_AT_ONCE = 5_000;
+
+  /** Small, because a document can have 16 MB. */
+  private static final int ROWS_AT_ONCE = 100;
+
+  private static final String NO_DOCUMENT = "NULL";
+
+  /**
+   * The index of the first field column in a result, after id, document, version and deleted_at.
+   */
+  private static final int FIRST_FIELD = 5;
+
+  /** The condition that holds for each row. */
+  public static final String ALL = "id IS NOT NULL";
+
+  private final Connection connection;
+  private final Dialect dialect;
+  private final String name;
+  private final OptionalColumns columns;
+
+  /** Empty if the table stores only whole documents, or the caller does not need its columns. */
+  private final Optional<List<FieldColumn>> fields;
+
+  public TableRows(Connection connection, Dialect dialect, String name, OptionalColumns columns) {
+    this(connection, dialect, new TableShape(name, columns, false, Optional.empty()));
+  }
+
+  public TableRows(Connection connection, Dialect dialect, TableShape shape) {
+    this.connection = connection;
+    this.dialect = dialect;
+    this.name = shape.name();
+    this.columns = shape.columns();
+    this.fields = shape.fields();
+  }
+
+  /** Converts a stored row to the change to write, or to null to skip it. */
+  @FunctionalInterface
+  private interface Made {
+    @Nullable Row of(String version, byte @Nullable [] document, boolean marked, RowFields fields);
+  }
+
+  @FunctionalInterface
+  public interface InRanges {
+    void run(KeyRanges ranges) throws SQLException;
+  }
+
+  public KeyRanges ranges() {
+    return new KeyRanges(connection, dialect, name);
+  }
+
+  /** Deletes all rows, regardless of their versions. */
+  public void delete(Namespace namespace, String version, RowsOneByOne oneByOne)
+      throws SQLException {
+    remove(KeyRanges::deleteAll, ALL, namespace, version, oneByOne);
+  }
+
+  /**
+   * Deletes some rows, or marks them as deleted.
+   *
+   * @param all removes the rows in bulk
+   * @param condition selects the same rows, to remove them one by one if {@code all} is rejected
+   */
+  public void remove(
+      InRanges all, String condition, Namespace namespace, String version, RowsOneByOne oneByOne)
+      throws SQLException {
+    if (!isAccepted(all)) {
+      ranges()
+          .forEachWith(
+              condition,
+              range ->
+                  each(
+                      NO_DOCUMENT,
+                      range + " AND " + condition,
+                      rows(namespace, oneByOne),
+                      (held, document, marked, fields) ->
+                          new Row.Gone(held.compareTo(version) > 0 ? held : version)));
+    }
+  }
+
+  public boolean isAny(String condition) throws SQLException {
+    return isAny(connection, dialect.quoted(name), condition);
+  }
+
+  /**
+   * Whether a table has a row for which a condition holds. A search without an index needs {@link
+   * KeyRanges#isAny}.
+   */
+  public static boolean isAny(Connection connection, String table, String condition)
+      throws SQLException {
+    return Queries.any(connection, "SELECT 1 FROM %s WHERE %s LIMIT 1".formatted(table, condition));
+  }
+
+  /**
+   * Copies all rows to another table, replacing rows with the same id. A row without a version
+   * counts as the oldest. Soft-deleted rows are left out if that table has no {@code deleted_at}.
+   */
+  public void copy(Namespace namespace, TableShape to, RowsOneByOne oneByOne) throws SQLException {
+    boolean mayDuplicate =
+        !to.columns().hasUniqueId() && isAny(connection, dialect.quoted(to.name()), ALL);
+    if (mayDuplicate
+        || !hasSameTypes(to)
+        || !isAccepted(
+            ranges -> ranges.forEach(range -> Queries.enqueue(connection, copying(to, range))))) {
+      boolean marks = to.columns().marking();
+      each(
+          "CAST(document AS TEXT)",
+          ALL,
+          // Write them as refreshes, which also replace newer rows, such as those that the rename
+          // has marked as deleted.
+          rows ->
+              oneByOne.write(
+                  new TableStep.Rows(
+                      Map.of(namespace, rows), Map.of(namespace, rows.keySet()), false)),
+          (version, document, marked, fields) -> {
+            if (document == null || (marked && !marks)) {
+              return null;
+            }
+            return marked
+                ? new Row.Marked(version, document, fields)
+                : new Row.Put(version, document, fields);
+          });
+    }
+  }
+
+  /** Whether each field that has a column in both tables has the same type in both. */
+  private boolean hasSameTypes(TableShape to) {
+    Map<String, FieldColumn> held = byField();
+    return to.fields().orElse(List.of()).stream()
+        .allMatch(column -> {
+          FieldColumn from = held.get(column.field());
+          return from == null || from.type() == column.type();
+        });
+  }
+
+  private Map<String, FieldColumn> byField() {
+    Map<String, FieldColumn> held = new HashMap<>();
+    fields.orElse(List.of()).forEach(column -> held.put(column.field(), column));
+    return held;
+  }
+
+  private String copying(TableShape to, String range) {
+    StringBuilder names = new StringBuilder("id, document");
+    StringBuilder values = new StringBuilder("id, ").append(document(to));
+    StringBuilder sets = new StringBuilder("document = excluded.document");
+    if (to.columns().versioned()) {
+      names.append(", version");
+      sets.append(", version = excluded.version");
+      values.append(columns.versioned() ? ", coalesce(version, '')" : ", ''");
+    }
+    if (to.columns().marking()) {
+      names.append(", deleted_at");
+      sets.append(", deleted_at = excluded.deleted_at");
+      values.append(columns.marking() ? ", deleted_at" : ", NULL");
+    }
+    if (to.fields().isPresent()) {
+      Map<String, FieldColumn> held = byField();
+      for (FieldColumn column : to.fields().get()) {
+        FieldColumn from = held.get(column.field());
+        copy(column.name(), from == null ? null : from.name(), names, values, sets);
+      }
+      for (String own : List.of(TableShape.CHANGED_AT, TableShape.MISMATCHES)) {
+        copy(own, fields.isPresent() ? own : null, names, values, sets);
+      }
+    }
+    // SQLite accepts ON CONFLICT after a SELECT only if the SELECT has a WHERE clause.
+    return "INSERT INTO %s (%s) SELECT %s FROM %s WHERE %s AND %s%s"
+        .formatted(
+            dialect.quoted(to.name()),
+            names,
+            values,
+            dialect.quoted(name),
+            range,
+            columns.marking() && !to.columns().marking() ? "deleted_at IS NULL" : ALL,
+            to.columns().hasUniqueId() ? " ON CONFLICT (id) DO UPDATE SET " + sets : "");
+  }
+
+  private void copy(
+      String to,
+      @Nullable String from,
+      StringBuilder names,
+      StringBuilder values,
+      StringBuilder sets) {
+    String column = dialect.quotedColumn(to);
+    names.append(", ").append(column);
+    values.append(", ").append(from == null ? "NULL" : dialect.quotedColumn(from));
+    sets.append(", ").append(column).append(" = excluded.").append(column);
+  }
+
+  /** Selects {@code document}, with a cast if a user has changed its type in one of the tables. */
+  private String document(TableShape to) {
+    String type = to.columns().documentType();
+    return type.equals(columns.documentType())
+        ? "document"
+        : "CAST(CAST(document AS TEXT) AS %s)".formatted(type);
+  }
+
+  /**
+   * Tries the work in ranges, and then in one statement. Rows that refer to each other by a foreign
+   * key may be accepted only together.
+   */
+  private boolean isAccepted(InRanges work) throws SQLException {
+    return succeeds(() -> work.run(ranges()))
+        || (dialect.dml().canLimitStatementTime()
+            && succeeds(() -> work.run(ranges().undivided())));
+  }
+
+  /**
+   * Runs the statements. Undoes them and returns false after a rejected row or a timeout.
+   * Statements that are held back fail later, and the sink then repeats them without holding them.
+   */
+  private boolean succeeds(StatementQueue.Task statements) throws SQLException {
+    if (StatementQueue.of(connection).isHolding()) {
+      statements.run();
+      return true;
+    }
+    Queries.execute(connection, "SAVEPOINT millrace_table");
+    boolean accepted = true;
+    try {
+      statements.run();
+    } catch (SQLException e) {
+      TableError trouble = dialect.errors().classify(e);
+      if (!trouble.isOfDocument() && trouble != TableError.TIME_LIMIT) {
+        throw e;
+      }
+      accepted = false;
+      Queries.execute(connection, "ROLLBACK TO SAVEPOINT millrace_table");
+    }
+    Queries.execute(connection, "RELEASE SAVEPOINT millrace_table");
+    return accepted;
+  }
+
+  @FunctionalInterface
+  private interface Rows {
+    void write(Map<String, Row> rows) throws SQLException;
+  }
+
+  private Rows rows(Namespace namespace, RowsOneByOne oneByOne) {
+    return rows -> oneByOne.write(new TableStep.Rows(Map.of(namespace, rows), Map.of(), false));
+  }
+
+  private void each(String document, String condition, Rows written, Made made)
+      throws SQLException {
+    String last = null;
+    do {
+      Map<String, Row> rows = new LinkedHashMap<>();
+      last = page(document, condition, last, rows, made);
+      if (!rows.isEmpty()) {
+        written.write(rows);
+      }
+    } while (last != null);
+  }
+
+  /** Returns the last id of the page; null after the last page. */
+  private @Nullable String page(
+      String document, String condition, @Nullable String after, Map<String, Row> rows, Made made)
+      throws SQLException {
+    String last = null;
+    boolean cells = !document.equals(NO_DOCUMENT);
+    try (PreparedStatement select =
+        connection.prepareStatement(
+            "SELECT id, %s, %s, %s%s FROM %s WHERE %s%s ORDER BY id LIMIT %d"
+                .formatted(
+                    document,
+                    columns.versioned() ? "coalesce(version, '')" : "''",
+                    columns.marking() ? "deleted_at" : "NULL",
+                    cells ? StoredCells.selected(dialect, fields) : "",
+                    dialect.quoted(name),
+                    condition,
+                    after == null ? "" : " AND id > ?",
+                    document.equals(NO_DOCUMENT) ? IDS_AT_ONCE : ROWS_AT_ONCE))) {
+      if (after != null) {
+        select.setString(1, after);
+      }
+      try (ResultSet row = select.executeQuery()) {
+        while (row.next()) {
+          last = row.getString(1);
+          Row next =
+              made.of(
+                  row.getString(3),
+                  row.getBytes(2),
+                  row.getString(4) != null,
+                  cells
+                      ? new RowFields(
+                          StoredCells.cells(dialect, fields, row, FIRST_FIELD), List.of())
+                      : RowFields.NONE);
+          if (next != null) {
+            rows.put(last, next);
+          }
+        }
+      }
+    }
+    return last;
+  }
+}

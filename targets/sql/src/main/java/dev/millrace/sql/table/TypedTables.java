@@ -1,0 +1,417 @@
+package dev.millrace.sql.table;
+
+import dev.millrace.model.Namespace;
+import dev.millrace.source.PrivateFields;
+import dev.millrace.sql.columns.ColumnPlan;
+import dev.millrace.sql.columns.ColumnPlanner;
+import dev.millrace.sql.columns.FieldColumn;
+import dev.millrace.sql.columns.NewColumns;
+import dev.millrace.sql.columns.TableColumns;
+import dev.millrace.sql.columns.TableShape;
+import dev.millrace.sql.database.Database;
+import dev.millrace.sql.database.Dialect;
+import dev.millrace.sql.database.Queries;
+import dev.millrace.sql.database.StatementQueue;
+import dev.millrace.sql.state.ColumnCatalog;
+import dev.millrace.sql.state.ColumnSettings;
+import dev.millrace.sql.state.PostponedChanges;
+import dev.millrace.sql.state.RelatedTables;
+import dev.millrace.sql.state.TableNames;
+import dev.millrace.table.Cell;
+import dev.millrace.table.ColumnOptions;
+import dev.millrace.table.ColumnRules;
+import dev.millrace.table.ColumnType;
+import dev.millrace.table.DeclaredTypes;
+import dev.millrace.table.FieldRules;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Creates tables that have columns for the fields of documents, and adds columns to them.
+ *
+ * <p>Every method works inside the transaction that is open.
+ */
+public final class TypedTables {
+  private final Dialect dialect;
+  private final Connection connection;
+  private final ColumnRules rules;
+  private final DeclaredTypes declared;
+  private final boolean softDeletes;
+  private final ColumnCatalog catalog;
+  private final TableNames names;
+
+  private final ColumnWarnings warnings;
+  private final ColumnPlanner planner;
+  private final ColumnReview review;
+  private final LateColumns late;
+
+  /** The collections that were already checked for post-images. */
+  private final Set<Namespace> askedForImages = new HashSet<>();
+
+  /** Collections that are receiving the rows of a renamed one. */
+  private final Set<Namespace> pausedHistories = new HashSet<>();
+
+  public TypedTables(
+      Database database,
+      Connection connection,
+      ColumnOptions options,
+      boolean softDeletes,
+      TableNames names,
+      ColumnWarnings warnings,
+      PostponedChanges postponed) {
+    this.dialect = database.dialect();
+    this.connection = connection;
+    this.rules = options.rules();
+    this.declared = options.declared();
+    this.softDeletes = softDeletes;
+    this.catalog = new ColumnCatalog(dialect, connection);
+    this.names = names;
+    this.warnings = warnings;
+    this.planner = new ColumnPlanner(dialect, options, warnings::fieldsWithoutColumns);
+    this.late = new LateColumns(dialect, connection, postponed, warnings);
+    this.review = new ColumnReview(dialect, connection, options, warnings, late);
+  }
+
+  /** Creates {@code millrace_columns} and {@code millrace_related_tables}. */
+  public void create() throws SQLException {
+    catalog.create();
+    new RelatedTables(dialect, connection).create();
+  }
+
+  public FieldRules rules(Namespace namespace) {
+    return rules.of(namespace);
+  }
+
+  /**
+   * Temporary collections get no history, because each run of {@code $out} would leave one behind.
+   */
+  public boolean hasHistory(Namespace namespace) {
+    return rules(namespace).history() && !PrivateFields.isTemporary(namespace);
+  }
+
+  /** Whether the settings name the columns of both collections in the same way. */
+  public boolean haveSameNames(Namespace one, Namespace other) {
+    return rules(one).snakeCase() == rules(other).snakeCase()
+        && rules(one).names().equals(rules(other).names());
+  }
+
+  /** Whether creating the table again could change some of its column names. */
+  public boolean hasOlderNames(Namespace namespace, String table) throws SQLException {
+    NewColumns naming = new NewColumns(dialect, rules(namespace), "");
+    return catalog.of(table).stream()
+        .anyMatch(it -> !naming.isAsConfigured(it) || dialect.isFixedColumn(it.field()));
+  }
+
+  /** Returns the table's columns for fields, without those that a user has dropped. */
+  public List<FieldColumn> columns(String table) throws SQLException {
+    return catalog.present(table);
+  }
+
+  /** Returns the columns that Millrace adds to the standard ones of a table of documents. */
+  public List<String> ownColumns(String table) throws SQLException {
+    List<String> own = new ArrayList<>(List.of(TableShape.CHANGED_AT, TableShape.MISMATCHES));
+    catalog.of(table).forEach(column -> own.add(column.name()));
+    return own;
+  }
+
+  /** Creates a collection's table, with columns for the fields of these rows and of a sample. */
+  public void make(Namespace namespace, String table, List<List<Cell>> rows) throws SQLException {
+    TableColumns none = TableColumns.none(namespace, table, rules(namespace));
+    ColumnPlan plan = planner.plan(none, rows, true);
+    List<FieldColumn> columns =
+        plan.isEmpty() ? List.of() : columns(namespace, plan.fields(), List.of());
+    make(table, columns);
+    indexKey(table, rules(namespace), columns);
+    review.added(none, plan, columns);
+  }
+
+  /**
+   * Returns new columns for these fields, in the same order.
+   *
+   * @param taken the names of the table's existing columns
+   */
+  private List<FieldColumn> columns(
+      Namespace namespace, Map<String, ColumnType> fields, Collection<String> taken) {
+
+    return new NewColumns(dialect, rules(namespace), "")
+        .columns(fields, declared.of(namespace), taken);
+  }
+
+  private void make(String table, List<FieldColumn> columns) throws SQLException {
+    List<String> definitions = new ArrayList<>();
+    definitions.add(dialect.ddl().keyColumn());
+    columns.forEach(column -> definitions.add(catalog.definition(column)));
+    definitions.add(dialect.ddl().documentColumn());
+    definitions.add(changeTimeColumn());
+    if (softDeletes) {
+      definitions.add("deleted_at " + dialect.ddl().timestampType());
+    }
+    definitions.add(mismatchesColumn());
+    definitions.add(dialect.ddl().versionColumn());
+    Queries.enqueue(
+        connection,
+        "CREATE TABLE %s (%s)".formatted(dialect.quoted(table), String.join(", ", definitions)));
+    Queries.enqueue(
+        connection,
+        dialect.ddl().createIndexSql(connection, table, List.of(TableShape.CHANGED_AT)));
+    catalog.remove(table);
+    catalog.add(table, columns, 0);
+  }
+
+  private String changeTimeColumn() {
+    return TableShape.CHANGED_AT + " " + dialect.ddl().timestampType();
+  }
+
+  private String mismatchesColumn() {
+    return TableShape.MISMATCHES + " " + dialect.columnValues().mismatchesType();
+  }
+
+  /**
+   * Adds {@code changed_at} and {@code _mismatches} to a table that another program or an older
+   * pipeline has created.
+   */
+  public void addOwnColumns(String table) throws SQLException {
+    if (!dialect.metadata().hasColumn(connection, table, TableShape.CHANGED_AT)) {
+      if (columns(table).isEmpty()) {
+        // The recorded columns belong to an earlier table, which a user has replaced.
+        catalog.remove(table);
+      }
+      addOwnColumn(table, changeTimeColumn());
+      Queries.enqueue(
+          connection,
+          dialect.ddl().createIndexSql(connection, table, List.of(TableShape.CHANGED_AT)));
+    }
+    if (!dialect.metadata().hasColumn(connection, table, TableShape.MISMATCHES)) {
+      addOwnColumn(table, mismatchesColumn());
+    }
+  }
+
+  private void addOwnColumn(String table, String definition) throws SQLException {
+    late.postponed()
+        .exclusive()
+        .require(table, dialect.ddl().addColumnsSql(table, List.of(definition)));
+  }
+
+  /** Reads the columns of a collection's table, and reports what is wrong with them. */
+  public Table.Typed open(Namespace namespace, String table) throws SQLException {
+    return new Table.Typed(review.open(namespace, table, ""), review);
+  }
+
+  /** The columns that a collection's table lacks for these rows. */
+  public ColumnPlan plan(TableColumns table, List<List<Cell>> rows) throws SQLException {
+    boolean isNew =
+        table.isEmpty()
+            && !TableRows.isAny(
+                connection, dialect.quoted(table.name()), TableShape.CHANGED_AT + " IS NOT NULL");
+    return planner.plan(table, rows, isNew);
+  }
+
+  /** The columns that a table lacks for the rows of another one. */
+  public ColumnPlan planLike(TableColumns table, TableColumns other) {
+    return planner.planLike(table, other);
+  }
+
+  /** Empties the columns of newly private fields after the collection's snapshot is complete. */
+  public void swept(Namespace namespace, TableShape table) throws SQLException {
+    new PrivateColumns(dialect, connection, declared.privatePaths(namespace))
+        .swept(table, warnings);
+  }
+
+  /** Checks a collection's tables against changed settings, and requests a snapshot if needed. */
+  public void settingsChanged(Namespace namespace, String table, FieldRules before)
+      throws SQLException {
+    boolean hasMore = ColumnSettings.giveMoreColumns(before, rules(namespace));
+    hasMore |= ColumnSettings.giveMoreColumns(before, review.open(namespace, table, ""));
+    for (RelatedTables.Related child : new RelatedTables(dialect, connection).children(table)) {
+      if (rules(namespace).childTables().contains(child.path())
+          && dialect.metadata().exists(connection, child.name())) {
+        hasMore |=
+            ColumnSettings.giveMoreColumns(
+                before, review.open(namespace, child.name(), child.path() + "."));
+      }
+    }
+    if (hasMore) {
+      warnings.unfilled(namespace, table, "the settings give more fields columns");
+    }
+  }
+
+  /**
+   * Adds columns, at once if the table allows it.
+   *
+   * @param isUnused whether the table may be created again, to put the columns in the fields' order
+   */
+  public void add(TableColumns table, ColumnPlan plan, boolean isUnused) throws SQLException {
+    String name = table.name();
+    if (plan.fields().isEmpty()) {
+      review.added(table, plan, List.of());
+    } else if (isUnused && table.isEmpty() && late.dropUnused(name)) {
+      List<FieldColumn> columns = columns(table.namespace(), plan.fields(), List.of());
+      make(name, columns);
+      indexKey(name, table.rules(), columns);
+      review.added(table, plan, columns);
+    } else {
+      review.added(
+          table, plan, extend(table.namespace(), name, plan.fields(), !table.waiting().isEmpty()));
+    }
+  }
+
+  /** Adds columns after this transaction, which would otherwise block readers for too long. */
+  public void addLater(TableColumns table, ColumnPlan plan) throws SQLException {
+    review.added(table, plan, extend(table.namespace(), table.name(), plan.fields(), true));
+  }
+
+  /** Adds a column for each field, unless a user has prepared one. */
+  private List<FieldColumn> extend(
+      Namespace namespace, String table, Map<String, ColumnType> fields, boolean mustWait)
+      throws SQLException {
+    List<String> taken = catalog.takenNames(table);
+    NewColumns naming = new NewColumns(dialect, rules(namespace), "");
+    List<FieldColumn> prepared = new ArrayList<>();
+    List<FieldColumn> added = new ArrayList<>();
+    for (FieldColumn column : columns(namespace, fields, taken)) {
+      String name =
+          naming.columns(Map.of(column.field(), column.type()), List.of()).getFirst().name();
+      FieldColumn chosen =
+          taken.contains(name) && !ownColumns(table).contains(name)
+              ? dialect.metadata().preparedColumn(connection, table, name, column)
+              : column;
+      if (chosen.equals(column)) {
+        added.add(column);
+      } else {
+        catalog.add(table, List.of(chosen), catalog.of(table).size());
+        prepared.add(chosen);
+      }
+    }
+    List<FieldColumn> all = Stream.concat(prepared.stream(), added.stream()).toList();
+    if (added.isEmpty() || late.add(table, added, mustWait)) {
+      indexKey(table, rules(namespace), all);
+    }
+    return all;
+  }
+
+  /** Indexes the columns for the fields of a compound {@code _id}, once the last of them exists. */
+  public void indexKey(String table, FieldRules rules, List<FieldColumn> added)
+      throws SQLException {
+    List<String> paths = rules.keyPaths();
+    if (added.stream().noneMatch(column -> paths.contains(column.field()))) {
+      return;
+    }
+    Map<String, String> byPath = new LinkedHashMap<>();
+    columns(table).forEach(column -> byPath.put(column.field(), column.name()));
+    if (byPath.keySet().containsAll(paths)) {
+      Queries.enqueue(
+          connection,
+          dialect
+              .ddl()
+              .createIndexSql(connection, table, paths.stream().map(byPath::get).toList()));
+    }
+  }
+
+  /**
+   * Returns the statements that add columns for these rows to a table with only whole documents.
+   */
+  public List<String> upgrading(Namespace namespace, String table, List<List<Cell>> rows)
+      throws SQLException {
+    Map<String, ColumnType> fields =
+        planner.plan(TableColumns.none(namespace, table, rules(namespace)), rows, true).fields();
+    List<String> columns = new ArrayList<>(List.of(changeTimeColumn(), mismatchesColumn()));
+    List<String> taken = new ArrayList<>(dialect.metadata().columnNames(connection, table));
+    taken.addAll(dialect.fixedColumnNames());
+    new NewColumns(dialect, rules(namespace), "")
+        .columns(fields, taken)
+        .forEach(column -> columns.add(catalog.definition(column)));
+    List<String> statements = new ArrayList<>(dialect.ddl().addColumnsSql(table, columns));
+    statements.add(dialect.ddl().createIndexSql(connection, table, List.of(TableShape.CHANGED_AT)));
+    return statements;
+  }
+
+  /** Deletes the recorded columns of a dropped table. */
+  public void forget(String table) throws SQLException {
+    catalog.remove(table);
+  }
+
+  public void rename(String table, String name) throws SQLException {
+    catalog.rename(table, name);
+    late.postponed().rename(table, name);
+  }
+
+  /** Marks the child tables and histories that are no longer configured as outdated. */
+  public void noteCurrentRelated(Map<Namespace, String> tables) throws SQLException {
+    Map<String, FieldRules> byTable = new HashMap<>();
+    tables.forEach((namespace, table) -> byTable.put(table, rules(namespace)));
+    RelatedTables all = new RelatedTables(dialect, connection);
+    for (RelatedTables.Related each : all.all()) {
+      FieldRules its = byTable.get(each.table());
+      if (its != null
+          && each.isCurrent()
+          && !(each.path().equals(RelatedTables.HISTORY)
+              ? its.history()
+              : its.childTables().contains(each.path()))) {
+        all.setCurrent(each, false);
+      }
+      if (its != null
+          && !each.path().equals(RelatedTables.HISTORY)
+          && !its.childTables().contains(each.path())
+          && dialect.metadata().exists(connection, each.name())) {
+        warnings.unusedChildTable(each.name(), each.path());
+      }
+    }
+  }
+
+  /** Opens the configured child tables and history of a collection. */
+  public List<RelatedRows> related(Namespace namespace, TableShape shape) throws SQLException {
+    FieldRules its = rules(namespace);
+    List<RelatedRows> found = new ArrayList<>();
+    if (!its.childTables().isEmpty()) {
+      found.add(
+          new ChildTables(connection, dialect, namespace, shape, its, names, planner, review));
+    }
+    if (hasHistory(namespace) && !pausedHistories.contains(namespace)) {
+      HistoryTable history = new HistoryTable(connection, dialect, shape, names, late);
+      history.catchUp();
+      found.add(history);
+    }
+    return found;
+  }
+
+  /** Runs the statements. If they open the collection's table, it does not update its history. */
+  public void withoutHistory(Namespace namespace, StatementQueue.Task statements)
+      throws SQLException {
+    pausedHistories.add(namespace);
+    try {
+      statements.run();
+    } finally {
+      pausedHistories.remove(namespace);
+    }
+  }
+
+  /** Records the table's rows in its history, as valid from the time of a rename. */
+  public void arrived(TableShape shape, String version) throws SQLException {
+    new HistoryTable(connection, dialect, shape, names, late).replaced(version);
+  }
+
+  /** Warns if the collection's history can lack states. Asks the source once. */
+  public void reviewImages(TableColumns table) {
+    Namespace namespace = table.namespace();
+    if (hasHistory(namespace)
+        && askedForImages.add(namespace)
+        && declared.lacksPostImages(namespace)) {
+      warnings.historyWithoutImages(namespace);
+    }
+  }
+
+  /** Discards cached facts, because the next collection of this name can differ. */
+  public void dropped(Namespace namespace) {
+    askedForImages.remove(namespace);
+    planner.dropped(namespace);
+  }
+}

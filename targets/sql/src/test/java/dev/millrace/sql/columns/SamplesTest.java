@@ -1,0 +1,43 @@
+package dev.millrace.sql.columns;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.millrace.model.Namespace;
+import dev.millrace.model.RawValue;
+import dev.millrace.sql.ColumnSetup;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.bson.BsonBinary;
+import org.junit.jupiter.api.Test;
+
+class SamplesTest {
+  private static final Namespace A = new Namespace("shop", "a");
+  private static final Namespace B = new Namespace("shop", "b");
+
+  @Test
+  void readsAgainOnlyWhatIsOldOrHadNoRoom() {
+    List<Namespace> asked = new ArrayList<>();
+    AtomicLong clock = new AtomicLong();
+    RecentSamples samples =
+        new RecentSamples(
+            it -> {
+              asked.add(it);
+              return List.of(RawValue.of(new BsonBinary(new byte[5 << 20])));
+            },
+            clock::get);
+    List.of(A, A, B, B, A).forEach(samples::of);
+    clock.set(TimeUnit.MINUTES.toNanos(1));
+    samples.of(A);
+    assertThat(asked).containsExactly(A, B, A, A);
+  }
+
+  @Test
+  void aTrialHasOnlyTheSamplesThatWereReadBefore() {
+    TrialSamples samples = new TrialSamples(ColumnSetup.sample("{n: 1}"));
+    samples.read(List.of(A));
+    assertThat(samples.sample(A)).hasSize(1);
+    assertThat(samples.sample(B)).isEmpty();
+  }
+}
